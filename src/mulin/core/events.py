@@ -319,6 +319,7 @@ class HelpConfirmed:
 
     given: tuple[HelpGiven, ...]
     at: datetime
+    approver: str = ""  # the login's reference, if the worker who confirmed them also approves their hours
 
 
 @dataclass(frozen=True)

@@ -32,6 +32,7 @@ from mulin.core.registry import Registry
 from mulin.core.storage import StorageUnavailable
 from mulin.core.worklog.files import delete_expired_temporary_files
 from mulin.operations import nightly
+from mulin.operations.upkeep.supervisors import notify_supervisors
 
 log = logging.getLogger(__name__)
 _added_tasks: Registry[str, Callable[[datetime], object]] = Registry()
@@ -74,6 +75,7 @@ def _apply_time_triggered_changes(now: datetime) -> None:
     notifying.send_due_duty_reminders(now=now)
     resolutions.put_expiring_contracts_on_agenda(now=now)
     surveys.finalize_closed_surveys(now=now)
+    notify_supervisors(now)
     notifications.expire_stale_notifications(now=now)
     delivery.schedule_delivery_if_due(now)
     receipts.schedule_receipt_checks_if_due(now)

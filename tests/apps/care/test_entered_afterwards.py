@@ -42,9 +42,7 @@ def enter_visits(street: NewStreet, *lines: dict[str, Any]) -> Page:
 
 def confirm_and_approve(street: NewStreet, help_record: Help) -> Help:
     url = f"/desk/hours/{help_record.uuid}/"
-    if help_record.state == "given":
-        street.open(f"{url}?do=confirm", "colleague").submit()
-    street.open(f"{url}?do=approve", "office").submit()
+    street.open(f"{url}?do=next", "colleague").submit()
     return Help.objects.get(pk=help_record.pk)
 
 
@@ -94,7 +92,7 @@ def test_pairs_are_imported_and_the_import_is_undone(street: NewStreet) -> None:
         assert model.objects.count() == 0, model
 
 
-def test_an_unbooked_visit_earns_hours_only_after_two_others_have_seen_it(street: NewStreet) -> None:
+def test_an_unbooked_visit_earns_hours_only_after_a_colleague_has_seen_it(street: NewStreet) -> None:
     enter_pair(street)
 
     enter_visits(street, {"person": "钱美芳", "helper": "高立群", "day": "2026-11-02", "clock": "14:00", "minutes": 90})

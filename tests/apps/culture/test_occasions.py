@@ -19,6 +19,8 @@ from mulin.apps.culture.models import Occasion, Presence
 from mulin.apps.culture.queries import calendar
 from mulin.apps.timebank.actions import claims
 from mulin.apps.timebank.models import Help
+from mulin.core.access.actions import create_staff_login, grant_role
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Office
@@ -32,7 +34,7 @@ from mulin.core.refusals import Refusal
 from tests.apps.culture.activity_setup import Class, add_neighbours, at_day_hour, build_card_viewer, get_or_create_room
 from tests.browsers import signed_in
 from tests.open_tasks import list_tasks_starting_with
-from tests.world import build_world
+from tests.world import NOON, build_world
 
 
 @pytest.fixture
@@ -114,6 +116,19 @@ def test_hours_are_confirmed_by_neither_the_helper_nor_the_attendance_taker(worl
     for _press in range(2):
         attendance.confirm_helper_shifts(order=1, **course.build_arguments(days=4, by=world.colleague))
     assert Help.objects.count() == 1
+
+
+def test_the_colleague_who_confirms_a_shift_also_credits_it(world):
+    login = create_staff_login(username="fang", display_name="王芳", place=world.gh, by=SYSTEM, now=NOON)
+    grant_role(login, role="worker", place=world.gh, by=SYSTEM, now=NOON)
+    colleague = build_login_viewer(login, today=NOON.date())
+    course = Class(world.gh, by=world.worker, helpers=1)
+    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.build_arguments())
+    course.record_attendance([world.li])
+
+    attendance.confirm_helper_shifts(order=1, approves_hours=True, **course.build_arguments(days=4, by=colleague))
+
+    assert Help.objects.values_list("state", "minutes").get() == ("credited", 120)
 
 
 def test_a_cancelled_day_earns_no_hours_and_a_day_with_a_roll_is_not_cancelled(world):

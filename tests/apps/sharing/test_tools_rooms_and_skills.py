@@ -185,6 +185,9 @@ def test_child_cannot_borrow_a_vehicle_and_keeper_cannot_decide_own_request(town
     with pytest.raises(Refusal, match="您本人也申请了同一天"):
         reservations.decline_reservation(loan=wang_loans[0], answer="不行", **as_keeper)
 
+    with pytest.raises(Refusal, match="不能为本人办理借出"):
+        lending.lend_copy(copy=tricycle, person=town.keeper, station=town.village, override=True, **as_keeper)
+
 
 def test_tool_returned_broken_is_not_lent_and_its_photo_is_restricted(town: Town) -> None:
     drill = town.add_item("电钻", town.village, kind="tool")

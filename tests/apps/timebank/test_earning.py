@@ -176,7 +176,7 @@ def test_batch_approval_judges_each_help_separately(world: World) -> None:
 
 
 @pytest.mark.both_databases
-def test_nobody_who_had_a_part_approves(world: World) -> None:
+def test_the_confirmer_approves_but_not_the_recorder_or_a_party(world: World) -> None:
     help_session = create_planned_help(world)
     helping.record_help_given(
         row=help_session,
@@ -189,7 +189,8 @@ def test_nobody_who_had_a_part_approves(world: World) -> None:
         helping.confirm_help(row=help_session, by=world.worker, now=help_session.planned_until)
 
     help_session = helping.confirm_help(row=help_session, by=world.colleague, now=help_session.planned_until)
-    for participant in (world.worker, world.colleague):
+    staff_parties = [replace(world.clerk, person=str(person.uuid)) for person in (world.li, world.wang)]
+    for participant in (world.worker, *staff_parties):
         with pytest.raises(Refusal, match="其他同事"):
             claims.approve_help(row=help_session, by=participant, now=later(days=3))
 
@@ -199,7 +200,7 @@ def test_nobody_who_had_a_part_approves(world: World) -> None:
 
     assert not Holder.objects.exists()
 
-    approved_help = claims.approve_help(row=help_session, by=create_third_worker(world), now=later(days=3))
+    approved_help = claims.approve_help(row=help_session, by=world.colleague, now=later(days=3))
     assert approved_help.state == State.CREDITED
 
 

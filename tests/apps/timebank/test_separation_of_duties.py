@@ -15,6 +15,7 @@ from django.http import Http404
 from mulin.apps.timebank.actions import accounts, claims, corrections, helping, objections, settlements, transfers
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Help, Holder, Posting
+from mulin.core.records.tasks import list_open_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import build_card_viewer, list_tasks_of_kind
 from tests.apps.timebank.test_earning import create_planned_help, create_third_worker, list_findings
@@ -42,9 +43,25 @@ def test_arranger_cannot_approve_even_after_the_help_was_rearranged(world: World
             claims.approve_help(row=help_session, by=arranger, now=NOW)
         refused_in_batch = claims.approve_help_batch(uuids=[help_session.uuid], by=arranger, now=NOW)
         assert refused_in_batch
+        assert not list_open_tasks(arranger, now=NOW, only="hours.approve")
 
     approved_help = claims.approve_help(row=help_session, by=world.clerk, now=NOW)
     assert approved_help.state == "credited"
+
+
+@pytest.mark.both_databases
+def test_two_workers_credit_and_correct_help_that_one_of_them_arranged(world: World) -> None:
+    help_session = create_planned_help(world)  # by `world.worker`
+    began = later(hours=24)
+    helping.record_help_given(row=help_session, began=began, ended=later(hours=26), by=world.colleague, now=NOW)
+    assert claims.approve_help_batch(uuids=[help_session.uuid], by=world.worker, now=NOW, confirms=True) == []
+
+    corrections.correct_help_times(row=help_session, began=began, ended=later(hours=25), by=world.colleague, now=NOW)
+    helping.confirm_help(row=help_session, by=world.worker, now=NOW)
+
+    assert len(list_open_tasks(world.worker, now=NOW, only="hours.approve")) == 1
+    assert claims.approve_help(row=help_session, by=world.worker, now=NOW).minutes == 60
+    assert list_findings() == []
 
 
 def test_two_workers_and_the_office_can_finish_a_corrected_record(world: World) -> None:
@@ -58,9 +75,8 @@ def test_two_workers_and_the_office_can_finish_a_corrected_record(world: World) 
     corrections.correct_help_times(row=help_session, began=began, ended=later(hours=25), by=world.clerk, now=NOW)
     helping.confirm_help(row=help_session, by=recipient, now=NOW)
 
-    for involved in (world.worker, world.clerk):
-        with pytest.raises(Refusal, match="其他同事"):
-            claims.approve_help(row=help_session, by=involved, now=NOW)
+    with pytest.raises(Refusal, match="其他同事"):
+        claims.approve_help(row=help_session, by=world.clerk, now=NOW)
     assert claims.approve_help(row=help_session, by=world.colleague, now=NOW).state == "credited"
 
     objections.object_to_help(row=help_session, objection="other", words="还是不对", by=recipient, now=NOW)

@@ -47,11 +47,11 @@ def build_earning_with_visit(**changes: object) -> Command:
     ("expected", "command"),
     [
         ("no_evidence", sample_ledger.build_transfer("e", "earn", ISSUE, ANNA, 60)),
-        # The approver must be somebody other than who made the command, who helped and who confirmed the visit.
+        # The approver must be somebody other than who made the command, who helped and who was helped.
         ("not_approved", sample_ledger.build_earning("e", ANNA)._replace(approved_by="")),
         ("not_approved", sample_ledger.build_earning("e", ANNA)._replace(approved_by="clerk")),
         ("not_approved", sample_ledger.build_earning("e", ANNA)._replace(approved_by=f"p{ANNA}")),
-        ("not_approved", sample_ledger.build_earning("e", ANNA)._replace(approved_by="neighbour")),
+        ("not_approved", build_earning_with_visit(beneficiary="neighbour")._replace(approved_by="neighbour")),
         # The confirmer must be somebody other than who helped and who recorded the visit.
         ("not_confirmed", build_earning_with_visit(confirmer=f"p{ANNA}")),
         ("not_confirmed", build_earning_with_visit(recorder="clerk", confirmer="clerk")),

@@ -10,6 +10,7 @@ from django.utils import timezone
 
 from mulin.apps.care.models import OPEN, Ask, Assessment, Ban, Contact, Emergency, FollowUp, Helper, Pair, Run, Visit
 from mulin.core import gate
+from mulin.core.access.second_person import match_secretarys_step
 from mulin.core.gate import Viewer
 
 CARE_PERMISSION = "care.work"
@@ -147,12 +148,19 @@ class ContactRequestPolicy(_CarePolicy):
     """Access to contact requests: the resident who asked, and the care workers of the place."""
 
 
+def match_emergencies_in_review_scope(viewer: Viewer) -> Q:
+    """Return the condition for the looks that a viewer reviews: all as a secretary, the secretary's as a worker."""
+    path = "person__place_path"
+    as_colleague = viewer.build_scope_filter(CARE_PERMISSION, path) & Q(match_secretarys_step("opened_by", path))
+    return Q() if viewer.can(TRUST, "") else viewer.build_scope_filter(TRUST, path) | as_colleague
+
+
 class EmergencyPolicy:
     """Access to emergency accesses: the worker who opened one, for a day, and the reviewers of the place."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
         own_filter = Q(opened_by=viewer.ref, until__gt=timezone.now()) if viewer.ref else _build_no_rows_filter()
-        return rows.filter(own_filter | viewer.build_scope_filter(TRUST, "person__place_path"))
+        return rows.filter(own_filter | match_emergencies_in_review_scope(viewer))
 
     def may(self, viewer: Viewer, verb: str, row: Emergency) -> bool:
         """Allow acting on an emergency access only to the trusted reviewers of the resident's place."""

@@ -28,9 +28,9 @@ from django.urls import reverse
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.care.models import URGENT, Assessment, FollowUp, Helper, Pair, Visit
+from mulin.apps.care.models import URGENT, Assessment, FollowUp, Helper, Pair
 from mulin.apps.care.models.follow_ups import ENDED_WITH_DEPARTURE_TITLE
-from mulin.apps.care.policies import CARE_PERMISSION, CONFIRM, TRUST
+from mulin.apps.care.policies import CARE_PERMISSION, CONFIRM
 from mulin.apps.care.queries import contacts, due, pairs, stand_ins, weekly_visits
 from mulin.apps.care.rules.participants import get_actor_uuid
 from mulin.core import gate
@@ -92,11 +92,6 @@ def _select_follow_ups(condition: Q, viewer: Viewer, _now: datetime) -> QuerySet
     open_follow_ups = FollowUp.objects.filter(condition, is_still_relevant, done_at=None).exclude(involved)
     resident_uuid = Coalesce("pair__person__uuid", "contact__person__uuid")
     return gate.filter_visible(open_follow_ups, viewer, "list").annotate(resident_uuid=resident_uuid)
-
-
-def _select_visits_to_confirm(viewer: Viewer, _now: datetime) -> QuerySet[Visit]:
-    visits = pairs.select_visits_to_confirm(viewer)
-    return visits.exclude(build_own_record_filter(viewer, "pair__helper__person"))
 
 
 def _build_follow_up_task_type(name: str, title: str | Promise, kind_filter: Q, *, urgent: bool = False) -> TaskType:
@@ -250,7 +245,7 @@ def register_tasks() -> None:
             "care.confirm",
             _("核实走访"),
             CONFIRM,
-            _select_visits_to_confirm,
+            lambda viewer, _now: pairs.select_visits_to_confirm(viewer),
             day="ended_at",
             due=_make_deadline_function(days=3),
             text=f"pair__{HELPER_NAME_COLUMN}",
@@ -319,7 +314,7 @@ def register_tasks() -> None:
         TaskType(
             "care.emergency",
             _("复核紧急调阅"),
-            TRUST,
+            CARE_PERMISSION,
             lambda viewer, _now: contacts.select_emergency_accesses_to_review(viewer),
             day="until",
             text=Value(""),

@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.culture.actions import lessons as actions
 from mulin.apps.culture.actions import recording_uploads
-from mulin.apps.culture.actions.lessons import PUBLISH, STEPS, THREAD, WRITE
+from mulin.apps.culture.actions.lessons import STEPS, THREAD, WRITE, match_lessons_in_review_scope
 from mulin.apps.culture.models import Lesson
 from mulin.core import events, gate
 from mulin.core.gate import SYSTEM, Viewer
@@ -77,7 +77,7 @@ def _verify_lessons() -> Iterator[int | checks.Finding]:
 def _list_lessons_to_review(viewer: Viewer, _now: datetime) -> QuerySet[Lesson]:
     # Writers may not publish their own lesson.
     lessons = Lesson.objects.filter(state=Lesson.State.REVIEW).exclude(writers__contains=viewer.ref)
-    return gate.filter_visible(lessons, viewer, "desk")
+    return gate.filter_visible(lessons.filter(match_lessons_in_review_scope(viewer)), viewer, "desk")
 
 
 def _list_lessons_to_revise(viewer: Viewer, _now: datetime) -> QuerySet[Lesson]:
@@ -104,7 +104,7 @@ def register_lessons() -> None:
             name="culture.review",
             title=_("审核课时"),
             url=lambda key: reverse("culture:lesson_keep", args=[key], query={"do": "publish"}),
-            verb=PUBLISH,
+            verb=WRITE,
             rows=_list_lessons_to_review,
             place="place__path",
         ),

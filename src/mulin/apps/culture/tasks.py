@@ -31,6 +31,7 @@ from mulin.apps.culture.queries.attendance import list_unconfirmed_shifts
 from mulin.apps.culture.queries.cardless_review import list_sign_ups_needing_verification
 from mulin.apps.culture.rules import kinds
 from mulin.core.gate import Viewer
+from mulin.core.people.rules.own_record import build_own_record_filter
 from mulin.core.records import tasks
 
 SOON = timedelta(days=3)
@@ -53,9 +54,10 @@ def _list_occasions_missing_attendance(viewer: Viewer, now: datetime) -> QuerySe
 
 
 def _list_occasions_with_unconfirmed_shifts(viewer: Viewer, now: datetime) -> QuerySet[Occasion]:
+    others_shifts = list_unconfirmed_shifts().exclude(build_own_record_filter(viewer, "person"))
     occasions = Occasion.objects.filter(
         _build_managed_activities_filter(viewer),
-        Exists(list_unconfirmed_shifts().filter(occasion=OuterRef("pk"))),
+        Exists(others_shifts.filter(occasion=OuterRef("pk"))),
         ends_at__lte=now,
     )
     # Whoever recorded the attendance may not confirm the shifts, and so does not get this task.

@@ -5,6 +5,7 @@ from __future__ import annotations
 from django.db.models import Q, QuerySet
 
 from mulin.apps.press.models import Article, Issue, Permit, State
+from mulin.apps.press.queries.reviewers import match_review_scope
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
 
@@ -35,7 +36,7 @@ class IssuePolicy:
     def visible(self, rows: QuerySet[Issue], viewer: Viewer, purpose: str) -> QuerySet[Issue]:
         """Return the printed issues the viewer may read or, for staff pages, those the viewer publishes."""
         if purpose == "desk":
-            return rows.filter(viewer.build_scope_filter("press.publish"))
+            return rows.filter(match_review_scope(Issue, viewer))
         return rows.exclude(printed_at=None).filter(
             ~Q(permit__kind=Permit.Kind.INTERNAL) | viewer.build_scope_filter("press.write")
         )

@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.press.actions.articles import PUBLISH, WRITE
 from mulin.apps.press.models import Article, Issue, Kind, Permit, Review, Slot, State
+from mulin.apps.press.queries.reviewers import match_review_scope
 from mulin.apps.press.rules.permits import RENEWAL_LEAD_TIME, SAMPLE_COPY_DEADLINE
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -25,7 +26,7 @@ RENEWAL_NOTICE_PERIOD = timedelta(days=30)  # how long before its last day a ren
 
 def _list_reviewable_articles(viewer: Viewer, state: str) -> QuerySet[Article]:
     articles = gate.filter_visible(
-        Article.objects.filter(viewer.build_scope_filter(PUBLISH), state=state), viewer, "desk"
+        Article.objects.filter(match_review_scope(Article, viewer), state=state), viewer, "desk"
     )
     # Those in `unreviewed_by` wrote or published the unreviewed content, so a colleague must review it.
     return articles.exclude(unreviewed_by__contains=viewer.ref)
@@ -97,7 +98,7 @@ def register_tasks() -> None:
         article_task(
             name="press.unreviewed",
             title=_("补审稿件"),
-            verb=PUBLISH,
+            verb=WRITE,
             rows=_list_published_unreviewed_articles,
             url=_make_action_url_builder("confirm"),
             day="unreviewed_at",
@@ -105,7 +106,7 @@ def register_tasks() -> None:
         draft_task(
             name="press.review",
             title=_("审核稿件"),
-            verb=PUBLISH,
+            verb=WRITE,
             rows=_list_submitted_articles,
             url=lambda key: reverse("press:write", args=[key]),  # the reviewer reads it before deciding
             pile_url=lambda: f"{reverse('press:desk')}?state=review",
@@ -128,6 +129,7 @@ def register_tasks() -> None:
         issue_task(
             name="press.proof",
             title=_("审定版面"),
+            verb=WRITE,
             rows=_list_proofs_to_approve,
             day="day",
         ),

@@ -18,6 +18,7 @@ from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.apps.reporting.rules import AUTHORITIES
 from mulin.core import gate
 from mulin.core.access.past_places import find_home_community, locate_place_on
+from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.matching.cells import resolve_cells
@@ -120,7 +121,13 @@ def dismiss_mandatory_report(*, uuid: UUID, text: str, by: Viewer, now: datetime
     """Close a mandatory report as a mistake or duplicate; the person who recorded it may not do this."""
     with transaction.atomic():
         report = _lock_open_report(uuid, CARE_WORK_PERMISSION, by)
-        require(report.noted_by != by.ref, _("该记录由您登记，须由其他同事核实后撤销。"))
+        require_second_person(
+            by,
+            CARE_WORK_PERMISSION,
+            report.place.path,
+            is_barred=lambda viewer: viewer.ref == report.noted_by,
+            why=_("该记录由您登记，须由其他同事核实后撤销。"),
+        )
         require_day_since(on, to_act_moment(report.seen_on, report.noted_at), now)
 
         report.checked_on = on or to_local_date(now)

@@ -160,7 +160,7 @@ def render_hours_certificate(request: HttpRequest, proof: Proof) -> HttpResponse
     link = to_public_url(request.build_absolute_uri(f"{reverse('timebank:proof')}?number={proof.number}"))
     certificate = typeset.Record(
         title=_("志愿服务时长证明"),
-        standing=_("依据爱心储蓄卡账本计算，每次服务均经确认，并由第三人审核。"),
+        standing=_("依据爱心储蓄卡账本计算，每次服务均经确认，并由记录人以外的人审核。"),
         blocks=[typeset.Facts(facts, large=True), typeset.Signing([_("出具单位（盖章）"), _("日期")])],
         day=to_local_date(proof.issued_at),
         proof=_("可扫码或在网上输入编号查验真伪。") if link else "",

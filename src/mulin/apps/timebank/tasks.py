@@ -6,8 +6,9 @@ from collections.abc import Callable
 from datetime import date, datetime, timedelta
 from uuid import UUID
 
-from django.db.models import Exists, OuterRef, Q, QuerySet, Value
+from django.db.models import Exists, F, OuterRef, Q, QuerySet, Value
 from django.db.models.functions import Coalesce
+from django.db.models.lookups import Exact
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
@@ -19,6 +20,7 @@ from mulin.apps.timebank.queries.cards import select_cards_to_close
 from mulin.apps.timebank.rules.laws import compute_deadline_to_record_help
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, strip_ref_prefix
 from mulin.core import gate
+from mulin.core.access.second_person import strip_hyphens
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.rules.own_record import build_own_record_filter
@@ -67,24 +69,24 @@ def _select_objections_to_answer(viewer: Viewer, _now: datetime) -> QuerySet[Hel
 
 def _select_help_awaiting_staff_entry(viewer: Viewer, now: datetime) -> QuerySet[Help]:
     visible_sessions = gate.filter_visible(Help.objects.filter(objected_at=None), viewer, "desk")
-    awaits_entry = Q(state=State.PLANNED, planned_until__lt=now) | Q(state=State.GIVEN)
-    is_own_to_confirm = Q(state=State.GIVEN) & build_own_record_filter(viewer, "helper")
-    was_recorded_by_viewer = Q(recorder__in=_list_viewer_actor_ids(viewer))
-    return visible_sessions.filter(awaits_entry).exclude(was_recorded_by_viewer | is_own_to_confirm)
+    return visible_sessions.filter(state=State.PLANNED, planned_until__lt=now)
 
 
 def _select_help_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
+    """Return the help that the viewer can confirm, approve or audit; see `claims.is_barred_from_approving`."""
     unapproved_sessions = gate.filter_visible(
-        Help.objects.filter(state__in=[State.CONFIRMED, State.HELD], objected_at=None), viewer, "desk"
+        Help.objects.filter(state__in=[*helps.UNAPPROVED_STATES, State.HELD], objected_at=None), viewer, "desk"
     )
     refs = _list_viewer_actor_ids(viewer)
-    # Whoever took part in an earlier step may not approve, so it is no task of theirs.
-    took_part = Q(arranger__in=refs) | Q(recorder__in=refs) | Q(confirmer__in=refs) | Q(approver__in=refs)
+    arranged = Q(arranger__in=refs)
     # `earlier` lists, separated by spaces, those whose plan or record was replaced.
     for ref in sorted(refs - {""}):
-        took_part |= Q(earlier__contains=ref)
+        arranged |= Q(earlier__contains=ref)
 
-    return unapproved_sessions.exclude(took_part | _match_own_help(viewer))
+    is_helpers_record = Q(Exact(strip_hyphens(F("recorder")), strip_hyphens(F("helper__uuid"))), helper__isnull=False)
+    may_not_approve = Q(state=State.CONFIRMED) & arranged & is_helpers_record
+    may_not_audit = Q(state=State.HELD) & (arranged | Q(confirmer__in=refs) | Q(approver__in=refs))
+    return unapproved_sessions.exclude(Q(recorder__in=refs) | _match_own_help(viewer) | may_not_approve | may_not_audit)
 
 
 def _select_applications_to_decide(viewer: Viewer, _now: datetime) -> QuerySet[Application]:

@@ -8,6 +8,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 ASSIGN = "task.assign"
+SUPERVISOR = "supervisor"  # the role of a resident who takes the steps from which the staff must stand aside
 PERMISSIONS: dict[str, str | Promise] = {
     "voice.record": _("登记诉求和随手记"),
     "voice.read": _("查看诉求原话和办理情况"),
@@ -80,6 +81,11 @@ ROLES: dict[str, Role] = {
         Role("accountant", _("集体会计"), ("collective.keep", "people.read")),
         Role("election", _("选举委员会"), ("election.run", "people.read")),
         Role("callback", _("回访员"), ("voice.judge", "care.confirm")),
+        Role(
+            SUPERVISOR,
+            _("居务监督员"),
+            ("voice.judge", "care.confirm", "hours.keep", "activity.run", "meeting.call", "people.read"),
+        ),
         Role(
             "secretary",
             _("社区书记"),

@@ -50,7 +50,7 @@ def _validate_visit_participants(command: Command, visit: Visit, src: Account, d
         return Refused("serves_self")
     if visit.confirmer in {visit.helper, visit.recorder}:
         return Refused("not_confirmed")
-    if command.kind == "earn" and command.approved_by in {visit.helper, visit.recorder, visit.confirmer}:
+    if command.kind == "earn" and command.approved_by in {visit.helper, visit.beneficiary, visit.recorder}:
         return Refused("not_approved")
 
     return None

@@ -12,12 +12,14 @@ from django.utils.html import format_html
 from mulin.core.access import actor_names
 from mulin.core.access.actions.saved_views import list_saved_views
 from mulin.core.access.models import SavedView
+from mulin.core.access.second_person import describe_task_taker
 from mulin.core.records import day_corrections
 from mulin.core.workbench import Cell, Column
 from mulin.core.workbench.list_request import CellEdit, ListRequest, TableRow
 from mulin.portal.first_steps.offer import FirstStepHint, get_empty_page_hint_once
 
 register = template.Library()
+register.simple_tag(describe_task_taker, name="task_taker")
 
 
 @register.simple_tag(takes_context=True)

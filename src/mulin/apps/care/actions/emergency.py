@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions.care_thread import KIND, care_transaction
 from mulin.apps.care.models import Emergency
+from mulin.apps.care.policies import match_emergencies_in_review_scope
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import RoleGrant
 from mulin.core.dates import to_local_date
@@ -77,7 +78,8 @@ def open_emergency_access(*, person: Person, reason: str, by: Viewer, now: datet
 def review_emergency_access(*, emergency: Emergency, by: Viewer, now: datetime) -> None:
     """Record that a second person has reviewed the reason for an emergency access."""
     place_path = emergency.person.place_path
-    require_permission_at(by, TRUST, place_path)
+    if not Emergency.objects.filter(match_emergencies_in_review_scope(by), pk=emergency.pk).exists():
+        require_permission_at(by, TRUST, place_path)
     require(by.ref != emergency.opened_by, _("不能复核自己的调阅，请交由他人复核。"))
 
     with transaction.atomic():

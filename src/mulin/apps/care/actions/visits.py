@@ -234,7 +234,9 @@ def mark_visit_followed_up(*, visit: Visit, by: Viewer, now: datetime) -> None:
         Visit.objects.filter(pk=visit.pk).update(asked_at=now)
 
 
-def confirm_or_deny_visit(*, visit: Visit, happened: bool, by: Viewer, now: datetime) -> Visit:
+def confirm_or_deny_visit(
+    *, visit: Visit, happened: bool, by: Viewer, now: datetime, approves_hours: bool = False
+) -> Visit:
     """Record whether a visit took place, according to the visited resident or a third person who asked.
 
     A visit that was confirmed, by a signature for example, can still be denied.
@@ -271,7 +273,7 @@ def confirm_or_deny_visit(*, visit: Visit, happened: bool, by: Viewer, now: date
             # A visit that was entered afterwards (`unbooked`) without its length earns no hours.
             earns_hours = not locked_visit.unbooked or locked_visit.minutes
             help_events = (build_help_given_event(locked_visit),) if earns_hours else ()
-            publish_event(HelpConfirmed(help_events, now))
+            publish_event(HelpConfirmed(help_events, now, approver=by.ref if approves_hours else ""))
         else:
             _follow_up_denied_visit(locked_visit, now)
             notices.notify_visit_denied(locked_visit, now)

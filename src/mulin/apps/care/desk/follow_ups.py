@@ -30,6 +30,7 @@ from mulin.apps.care.models import URGENT, FollowUp, Visit
 from mulin.apps.care.queries.follow_ups import find_follow_up_handlers, load_handler_names
 from mulin.core import gate
 from mulin.core.access.participants import resolve_participant_field
+from mulin.core.access.second_person import describe_second_person
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.forms.person_field import resolve_person_field
@@ -241,6 +242,12 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
             "person": person,
             "relative": relative,
             "urgent": follow_up.kind in URGENT,
+            "second_person": partial(
+                describe_second_person,
+                "care.work",
+                follow_up.person.place_path,
+                partial(follow_ups.is_involved_in_follow_up, follow_up),
+            ),
             "involved": follow_ups.is_involved_in_follow_up(follow_up, viewer),
             "history": history,
             "contacts": contacts,

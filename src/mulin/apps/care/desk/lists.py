@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from datetime import datetime
+from functools import partial
 
 from django.contrib import messages
+from django.db import transaction
 from django.db.models import Count, Q, QuerySet
 from django.http import HttpResponse
 from django.shortcuts import redirect
@@ -35,6 +37,8 @@ from mulin.core.places.queries import list_cached_communities
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import (
+    Action,
+    BulkAction,
     Cell,
     ChoiceFilter,
     Column,
@@ -46,6 +50,7 @@ from mulin.core.workbench import (
     SearchFilter,
     serve_list,
 )
+from mulin.core.workbench.action_pages import get_requested_action
 
 ROWS = 20
 VISIT_STATES = {
@@ -210,16 +215,28 @@ def _save_visit_confirmation(request: Request, now: datetime) -> None:
         return
 
     with refusal_as_message(request, messages.WARNING):
-        visits.confirm_or_deny_visit(visit=chosen_visit, happened=params.get("so") == "yes", by=viewer, now=now)
+        visits.confirm_or_deny_visit(
+            visit=chosen_visit, happened=params.get("so") == "yes", by=viewer, now=now, approves_hours=True
+        )
         messages.success(request, _("已登记核实结果。"))
+
+
+def _build_bulk_confirmation_action(viewer: Viewer, ticked: list[Visit]) -> Action:
+    @transaction.atomic
+    def confirm_visits(_form: object) -> None:
+        for visit in ticked:
+            visits.confirm_or_deny_visit(visit=visit, happened=True, by=viewer, now=timezone.now(), approves_hours=True)
+
+    note = _("您将以本人名义确认所选走访属实。如您有权审核时长，时长一并入账。")
+    return Action(_("批量确认属实"), confirm_visits, note=note, success=_("已登记核实结果。"))
 
 
 @declare_page_access(verb=visits.CONFIRM_PERMISSION, post=True)
 def list_visits_to_confirm(request: Request) -> HttpResponse:
-    """List the visits to confirm by telephone, one button each, except those the viewer made or recorded."""
+    """List the visits to confirm by telephone, singly or together, except those the viewer made or recorded."""
     viewer = request.viewer
     now = timezone.now()
-    if request.method == "POST":
+    if request.method == "POST" and not get_requested_action(request):
         _save_visit_confirmation(request, now)
         return redirect("care:confirming")
 
@@ -249,6 +266,8 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
             build_answer_column(_("属实"), "yes"),
             build_answer_column(_("未上门"), "no"),
         ],
+        key="uuid",
+        bulk={"confirm": BulkAction(_("批量确认属实"), partial(_build_bulk_confirmation_action, viewer), icon="check")},
         export=None,  # callers may not take a list of households away; 走访记录 has the export
         empty=_("暂无待核实的走访"),
         per_page=ROWS,

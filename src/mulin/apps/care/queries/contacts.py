@@ -15,6 +15,7 @@ from django.utils import timezone
 
 from mulin.apps.care.actions.care_thread import MIN_PUBLIC_COUNT
 from mulin.apps.care.models import Ask, Contact, Emergency
+from mulin.apps.care.policies import match_emergencies_in_review_scope
 from mulin.core import gate
 from mulin.core.access.grid_workers import get_grid_worker_names
 from mulin.core.dates import to_local_date
@@ -238,5 +239,5 @@ def select_emergency_accesses(viewer: Viewer) -> QuerySet[Emergency]:
 
 def select_emergency_accesses_to_review(viewer: Viewer) -> QuerySet[Emergency]:
     """Return the unreviewed emergency accesses that others opened in the places the viewer reviews."""
-    accesses = Emergency.objects.filter(viewer.build_scope_filter("care.trust", "person__place_path"), seen_at=None)
+    accesses = Emergency.objects.filter(match_emergencies_in_review_scope(viewer), seen_at=None)
     return accesses.exclude(opened_by=viewer.ref)

@@ -21,6 +21,7 @@ from mulin.apps.care.rules.participants import get_actor_uuid
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.former_residents import build_taking_part_filter
+from mulin.core.people.rules.own_record import build_own_record_filter
 
 CARE_PERMISSION = "care.work"
 LATE = "late"
@@ -117,10 +118,11 @@ def select_unpaired_assessments(viewer: Viewer) -> QuerySet[Assessment]:
 
 
 def select_visits_to_confirm(viewer: Viewer) -> QuerySet[Visit]:
-    """Return the visits that await confirmation, oldest first, except those that the viewer recorded."""
+    """Return the visits that await confirmation, oldest first, except those that the viewer made or recorded."""
     visits = gate.filter_visible(Visit.objects.all(), viewer, "confirm")
     actor_uuid = get_actor_uuid(viewer)
     visits = visits.exclude(recorder=actor_uuid).exclude(began_by=actor_uuid)
+    visits = visits.exclude(build_own_record_filter(viewer, "pair__helper__person"))
     return visits.select_related("place", "pair__person__place", "pair__helper__person").order_by("ended_at", "pk")
 
 

@@ -14,6 +14,7 @@ from mulin.apps.collective.actions.transaction import BooksTransaction, books_tr
 from mulin.apps.collective.board_text import format_full_date, format_yuan
 from mulin.apps.collective.models import Amendment, Asset, Books, Contract, LocalRule
 from mulin.apps.collective.rules import law, rent
+from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import add_months, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
@@ -467,4 +468,10 @@ def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, no
 def require_actor_not_tenant(contract: Contract, by: Viewer) -> None:
     """Refuse an actor whose name is that of the contract's tenant or of the board member behind the tenant."""
     tenant_names = {build_name_key(contract.tenant), build_name_key(contract.insider)} - {""}
-    require(build_name_key(by.name) not in tenant_names, _("您是该合同的承租方，须由其他工作人员登记。"))
+    require_second_person(
+        by,
+        "collective.keep",
+        contract.place_path,
+        is_barred=lambda viewer: build_name_key(viewer.name) in tenant_names,
+        why=_("您是该合同的承租方，须由其他工作人员登记。"),
+    )

@@ -43,9 +43,9 @@ def _get_timebank_actor_id(by: Viewer) -> str:
 
 
 def _send_shifts_to_timebank(
-    locked: ActivityTransaction, occasion: Occasion, presences: Sequence[Presence], confirmer: str
+    locked: ActivityTransaction, occasion: Occasion, presences: Sequence[Presence], confirmer: str, approver: str = ""
 ) -> None:
-    """Send confirmed shifts to the time bank, where a third person approves them.
+    """Send confirmed shifts to the time bank, where they await approval unless they have an `approver`.
 
     The shift of somebody who signed up without a card is held back until a worker has said who she is.
     """
@@ -76,7 +76,7 @@ def _send_shifts_to_timebank(
 
     if shifts:
         Presence.objects.filter(pk__in=[presence.pk for presence in checked_presences]).update(confirmer=confirmer)
-        publish_event(HelpConfirmed(tuple(shifts), locked.writer.now))
+        publish_event(HelpConfirmed(tuple(shifts), locked.writer.now, approver))
 
 
 def _get_attendee_key(row: SignUp | Presence) -> int | str:
@@ -273,7 +273,9 @@ def record_attendance(
     return occasion
 
 
-def confirm_helper_shifts(*, number: str, order: int, by: Viewer, now: datetime, key: str = "") -> None:
+def confirm_helper_shifts(
+    *, number: str, order: int, by: Viewer, now: datetime, key: str = "", approves_hours: bool = False
+) -> None:
     """Confirm an occasion's shifts; the actor must be neither the helper nor the recorder of attendance."""
     with activity_transaction(number, by=by, now=now, key=key) as locked:
         occasion = locked.get_occasion(order)
@@ -292,7 +294,8 @@ def confirm_helper_shifts(*, number: str, order: int, by: Viewer, now: datetime,
         require(
             others_shifts and _get_timebank_actor_id(by) != occasion.recorder, _("须由志愿者和记录人以外的人确认。")
         )
-        _send_shifts_to_timebank(locked, occasion, others_shifts, _get_timebank_actor_id(by))
+        approver = by.ref if approves_hours and by.grants else ""
+        _send_shifts_to_timebank(locked, occasion, others_shifts, _get_timebank_actor_id(by), approver)
 
 
 def issue_course_certificates(

@@ -12,13 +12,14 @@ from functools import partial
 from typing import Any
 
 from django.db import transaction
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture import recording_storage, upload_parts
 from mulin.apps.culture.models import Activity, Lesson, Upload
 from mulin.apps.culture.rules import captions
 from mulin.core import gate, jobs, storage
+from mulin.core.access.second_person import match_secretarys_step
 from mulin.core.dates import to_local_date
 from mulin.core.events import ConsentWithdrawn
 from mulin.core.gate import SYSTEM, Viewer
@@ -188,10 +189,24 @@ def submit_lesson_for_review(*, number: str, by: Viewer, now: datetime, shown: S
         _apply_lesson_transition(writer, lesson, "lesson_sent")
 
 
+def match_lessons_in_review_scope(viewer: Viewer) -> Q:
+    """Return the condition for the lessons that a viewer reviews: all as a secretary, the secretary's as a worker."""
+    if viewer.can(PUBLISH, ""):
+        return Q()
+    return viewer.build_scope_filter(PUBLISH, "place__path") | Q(match_secretarys_step("writers", "place__path"))
+
+
+def get_lesson_review_permission(lesson: Lesson) -> str:
+    """Return the permission that a lesson's reviewer needs."""
+    is_secretarys = Lesson.objects.filter(match_secretarys_step("writers", "place__path"), pk=lesson.pk).exists()
+    return WRITE if is_secretarys else PUBLISH
+
+
 def publish_lesson(*, number: str, by: Viewer, now: datetime) -> None:
     """Publish a reviewed lesson and queue the job that copies its recordings to the proxy."""
     with write_to_register(by=by, now=now) as writer:
-        lesson = lock_lesson(number, by, PUBLISH)
+        lesson = lock_row_or_404(Lesson, "thread", "place", thread__number=number)
+        gate.require_permission(by, get_lesson_review_permission(lesson), lesson)
         require(by.ref not in lesson.writers.split(), _("您参与过该课时的编写，须由他人审核发布。"))
         lesson.published_at = lesson.published_at or now
         _apply_lesson_transition(writer, lesson, "lesson_published", content=lesson.digest)

@@ -17,7 +17,7 @@ from django.utils.translation import pgettext_lazy
 from mulin.apps.culture import ffmpeg, recording_storage, upload_parts
 from mulin.apps.culture.actions import lessons as actions
 from mulin.apps.culture.actions import recording_uploads
-from mulin.apps.culture.actions.lessons import PUBLISH, WRITE
+from mulin.apps.culture.actions.lessons import WRITE
 from mulin.apps.culture.desk.activity_desk import DOING, DONE, ENDED, WAITING
 from mulin.apps.culture.forms import lessons as lesson_forms
 from mulin.apps.culture.models import Activity, Lesson, Upload
@@ -25,6 +25,7 @@ from mulin.apps.culture.rules.captions import MAX_CAPTION_BYTES
 from mulin.apps.culture.rules.kinds import list_kinds_with_trait
 from mulin.apps.culture.views.lessons import build_player_context, get_lesson_or_404
 from mulin.core import gate
+from mulin.core.access.second_person import describe_task_taker
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.people.matching.name_lists import (
@@ -232,7 +233,7 @@ def _build_lesson_actions(lesson: Lesson, by: Viewer, *, has_pending_upload: boo
             icon="circle-x",
         ),
     }
-    if by.can(PUBLISH, lesson.place.path):
+    if by.can(actions.get_lesson_review_permission(lesson), lesson.place.path):
         lesson_actions["publish"] = Action(
             _("审核发布"),
             lambda _form: actions.publish_lesson(**timed_arguments),
@@ -250,7 +251,8 @@ def _suggest_next_lesson_step(lesson: Lesson, upload: Upload | None, *, may_publ
     if lesson.state == State.REVIEW:
         if may_publish:
             return _("请查看讲义和录像，然后发布或退回修改。"), "publish"
-        return _("等待他人审核。"), ""
+        reviewer = describe_task_taker("culture.review", lesson.number, lesson.place.path)
+        return _("等待他人审核。") + " " + reviewer, ""
 
     if lesson.state != State.DRAFT:
         return "", ""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import date
+from functools import partial
 from typing import Any
 
 from django.http import HttpResponse
@@ -23,9 +24,11 @@ from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries import activities
 from mulin.apps.culture.queries import attendance as attendance_queries
 from mulin.core import gate
+from mulin.core.access.second_person import describe_second_person
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.notifications.arrangements_desk import add_dependency_check
+from mulin.core.people.rules.own_record import is_own_record
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, choose_base_template, serve_record
 
@@ -54,7 +57,7 @@ def _build_occasion_actions(
         "confirm": desk.build_action(
             _("确认服务时长"),
             ActivityActionForm,
-            attendance.confirm_helper_shifts,
+            partial(attendance.confirm_helper_shifts, approves_hours=True),
             offered=can_confirm_shifts,
             note=_("您将以本人名义证明以上志愿者已提供服务，时长随即转入爱心储蓄卡。"),
             intro="culture/confirm_intro.html",
@@ -144,13 +147,16 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
     missing_helpers = open_places if is_understaffed and not is_over else 0
     # Helpers may have signed up on paper in time, so a worker can still enter them after the date is over.
     accepts_paper_sign_ups = is_understaffed and paper_sign_ups.may_enter_paper_sign_ups(activity, viewer)
-    is_recorder = _has_recorded_attendance(viewer, occasion)
+
+    def is_barred(confirmer: Viewer) -> bool:
+        are_all_own = all(shift.person and is_own_record(shift.person, confirmer) for shift in unconfirmed_shifts)
+        return are_all_own or _has_recorded_attendance(confirmer, occasion)
 
     actions = _build_occasion_actions(
         desk,
         occasion,
         can_record_roll=has_begun,
-        can_confirm_shifts=bool(unconfirmed_shifts) and is_over and not is_recorder,
+        can_confirm_shifts=bool(unconfirmed_shifts) and is_over and not is_barred(viewer),
         can_add_helpers=missing_helpers > 0 or accepts_paper_sign_ups,
     )
     hint, next_step = _suggest_next_occasion_step(
@@ -158,6 +164,8 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
         has_unconfirmed_shifts=bool(unconfirmed_shifts),
         missing_helpers=missing_helpers,
     )
+    if next_step == "confirm" and is_barred(viewer):
+        hint += " " + describe_second_person("activity.run", activity.place_path, is_barred)
 
     parent_activity = _choose_breadcrumb_activity(activity, viewer, to_local_date(now))
 

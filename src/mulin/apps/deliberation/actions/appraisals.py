@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.deliberation.actions.room_transaction import room_transaction
 from mulin.apps.deliberation.models import Appraisal, Duty
 from mulin.core.access.queries import list_employing_units, list_login_actor_references
+from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import to_local_date
 from mulin.core.events import CommitmentAppraised, publish_event
 from mulin.core.gate import Viewer
@@ -26,8 +27,13 @@ def _require_impartial_appraisal(duty: Duty, seat: Attendance, by: Viewer) -> No
     reporters = {
         entry.actor for entry in entries if entry.verb == "duty_done" and entry.payload["duty"] == str(duty.uuid)
     }
-    if owner_uuid in by.groups or by.ref in reporters:
-        raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
+    require_second_person(
+        by,
+        "meeting.call",
+        seat.meeting.place_path,
+        is_barred=lambda viewer: owner_uuid in viewer.groups or viewer.ref in reporters,
+        why=_("承办单位不能评价，也不能代他人登记评价。"),
+    )
 
     passed_on = to_local_date(duty.resolution.passed_at)
     people = [seat.person] if seat.person else []

@@ -15,6 +15,7 @@ from mulin.apps.deliberation.actions.resolutions import revoke_resolution
 from mulin.apps.deliberation.actions.room_transaction import LONGEST_TEXT
 from mulin.apps.deliberation.models import Resolution, ResolutionObjection
 from mulin.core import gate
+from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.postponing import carry_agenda_items_to_new_meeting
@@ -155,8 +156,13 @@ def answer_objections(
 
         objections = resolution.objections.filter(order__in=orders)
         with resolution_transaction(number, by=by, now=now) as locked:
-            if _is_viewer_among_objectors(locked, objections, orders, by):
-                raise Refusal(_("不能答复本人提出的异议，请由其他工作人员答复。"))
+            require_second_person(
+                by,
+                "meeting.call",
+                resolution.meeting.place_path,
+                is_barred=lambda viewer: _is_viewer_among_objectors(locked, objections, orders, viewer),
+                why=_("不能答复本人提出的异议，请由其他工作人员答复。"),
+            )
             for order in sorted(set(orders)):
                 answer = {"order": order, "upheld": upheld, "reason": clean_reason}
                 locked.apply_entry("objection_answered", answer | build_day_fact(on, now))

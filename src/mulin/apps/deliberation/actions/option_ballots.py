@@ -13,9 +13,9 @@ from django.utils.translation import gettext as _
 from mulin.apps.deliberation.actions.room_transaction import RoomTransaction, room_transaction
 from mulin.apps.deliberation.rules import option_ballots
 from mulin.apps.deliberation.rules.state import OptionPoll
+from mulin.core.access.second_person import require_second_person
 from mulin.core.gate import Viewer
 from mulin.core.meetings.queries.name_matching import list_meeting_sign_ins_of_logins
-from mulin.core.refusals import require
 
 
 def set_spending_options(
@@ -56,8 +56,15 @@ def _apply_ballot_event(
             seats_by_uuid = locked_meeting.state.seats
             recused_seats = {seat_uuid for seat_uuid, seat in seats_by_uuid.items() if item in seat.conflicts}
             if recused_seats:
-                own_seats = list_meeting_sign_ins_of_logins(locked_meeting.meeting, [locked_meeting.writer.by.ref])
-                require(not recused_seats & own_seats, _("您须回避该议题，请由其他工作人员登录后登记。"))
+                require_second_person(
+                    locked_meeting.writer.by,
+                    "meeting.call",
+                    locked_meeting.meeting.place_path,
+                    is_barred=lambda viewer: (
+                        recused_seats & list_meeting_sign_ins_of_logins(locked_meeting.meeting, [viewer.ref])
+                    ),
+                    why=_("您须回避该议题，请由其他工作人员登录后登记。"),
+                )
             room.apply_entry(verb, {"item": item, **build_facts(room)})
         return option_ballots.get_spending_option_poll(room.state, item)
 

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime
+from functools import partial
 from uuid import UUID
 
 from django.db.models import QuerySet
@@ -20,6 +21,7 @@ from mulin.apps.deliberation.actions.resolutions import revoke_resolution
 from mulin.apps.deliberation.actions.room_transaction import RoomTransaction, room_transaction
 from mulin.apps.deliberation.models import Motion, Resolution
 from mulin.apps.deliberation.rules import speaking_queue, state, vote_counts
+from mulin.core.access.second_person import describe_second_person
 from mulin.core.events import SittingChanged
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings.actions.results import correct_agenda_item_result
@@ -34,18 +36,27 @@ ELECTION_KEYWORDS = ("选", "推荐", "推举", "提名", "担任", "聘", "罢�
 VOID_VOTE_REASON = "表决时在场人数不符，本次表决作废，下次会议重新审议。"
 
 
-def require_impartial_vote_counter(room: RoomTransaction, motion: state.Motion) -> None:
-    """Refuse a vote count from the motion's mover, a person recused from its item, or a candidate it names."""
+def _explain_bar_to_counting(room: RoomTransaction, motion: state.Motion, viewer: Viewer) -> str:
     locked = room.meeting_transaction
     recused_seats = {seat_id for seat_id, seat in locked.state.seats.items() if motion.item in seat.conflicts}
-    own_seats = list_meeting_sign_ins_of_logins(locked.meeting, [locked.writer.by.ref])
+    own_seats = list_meeting_sign_ins_of_logins(locked.meeting, [viewer.ref])
     if own_seats & {motion.mover, *recused_seats}:
-        raise Refusal(_("您是动议人或回避人员，不能登记票数。请由其他工作人员登录后登记。"))
+        return _("您是动议人或回避人员，不能登记票数。请由其他工作人员登录后登记。")
 
     subject = f"{locked.state.items[motion.item].title} {motion.text}"
     is_election = any(word in subject for word in ELECTION_KEYWORDS)
-    if is_election and any(name in subject for name in list_viewer_names(locked.writer.by)):
-        raise Refusal(_("您是本次表决的候选人，请由其他工作人员登录后登记票数。"))
+    if is_election and any(name in subject for name in list_viewer_names(viewer)):
+        return _("您是本次表决的候选人，请由其他工作人员登录后登记票数。")
+    return ""
+
+
+def require_impartial_vote_counter(room: RoomTransaction, motion: state.Motion) -> None:
+    """Refuse a vote count from the motion's mover, a person recused from its item, or a candidate it names."""
+    locked = room.meeting_transaction
+    explain_bar = partial(_explain_bar_to_counting, room, motion)
+    if reason := explain_bar(locked.writer.by):
+        counter = describe_second_person("meeting.call", locked.meeting.place_path, explain_bar)
+        raise Refusal(f"{reason} {counter}")
 
 
 def _list_unrevoked_resolutions(motion: UUID) -> QuerySet[Resolution]:

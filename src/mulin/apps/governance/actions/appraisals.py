@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from datetime import date, datetime, timedelta
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.governance.actions.numbered_records import open_governance_thread, save_governance_record
 from mulin.apps.governance.models import Rating, Review
+from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import end_group_membership, end_office_term
@@ -29,6 +30,13 @@ class EndsOffice(Refusal):
     """A refusal raised when the votes would end an office and nobody has confirmed the count."""
 
 
+def _is_among_appraised(viewer: Viewer, roll_entries: Iterable[Listed]) -> bool:
+    person_id = None
+    if viewer.person:
+        person_id = Person.objects.filter(uuid=viewer.person).values_list("pk", flat=True).first()
+    return any(ServingMember(entry.person, entry.name).is_same_person(person_id, viewer.name) for entry in roll_entries)
+
+
 def record_committee_ratings(
     *, number: str, votes: Mapping[Listed, Votes], by: Viewer, now: datetime, confirmed: bool = False, key: str = ""
 ) -> None:
@@ -42,15 +50,18 @@ def record_committee_ratings(
         review = _get_or_create_editable_appraisal(locked, day)
         require(set(votes) == set(meeting.roll.filter(capacity=Capacity.COMMITTEE)), _("请填写每位成员的评议票数。"))
 
-        recorder_id = None
-        if by.person:
-            recorder_id = Person.objects.filter(uuid=by.person).values_list("pk", flat=True).first()
+        require_second_person(
+            by,
+            "meeting.call",
+            meeting.place_path,
+            is_barred=lambda viewer: _is_among_appraised(viewer, votes),
+            why=_("被评议人不能登记票数，请由其他工作人员登记。"),
+        )
 
         review.ratings.all().delete()
         for roll_entry, (fit, fair, unfit) in votes.items():
             member = ServingMember(roll_entry.person, roll_entry.name)
             message_values = {"name": roll_entry.name, "n": review.present}
-            require(not member.is_same_person(recorder_id, by.name), _("被评议人不能登记票数，请由其他工作人员登记。"))
             require(
                 0 < fit + fair + unfit <= review.present,
                 _("%(name)s 的票数合计须在 1 至 %(n)s 之间，请重新清点。") % message_values,

@@ -20,8 +20,11 @@ from mulin.apps.press.actions.articles import (
     require_referenced_photos,
 )
 from mulin.apps.press.models import Article, Kind, Praise, Review, State
+from mulin.apps.press.queries.reviewers import choose_review_permission
 from mulin.apps.press.rules.blocks import list_article_text_lines
+from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal, require
 
@@ -48,6 +51,12 @@ def list_article_authors(article: Article) -> set[str]:
         *article.photos.values_list("by", flat=True),
         *article.unreviewed_by.split(),
     }
+
+
+def _lock_article_for_review(uuid: UUID, by: Viewer) -> Article:
+    article = lock_row_or_404(Article, "thread", "place", uuid=uuid)
+    gate.require_permission(by, choose_review_permission(article, by), article)
+    return article
 
 
 def _clear_pending_review(article: Article) -> None:
@@ -79,7 +88,7 @@ def publish_urgent_notice(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
 def confirm_published_article(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
     """Approve content that is already public: an urgent notice, a correction or a later photo."""
     with write_to_register(by=by, now=now) as writer:
-        article = lock_article(uuid, by, PUBLISH)
+        article = _lock_article_for_review(uuid, by)
         require(article.state == State.PUBLISHED and article.unreviewed_at, _("该文章无需补审，可能已由同事审核。"))
         require(by.ref not in article.unreviewed_by.split(), _("该文章由您撰写或发布，须由其他同事审核。"))
 
@@ -111,7 +120,7 @@ def return_article_to_writer(*, uuid: UUID, note: str, by: Viewer, now: datetime
 def approve_article(*, uuid: UUID, by: Viewer, now: datetime, on: datetime | None = None, note: str = "") -> Article:
     """Approve an article for publication now or at a later time; its authors may not approve it."""
     with write_to_register(by=by, now=now) as writer:
-        article = lock_article(uuid, by, PUBLISH)
+        article = _lock_article_for_review(uuid, by)
         if by.ref in list_article_authors(article):
             raise Refusal(_("您参与了该文章的撰写，须由其他同事审核发布。"))
         if article.kind == Kind.PRAISE and by.person:

@@ -11,6 +11,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.press.actions.issues import PUBLISH, _lock_unprinted_issue, request_new_newspaper_layout
 from mulin.apps.press.models.issues import Correction, Issue, Output
 from mulin.apps.press.queries import issues as queries
+from mulin.apps.press.queries.reviewers import choose_review_permission
 from mulin.apps.press.rules import editions, permits
 from mulin.core import gate, storage
 from mulin.core.exports.pdf_response import find_print_theme
@@ -77,13 +78,14 @@ def _require_newspaper_ready_to_print(issue: Issue, by: Viewer, now: datetime) -
 def publish_newspaper_issue(*, uuid: UUID, version: int, by: Viewer, now: datetime) -> Issue:
     """Publish an issue exactly as proofread; `version` is that of the proof the editor saw."""
     unlocked_issue = Issue.objects.select_related("place").get(uuid=uuid)
-    gate.require_permission(by, PUBLISH, unlocked_issue)
+    permission = choose_review_permission(unlocked_issue, by)
+    gate.require_permission(by, permission, unlocked_issue)
     large_print_pdf = render_large_print_edition(unlocked_issue, queries.build_masthead(unlocked_issue, now))
 
     with write_place_register_entries(
         unlocked_issue.place_path, kind=KIND, title=f"{unlocked_issue.name}", by=by, now=now, public=True
     ) as writer:
-        issue = _lock_unprinted_issue(uuid, by)
+        issue = _lock_unprinted_issue(uuid, by, permission)
         if issue.version != version:
             raise Changed(_("本期内容已被他人修改，请查看最新版面后再出版。"))
 

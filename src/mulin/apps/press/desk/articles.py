@@ -21,6 +21,7 @@ from mulin.apps.press.desk.editor import edit_article_draft, get_staff_article_o
 from mulin.apps.press.forms.articles import PraiseConsentForm, PublishForm, ReviewNoteForm, WithdrawalReasonForm
 from mulin.apps.press.models import Article, Kind, Review, Revision, State
 from mulin.apps.press.queries import article_display, drafts
+from mulin.apps.press.queries.reviewers import choose_review_permission
 from mulin.core.gate import Viewer
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
@@ -120,7 +121,7 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
     viewer = request.viewer
     state = article.state
     action_kwargs: dict[str, Any] = {"uuid": article.uuid, "by": viewer, "now": timezone.now()}
-    may_publish = viewer.can(PUBLISH, article.place_path)
+    may_publish = viewer.can(choose_review_permission(article, viewer), article.place_path)
     may_review = (
         may_publish and state == State.REVIEW and viewer.ref not in article_review.list_article_authors(article)
     )
@@ -189,6 +190,8 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
             offered=may_confirm,
             note=_("内容已公开。如发现错误，请更正或撤稿。"),
         )
+
+    if viewer.can(PUBLISH, article.place_path):
         actions["withdraw"] = Action(
             _("撤稿"),
             lambda form: article_review.withdraw_article(**form.cleaned_data, **action_kwargs),

@@ -18,6 +18,7 @@ from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.apps.press.actions import issue_publishing, permits, photos
 from mulin.apps.press.actions import issues as actions
+from mulin.apps.press.actions.articles import WRITE
 from mulin.apps.press.actions.issues import JOB, PUBLISH
 from mulin.apps.press.desk.articles import LAYOUT
 from mulin.apps.press.forms.issues import IssueCorrectionForm, IssueSettingsForm, NewIssueForm, PrintIssueForm, SlotForm
@@ -211,6 +212,7 @@ def _build_issue_staff_page(issue: Issue) -> Record:
 def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"uuid": issue.uuid, "by": request.viewer, "now": timezone.now()}
     is_printed = issue.printed_at is not None
+    own_rewrites = issue.slots.filter(written_by=request.viewer.ref).exclude(stands=None)
     settings_form = partial(
         IssueSettingsForm, initial={name: getattr(issue, name) for name in ("name", "motto", "day", "pages", "leaflet")}
     )
@@ -236,7 +238,7 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
                 version=form.cleaned_data["version"] or 0, **action_kwargs
             ),
             partial(PrintIssueForm, initial={"version": issue.version}),
-            offered=issue.state == Issue.State.PROOF,
+            offered=issue.state == Issue.State.PROOF and not own_rewrites.exists(),
             note=f"{audience_note} {undo_note}",
             icon="newspaper",
             success=published_message,
@@ -289,7 +291,18 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
     }
 
 
-@declare_page_access(verb=PUBLISH, post=True)
+def _serve_proof_to_colleague(request: Request, issue: Issue, print_action: Action) -> HttpResponse:
+    """Serve a proof that the secretary rewrote to a worker, who may only read it and print it."""
+
+    def print_and_leave(form: PrintIssueForm) -> str:
+        print_action.run(form)
+        return reverse("press:issue", args=[issue.place.code, issue.number])
+
+    record = replace(_build_issue_staff_page(issue), parent=None)
+    return serve_record(request, record, {"print": replace(print_action, run=print_and_leave)}, next_step="print")
+
+
+@declare_page_access(verb=WRITE, post=True)
 def show_issue_record(request: Request, uuid: UUID) -> HttpResponse:
     """Show staff a newspaper issue's pages and pieces, and answer the browser's polling during layout."""
     issue = _get_staff_issue_or_404(request, uuid)
@@ -301,6 +314,9 @@ def show_issue_record(request: Request, uuid: UUID) -> HttpResponse:
         return response
 
     issue_actions = _build_issue_actions(request, issue)
+    if not request.viewer.can(PUBLISH, issue.place_path):
+        return _serve_proof_to_colleague(request, issue, issue_actions["print"])
+
     links = [Link(_("出版许可"), reverse("press:permits"), "shield-check")]
     public_link = None
     if issue.printed_at:
@@ -320,7 +336,7 @@ def show_issue_record(request: Request, uuid: UUID) -> HttpResponse:
     return serve_record(request, _build_issue_staff_page(issue), issue_actions, next_step=next_step, links=links)
 
 
-@declare_page_access(verb=PUBLISH)
+@declare_page_access(verb=WRITE)
 def show_proof_page_image(request: Request, uuid: UUID, number: int) -> HttpResponse:
     """Serve one page of an issue to staff as a JPEG."""
     page = _get_staff_issue_or_404(request, uuid).pictures.filter(number=number).first()

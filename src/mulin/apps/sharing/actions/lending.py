@@ -29,6 +29,7 @@ from mulin.apps.sharing.rules.lending_terms import LendingTerms, get_requested_l
 from mulin.core.dates import end_of_day, start_of_day, to_act_moment, to_deadline_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
+from mulin.core.people.rules.own_record import is_own_record
 from mulin.core.people.rules.presence import describe_departure, has_departed
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.open_days import OpenDays
@@ -223,6 +224,10 @@ def lend_copy(
             open_loans = _list_item_and_borrower_loans(copy.item, person)
 
         lent_at = _compute_lending_time(copy, on, now)
+        if not copy.item.is_book and is_own_record(person, by):
+            reservation = _find_due_reservation(copy.item, person, open_loans, lent_at)  # somebody else agreed to it
+            require(reservation, _("不能为本人办理借出，请由其他管理员或社工办理。"))
+
         lend_result = _check_out_copy(
             copy, person, station, open_loans, now, lent_at=lent_at, override=override, condition_note=condition_note
         )

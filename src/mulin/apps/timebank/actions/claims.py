@@ -1,4 +1,4 @@
-"""Crediting confirmed help to an account, once somebody uninvolved has approved it."""
+"""Crediting confirmed help to an account, once a second person has approved it."""
 
 from __future__ import annotations
 
@@ -20,18 +20,20 @@ from mulin.apps.timebank.actions.accounts import (
     require_uninvolved_worker,
 )
 from mulin.apps.timebank.actions.corrections import correct_help_people, correct_help_times, require_may_end_objection
-from mulin.apps.timebank.actions.helping import lock_help_session, require_no_objection
+from mulin.apps.timebank.actions.helping import confirm_help, lock_help_session, require_no_objection
 from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.models.helps import ENTERED_AFTERWARDS
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants, strip_ref_prefix
 from mulin.apps.timebank.rules.refusal_text import describe_ledger_refusal
 from mulin.core import gate
+from mulin.core.access.viewers import get_viewer_by_ref
 from mulin.core.dates import to_local_date
 from mulin.core.events import HelpConfirmed, HelpGiven
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.people.queries.act_places import Act, locate_acts
 from mulin.core.places.queries import get_community_path
+from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.locking import bulk_save_locked_rows
 from mulin.core.refusals import Refusal, require
 from mulin.engines.ledger import Command, Policy, Refused, Result, Visit, creditable, in_force
@@ -54,7 +56,7 @@ State = Help.State
 _LONGEST_REASON = 200
 
 
-def _build_confirmed_help(visit: HelpGiven, person_ids: dict[str, int]) -> Help:
+def _build_confirmed_help(visit: HelpGiven, person_ids: dict[str, int], now: datetime) -> Help:
     return Help(
         uuid=visit.help,
         state=State.CONFIRMED,
@@ -71,6 +73,7 @@ def _build_confirmed_help(visit: HelpGiven, person_ids: dict[str, int]) -> Help:
         recorder=strip_ref_prefix(visit.recorder),
         confirmer=strip_ref_prefix(visit.confirmer),
         arranger=strip_ref_prefix(visit.arranger),
+        recorded_at=now if visit.unbooked else None,
         unbooked=visit.unbooked,
         late_why=ENTERED_AFTERWARDS if visit.unbooked else "",
     )
@@ -131,12 +134,28 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
 
     visits = [visit for visit in event.given if visit.helper in person_ids]
     Help.objects.bulk_create(
-        _build_confirmed_help(visit, person_ids) for visit in visits if visit.help not in stored_uuids
+        _build_confirmed_help(visit, person_ids, event.at) for visit in visits if visit.help not in stored_uuids
     )
 
     repeated_visits = {visit.help: visit for visit in visits if visit.help in stored_uuids}
     if repeated_visits:
         _reconfirm_stored_help(repeated_visits, person_ids)
+
+    if event.approver and visits:
+        _approve_as_confirmer(visits, get_viewer_by_ref(event.approver, today=to_local_date(event.at)), event.at)
+
+
+def _approve_as_confirmer(visits: Sequence[HelpGiven], confirmer: Viewer, now: datetime) -> None:
+    """Credit the visits that their confirmer may approve; the others stay in the queue."""
+    switches = get_feature_switches()
+    uuids = [
+        UUID(visit.help)
+        for visit in visits
+        if confirmer.can(MANAGE_HOURS_PERMISSION, visit.place_path)
+        and switches.is_enabled_for("hours.approve", confirmer, visit.place_path)
+    ]
+    if uuids:
+        approve_help_batch(uuids=uuids, by=confirmer, now=now)
 
 
 def build_help_evidence_for_ledger(help_session: Help) -> Visit:
@@ -182,7 +201,7 @@ def compute_earned_minutes(help_session: Help, policies: tuple[Policy, ...] | No
 
 
 def list_help_participants(help_session: Help) -> set[Person | str | None]:
-    """Return everybody who took part in a session of help and therefore must not approve it."""
+    """Return everybody who took part in a session of help and therefore must not audit it."""
     return {
         help_session.helper,
         help_session.served,
@@ -193,9 +212,21 @@ def list_help_participants(help_session: Help) -> set[Person | str | None]:
     }
 
 
-def _require_uninvolved_approver(help_session: Help, by: Viewer, *also_involved: str) -> None:
+def is_barred_from_approving(help_session: Help, viewer: Viewer) -> bool:
+    """Return whether the viewer must leave the approval of help, or the audit of held hours, to somebody else."""
+    if help_session.state == State.HELD:
+        return is_viewer_among_participants(viewer, list_help_participants(help_session) | {help_session.approver})
+
+    barred = {help_session.helper, help_session.served, help_session.recorder}
+    # A worker issues residents' cards, so a helper's own record is no check on the worker who arranged the help.
+    if help_session.helper and help_session.recorder == str(help_session.helper.uuid):
+        barred |= {help_session.arranger, *help_session.earlier.split()}
+    return is_viewer_among_participants(viewer, barred)
+
+
+def _require_uninvolved_approver(help_session: Help, by: Viewer) -> None:
     require_no_objection(help_session)
-    if is_viewer_among_participants(by, list_help_participants(help_session) | set(also_involved)):
+    if is_barred_from_approving(help_session, by):
         raise Refusal(_("您参与过该服务的安排、提供、登记或确认，请交由其他同事审核。"))
 
 
@@ -288,14 +319,30 @@ def approve_help(*, row: Help, by: Viewer, now: datetime, issue_new_hours: bool 
     return row
 
 
-def approve_help_batch(*, uuids: Sequence[UUID], by: Viewer, now: datetime) -> list[tuple[Help, str]]:
+def _confirm_help_batch(uuids: Sequence[UUID], by: Viewer, now: datetime) -> list[tuple[Help, str]]:
+    refusals = []
+    given_sessions = Help.objects.filter(uuid__in=uuids, state=State.GIVEN).select_related("helper", "served")
+    for help_session in given_sessions.order_by("ended", "pk"):
+        try:
+            confirm_help(row=help_session, by=by, now=now)
+        except Refusal as refusal:
+            refusals.append((help_session, str(refusal)))
+    return refusals
+
+
+def approve_help_batch(
+    *, uuids: Sequence[UUID], by: Viewer, now: datetime, confirms: bool = False
+) -> list[tuple[Help, str]]:
     """Approve sessions of help in the order they were given; return those refused, each with the reason.
 
-    Help that is unconfirmed or already decided is skipped.
+    Help that is already decided is skipped. So is unconfirmed help, unless the actor also `confirms` it.
     """
     refusals: list[tuple[Help, str]] = []
     pending_credits: list[tuple[Help, Command]] = []
     with transaction.atomic():
+        if confirms:
+            refusals += _confirm_help_batch(uuids, by, now)
+
         locked_sessions = (
             Help.objects.select_for_update(of=("self",)).select_related("helper", "served").order_by("ended", "pk")
         )
@@ -343,7 +390,7 @@ def review_help_on_hold(*, row: Help, accept: bool, by: Viewer, now: datetime) -
         if row.state != State.HELD:
             return row
 
-        _require_uninvolved_approver(row, by, row.approver)
+        _require_uninvolved_approver(row, by)
         verdict = "yes" if accept else "no"
         command = Command(
             key=f"{row.key}:{verdict}",

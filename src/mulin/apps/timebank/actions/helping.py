@@ -186,7 +186,7 @@ def schedule_help_session(
         if rescheduled_uuid:
             notices.notify_help_called_off(row, now, by=by)
 
-        # Nobody who has arranged this help may approve its hours, so the previous arranger is kept on record.
+        # Nobody who has arranged this help may audit its hours, so the previous arranger is kept on record.
         row.remember_participants(row.arranger)
         row.arranger = get_actor_ledger_id(by)
         row.risky = plan.risky

@@ -1,4 +1,4 @@
-"""Entering hours that were given without a booking. Others still confirm and approve them before they count."""
+"""Entering hours that were given without a booking. They count once a second person confirms them."""
 
 from __future__ import annotations
 

@@ -6,6 +6,7 @@ from functools import partial
 from typing import Any
 from uuid import UUID
 
+from django.db import transaction
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -32,9 +33,11 @@ from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.day_corrections import mark_late_entry
+from mulin.core.refusals import catch_refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
+    BulkAction,
     Cell,
     ChoiceFilter,
     Column,
@@ -53,7 +56,18 @@ from mulin.core.workbench import (
 State = Application.State
 
 
-@declare_page_access(verb=MANAGE_HOURS_PERMISSION)
+def _build_bulk_approval_action(request: Request, ticked: list[Application]) -> Action:
+    @transaction.atomic
+    def approve_applications(_form: object) -> None:
+        for application in ticked:
+            with catch_refusal() as attempt:
+                applications.approve_card_application(row=application, by=request.viewer, now=timezone.now())
+            require(not attempt.refusal, _("%(name)s：%(why)s") % {"name": application.person.name, "why": attempt.why})
+
+    return Action(_("批量审核通过"), approve_applications)
+
+
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def list_card_applications(request: Request) -> HttpResponse:
     """List the pending card applications, oldest first, or the decided ones, latest first."""
     viewer = request.viewer
@@ -101,6 +115,8 @@ def list_card_applications(request: Request) -> HttpResponse:
             Column(_("申请日期"), lambda application: to_local_date(application.asked_at), sort="asked_at"),
             Column(_("状态"), lambda application: build_state_label_cell(APPLICATION_STATES, application.state)),
         ],
+        key="" if shows_decided else "uuid",
+        bulk={"agree": BulkAction(_("批量审核通过"), partial(_build_bulk_approval_action, request), icon="check")},
         export=Export(
             lambda rows: Disclosure(
                 iter_column_uuids(rows, "person__uuid"), field="hours", purpose=gettext_noop("导出卡上的申请")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import Counter
+from collections import Counter, defaultdict
 from functools import partial
 from typing import Any
 
@@ -16,9 +16,10 @@ from django.utils.translation import gettext_lazy, gettext_noop, ngettext
 
 from mulin.apps.timebank.actions import claims, helping
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
+from mulin.apps.timebank.desk.hours_sheet import build_hours_sheet_action
 from mulin.apps.timebank.desk.labels import HELP_STATES, build_help_state_cell, build_timebank_link, with_staff_labels
 from mulin.apps.timebank.desk.past_help import build_past_help_action
-from mulin.apps.timebank.forms.helps import HelpTimesForm, PlanHelpForm
+from mulin.apps.timebank.forms.helps import HelpTimesForm, PlanHelpForm, RejectHelpForm
 from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.queries import helps
 from mulin.apps.timebank.queries.cards import select_cards_to_close
@@ -77,36 +78,66 @@ def _build_help_start_time_cell(help_session: Help) -> Cell:
     return Cell(help_session.planned_from or "")
 
 
+def approve_and_report(request: Request, help_sessions: list[Help]) -> None:
+    """Confirm and approve help in one step, and tell the user what became of it."""
+    uuids = [help_session.uuid for help_session in help_sessions]
+    refusals = claims.approve_help_batch(uuids=uuids, by=request.viewer, now=timezone.now(), confirms=True)
+    sides_by_reason = defaultdict(list)
+    for help_session, reason in refusals:
+        sides_by_reason[reason].append(format_helper_and_recipient(help_session))
+    for reason, sides in sides_by_reason.items():
+        messages.warning(request, _("%(name)s：%(why)s") % {"name": _("、").join(sides), "why": reason})
+
+    state_counts = Counter(Help.objects.filter(uuid__in=uuids).values_list("state", flat=True))
+    if credited_count := state_counts[State.CREDITED]:
+        message = ngettext("已审核通过并入账 %(n)s 条。", "已审核通过并入账 %(n)s 条。", credited_count)
+        messages.success(request, message % {"n": credited_count})
+
+    if held_count := state_counts[State.HELD]:
+        message = ngettext("%(n)s 条须由其他同事复核。", "%(n)s 条须由其他同事复核。", held_count)
+        messages.warning(request, message % {"n": held_count})
+
+
 def _build_bulk_approval_action(request: Request, ticked: list[Help]) -> Action:
-    def approve_selected_help(_form: object) -> None:
-        uuids = [help_session.uuid for help_session in ticked]
-        refusals = claims.approve_help_batch(uuids=uuids, by=request.viewer, now=timezone.now())
-        for help_session, reason in refusals:
-            sides = format_helper_and_recipient(help_session)
-            messages.warning(request, _("%(name)s：%(why)s") % {"name": sides, "why": reason})
+    note = _("您将以本人名义确认所选服务属实，时长随即入账。您本人登记、提供或接受的服务会被跳过。")
+    return Action(_("批量审核通过"), lambda _form: approve_and_report(request, ticked), note=note, success="")
 
-        state_counts = Counter(Help.objects.filter(uuid__in=uuids).values_list("state", flat=True))
-        if credited_count := state_counts[State.CREDITED]:
-            messages.success(
-                request,
-                ngettext("已审核通过并入账 %(n)s 条。", "已审核通过并入账 %(n)s 条。", credited_count)
-                % {"n": credited_count},
-            )
 
-        if held_count := state_counts[State.HELD]:
-            messages.warning(
-                request,
-                ngettext("%(n)s 条须由其他同事复核。", "%(n)s 条须由其他同事复核。", held_count) % {"n": held_count},
-            )
+def _build_bulk_audit_action(viewer: Viewer, ticked: list[Help]) -> Action:
+    @transaction.atomic
+    def accept_held_hours(_form: object) -> None:
+        for help_session in ticked:
+            claims.review_help_on_hold(row=help_session, accept=True, by=viewer, now=timezone.now())
 
-    note = _("时长将记入志愿者的储蓄卡。系统会跳过您参与过的记录，并将异常记录转为待复核。")
-    return Action(_("批量审核通过"), approve_selected_help, note=note, success="")
+    return Action(_("复核通过"), accept_held_hours, note=_("时长将记入志愿者的储蓄卡。入账后如发现有误，须办理更正。"))
+
+
+def _build_bulk_rejection_action(viewer: Viewer, ticked: list[Help]) -> Action:
+    @transaction.atomic
+    def reject_selected_help(form: RejectHelpForm) -> None:
+        for help_session in ticked:
+            claims.reject_help(row=help_session, reason=form.cleaned_data["why"], by=viewer, now=timezone.now())
+
+    note = _("本次服务不计时长，并通知志愿者。")
+    return Action(_("审核不通过"), reject_selected_help, with_staff_labels(RejectHelpForm), note=note)
+
+
+def _build_bulk_actions(request: Request, state: str) -> dict[str, BulkAction]:
+    if state == State.HELD:
+        return {"right": BulkAction(_("复核通过"), partial(_build_bulk_audit_action, request.viewer), icon="check")}
+    return {
+        "approve": BulkAction(_("批量审核通过"), partial(_build_bulk_approval_action, request), icon="check"),
+        "refuse": BulkAction(_("审核不通过"), partial(_build_bulk_rejection_action, request.viewer), icon="circle-x"),
+    }
 
 
 def _list_state_tabs(viewer: Viewer, requested_state: str) -> list[ListTab]:
     """Return a counted tab for each queue, then the tabs of finished help and of everything."""
+    counts = helps.count_help_records_by_queue(viewer)
+    counts[State.CONFIRMED] += counts.pop(State.GIVEN)
+
     tabs = []
-    for code, count in helps.count_help_records_by_queue(viewer).items():
+    for code, count in counts.items():
         if code == helps.DISPUTED and not count:
             continue
         label, _style = HELP_STATES[code]
@@ -133,6 +164,9 @@ def list_help_records(request: Request) -> HttpResponse:
     tabs = _list_state_tabs(viewer, requested_state)
     if state == EVERYTHING:
         listed_sessions = visible_sessions.order_by("-asked_at", "-pk")
+    elif state == State.CONFIRMED:
+        unapproved_sessions = visible_sessions.filter(state__in=helps.UNAPPROVED_STATES, objected_at=None)
+        listed_sessions = unapproved_sessions.order_by("planned_from", "asked_at", "pk")
     else:
         listed_sessions = helps.select_help_records_in_state(viewer, state)
 
@@ -166,9 +200,9 @@ def list_help_records(request: Request) -> HttpResponse:
             ),
             Column(_("状态"), build_help_state_cell),
         ],
-        key="uuid" if state == State.CONFIRMED else "",  # without a key, rows cannot be ticked for approval
+        key="uuid" if state in {*helps.UNAPPROVED_STATES, State.HELD} else "",  # without a key, no row can be ticked
         tick_name="row",
-        bulk={"approve": BulkAction(_("批量审核通过"), partial(_build_bulk_approval_action, request), icon="check")},
+        bulk=_build_bulk_actions(request, state),
         default_post="approve",
         urgent=lambda help_session: help_session.objected_at is not None,
         export=Export(
@@ -179,7 +213,7 @@ def list_help_records(request: Request) -> HttpResponse:
             ),
             export_help_rows,
         ),
-        actions={"past": build_past_help_action(request)},
+        actions={"past": build_past_help_action(request), "sheet": build_hours_sheet_action(request)},
         primary=Link(_("安排服务"), reverse("timebank:plan"), "plus"),
     )
 

@@ -21,7 +21,7 @@ from django.utils.translation import gettext_lazy, pgettext
 from mulin.apps.timebank import paper
 from mulin.apps.timebank.actions import claims, corrections, helping, objections
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
-from mulin.apps.timebank.desk.help_list import format_helper_and_recipient
+from mulin.apps.timebank.desk.help_list import approve_and_report, format_helper_and_recipient
 from mulin.apps.timebank.desk.labels import HELP_STATES, build_help_state_cell, build_timebank_link, with_staff_labels
 from mulin.apps.timebank.forms.helps import (
     CounterObjectionForm,
@@ -39,6 +39,7 @@ from mulin.apps.timebank.rules.participants import is_viewer_among_participants
 from mulin.core import gate
 from mulin.core.access import actor_names
 from mulin.core.access.participants import resolve_participant_field
+from mulin.core.access.second_person import describe_second_person
 from mulin.core.dates import drop_unknown_time, to_act_moment, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.forms.person_field import resolve_person_field
@@ -162,8 +163,7 @@ def _is_barred_from_next_step(help_session: Help, viewer: Viewer) -> bool:
         return is_viewer_among_participants(viewer, parties | {help_session.recorder})
 
     if help_session.state in {State.CONFIRMED, State.HELD}:
-        participants = claims.list_help_participants(help_session) | {help_session.approver}
-        return is_viewer_among_participants(viewer, participants)
+        return claims.is_barred_from_approving(help_session, viewer)
 
     return False
 
@@ -202,6 +202,10 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
         message = _("已保存。") if help_session.state == State.PLANNED else _("该服务单已登记过，未重复记录。")
         messages.success(request, message)
 
+    def confirm_and_credit() -> None:
+        helping.confirm_help(**action_kwargs)
+        approve_and_report(request, [help_session])
+
     def approve_and_flash_result(*, issue_new_hours: bool) -> None:
         if help_session.state in {State.CREDITED, State.HELD}:
             messages.success(request, _("该记录已审核过，未重复入账。"))
@@ -225,10 +229,11 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
         ),
         "confirm": Action(
             _("确认服务属实"),
-            lambda _form: helping.confirm_help(**action_kwargs),
+            lambda _form: confirm_and_credit(),
             offered=may_vouch and state == State.GIVEN,
             icon="check",
-            note=_("请先向服务对象核实。确认后由其他同事审核。"),
+            note=_("请先向服务对象核实。确认后时长随即入账。"),
+            success="",
         ),
         "approve": Action(
             _("审核通过"),
@@ -379,6 +384,12 @@ def _build_help_record_page_context(help_session: Help, viewer: Viewer) -> dict[
         "where": get_community_title(help_session.place_path),
         "worth": claims.compute_earned_minutes(help_session) if help_session.state == State.CONFIRMED else None,
         "had_part": _is_barred_from_next_step(help_session, viewer),
+        "second_person": partial(
+            describe_second_person,
+            MANAGE_HOURS_PERMISSION,
+            help_session.place_path,
+            partial(_is_barred_from_next_step, help_session),
+        ),
         "before": earlier_sessions,
         "history": partial(_list_help_timeline, help_session),
     }

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from datetime import datetime
+from collections.abc import Sequence
+from datetime import date, datetime
 from functools import partial
 from typing import Any
 
 from django import forms
+from django.contrib import messages
 from django.db import transaction
 from django.urls import reverse
 from django.utils import timezone
@@ -14,13 +16,16 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
+from mulin.apps.timebank.actions.claims import is_barred_from_approving
 from mulin.apps.timebank.actions.past_help import PastHelp, record_past_help
 from mulin.apps.timebank.models import Help, Service
 from mulin.core.access.participants import ParticipantQuestions
+from mulin.core.access.second_person import describe_second_person
 from mulin.core.dates import ZONE
 from mulin.core.forms.fields import ClockField, DayField, TokenForm, read_sent_day
 from mulin.core.gate import Viewer
 from mulin.core.people.forms.person_field import PersonField, resolve_person_field
+from mulin.core.people.models import Person
 from mulin.core.people.queries.act_places import Act, locate_acts, locate_permitted_act
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import require
@@ -56,12 +61,30 @@ class PastHelpForm(TokenForm):
             self, "helpers", viewer, on=read_sent_day(self["day"]), with_moved=True
         )
 
-    def choose_community_path(self, viewer: Viewer) -> str:
-        """Return where help without a recipient was given: where its first helper then lived, or the worker is."""
-        acts = [Act(person.pk, self.cleaned_data["day"]) for _entry, person in self.questions.list_people() if person]
-        paths = [home.path for home in locate_acts(acts).values() if viewer.can(MANAGE_HOURS_PERMISSION, home.path)]
-        paths += [grant.path for grant in viewer.grants if grant.verb == MANAGE_HOURS_PERMISSION]
-        return get_community_path(paths[0])
+
+def locate_past_help(helpers: ParticipantQuestions, recipient: Person | None, day: date, viewer: Viewer) -> str:
+    """Return where help was given: at its recipient's, else where its first helper then lived, or the worker is."""
+    if recipient:
+        return locate_permitted_act(recipient, day, MANAGE_HOURS_PERMISSION, viewer).path
+
+    acts = [Act(person.pk, day) for _entry, person in helpers.list_people() if person]
+    paths = [home.path for home in locate_acts(acts).values() if viewer.can(MANAGE_HOURS_PERMISSION, home.path)]
+    paths += [grant.path for grant in viewer.grants if grant.verb == MANAGE_HOURS_PERMISSION]
+    return get_community_path(paths[0])
+
+
+def report_recorded_help(request: Request, help_sessions: Sequence[Help]) -> None:
+    """Tell the user how many records now wait, and for whom."""
+    if not help_sessions:  # the form was sent twice
+        return
+
+    second_person = describe_second_person(
+        MANAGE_HOURS_PERMISSION,
+        help_sessions[0].place_path,
+        lambda colleague: all(is_barred_from_approving(help_session, colleague) for help_session in help_sessions),
+    )
+    message = _("已登记 %(n)s 条，待审核。%(who)s")
+    messages.success(request, message % {"n": len(help_sessions), "who": second_person})
 
 
 def build_past_help_action(request: Request) -> Action:
@@ -72,10 +95,7 @@ def build_past_help_action(request: Request) -> Action:
     def save_past_help(form: PastHelpForm) -> str:
         cleaned = form.cleaned_data
         recipient = resolve_person_field(form, "recipient", viewer) if cleaned["recipient"] else None
-        if recipient:
-            place_path = locate_permitted_act(recipient, cleaned["day"], MANAGE_HOURS_PERMISSION, viewer).path
-        else:
-            place_path = form.choose_community_path(viewer)
+        place_path = locate_past_help(form.questions, recipient, cleaned["day"], viewer)
 
         helpers = form.questions.get_or_create_people(place_path)
         require(helpers, _("请填写志愿者姓名。"))
@@ -88,15 +108,15 @@ def build_past_help_action(request: Request) -> Action:
             place_path=place_path,
             recipient=recipient,
         )
-        record_past_help(past=past, by=viewer, now=timezone.now(), key=cleaned["key"])
-        return reverse("timebank:desk", query={"state": Help.State.GIVEN})
+        report_recorded_help(request, record_past_help(past=past, by=viewer, now=timezone.now(), key=cleaned["key"]))
+        return reverse("timebank:desk")
 
     return Action(
         _("补记时长"),
         save_past_help,
         partial(PastHelpForm, viewer=viewer),
-        note=_("由同事确认并审核后，才记入爱心储蓄卡。"),
-        success=_("已登记，待同事确认。"),
+        note=_("由一位同事审核后入账，没有储蓄卡的自动开卡。"),
+        success="",
         button=_("保存"),
         icon="pencil-line",
     )

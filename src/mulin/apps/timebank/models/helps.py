@@ -61,10 +61,10 @@ class Help(models.Model):
     """One instance of help between neighbours: requested or offered, planned, given, confirmed, approved.
 
     `uuid` is its key in the ledger: printed on the slip, it earns once however often it is entered.
-    `recorder`, `confirmer` and `approver` are references (a person's or a login's uuid), so that nobody holds
-    two of these roles. With `from_card` the recipient pays with saved hours; otherwise new hours are issued.
+    `recorder`, `confirmer` and `approver` are references (a person's or a login's uuid), so that the recorder
+    is neither other. With `from_card` the recipient pays with saved hours; otherwise new hours are issued.
     `home_path` is the helper's community on the day of the help. `arranger` planned it; `earlier` keeps the
-    references of those whose plan or record was replaced, because they must not approve it either.
+    references of those whose plan or record was replaced, because they must not audit it.
     """
 
     class State(models.TextChoices):
@@ -154,7 +154,7 @@ class Help(models.Model):
         return str(_("点名册已更正，核查中") if self.is_denied_by_attendance else _("服务对象有异议，核查中"))
 
     def remember_participants(self, *refs: str) -> None:
-        """Keep the help record's earlier participants before they are overwritten, so that they cannot approve it."""
+        """Keep the help record's earlier participants before they are overwritten, so that they cannot audit it."""
         self.earlier = " ".join(sorted({*self.earlier.split(), *refs} - {""}))
 
     @property

@@ -18,6 +18,7 @@ State = Help.State
 DISPUTED = "disputed"  # a queue, not a state: a help keeps its state while an objection is looked into
 # The queues of the staff list, the most urgent first.
 WORK_QUEUES = (DISPUTED, State.CONFIRMED, State.HELD, State.GIVEN, State.ASKED, State.OFFERED, State.PLANNED)
+UNAPPROVED_STATES = (State.GIVEN, State.CONFIRMED)  # one step of a second person credits either
 CREDITED_MINUTES = Case(When(state=State.CREDITED, then=F("minutes")), default=0, output_field=IntegerField())
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from django.contrib import messages
 from django.db.models import prefetch_related_objects
 from django.http import Http404, HttpResponse
@@ -24,7 +26,7 @@ from mulin.apps.voice.models import CallRequest, Evaluation, Matter, Voice
 from mulin.apps.voice.queries import history, voices
 from mulin.apps.voice.queries.call_list import find_voice_from_todays_call_list, list_speakers_callable_now
 from mulin.apps.voice.queries.calling import find_departed_speaker, find_reason_not_to_call
-from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up
+from mulin.apps.voice.queries.conflicts_of_interest import describe_caller, list_voices_for_follow_up
 from mulin.apps.voice.queries.matters import ROWS, list_linked_voices
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
 from mulin.apps.voice.queries.voices import build_speaker_page
@@ -173,6 +175,7 @@ def _build_follow_up_context(
         "own": speaker_page,  # the voice and its matter, as on the speaker's own page
         "has_departed": find_departed_speaker(voice) is not None,
         "barred": has_conflict_of_interest,
+        "caller": partial(describe_caller, matter, [voice]) if matter else "",
         "asks": asks_for_evaluation,
         "takes_earlier_call": takes_earlier_call,
         "work": history.sort_newest_first(history.build_entry_timeline(work_lines)),

@@ -14,10 +14,12 @@ from typing import NamedTuple
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
-from mulin.apps.voice.models import Matter
+from mulin.apps.voice.models import Matter, VoiceLink
+from mulin.apps.voice.queries.conflicts_of_interest import describe_caller
 from mulin.apps.voice.queries.public_steps import PublicStep
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.queries.timeline import HistoryLine
+from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
 from mulin.apps.voice.rules.matter import JUDGING, Outcome, Phase
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
@@ -270,6 +272,15 @@ def _describe_final_outcome(matter: Matter) -> str:
     }[Outcome(matter.outcome)]
 
 
+def _describe_other_caller(matter: Matter, viewer: Viewer) -> str:
+    if not viewer.can("voice.judge", matter.place_path):
+        return ""
+
+    linked_ids = VoiceLink.objects.filter(matter=matter, undone_at=None).values("voice")
+    voices = list(list_voices_awaiting_evaluation(viewer).filter(pk__in=linked_ids))
+    return describe_caller(matter, voices) if voices else ""
+
+
 def compute_matter_next_step(
     matter: Matter, viewer: Viewer, actions: Mapping[str, Action], now: datetime, *, rings: bool
 ) -> NextStep:
@@ -282,7 +293,8 @@ def compute_matter_next_step(
         day = {"day": format_deadline(matter.window_ends)}
         if rings:
             return NextStep(_("请在 %(day)s 前回访反映人，确认是否解决。") % day, FOLLOW_UP, is_viewers_turn=True)
-        return NextStep(_("等待反映人在 %(day)s 前评价。回访须由未参与登记和办理的同事进行。") % day)
+        waiting = _("等待反映人在 %(day)s 前评价。回访须由未参与登记和办理的同事进行。") % day
+        return NextStep(f"{waiting} {_describe_other_caller(matter, viewer)}".strip())
 
     pending_step = _find_next_step_for_request(matter, viewer, offered)
     if pending_step is None:

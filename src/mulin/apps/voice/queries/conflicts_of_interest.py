@@ -8,6 +8,7 @@ from collections.abc import Sequence
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import matter as rules
 from mulin.core.access.queries import list_employing_units, list_login_actor_references
+from mulin.core.access.second_person import describe_second_person
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -102,3 +103,14 @@ def list_voices_for_follow_up(by: Viewer, matter: Matter, voices: Sequence[Voice
     if state is None or is_viewer_in_responsible_unit(by, matter, state):
         return []
     return allowed_voices
+
+
+def describe_caller(matter: Matter, voices: Sequence[Voice]) -> str:
+    """Return a sentence that names who can record the evaluation of any of these voices."""
+    state = rules.compute_matter_state_from_entries(load_thread_entries(matter.thread))
+
+    def is_barred(viewer: Viewer) -> bool:
+        recorded_all = all(_was_recorded_for_somebody_else(voice, viewer) for voice in voices)
+        return recorded_all or state is None or is_viewer_in_responsible_unit(viewer, matter, state)
+
+    return describe_second_person("voice.judge", matter.place_path, is_barred)

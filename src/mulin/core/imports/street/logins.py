@@ -34,7 +34,8 @@ from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped
 
 UNIT = "unit"  # may stand in the role column, but is not a role
-COMMUNITY_ROLES = frozenset({"worker", "secretary"})  # an empty cell must not open the whole street to them
+# An empty cell must not open the whole street to these.
+COMMUNITY_ROLES = frozenset({"worker", "secretary", "supervisor"})
 OWN_BODIES = frozenset({GroupKind.COMMITTEE, GroupKind.BRANCH, GroupKind.OFFICE})
 _ROLE_SYNONYMS = {
     "accountant": ("Collective's accountant",),

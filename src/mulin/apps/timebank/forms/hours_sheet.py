@@ -1,0 +1,143 @@
+"""The form for a sheet of hours, on which every row has its own helper and times."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from datetime import date, datetime, timedelta
+from functools import partial
+from typing import Any
+
+from django.utils import timezone
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, override, pgettext_lazy
+
+from mulin.apps.timebank.models import Service
+from mulin.core import parsing
+from mulin.core.access.participants import ParticipantQuestions
+from mulin.core.dates import ZONE
+from mulin.core.gate import Viewer
+from mulin.core.parsing.numerals import parse_number
+from mulin.core.people.matching.name_lists import NameQuestions, match_name_list
+from mulin.core.refusals import Refusal, catch_refusal, require
+from mulin.core.spreadsheet import vocabulary
+from mulin.core.spreadsheet.import_field import ImportField
+from mulin.core.workbench.paper_sheet import PaperColumn, PaperRow, PaperSheetForm
+
+_MOST_HOURS = 12
+_HELPER = ImportField("helper", gettext_lazy("志愿者"), ("志愿者姓名", "义工", "义工姓名", "姓名"), required=True)
+_DOOR = ImportField("door", gettext_lazy("门牌"), tuple(vocabulary.ADDRESS), numbered=True)
+_DAY = ImportField("day", gettext_lazy("日期"), ("服务日期", "活动日期"), required=True)
+_BEGAN = ImportField("began", gettext_lazy("开始时间"), ("签到时间",), required=True)
+_ENDED = ImportField("ended", gettext_lazy("结束时间"), ("签退时间",))
+_HOURS = ImportField("hours", gettext_lazy("小时数"), ("时长", "服务时长"))
+_SERVICE = ImportField("service", gettext_lazy("服务项目"), ("服务内容",))
+_RECIPIENT = ImportField("recipient", pgettext_lazy("help", "服务对象"), ())
+
+
+@dataclass(frozen=True)
+class HoursLine:
+    """A row as it was understood; its questions give the people once the form is valid."""
+
+    row: PaperRow
+    helpers: ParticipantQuestions
+    recipients: NameQuestions
+    service: str
+    began: datetime
+    ended: datetime
+
+
+def _list_columns() -> list[PaperColumn]:
+    return [
+        PaperColumn(_HELPER),
+        PaperColumn(_DOOR, example=_("选填")),
+        PaperColumn(_DAY, example=timezone.localdate().isoformat(), repeats=True),
+        PaperColumn(_BEGAN, example="09:00", repeats=True),
+        PaperColumn(_ENDED),
+        PaperColumn(_HOURS),
+        PaperColumn(
+            _SERVICE, example=str(Service.ACTIVITY.label), choices=list(map(str, Service.labels)), repeats=True
+        ),
+        PaperColumn(_RECIPIENT, example=_("选填")),
+    ]
+
+
+def _parse_hours(text: str) -> timedelta:
+    hours = parse_number(parsing.normalize_for_parsing(text).removesuffix("小时").strip())
+    if hours is None or not 0 < hours <= _MOST_HOURS:
+        raise Refusal(_("请填写不超过 12 的小时数，如 1.5。"))
+    return timedelta(minutes=round(hours * 60))
+
+
+def _parse_service(text: str) -> str:
+    codes = {str(label): code for code, label in Service.choices}
+    with override("zh-hans"):
+        codes |= {str(label): code for code, label in Service.choices}
+    require(text in codes, _("没有“%(text)s”这个服务项目，请清空后从列表中选择。") % {"text": text})
+    return codes[text]
+
+
+class HoursSheetForm(PaperSheetForm):
+    """The form for a sheet of hours; once it is valid, `lines` holds its rows."""
+
+    def __init__(self, *args: Any, viewer: Viewer) -> None:
+        super().__init__(*args, columns=_list_columns())
+        self.lines: list[HoursLine] = []
+        self._people: dict[int, tuple[ParticipantQuestions, NameQuestions]] = {}
+        self._name_faults: dict[int, str] = {}
+
+        # Questions about names are fields, so they must exist before the form is validated.
+        for row in self.rows:
+            with catch_refusal() as reading:
+                self._people[row.number] = self._ask_about_people(row, viewer)
+            self._name_faults[row.number] = reading.why
+
+    def _ask_about_people(self, row: PaperRow, viewer: Viewer) -> tuple[ParticipantQuestions, NameQuestions]:
+        day: date | None = None
+        with catch_refusal():  # `clean` reports it
+            day = parsing.parse_typed_date(row.texts["day"])
+
+        match_names = partial(match_name_list, viewer=viewer, within="", on=day, with_moved=True)
+        helpers = match_names(f"{row.texts['helper']} {row.texts['door']}", with_guests=True)
+        names_people = helpers and not any(entry.is_unit for entry in helpers)
+        require(names_people or not row.texts["helper"], _("请填写志愿者姓名。"))
+
+        recipients = []
+        if row.texts["recipient"]:
+            recipients = match_names(row.texts["recipient"])
+            names_one_resident = len(recipients) == 1 and recipients[0].candidates
+            require(names_one_resident, _("本行的服务对象须是一位在册居民，为社区服务的请留空。"))
+
+        return (
+            ParticipantQuestions(self, helpers, viewer, prefix=f"who{row.number}"),
+            NameQuestions(self, recipients, prefix=f"whom{row.number}", residents_only=True),
+        )
+
+    def _read_times(self, row: PaperRow) -> tuple[datetime, datetime] | None:
+        day = self.parse_cell(row, "day", parsing.parse_typed_date)
+        start = self.parse_cell(row, "began", parsing.parse_time_of_day)
+        end = self.parse_cell(row, "ended", parsing.parse_time_of_day)
+        length = self.parse_cell(row, "hours", _parse_hours)
+        if not row.texts["ended"] and not row.texts["hours"]:
+            self.add_error(row.get_field_name("hours"), _("请填写结束时间或小时数。"))
+        if day is None or start is None:
+            return None
+
+        began = datetime.combine(day, start, ZONE)
+        if end is None:
+            return None if length is None else (began, began + length)
+
+        ended = datetime.combine(day, end, ZONE)
+        if length is not None and ended - began != length:
+            self.add_error(row.get_field_name("hours"), _("与开始、结束时间不符，请核对。"))
+        return began, ended
+
+    def clean(self) -> None:
+        """Read every row, and mark every cell that cannot be read."""
+        super().clean()
+        for row in self.rows:
+            times = self._read_times(row)
+            service = self.parse_cell(row, "service", _parse_service) or Service.ACTIVITY
+            if fault := self._name_faults[row.number]:
+                self.add_error(row.get_field_name("helper"), fault)
+            elif times:
+                self.lines.append(HoursLine(row, *self._people[row.number], service, *times))
