@@ -131,14 +131,14 @@ def test_export_one_firms_overdue_matters_of_last_month(world: World, time_machi
 
     time_machine.move_to(later(days=50))
     walk = Walk(signed_in("office-1", "office", world.street))
-    for label in ("逾期事项", "桂花新村物业.*上月", "导出 1 件"):
+    for label in ("事项", "逾期", "桂花新村物业.*上月", "导出 1 件"):
         walk.follow(label)
 
     sheet = openpyxl.load_workbook(io.BytesIO(walk.answer.getvalue())).worksheets[0]
     titles = {"上月的灯", "上月的水", "本月的灯"} & {cell for row in sheet.values for cell in row}
 
     assert titles == {"上月的灯"}
-    assert walk.presses == 3
+    assert walk.presses == 4
 
 
 def test_report_a_fault_with_a_photo_from_a_phone(worker: Client) -> None:
@@ -232,8 +232,8 @@ def promised(world: World) -> list[str]:
 @pytest.mark.parametrize(
     ("name", "role", "labels"),
     [
-        ("unit-gh-property", None, ("待办结", "办理并报办结：修楼道灯")),
-        ("gh-worker", "worker", ("在办事项", "楼道灯")),
+        ("unit-gh-property", None, ("办理并报办结", "办理并报办结：修楼道灯")),
+        ("gh-worker", "worker", ("事项", "楼道灯")),
     ],
 )
 def test_ask_for_an_extension(world: World, name: str, role: str | None, labels: tuple[str, str]) -> None:
@@ -275,7 +275,7 @@ def test_decide_one_of_several_extensions(
 @pytest.mark.parametrize("act", ["答复反映人", "反馈进展"])
 def test_write_on_a_running_matter(worker: Client, act: str) -> None:
     walk = Walk(worker)
-    for label in ("在办事项", "楼道灯", act):
+    for label in ("事项", "楼道灯", act):
         walk.follow(label)
     walk.submit(act, text="师傅明天上午来")
 

@@ -224,7 +224,7 @@ def test_an_installation_without_any_matter_has_an_overview(world: World) -> Non
     office = signed_in("office-1", "office", world.street)
     for address in ("/office/", "/office/community/"):
         headline = read_headline(get_uncached_page(office, address))
-        assert [entry.figure for entry in headline.values()] == ["0", "0", "0", "—", "—"]
+        assert [entry.figure for entry in headline.values()] == ["0", "0", "0", "—", "—", "0"]
 
 
 def test_the_former_list_leads_to_the_list_of_matters(office: Client) -> None:

@@ -101,7 +101,7 @@ def test_no_list_search_export_or_address_shows_anybody_else(world: World, numbe
             assert private_text not in text, path
 
     today_page = caller.get("/desk/").text
-    assert "<span>待回访居民</span><b>2</b>" in today_page
+    assert 'href="/desk/calls/">回访' in today_page
     assert "待受理诉求" not in today_page
 
 
