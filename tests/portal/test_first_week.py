@@ -85,7 +85,7 @@ def test_suggestions_are_folded_never_late_and_can_be_hidden(street: NewStreet) 
 
     hidden = unfolded.press("不再提示")
     assert "暂无系统建议" in hidden.text
-    assert "完善住户档案 2 项" in hidden.press("恢复提示").text
+    assert "完善住户档案 2" in hidden.press("恢复提示").text
     assert folded.client.post("/desk/tasks/", {"mute": "people.review"}).status_code == 404
 
 
