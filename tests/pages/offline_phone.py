@@ -19,7 +19,7 @@ from playwright.sync_api import BrowserContext, Error, Page, Playwright
 from tests import world as street
 from tests.browsers import signed_in
 
-HOME = "/desk/diary/"
+HOME = "/desk/diary/write/"
 CONTEXT: dict[str, Any] = {"locale": "zh-CN", "reduced_motion": "reduce"}  # smooth scrolling would draw every frame
 
 
@@ -81,7 +81,7 @@ class Phone:
             page.wait_for_load_state()  # the page was already navigating there by itself, being online again
             page.goto(self.url + HOME)
 
-        page.wait_for_selector("[data-diary][data-open]")
+        page.wait_for_selector("[data-note][data-open]")
         return page
 
     def kill(self) -> None:
@@ -104,16 +104,16 @@ def edit_first_draft(page: Page, text: str) -> None:
     """Reopen the first draft and save it with a new text."""
     page.locator("[data-drafts] li button").first.click()
     page.fill("[name=text]", text)
-    page.click(".diary__form button")
+    page.click(".jot__save button")
     page.wait_for_function("text => document.querySelector('[data-drafts] li')?.textContent.includes(text)", arg=text)
 
 
-def write_draft(page: Page, text: str, heard: str) -> None:
+def write_draft(page: Page, text: str, day: str) -> None:
     draft_count = page.locator("[data-drafts] li").count()
     page.fill("[name=text]", text)
-    page.locator(".diary__form details").evaluate("it => { it.open = true; }")
-    page.fill("[name=heard_at]", heard)
-    page.click(".diary__form button")
+    page.locator(".jot details:has([name=on])").evaluate("it => { it.open = true; }")
+    page.fill("[name=on]", day)
+    page.click(".jot__save button")
     page.wait_for_function("n => document.querySelectorAll('[data-drafts] li').length > n", arg=draft_count)
 
 
@@ -137,7 +137,7 @@ def wait_for_store_value(page: Page, question: str, wanted: Any) -> None:
 
 
 def wait_until_all_sent(page: Page) -> None:
-    wait_for_store_value(page, "async owner => (await kept.of(owner)).length", 0)
+    wait_for_store_value(page, "async owner => (await kept.of(owner, '*')).length", 0)
 
 
 def get_store_owner(page: Page) -> str:
@@ -146,5 +146,5 @@ def get_store_owner(page: Page) -> str:
 
 def write_online(page: Page, text: str) -> None:
     page.fill("[name=text]", text)
-    page.click(".diary__form button")
+    page.click(".jot__save button")
     page.wait_for_function("() => !document.querySelector('[name=text]').value")

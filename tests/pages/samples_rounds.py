@@ -101,7 +101,8 @@ def name_called_resident() -> dict[str, Any]:
 
 page("people:undo_call", name_call, sign_in=as_worker, desk=True)
 page("people:away", name_called_resident, sign_in=as_worker, desk=True)
-page("people:past_call", name_called_resident, sign_in=as_worker, desk=True)
+not_a_page("people:past_call", "leads to the note")
+not_a_page("people:called", "leads to the note")
 page("rounds:new", lambda: {"kind": "visit"}, query="?age=80", sign_in=as_worker, desk=True)
 page("rounds:new", lambda: {"kind": "welfare"}, sign_in=as_worker, desk=True)
 for _kind in ("welfare", "call", "pairing"):

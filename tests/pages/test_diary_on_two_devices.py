@@ -1,6 +1,6 @@
 """One worker, offline on a phone and a tablet: each entry arrives once and no text overwrites another.
 
-In the scripts, `kept` is a device's store of unsent drafts. `kept.of(o)` returns those of the login `o`, which
+In the scripts, `kept` is a device's store of unsent drafts. `kept.of(o, '*')` returns those of the login `o`, which
 `get_store_owner` gives, and `kept.put` stores one. A device's `open` loads the diary anew and returns its page.
 """
 
@@ -52,21 +52,21 @@ def test_offline_entries_of_two_devices_arrive_once_and_complete(devices: tuple[
     for device in devices:
         device.sign_in("gh-worker")
         page = device.open()
-        page.wait_for_selector("[data-diary][data-ready]")
+        page.wait_for_selector("[data-outbox][data-ready]", state="attached")
         cut_off(page)
         pages.append(device.open())
     phone_page, tablet_page = pages
 
-    write_draft(phone_page, "两处都有的一条", "2026-03-02T09:00")  # first in the list
-    (shared_draft,) = phone_page.evaluate("async o => kept.of(o)", get_store_owner(phone_page))
+    write_draft(phone_page, "两处都有的一条", "2026-03-02")  # first in the list
+    (shared_draft,) = phone_page.evaluate("async o => kept.of(o, '*')", get_store_owner(phone_page))
     tablet_page.evaluate("async one => kept.put(one)", shared_draft)  # what a new device takes over from the old one
     _phone, tablet = devices
     tablet.open()  # reloads `tablet_page`, so that it lists the draft
 
     for page, name in ((phone_page, "手机"), (tablet_page, "平板")):
         edit_first_draft(page, f"两处都有的一条，{name}上改过")
-        for minute in range(3):
-            write_draft(page, f"{name}{minute}", f"2026-03-02T10:{minute:02}")
+        for number in range(3):
+            write_draft(page, f"{name}{number}", "2026-03-03")
         assert count_drafts(page) == 4
 
     for device in devices:

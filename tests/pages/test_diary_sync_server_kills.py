@@ -56,14 +56,15 @@ def check_sync_across_kills(times: int, playwright: Playwright, launch_args: dic
                 if turn == 0:  # this one page stays open through all restarts of the server
                     phone.sign_in("gh-worker")
                     page = phone.open()
-                    page.wait_for_selector("[data-diary][data-ready]")
+                    page.wait_for_selector("[data-outbox][data-ready]", state="attached")
                     page.evaluate(FILL, ENTRY_COUNT)
+                    phone.open()
                 trigger_sync(page)
                 # The server is killed after one to four more entries have arrived.
                 entry_count = wait_for_entries(more_than=entry_count + turn % 4)
                 server.kill()
 
-        unsent_count = page.evaluate("async o => (await kept.of(o)).length", get_store_owner(page))
+        unsent_count = page.evaluate("async o => (await kept.of(o, '*')).length", get_store_owner(page))
 
         assert 0 < unsent_count < ENTRY_COUNT, "killed in mid-send"
 

@@ -7,6 +7,7 @@ browser's first tab as it is. `phone.open()` loads the diary in that tab, as a w
 from __future__ import annotations
 
 from collections.abc import Iterator
+from datetime import date, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -31,6 +32,13 @@ from tests.pages.offline_phone import (
 __all__ = ["town"]
 
 
+def lose_notes(route: Any) -> None:
+    if route.request.method == "POST":
+        route.abort()
+    else:
+        route.continue_()
+
+
 @pytest.fixture
 def phone(
     playwright: Playwright, browser_type_launch_args: dict[str, Any], town: LiveServer, tmp_path: Path
@@ -48,19 +56,19 @@ def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, en
     # The diary is opened once with a connection, so that the phone keeps it, and then again without.
     phone.sign_in("gh-worker")
     page = phone.open()
-    page.wait_for_selector("[data-diary][data-ready]")
+    page.wait_for_selector("[data-outbox][data-ready]", state="attached")
     cut_off(phone.page())
     page = phone.open()
 
     # The entries are not written in the order in which things were heard. As 7 has no factor in common with 4 or 40,
-    # each minute comes once: for four entries the order is 0, 3, 2, 1.
-    minutes = [(7 * index) % entry_count for index in range(entry_count)]
-    for minute in minutes:
-        write_draft(page, f"第{minute}件", f"2026-03-02T10:{minute:02}")
+    # each number comes once: for four entries the order is 0, 3, 2, 1.
+    numbers = [(7 * index) % entry_count for index in range(entry_count)]
+    for number in numbers:
+        write_draft(page, f"第{number}件", str(date(2026, 3, 2) + timedelta(days=number)))
     assert count_drafts(page) == entry_count
 
     page.fill("[name=text]", "没写完的半句")
-    wait_for_store_value(page, "async o => (await kept.noted('typing:' + o))?.text", "没写完的半句")
+    wait_for_store_value(page, "async o => JSON.stringify(await kept.noted('notes:' + o)).includes('半句')", True)
 
     # The drafts and the half-typed sentence survive the browser's death.
     phone.kill()
@@ -68,10 +76,10 @@ def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, en
     page = phone.open()
     assert count_drafts(page) == entry_count
     assert page.input_value("[name=text]") == "没写完的半句"
-    stored_drafts = page.evaluate("async o => kept.of(o)", get_store_owner(page))
+    stored_drafts = page.evaluate("async o => kept.of(o, '*')", get_store_owner(page))
 
     phone.context.set_offline(False)  # the session ended with the browser: the worker is asked to sign in
-    page.wait_for_selector("[data-standing] a[href*='/in/']")
+    page.wait_for_selector("[data-outbox] a[href*='/in/']")
     assert count_drafts(page) == entry_count
     assert DiaryEntry.objects.count() == 0
 
@@ -87,7 +95,7 @@ def test_entries_survive_a_dead_connection_and_a_killed_browser(phone: Phone, en
     page = phone.open()
     wait_until_all_sent(page)
     texts = list(DiaryEntry.objects.order_by("heard_at").values_list("text", flat=True))
-    assert texts == [f"第{minute}件" for minute in range(entry_count)]
+    assert texts == [f"第{number}件" for number in range(entry_count)]
 
     # As if the server's replies had been lost.
     page.evaluate("async all => { for (const one of all) await kept.put(one); }", stored_drafts)
@@ -114,9 +122,9 @@ def test_a_server_that_dies_in_mid_send_gets_each_entry_once(phone: Phone) -> No
             route.fetch()  # the server gets the entry, but the page gets no answer
         route.abort()
 
-    page.route("**/desk/diary/send/", die)
-    for minute in range(3):
-        write_online(page, f"断线{minute}")
+    page.route(f"**{HOME}", die)
+    for number in range(3):
+        write_online(page, f"断线{number}")
 
     # Each "online" event makes the page try again.
     for _ in range(4):
@@ -132,7 +140,7 @@ def test_a_server_that_dies_in_mid_send_gets_each_entry_once(phone: Phone) -> No
 def test_signing_out_asks_before_it_leaves_entries_behind(phone: Phone) -> None:
     phone.sign_in("gh-worker")
     page = phone.open()
-    page.route("**/desk/diary/send/", lambda route: route.abort())
+    page.route(f"**{HOME}", lose_notes)
     write_online(page, "还没送出")
 
     dialog_messages: list[str] = []
@@ -147,7 +155,7 @@ def test_signing_out_asks_before_it_leaves_entries_behind(phone: Phone) -> None:
     with page.expect_navigation(url=f"**{HOME}"), page.expect_event("dialog"):
         page.click("main form[data-kept-owner] button")
 
-    page.wait_for_selector("[data-diary][data-open]")
+    page.wait_for_selector("[data-note][data-open]")
 
     assert "1" in dialog_messages[0]  # the number of unsent entries
 
@@ -158,11 +166,11 @@ def test_signing_out_asks_before_it_leaves_entries_behind(phone: Phone) -> None:
     page.click("main form[data-kept-owner] button")
     page.wait_for_url(lambda url: "/desk/" not in url)
     page.goto(phone.url + "/desk/diary/offline/")
-    assert page.evaluate("async o => (await kept.of(o)).length", draft_owner) == 1
+    assert page.evaluate("async o => (await kept.of(o, '*')).length", draft_owner) == 1
     assert page.locator("[data-drafts] li").count() == 0
 
     phone.sign_in("gh-worker")
-    page.unroute("**/desk/diary/send/")
+    page.unroute(f"**{HOME}")
     wait_until_all_sent(phone.open())
     assert DiaryEntry.objects.get().text == "还没送出"
 
@@ -172,7 +180,7 @@ def test_signing_out_asks_before_it_leaves_entries_behind(phone: Phone) -> None:
 def test_signing_out_on_the_account_page_asks_and_leaves_nothing_to_read(phone: Phone) -> None:
     phone.sign_in("gh-worker")
     page = phone.open()
-    page.route("**/desk/diary/send/", lambda route: route.abort())
+    page.route(f"**{HOME}", lose_notes)
     write_online(page, "还没送出")
     page.evaluate("localStorage.setItem('draft:half', '{}')")
     questions: list[str] = []
@@ -202,8 +210,7 @@ def test_two_keys_create_a_voice_from_the_selected_words(phone: Phone) -> None:
     page = phone.open()
     write_online(page, "王桂芳说灯不亮，她儿子欠着债。")
     wait_until_all_sent(page)
-    page = phone.open()
-    page.click("#diary-days .what a")
+    page.click("[data-arrived] a")
     page.wait_for_selector("[data-draw-from]")
     page.wait_for_load_state()  # the keys work once the script is there
 
@@ -228,8 +235,8 @@ def test_two_keys_create_a_voice_from_the_selected_words(phone: Phone) -> None:
 def test_a_browser_without_service_workers_is_warned_beforehand(phone: Phone) -> None:
     phone.sign_in("gh-worker")
     page = phone.open()
-    page.wait_for_selector("[data-diary][data-ready]")
-    warning = page.get_by_text("无法离线打开日记")
+    page.wait_for_selector("[data-outbox][data-ready]", state="attached")
+    warning = page.get_by_text("无法离线打开随手记")
 
     assert warning.is_hidden()
 

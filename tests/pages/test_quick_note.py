@@ -7,8 +7,9 @@ from playwright.sync_api import Page
 
 from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.voice.models import Voice
+from mulin.core.people.models import Person
 from tests.pages.installations import on_both_installations
-from tests.pages.offline_phone import Phone, cut_off, wait_for_store_value
+from tests.pages.offline_phone import Phone, cut_off, wait_for_store_value, wait_until_all_sent
 from tests.pages.test_diary_without_a_connection import phone, town
 from tests.world import build_jpeg
 
@@ -41,7 +42,6 @@ def test_report_with_a_refused_photo_is_corrected_and_sent(phone: Phone) -> None
     submit_report(page, "车棚的灯不亮")
     page.wait_for_selector("[data-drafts] .field__error:has-text('文件不是照片')")
 
-    page.click("[data-drafts] button:has-text('修改')")
     page.click("[data-photos] button")
     take_photo(page, build_jpeg())
     page.click("form[data-note] .button--primary")
@@ -102,10 +102,74 @@ def test_offline_use_is_not_promised_if_the_script_did_not_start(phone: Phone) -
     phone.sign_in("gh-worker")
     page = phone.page()
     page.route("**/static/diary/note.js", lambda route: route.abort())
-    page.route("**/static/voice/diary.js", lambda route: route.abort())
 
     for path in ("note/", "note/offline/", "offline/"):
         page.goto(f"{phone.url}/desk/diary/{path}")
         text = page.inner_text("main")
         assert "保存" in text
         assert "无网络" not in text, path
+
+
+def test_a_visit_with_words_is_three_presses_and_no_draft_replaces_its_door(phone: Phone) -> None:
+    phone.sign_in("gh-worker")
+    page = phone.page()
+    other_note = f"{phone.url}/desk/diary/write/?visit=door&door=9-909"
+    page.goto(other_note)
+    page.wait_for_selector(READY)
+    page.fill("[name=text]", "别家的半句")
+    wait_for_store_value(page, "async o => JSON.stringify(await kept.noted('notes:' + o)).includes('半句')", True)
+    person = Person.objects.get(name="王桂芳")
+    page.goto(f"{phone.url}/desk/people/{person.uuid}/")
+
+    page.get_by_role("link", name="登记走访").click()
+    page.wait_for_selector(READY)
+    assert "半句" not in page.inner_text("main")
+    page.get_by_label("联系上本人").click()
+    page.keyboard.insert_text("精神不错")
+    page.click(".jot__save button")
+
+    page.wait_for_selector("[data-arrived] a")
+    columns = ("text", "people", "visit_result", "is_shared")
+    assert DiaryEntry.objects.values_list(*columns).get() == ("精神不错", person.pk, "seen", True)
+
+    page.goto(other_note)
+    page.wait_for_selector(READY)
+    assert page.input_value("[name=text]") == "别家的半句"
+
+
+def test_an_unclear_name_is_asked_about_and_the_photo_stays(phone: Phone) -> None:
+    phone.sign_in("gh-worker")
+    page = phone.open()
+    take_photo(page, build_jpeg())
+    page.fill("[name=door]", "王桂芳 9-909")
+    page.click(".jot__save button")
+
+    page.click("[data-questions] label:has-text('王桂芳')")
+    page.click(".jot__save button")
+    page.wait_for_selector("[data-arrived] a")
+
+    assert DiaryEntry.objects.get(people__name="王桂芳").photos.count() == 1
+
+
+def test_what_the_released_scripts_queued_arrives_and_is_private(phone: Phone) -> None:
+    phone.sign_in("gh-worker")
+    phone.open().evaluate(
+        """async () => {
+          const { owner, community } = await kept.noted("who"), at = "2026-03-02T02:00:00.000Z";
+          const typed = "2026-03-02T10:00", both = { owner, written_at: at }, place = { door: "3-201", community };
+          await kept.put({ ...both, uuid: kept.uuid(), after: [], heard_at: typed, heard_utc: at,
+            values: { ...place, text: "日记", heard_at: typed, way: "spot", whom: "", due_on: "", follow_on: "" } });
+          await kept.put({ ...both, uuid: kept.uuid(), box: "/desk/diary/note/", heard_at: at, photos: [],
+            values: { ...place, text: "随手记", keep_as: "diary", visit: "door", result: "unanswered" } });
+          await kept.note("typing:" + owner, { ...place, text: "半句" });
+        }"""
+    )
+    page = phone.open()
+    wait_until_all_sent(page)
+
+    entries = DiaryEntry.objects.filter(is_shared=False, heard_at="2026-03-02T02:00Z")
+    rows = set(entries.values_list("text", "visit_result", "things__way"))
+    assert rows == {("日记", "", "spot"), ("随手记", "unanswered", None)}
+
+    page.click("[data-drafts] li:has-text('半句') button")
+    assert page.is_checked("[name=private]")

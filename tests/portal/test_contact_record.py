@@ -32,19 +32,19 @@ def note_visit(street: NewStreet, name: str, **typed: str) -> Page:
     return open_record(street, name).follow("登记走访").submit(**typed)
 
 
-def record_call(street: NewStreet, name: str, button: str) -> Page:
-    return open_record(street, name).press("拨打").press(button)
+def record_call(street: NewStreet, name: str, result: str) -> Page:
+    return open_record(street, name).press("拨打").press("保存", result=result)
 
 
-def test_colleagues_learn_of_a_visit_but_not_its_words(street: NewStreet) -> None:
-    saved_page = note_visit(street, "高立群", text="见到本人，女儿春节不回来")
+def test_colleagues_learn_of_a_visit_but_not_its_private_words(street: NewStreet) -> None:
+    saved_page = note_visit(street, "高立群", result="seen", text="女儿春节不回来", private="on")
 
-    assert "已根据内容记为：高立群，见到了" in saved_page.text
+    assert "已记为：高立群，上门，联系上本人" in saved_page.text
     for role in ("worker", "secretary", "office"):
         assert read_last_visit(street, "高立群", role) == "今天"
 
     record = open_record(street, "高立群", role="secretary").text
-    assert "已联系 · 王芳" in record
+    assert "联系上本人 · 王芳" in record
     assert "女儿春节" not in record
 
 
@@ -96,11 +96,11 @@ def test_visit_result_is_inferred_from_the_text_or_left_open(text: str, result: 
 
 def test_unclear_words_are_asked_about_and_a_chosen_result_needs_no_words(street: NewStreet) -> None:
     question_page = note_visit(street, "贺敏", text="邻居说去女儿家了")
-    assert "无法判断是否见到本人" in question_page.text
+    assert "未选择结果" in question_page.text
     assert read_last_visit(street, "贺敏") == "无走访记录"
 
     saved_page = note_visit(street, "贺敏", result="seen")
-    assert "已记为走访：贺敏，见到了" in saved_page.text
+    assert "已记为：贺敏，上门，联系上本人" in saved_page.text
     assert read_last_visit(street, "贺敏") == "今天"
 
 
@@ -142,7 +142,7 @@ def test_a_relatives_good_news_in_a_note_does_not_end_the_alarm(street: NewStree
 
     saved_page = note_visit(street, "钱美芳", text="儿子来领棉被，说她挺好")
 
-    assert "无法判断是否见到本人" in saved_page.text
+    assert "未选择结果" in saved_page.text
     assert list_urgent_tasks(street) == [("钱美芳", "未联系上")]
 
 
@@ -172,13 +172,13 @@ def test_no_answer_from_somebody_alone_is_urgent_until_she_is_reached(street: Ne
 
 def test_a_very_old_man_with_family_is_searched_for_when_telephone_and_door_both_fail(street: NewStreet) -> None:
     add_resident(street, "祁望山", number="101", birth_year=1943, phone="13900007001")  # with the younger 高立群
-    record_call(street, "祁望山", "未接通")
+    record_call(street, "祁望山", "missed")
     assert list_urgent_tasks(street) == []
 
     note_visit(street, "祁望山", result="missed")
     assert list_urgent_tasks(street) == [("祁望山", "未联系上")]
 
-    record_call(street, "祁望山", "已接通")
+    record_call(street, "祁望山", "seen")
     assert list_urgent_tasks(street) == []
     assert read_last_visit(street, "祁望山") == "无走访记录"
 
@@ -186,11 +186,10 @@ def test_a_very_old_man_with_family_is_searched_for_when_telephone_and_door_both
 def test_a_call_pressed_by_mistake_is_taken_back_with_its_alarm(street: NewStreet) -> None:
     # He is alone at this door, so one unanswered call is enough for the alarm.
     add_resident(street, "祁望山", number="501", birth_year=1943, phone="13900007001")
-    record = record_call(street, "祁望山", "未接通")
+    record = record_call(street, "祁望山", "missed")
     assert list_urgent_tasks(street) == [("祁望山", "未联系上")]
 
-    # The call's line in his record leads to a page whose form deletes the call.
-    record.follow("电话联系").submit()
+    record.follow("电话联系").follow("撤销记录").submit()
     assert list_urgent_tasks(street) == []
     assert not ContactRecord.objects.exists()
 
@@ -232,7 +231,7 @@ def test_a_call_for_help_is_urgent_for_anybody_and_a_later_visit_does_not_end_it
     note_visit(street, "孙国平", result="help", text="摔了一跤")
     note_visit(street, "孙国平", result="seen")
 
-    assert list_urgent_tasks(street) == [("孙国平", "需要帮助")]
+    assert list_urgent_tasks(street) == [("孙国平", "急需帮助")]
 
 
 def test_a_households_call_for_help_names_the_eldest_whose_age_is_known(street: NewStreet) -> None:
@@ -241,4 +240,4 @@ def test_a_households_call_for_help_names_the_eldest_whose_age_is_known(street: 
 
     open_door(street, "101").follow("登记走访").submit(result="help", text="家里断粮了")
 
-    assert list_urgent_tasks(street) == [("祁望山", "需要帮助")]
+    assert list_urgent_tasks(street) == [("祁望山", "急需帮助")]

@@ -32,11 +32,12 @@ __all__ = ["street"]
 
 def test_a_call_is_entered_with_its_day_and_shows_as_late(street: NewStreet) -> None:
     form = open_record(street, "高立群").follow("补记电话")
-    assert "日期不能晚于今天" in form.send(finding="reached", on="2026-12-29").text
+    assert "日期不能晚于今天" in form.send(result="seen", on="2026-12-29").text
 
-    record = form.submit(finding="reached", on="2026-11-20")
+    form.submit(result="seen", on="2026-11-20")
+    record = open_record(street, "高立群")
 
-    assert "电话联系 11月20日 已联系 · 12月28日补记" in record.text
+    assert "电话联系 11月20日 联系上本人 · 12月28日补记" in record.text
 
 
 def test_a_consent_typed_late_does_not_undo_a_withdrawal_since(street: NewStreet) -> None:

@@ -145,7 +145,7 @@ def test_report_a_fault_with_a_photo_from_a_phone(worker: Client) -> None:
     walk = Walk(worker, PHONE)
     walk.follow("随手记")
     camera = walk.press("label", "拍照").find("input")
-    choice = walk.press("label", "登记为诉求").find("input")
+    choice = walk.press("label", "登记为诉求").for_element
     picture = SimpleUploadedFile("lamp.jpg", build_jpeg(), "image/jpeg")
     walk.submit("保存", text="路灯不亮", **{camera.name: picture, choice.name: choice.get("value")})
     voice = Voice.objects.get()

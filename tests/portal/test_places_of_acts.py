@@ -38,7 +38,7 @@ DECEMBERS_WORK = ["入户走访3户次", "电话联系1人次", "上门走访1�
 
 def enter_visit(street: NewStreet, role: str = "worker", **line: Any) -> None:
     values = {f"{column}-0": value for column, value in line.items()}
-    street.open("/desk/care/visits/", role).follow("补记走访").submit(**values)
+    street.open("/desk/care/visits/", role).follow("补记帮扶走访").submit(**values)
 
 
 def work_in_december(street: NewStreet) -> Page:
@@ -48,7 +48,7 @@ def work_in_december(street: NewStreet) -> Page:
         answer_door(open_stop_door(street, name), ALL_WELL)
     enter_visit(street, person="高立群", day="2026-12-10")
     enter_visit(street, person="高立群", helper="贺敏", day="2026-12-11")
-    open_record(street, "高立群").follow("补记电话").submit(finding="reached", on="2026-12-12")
+    open_record(street, "高立群").follow("补记电话").submit(result="seen", on="2026-12-12")
     return table
 
 
@@ -108,8 +108,8 @@ def test_a_month_typed_five_weeks_late_gives_the_same_figures(
         for name in ("高立群", "陆文华", "贺敏"):
             enter_visit(street, person=name, day="2026-12-10")
         enter_visit(street, person="高立群 3-101", helper="段建军", day="2026-12-11")
-        call_form = street.open("/desk/care/visits/", "worker").follow("补记电话")
-        call_form.submit(person="高立群", finding="reached", on="2026-12-12")
+        call_form = street.open("/desk/diary/write/?how=call", "worker")
+        call_form.submit(door="高立群", result="seen", on="2026-12-12")
         for helper, recipient in (("高立群", ""), ("贺敏", "高立群")):
             hours_form = street.open("/desk/hours/?do=past", "worker")
             hours_form.submit(helpers=helper, recipient=recipient, day="2026-12-28", began="07:00", ended="08:00")
@@ -136,9 +136,9 @@ def test_a_month_typed_five_weeks_late_gives_the_same_figures(
     assert sorted(Help.objects.values_list("place_path", flat=True)) == ["BG/GH/", "BG/GH/3/101/"]
 
     # He is found only for the days on which he lived here, and nothing tells where he went.
-    call_form = street.open("/desk/care/visits/", "worker").follow("补记电话")
-    assert "未找到“高立群”" in call_form.send(person="高立群", finding="reached", on="2027-01-06").text
-    undo_form = call_form.follow("撤销电话记录")
+    call_form = street.open("/desk/diary/write/?how=call", "worker")
+    assert "未找到居民" in call_form.send(door="高立群", result="seen", on="2027-01-06").text
+    undo_form = call_form.open("/desk/diary/").follow("电话，联系上本人").follow("撤销记录")
     assert "住址" not in undo_form.text
     undo_form.submit()
     assert "电话联系1人次" not in read_last_years_work(street)
@@ -157,7 +157,7 @@ def test_an_erasure_keeps_the_number_of_visits_and_calls(street: NewStreet, time
     enter_visit(street, person="高立群", day="2026-12-11")
     for name, day in (("高立群", "2026-12-14"), ("高立群", "2026-12-15"), ("陆文华", "2026-12-16")):
         enter_visit(street, person=name, helper="贺敏", day=day)
-    open_record(street, "高立群").follow("补记电话").submit(finding="reached", on="2026-12-12")
+    open_record(street, "高立群").follow("补记电话").submit(result="seen", on="2026-12-12")
     time_machine.move_to(NOW + timedelta(days=8), tick=True)
     street.sign_everybody_out()
 

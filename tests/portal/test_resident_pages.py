@@ -310,7 +310,7 @@ def test_a_visit_noted_from_the_household_colours_its_door(town: Street) -> None
 
     _label, href = button
     initial = office.get(href).context["form"].initial
-    response = office.post(href, {**initial, "text": "见到本人，一切都好", "keep_as": "diary"})
+    response = office.post(href, {**initial, "text": "一切都好", "result": "seen"})
 
     assert response.status_code == 302
     assert house.parent

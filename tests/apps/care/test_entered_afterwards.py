@@ -37,7 +37,7 @@ def enter_visits(street: NewStreet, *lines: dict[str, Any]) -> Page:
     values = {}
     for index, line in enumerate(lines):
         values |= {f"{column}-{index}": value for column, value in line.items()}
-    return street.open("/desk/care/visits/", "worker").follow("补记走访").send(**values)
+    return street.open("/desk/care/visits/", "worker").follow("补记帮扶走访").send(**values)
 
 
 def confirm_and_approve(street: NewStreet, help_record: Help) -> Help:
@@ -188,7 +188,7 @@ def test_visit_shows_only_as_much_of_its_time_as_was_entered(street: NewStreet, 
 def test_page_of_a_pair_leads_to_entering_its_visits_afterwards(street: NewStreet) -> None:
     enter_pair(street)
 
-    form = street.open(f"/desk/care/pairs/{Pair.objects.get().uuid}/", "worker").follow("补记走访")
+    form = street.open(f"/desk/care/pairs/{Pair.objects.get().uuid}/", "worker").follow("补记帮扶走访")
     form.submit(**{"person-0": "钱美芳", "helper-0": "高立群", "day-0": "2026-12-02"})
 
     assert Visit.objects.get().pair == Pair.objects.get()

@@ -11,7 +11,7 @@ from __future__ import annotations
 from functools import partial
 from uuid import UUID
 
-from mulin.apps.diary.actions import entries, handover
+from mulin.apps.diary.actions import corrections, entries, handover
 from mulin.apps.diary.models import DiaryHandOver, Way
 from tests.actions.scenarios import Scene, who_may
 
@@ -29,6 +29,8 @@ AUTHOR = "author"
         entries.record_diary_issue_resolution: AUTHOR,
         entries.set_follow_up_date: AUTHOR,
         entries.set_visit_result: AUTHOR,
+        corrections.set_note_sharing: AUTHOR,
+        corrections.delete_note: AUTHOR,
         entries.mark_diary_item_done: "author or successor",
         entries.create_voice_from_diary_entry: AUTHOR,
         # Anybody may hand over their own diary, but not to themselves, and the call below names the successor.
@@ -59,6 +61,8 @@ def test_who_may_write_in_and_hand_over_a_diary(s: Scene) -> None:
     do(entries.record_diary_issue_resolution, settled=entries.Resolution(Way.WATCHED, "去看看", due_on=s.today))
     do(entries.set_follow_up_date, on=s.today)
     do(entries.set_visit_result, result="seen")
+    do(corrections.set_note_sharing, is_shared=True)
+    do(corrections.delete_note, uuid=voice_note.uuid)
     do(entries.mark_diary_item_done, thing=None)
     do(entries.create_voice_from_diary_entry, words="灯坏了", place=place, person=None)
     s.do(handover.revoke_diary_handover, handover=DiaryHandOver.objects.get().uuid, by=s.worker)

@@ -87,11 +87,11 @@ def test_a_rows_contact_is_stated_by_its_button_and_can_be_taken_back(street: Ne
 
 def test_a_call_for_help_in_a_cell_is_urgent_and_does_not_find_her(street: NewStreet, welfare: Page) -> None:
     type_cell(welfare, HER, "heating", "需要帮助")
-    assert read_state(street) == (["未联系上", "需要帮助"], "无走访记录")
+    assert read_state(street) == (["未联系上", "急需帮助"], "无走访记录")
 
     type_cell(welfare, HER, "heating", "正常", was="需要帮助")
     assert read_state(street) == MISSING
-    assert "已联系" not in open_record(street, HER).text
+    assert " 联系上本人" not in open_record(street, HER).text
 
 
 @pytest.mark.parametrize(("choice", "state"), [("", MISSING), ("他人代答或代领", MISSING), ("联系上本人", VISITED)])
@@ -185,9 +185,9 @@ def test_one_press_does_not_say_that_two_people_were_met(street: NewStreet) -> N
     add_resident(street, "钱小明", "302", birth_year=1980)
     start_round(street, "visit", HER, "钱小明")
     door = open_stop_door(street, HER)
-    assert "已联系，下一户" not in door.text
+    assert "联系上本人，下一户" not in door.text
 
-    answer_door(door, {}, **tick(door, "见到了", "钱小明"))
+    answer_door(door, {}, **tick(door, "联系上本人", "钱小明"))
 
     assert [read_last_visit(street, name) for name in (HER, "钱小明")] == ["无走访记录", "今天"]
 

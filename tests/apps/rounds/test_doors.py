@@ -161,7 +161,7 @@ def test_no_answer_is_urgent_only_from_somebody_at_risk(street: NewStreet) -> No
     mark_as_alone("高立群")
     start_round(street, "check", "高立群", "贺敏")
 
-    open_stop_door(street, "高立群").press("无人，下一户").press("无人，下一户")
+    open_stop_door(street, "高立群").press("未联系上").press("未联系上")
 
     assert [name for name, _cause in list_urgent_tasks(street)] == ["高立群"]
     assert list_walk(street) == []

@@ -81,7 +81,7 @@ def test_a_call_from_the_table_counts_for_its_row_alone(street: NewStreet, table
     assert "13900000001" in street.get_client("worker").post(url, {"back": view}).text
     call_page = page.open(url)
     assert "13900000001" not in call_page.text
-    assert call_page.press("未接通").url == view
+    assert call_page.press("未联系上").url == view
     assert ContactRecord.objects.values_list("person__name", "channel").get() == ("高立群", "call")
     assert get_stop("高立群").outcome == "unanswered"
 

@@ -114,7 +114,7 @@ def test_an_assigned_door_changes_walks(street: NewStreet, name: str, kept: str,
 
 def test_the_visits_of_a_colleague_who_has_left_go_to_the_grids_worker(street: NewStreet) -> None:
     start_round(street, "visit", "段建军", handler=get_ref(street, "worker"))
-    answer_door(open_stop_door(street, "段建军", kind="welfare"), ALL_WELL | {"结果": "没见到"})
+    answer_door(open_stop_door(street, "段建军", kind="welfare"), ALL_WELL | {"结果": "未联系上"})
     assert list_walk(street, "colleague", "?grid=mine") == []
 
     Login.objects.filter(pk=street.logins["worker"].pk).update(is_active=False)

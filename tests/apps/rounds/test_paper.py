@@ -46,7 +46,7 @@ def test_the_sheet_is_in_walking_order_and_reveals_neither_a_rounds_title_nor_wh
 
     welfare_line, *check_lines = lines
     # Only the question that 高立群 has not answered yet is printed.
-    assert welfare_line == "3幢101 高立群 取暖、用水正常吗？ □ 正常 □ 需要帮助 □ 不愿回答 □ 联系上本人 □ 无人在家"
+    assert welfare_line == "3幢101 高立群 取暖、用水正常吗？ □ 正常 □ 需要帮助 □ 不愿回答 □ 联系上本人 □ 未联系上"
     # The question is blank for 钱美芳, who is tagged as living alone, just as for 贺敏, who is not.
     for line in check_lines:
         assert "独居 □ 是 □ 否 □ 不愿回答" in line

@@ -37,7 +37,7 @@ def test_the_results_of_an_earlier_round_stay_and_can_be_taken_back(street: NewS
     migration.write_attempts(apps, connection.schema_editor())
 
     table = street.open(f"/desk/rounds/{round_.uuid}/")
-    expected_states = ("已见到", "未见到", "无需上门", "未登记")
+    expected_states = ("联系上本人", "未联系上", "无需上门", "未登记")
     for row, expected_state in zip(read_table(table).values(), expected_states, strict=True):
         _door, state, *_other_cells = row.split()
         assert state.startswith(expected_state)

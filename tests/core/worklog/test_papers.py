@@ -50,7 +50,7 @@ def type_in_a_month(street: NewStreet) -> Page:
         visits[f"person-{index}"] = name
         visits[f"day-{index}"] = f"2026-12-{index + 1}"
         visits[f"helper-{index}"] = "高立群" if index < 4 else ""
-    street.open("/desk/worklog/").follow("补记走访").submit(**visits)
+    street.open("/desk/care/visits/").follow("补记帮扶走访").submit(**visits)
 
     branch = street.open_branch()
     branch.open(f"?do=member&person={street.people['吕福生'].uuid}").submit(status="housebound")

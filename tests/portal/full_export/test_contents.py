@@ -163,6 +163,8 @@ def test_petitions_reports_and_diaries_stay_with_those_who_may_read_them(street:
 
     note = DiaryInput("她说想离婚", street.community, NOW, NOW, photos=(build_jpeg(),))
     save_diary_entry(note=note, by=worker, now=NOW)
+    shared_note = DiaryInput("女儿周三回来", street.community, NOW, NOW, photos=(build_jpeg("red"),), is_shared=True)
+    shared_photo = save_diary_entry(note=shared_note, by=worker, now=NOW).photos.get()
     private_contact = ContactRecord.objects.create(
         person=secretary, at=NOW, channel="visit", finding="help", actor=worker.ref, source_uuid=note.uuid, private=True
     )
@@ -170,6 +172,10 @@ def test_petitions_reports_and_diaries_stay_with_those_who_may_read_them(street:
     secretarys_archive = export_all(street)
     secretarys_text = secretarys_archive.read_all_text()
     offices_text = export_all(street, "office").read_all_text()
+
+    assert "女儿周三回来" in secretarys_text
+    photo_names = [name for name in secretarys_archive.zip.namelist() if name.endswith(".jpg")]
+    assert photo_names == [f"居民/随手记的附件/{shared_photo.uuid}.jpg"]
 
     of_petitions = ("已查实并追回", "区信访局", "信访事项.xlsx", "书记收了礼", recused_voice.thread.number)
     for_office = (*of_petitions, "孩子身上有伤", str(report.uuid))

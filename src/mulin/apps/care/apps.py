@@ -37,12 +37,13 @@ class CareConfig(AppConfig):
             visits,
             wrong_person,
         )
+        from mulin.apps.care.desk import note_part
         from mulin.apps.care.imports import import_types
         from mulin.apps.care.queries import pairs, weekly_visits
         from mulin.core import events
         from mulin.core.exports import pdf_response
         from mulin.core.notifications import appointments, contacts
-        from mulin.core.people import availability, guests
+        from mulin.core.people import availability, guests, note_parts
 
         policies.register_policies()
         import_types.register_imports()
@@ -57,6 +58,8 @@ class CareConfig(AppConfig):
         checks.register_checks()
         tasks.register_tasks()
         pair_ending.register_event_handlers()
+        note_parts.parts_wanted.connect(note_part.list_alarm_parts)
+        note_parts.note_sent.connect(note_part.save_alarm_parts)
         events.subscribe(events.HelpReviewed, visits.on_timebank_hours_reviewed)
         events.subscribe(events.HelpMoved, wrong_person.on_timebank_hours_corrected)
         events.subscribe(events.ContactsChanged, alarms.on_contacts_changed)

@@ -6,17 +6,19 @@ from datetime import datetime
 from typing import Any, cast
 
 from django import forms
+from django.utils.http import url_has_allowed_host_and_scheme
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin.apps.diary.models import VisitResult, Way
+from mulin.apps.diary.visit_results import RESULTS_BY_PARTS
 from mulin.apps.voice.actions.photos import MAX_PHOTOS
 from mulin.apps.voice.forms.fields import LocationField, PhotosField, WordsField
 from mulin.apps.voice.models import VoiceKind
 from mulin.core.access.models import Login
 from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, ManyFilesInput, MomentField, TickedKeysField, TokenForm
-from mulin.core.forms.recording_field import RecordingField
+from mulin.core.forms.recording_field import CompactRecordingInput, RecordingField
 from mulin.core.places.form_mixins import offer_communities_of_any_day
 from mulin.core.places.models import Place
 
@@ -75,55 +77,91 @@ class DateTimeListField(forms.CharField):
         return tuple(cast("datetime", moment_field.clean(typed_moment)) for typed_moment in typed_moments)
 
 
-class DiaryForm(BaseEntryForm):
-    """The form for a new diary entry; its uuid is generated on the phone or with the form."""
+class NoteForm(BaseEntryForm):
+    """The note (随手记). `is_released` says that it was sent to an address of an earlier version."""
 
-    uuid = forms.UUIDField(widget=forms.HiddenInput)
-    written_at = MomentField(required=False, widget=forms.HiddenInput)
-    # The writing times of the earlier versions that this one contains or replaces.
-    after = DateTimeListField(required=False, max_length=10_000, widget=forms.HiddenInput)
-    way = forms.ChoiceField(label=_("处理方式"), required=False, choices=[("", _("暂不处理")), *Way.choices])
-    whom = forms.CharField(label=_("协调或督办对象"), required=False, max_length=120)
-    due_on = DayField(label=_("督办期限"), required=False)
-    follow_on = DayField(label=_("跟进日期"), required=False)
-
-
-class QuickNoteForm(BaseEntryForm):
-    """A form for a quick note (随手记) with text, recording, photos and place, kept in the diary or also as a voice."""
-
-    DIARY = "diary"
     REPORT = "report"
+    is_released = False
 
-    uuid = forms.UUIDField(widget=forms.HiddenInput)
-    text = WordsField(label=_("情况"), required=False, widget=forms.Textarea(attrs={"rows": 3}))
-    door = forms.CharField(label=_("门牌或位置"), required=False, max_length=60)
-    heard_at = MomentField(label=_("时间"), required=False, widget=forms.HiddenInput)
+    visit = TickedKeysField(label=_("居民"), required=False)
+    door = forms.CharField(
+        label=_("姓名、门牌或地点"),
+        required=False,
+        max_length=60,
+        widget=forms.TextInput({"placeholder": _("姓名、门牌或地点"), "autocomplete": "off"}),
+    )
+    how = forms.ChoiceField(
+        label=_("方式"),
+        required=False,
+        choices=[("visit", _("上门")), ("call", _("电话")), ("came", pgettext_lazy("contact", "来访"))],
+        widget=forms.RadioSelect,
+    )
+    result = forms.ChoiceField(
+        label=_("结果"),
+        required=False,
+        choices=[("seen", _("联系上本人")), ("missed", _("未联系上")), ("help", _("急需帮助"))],
+        widget=forms.RadioSelect,
+    )
+    text = WordsField(label=_("情况"), required=False, widget=forms.Textarea({"rows": 3, "placeholder": _("记下情况")}))
     photos = PhotosField(label=_("照片"), required=False, most=MAX_PHOTOS, widget=ManyFilesInput)
     recording = RecordingField(
-        label=_("录音"), send_label=_("保存"), help_text=_("最长 60 秒。录制他人讲话前，请先征得同意。")
+        label=_("录音"),
+        send_label=_("保存"),
+        help_text=_("最长 60 秒。录制他人讲话前，请先征得同意。"),
+        widget=CompactRecordingInput,
     )
-    keep_as = forms.ChoiceField(
-        label=_("保存方式"), choices=[(DIARY, _("存入日记")), (REPORT, _("登记为诉求"))], initial=DIARY
-    )
-    visit = forms.CharField(required=False, max_length=40, widget=forms.HiddenInput)  # a resident's uuid, or "door"
-    result = forms.ChoiceField(
-        label=_("走访结果"),
-        required=False,
-        choices=VisitResult.choices,
-        widget=forms.RadioSelect,
-        help_text=_("同事可查看日期和结果，看不到日记内容。"),
-    )
+    keep_as = forms.ChoiceField(label=_("登记为诉求"), required=False, choices=[("diary", ""), (REPORT, "")])
+    remind = forms.BooleanField(label=_("提醒我"), required=False)
+    follow_on = DayField(label=_("提醒日期"), required=False, help_text=_("不填则明天提醒"))
+    private = forms.BooleanField(label=_("仅自己可见"), required=False)
+    on = ActDayField(label=_("日期"), initial=None)  # a phone keeps the page for days
+
+    # From the entrance: the alarm that it was opened from, and the page to return to.
+    alarm = forms.CharField(required=False, max_length=40, widget=forms.HiddenInput)
+    back = forms.CharField(required=False, max_length=4000, widget=forms.HiddenInput)
+
+    # From the phone. `after` has the writing times of the earlier versions that this one contains or replaces.
+    uuid = forms.UUIDField(widget=forms.HiddenInput)
+    heard_at = MomentField(required=False, widget=forms.HiddenInput)
+    written_at = MomentField(required=False, widget=forms.HiddenInput)
+    after = DateTimeListField(required=False, max_length=10_000, widget=forms.HiddenInput)
+
+    # Only the diary's former form sent these; they are now entered on the note's own page.
+    way = forms.ChoiceField(required=False, choices=Way.choices, widget=forms.HiddenInput)
+    whom = forms.CharField(required=False, max_length=120, widget=forms.HiddenInput)
+    due_on = DayField(required=False, widget=forms.HiddenInput)
+
+    @property
+    def contact_fields(self) -> list[forms.BoundField]:
+        return [self["how"], self["result"]]
+
+    @property
+    def name_questions(self) -> list[forms.BoundField]:
+        """The fields that were added to ask who is meant."""
+        return [field for field in self if field.name not in self.base_fields]
+
+    def clean_back(self) -> str:
+        back: str = self.cleaned_data["back"]
+        is_local = back.startswith("/") and back.isprintable() and url_has_allowed_host_and_scheme(back, None)
+        return back if is_local else ""
 
     def clean(self) -> dict[str, Any]:
-        """Require text or a recording for a voice; a diary note may be only a photo or a visit's result."""
+        """Join 方式 and 结果 into `visit_result`, and check what a request needs."""
         data = self.cleaned_data
-        if self.errors or data["text"].strip() or data["recording"]:
+        if self.errors:
             return data
 
+        data["visit_result"] = RESULTS_BY_PARTS.get((data["how"], data["result"]), "")
+        if data["result"] and not data["how"]:
+            self.add_error("how", _("请选择方式：上门、电话或来访。"))
+        elif data["result"] and not data["visit_result"]:
+            self.add_error("result", _("来访不能记为未联系上。来的不是本人时，只写情况即可。"))
+
         if data["keep_as"] == self.REPORT:
-            self.add_error("text", _("登记为诉求时，请填写情况说明。"))
-        elif not (data["photos"] or data["result"]):
-            self.add_error("text", _("请填写内容或拍摄照片。"))
+            if not (data["text"].strip() or data["recording"]):
+                self.add_error("text", _("登记为诉求时，请填写情况说明。"))
+            if data["private"] and not self.is_released:
+                self.add_error(None, _("诉求须由同事办理，不能同时选择“仅自己可见”。"))
         return data
 
 

@@ -13,7 +13,7 @@ register(
         verbs=("voice.record",),
     ),
     MenuEntry(
-        "diary:note",
+        "diary:write",
         pgettext_lazy("menu", "随手记"),
         MenuGroup.TOP_BAR,
         10,
@@ -21,7 +21,7 @@ register(
         icon="pencil-line",
     ),
     MenuEntry(
-        "diary:note",
+        "diary:write",
         pgettext_lazy("bar", "随手记"),
         MenuGroup.BOTTOM_BAR,
         30,

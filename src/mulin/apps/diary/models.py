@@ -1,10 +1,11 @@
-"""Models of a worker's private diary (民情日记), which only its writer reads unless it is handed over."""
+"""Models of a worker's notes (随手记), which together are her diary (民情日记)."""
 
 from __future__ import annotations
 
 import uuid
 
 from django.db import models
+from django.utils import translation
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.db.choices import CurrentChoices
@@ -22,11 +23,20 @@ class Way(models.TextChoices):
 class VisitResult(models.TextChoices):
     """The result of the visit or call that a diary entry records."""
 
-    SEEN = "seen", _("见到了")
-    MISSED = "missed", _("没见到")
-    CALLED = "called", _("电话已接通")
-    UNANSWERED = "unanswered", _("电话未接通")
-    NEEDS_HELP = "help", _("急需帮助")
+    SEEN = "seen", _("上门，联系上本人")
+    MISSED = "missed", _("上门，未联系上")
+    NEEDS_HELP = "help", _("上门，急需帮助")
+    CALLED = "called", _("电话，联系上本人")
+    UNANSWERED = "unanswered", _("电话，未联系上")
+    CALL_HELP = "call_help", _("电话，急需帮助")
+    CAME = "came", _("来访，联系上本人")
+    CAME_HELP = "came_help", _("来访，急需帮助")
+
+
+def format_stored_result(result: str) -> str:
+    """Return the text of a note that has only a result."""
+    with translation.override("zh-hans"):
+        return str(dict(VisitResult.choices).get(result, ""))
 
 
 class DiaryEntry(models.Model):
@@ -36,7 +46,7 @@ class DiaryEntry(models.Model):
     typed; `place` is that door or building if known, else the community. `heard_at` and `written_at` come
     from the phone; `received_at` is when the entry arrived. `versions` are the writing times of the versions
     that it contains or replaced, the current one last; they identify a version that is sent twice. An entry with
-    a `visit_result` writes the contact record of the people it tags.
+    a `visit_result` writes the contact record of the people it tags. Colleagues read one that `is_shared`.
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
@@ -55,6 +65,7 @@ class DiaryEntry(models.Model):
     visit_result = models.CharField(
         max_length=10, choices=CurrentChoices(VisitResult), blank=True, default="", db_default=""
     )
+    is_shared = models.BooleanField(default=False, db_default=False)
 
     class Meta:
         db_table = "voice_diaryentry"
@@ -66,6 +77,11 @@ class DiaryEntry(models.Model):
 
     def __str__(self) -> str:
         return str(self.uuid)
+
+    @property
+    def has_words(self) -> bool:
+        """Whether the text says more than the result."""
+        return self.text not in {"", format_stored_result(self.visit_result)}
 
 
 class DiaryAddition(models.Model):

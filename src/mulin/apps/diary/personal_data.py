@@ -1,8 +1,8 @@
 """Export and erasure of the personal data of people mentioned in diaries.
 
-Only its writer reads a diary, so a person's export says only when and by whom the person was mentioned.
+A person's copy has the words of the shared notes about her alone. Of any other it says only when and by whom.
 The text is copied out by the writer (`desk/diary/about/…`), not by whoever is at the counter that day.
-Erasure removes the tag, redacts the name and drops the address.
+Erasure deletes those shared notes. From the others it removes the tag, redacts the name and drops the address.
 """
 
 from __future__ import annotations
@@ -10,7 +10,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from datetime import datetime
 
-from django.db.models import Q, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -59,7 +59,13 @@ class DiaryEntryData(PersonalModel[DiaryEntry]):
 
     def describe(self, rows: QuerySet[DiaryEntry], person: Person) -> Iterator[PersonalDataRow]:
         writer_names = get_public_actor_names({entry.author for entry in rows})
+        own_notes = _filter_notes_on_record(rows, person).prefetch_related("additions").in_bulk()
         for entry in rows:
+            if note := own_notes.get(entry.pk):
+                words = "\n".join([note.text or _("（仅照片）"), *(addition.text for addition in note.additions.all())])
+                yield PersonalDataRow(entry.heard_at, _("随手记"), words, _("走访记录"))
+                continue
+
             writer_name = writer_names.get(entry.author, _("已离职的社工"))
             description = _("记录人：%(name)s。如需原文，可请记录人摘抄给您。") % {"name": writer_name}
             yield PersonalDataRow(entry.heard_at, _("社工的民情日记中提及"), description, _("民情日记"))
@@ -69,10 +75,17 @@ class DiaryEntryData(PersonalModel[DiaryEntry]):
         rows.delete()
 
     def erase(self, rows: QuerySet[DiaryEntry], person: Person, by: Viewer, now: datetime) -> None:
+        self.remove(_filter_notes_on_record(rows, person), by, now)
         entries = list(rows.select_related("place"))
         for entry in entries:
             redact_person_from_entry(entry, person)
         search.refresh_search_index(DIARY, [entry.pk for entry in entries])
+
+
+def _filter_notes_on_record(rows: QuerySet[DiaryEntry], person: Person) -> QuerySet[DiaryEntry]:
+    """Filter to the shared notes that are about this person and nobody else."""
+    links_to_others = DiaryEntry.people.through.objects.filter(diaryentry=OuterRef("pk")).exclude(person=person)
+    return rows.filter(~Exists(links_to_others), is_shared=True, people=person)
 
 
 def select_entries_mentioning_person(person: Person) -> QuerySet[DiaryEntry]:

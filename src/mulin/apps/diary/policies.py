@@ -4,16 +4,29 @@ from __future__ import annotations
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
 
-from mulin.apps.diary.models import DiaryEntry, DiaryHandOver
+from mulin.apps.diary.models import DiaryEntry, DiaryHandOver, DiaryVoice
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
+SHARED = "shared"
+
+
+def _build_shared_filter(viewer: Viewer) -> Q:
+    """Match the shared notes about a resident of the viewer's place, and those made there about nobody."""
+    links = DiaryEntry.people.through.objects.filter(diaryentry=OuterRef("pk"))
+    is_about_own_resident = Exists(links.filter(viewer.build_scope_filter("voice.record", "person__place_path")))
+    is_about_own_place = viewer.build_scope_filter("voice.record", "place__path") & ~Exists(links)
+    names_confidential_caller = Exists(DiaryVoice.objects.filter(entry=OuterRef("pk"), voice__confidential=True))
+    return Q(is_shared=True) & (is_about_own_place | is_about_own_resident) & ~names_confidential_caller
+
 
 class DiaryPolicy:
-    """Access to diary entries: the writer, and a successor for those handed over. No role grants access."""
+    """Access to notes: the writer, a successor for those handed over, and colleagues for the shared ones."""
 
     def visible(self, rows: QuerySet[DiaryEntry], viewer: Viewer, purpose: str) -> QuerySet[DiaryEntry]:
-        """Filter to the viewer's own entries, adding handed-over ones only to `read`, `list` or `print`."""
+        """Filter to the viewer's own entries; `list` and `print` add handed-over ones, and `read` shared ones too."""
+        if purpose == SHARED:
+            return rows.filter(_build_shared_filter(viewer))
         if not viewer.ref:
             return rows.none()
 
@@ -24,12 +37,14 @@ class DiaryPolicy:
         handovers = DiaryHandOver.objects.filter(
             author=OuterRef("author"), successor=viewer.ref, ended_at=None, at__gte=OuterRef("received_at")
         )
+        if purpose == "read":
+            return rows.filter(is_own | Exists(handovers) | _build_shared_filter(viewer))
         return rows.filter(is_own | Exists(handovers))
 
     def may(self, viewer: Viewer, verb: str, row: DiaryEntry) -> bool:
-        """Allow reading whatever `visible` returns; anything else is for the writer only."""
-        if verb == "read":
-            return self.visible(DiaryEntry.objects.filter(pk=row.pk), viewer, "read").exists()
+        """Allow reading and listing whatever `visible` returns; anything else is for the writer only."""
+        if verb in {"read", "list"}:
+            return self.visible(DiaryEntry.objects.filter(pk=row.pk), viewer, verb).exists()
         return viewer.ref != "" and row.author == viewer.ref
 
 

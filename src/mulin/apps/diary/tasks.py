@@ -5,7 +5,8 @@ from __future__ import annotations
 from datetime import datetime
 from uuid import UUID
 
-from django.db.models import QuerySet, Value
+from django.db.models import CharField, QuerySet, Value
+from django.db.models.functions import Coalesce, Left, NullIf
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
@@ -14,6 +15,8 @@ from mulin.apps.diary.queries.entries import select_open_diary_issues, select_op
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
+
+_SHOWN_LENGTH = 60
 
 
 def _select_due_tracked_diary_issues(viewer: Viewer, now: datetime) -> QuerySet[DiaryThing]:
@@ -32,7 +35,7 @@ def register_tasks() -> None:
     """Register the diary's two types of task for the staff's to-do list.
 
     Each row of `rows` is a task, due on the date in its column `day`. The task links to `url`, which is called with its
-    column `key`; `pile_url` is the page that lists all such tasks. `text` is empty, as others may see the to-do list.
+    column `key`; `pile_url` is the page that lists all such tasks.
     `covers` declares which stored due date the type watches.
 
     Only holders of the permission `verb` get these tasks. "voice.record" is the one for recording residents' reports
@@ -46,7 +49,7 @@ def register_tasks() -> None:
             verb="voice.record",
             rows=_select_due_tracked_diary_issues,
             day="due_on",
-            text=Value(""),
+            text=Coalesce(NullIf("what", Value("")), Left("entry__text", _SHOWN_LENGTH), output_field=CharField()),
             pile_url=lambda: reverse("diary:due"),
             icon="pencil-line",
             key="entry__uuid",
@@ -57,11 +60,11 @@ def register_tasks() -> None:
         ),
         tasks.TaskType(
             name="voice.diary_follow",
-            title=_("跟进日记事项"),
+            title=_("我的提醒"),
             verb="voice.record",
             rows=_select_due_follow_ups,
             day="follow_on",
-            text=Value(""),
+            text=Left("text", _SHOWN_LENGTH),
             pile_url=lambda: reverse("diary:due"),
             icon="pencil-line",
             key="uuid",

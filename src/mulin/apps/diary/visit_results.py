@@ -1,10 +1,24 @@
-"""Reading from the words of a visit note whether the resident was reached."""
+"""A note's result: the two choices that make it, and what its words say where none was chosen."""
 
 from __future__ import annotations
 
 import re
 
 from mulin.apps.diary.models import VisitResult
+
+# The values of 方式 and 结果 for each stored result.
+RESULT_PARTS: dict[str, tuple[str, str]] = {
+    VisitResult.SEEN: ("visit", "seen"),
+    VisitResult.MISSED: ("visit", "missed"),
+    VisitResult.NEEDS_HELP: ("visit", "help"),
+    VisitResult.CALLED: ("call", "seen"),
+    VisitResult.UNANSWERED: ("call", "missed"),
+    VisitResult.CALL_HELP: ("call", "help"),
+    VisitResult.CAME: ("came", "seen"),
+    VisitResult.CAME_HELP: ("came", "help"),
+}
+RESULTS_BY_PARTS = {parts: result for result, parts in RESULT_PARTS.items()}
+MISSED_RESULTS = {"visit": VisitResult.MISSED, "call": VisitResult.UNANSWERED}
 
 _CLAUSE_END = r"(?=$|[\s，。；、！,.;!])"
 # Nobody answered: 没人应, 未见到, 敲不开, 关机, 人不在家. The 不在家 of 儿子不在家 is about somebody else.

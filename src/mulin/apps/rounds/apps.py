@@ -14,8 +14,9 @@ class RoundsConfig(AppConfig):
         """Register the policies, tasks, history, retention and the filling of forms' gaps."""
         from mulin.apps.rounds import history, policies, retention, summary, tasks
         from mulin.apps.rounds.actions import answers, following
-        from mulin.apps.rounds.desk import doubts, form_rounds
+        from mulin.apps.rounds.desk import doubts, form_rounds, note_part
         from mulin.core import events
+        from mulin.core.people import note_parts
 
         policies.register_policies()
         tasks.register_tasks()
@@ -24,5 +25,7 @@ class RoundsConfig(AppConfig):
         history.register_history()
         summary.register_summary()
         form_rounds.register_gap_filler()
+        note_parts.parts_wanted.connect(note_part.list_row_parts)
+        note_parts.note_sent.connect(note_part.save_row_parts)
         events.subscribe(events.FaultReported, answers.on_fault_reported)
         events.subscribe(events.RollEdited, following.on_roll_edited)

@@ -134,7 +134,7 @@ class Round(models.Model):
     @property
     def missed_label(self) -> str:
         """What a visit in vain is called."""
-        return str(_("无人在家") if self.visits_residents else _("未能进入"))
+        return str(_("未联系上") if self.visits_residents else _("未能进入"))
 
     @property
     def hands_out(self) -> bool:
@@ -213,8 +213,8 @@ class Stop(models.Model):
 
         REACHED = "reached", _("已完成")
         PARTIAL = "partial", _("部分完成")
-        MISSED = "missed", _("无人在家")
-        UNANSWERED = "unanswered", _("未接通")
+        MISSED = "missed", _("未联系上")
+        UNANSWERED = "unanswered", _("电话未联系上")
         SKIPPED = "skipped", _("无需上门")
 
     class Change(models.TextChoices):

@@ -20,6 +20,7 @@ from django.utils import translation
 from mulin import __version__
 from mulin.apps.culture.models import Lesson
 from mulin.apps.culture.recording_storage import get_recording_storage_name
+from mulin.apps.diary.models import DiaryPhoto, DiaryRecording
 from mulin.apps.rounds.models import Photo, Round, Stop
 from mulin.apps.voice.models import Voice
 from mulin.core import storage
@@ -87,7 +88,7 @@ class _ArchiveWriter:
         person_ids = roll_reader.list_person_ids()
         files = dict(self._iter_files(table_reader))
         self._size = sum(map(len, pks_by_table.values())) + len(person_ids) + len(files)
-        self._size += len(pks_by_table[Photo]) + len(pks_by_table[Stop])
+        self._size += sum(len(pks_by_table[model]) for model in (Photo, Stop, DiaryPhoto, DiaryRecording))
 
         headings, *places = roll.iter_place_rows(self._rows)
         self._write_sheet(PLACES_FILE, headings, places)
@@ -107,6 +108,7 @@ class _ArchiveWriter:
             self._copy_file(name, stored_name)
         for pk in pks_by_table[Photo]:
             self._copy_table_photo(pk)
+        self._copy_note_files(pks_by_table[DiaryPhoto], pks_by_table[DiaryRecording])
 
         self._summary.people = self._list_people(table_reader)
         self._write_description()
@@ -182,6 +184,20 @@ class _ArchiveWriter:
         if photo := Photo.objects.filter(pk=pk).first():
             self._archive.writestr(format_photo_name(pk), bytes(photo.content))
             self._summary.file_count += 1
+        self._advance(1)
+
+    def _copy_note_files(self, photo_ids: Iterable[int], recording_ids: Iterable[int]) -> None:
+        for pk in photo_ids:
+            if photo := DiaryPhoto.objects.filter(pk=pk).first():
+                self._write_note_file(f"{photo.uuid}.jpg", bytes(photo.picture))
+        for pk in recording_ids:
+            if recording := DiaryRecording.objects.filter(pk=pk).first():
+                extension = recording.content_type.partition("/")[2]
+                self._write_note_file(f"{recording.uuid}.{extension}", bytes(recording.sound))
+
+    def _write_note_file(self, name: str, content: bytes) -> None:
+        self._archive.writestr(f"居民/随手记的附件/{name}", content)
+        self._summary.file_count += 1
         self._advance(1)
 
     def _list_people(self, table_reader: TableReader) -> list[UUID]:

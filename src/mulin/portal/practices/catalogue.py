@@ -32,7 +32,8 @@ def _build_switchable_feature(
 BASICS = (
     "voice reports: notifications people places: grids groups records. takedown access: privacy. reporting upkeep desk "
     "press:home_photo press:picture press:theme press:motifs practices checklist district worklog: care:follow_up "
-    "search.units search.held search.staff search.matters search.elsewhere search.others"
+    "search.units search.held search.staff search.matters search.elsewhere search.others "
+    "diary: search.diary"
 )
 PRACTICES = (
     Practice(
@@ -64,9 +65,9 @@ PRACTICES = (
     _build_switchable_feature(
         "diary",
         pgettext_lazy("menu", "民情日记"),
-        purpose=_("随手记录走访情况，居民反映的问题可转为诉求。"),
+        purpose=_("把自己的随手记汇成日记，可装订成册、交接给同事。"),
         needs=NEEDS_NOTHING,
-        names="diary: voice.diary_ search.diary",
+        names="diary:diary diary:hand voice.diary_",
         lasting="voice.diary_",
     ),
     _build_switchable_feature(

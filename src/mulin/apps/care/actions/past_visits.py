@@ -48,7 +48,7 @@ class PastVisit:
 
 
 def _validate_past_visit(visit: PastVisit, by: Viewer, now: datetime) -> None:
-    require(visit.outcome in OUTCOMES, _("请选择走访结果。"))
+    require(visit.outcome in {"", *OUTCOMES}, _("请选择走访结果。"))
     require(visit.helper != visit.person, _("帮扶人和帮扶对象不能是同一个人。"))
     require(not (visit.helper and is_actor_among_people(by, visit.helper)), _("您本人的走访须由他人登记。"))
 
@@ -154,12 +154,12 @@ def record_past_visit(*, visit: PastVisit, by: Viewer, now: datetime) -> None:
             return
 
         with translation.override("zh-hans"):
-            text = f"走访{visit.person.name}：{OUTCOMES[visit.outcome]}。"
+            text = f"走访{visit.person.name}：{OUTCOMES[visit.outcome]}。" if visit.outcome else ""
         publish_event(
             events.HomeVisitNoted(
                 person=str(visit.person.uuid),
                 text=text,
-                needs_follow_up=visit.outcome != "well",
+                needs_follow_up=visit.outcome not in {"", "well"},
                 visited_at=visit.began_at,
                 by=by.ref,
                 at=now,

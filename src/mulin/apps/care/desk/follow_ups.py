@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from functools import partial
 from typing import Any
 from uuid import UUID
@@ -10,6 +10,7 @@ from uuid import UUID
 from django.contrib import messages
 from django.db import transaction
 from django.http import HttpResponse
+from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -36,6 +37,7 @@ from mulin.core.gate import Viewer
 from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.people.history import Topic, list_person_history
 from mulin.core.people.models import Person
+from mulin.core.people.note_parts import build_note_url
 from mulin.core.people.queries import mark_kinds
 from mulin.core.people.queries.marks import read_column_values
 from mulin.core.web.pages import Request, declare_page_access
@@ -67,18 +69,17 @@ def _describe_escalation(search: FollowUp, by: Viewer, now: datetime) -> str:
     return _("已上报，请立即电话告知%(name)s。") % {"name": handler.name}
 
 
-def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form: FollowUpResultForm) -> str:
-    """Save a follow-up's result and return the URL to go to next.
+def save_follow_up_result(row: FollowUp, result: str, day: date, by: Viewer, now: datetime) -> tuple[str, str]:
+    """Save a follow-up's result; return what to tell the worker, and the URL to go to next.
 
     A hospital stay or a death needs a date, so nothing is saved for these two results. The worker is sent on to
     the form that asks for the date and saves the result.
     """
-    result = form.cleaned_data["result"]
-    day = form.cleaned_data["on"]
-    by = request.viewer
     if result in {Result.HOSPITAL, Result.DIED}:
         # `?do=` opens an action by its key. These two values are the keys in `_build_hospital_and_death_actions`.
-        return reverse("care:follow_up", args=[row.uuid], query={"do": result})
+        return _("住院或去世还须在紧急待办中填写日期。"), reverse(
+            "care:follow_up", args=[row.uuid], query={"do": result}
+        )
 
     if result in {Result.MISSING, Result.ESCALATED}:
         successor = follow_up_outcomes.report_resident_missing(
@@ -89,12 +90,10 @@ def _save_follow_up_result(request: Request, row: FollowUp, now: datetime, form:
             message = _describe_escalation(successor, by, now)
         else:
             message = _("已登记，该待办仍为紧急。如再次查找仍未找到，系统将上报。")
-        messages.warning(request, message)
-        return reverse("care:follow_up", args=[successor.uuid])
+        return message, reverse("care:follow_up", args=[successor.uuid])
 
     follow_ups.record_follow_up_result(row=row, result=result, on=day, by=by, now=now)
-    messages.success(request, _("已保存。"))
-    return _build_parent_link(row).href
+    return _("该待办已处理。"), _build_parent_link(row).href
 
 
 def _build_hospital_and_death_actions(
@@ -156,18 +155,18 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
     may_handle = is_uninvolved and follow_up.done_at is None
     parent_url = _build_parent_link(follow_up).href
 
-    finish_note = ""
-    if follow_up.kind in URGENT:
-        finish_note = _("如未找到人，待办仍为紧急，两次未找到将上报。如已住院或去世，请在下一步填写日期。")
+    def finish(form: FollowUpResultForm) -> str:
+        message, url = save_follow_up_result(follow_up, form.cleaned_data["result"], form.cleaned_data["on"], by, now)
+        messages.success(request, message)
+        return url
 
     is_owner = follow_up.owner and by.ref == f"login:{follow_up.owner.uuid}"
     actions = {
         "finish": Action(
             _("登记结果"),
-            partial(_save_follow_up_result, request, follow_up, now),
+            finish,
             partial(FollowUpResultForm, kind=follow_up.kind),
             offered=may_handle,
-            note=finish_note,
             success="",
             button=_("保存结果"),
             icon="check",
@@ -265,9 +264,12 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
     links = []
     if follow_up.visit and follow_up.kind == FollowUp.Kind.DENIED and follow_up.done_at is None:
         links.append(Link(_("更正走访对象"), reverse("care:wrong_person", args=[follow_up.visit.uuid])))
-    return serve_record(
-        request, record, _build_follow_up_actions(request, follow_up, now), next_step="finish", links=links
-    )
+
+    actions = _build_follow_up_actions(request, follow_up, now)
+    opens_result = request.method == "GET" and request.GET.get("do") == "finish" and actions["finish"].offered
+    if opens_result and follow_up.kind in URGENT:
+        return redirect(build_note_url(person, how="", alarm=str(uuid), back=request.path))
+    return serve_record(request, record, actions, next_step="finish", links=links)
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)

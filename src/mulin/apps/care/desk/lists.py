@@ -30,7 +30,7 @@ from mulin.core.dates import drop_unknown_time, to_local_date, to_local_time
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
-from mulin.core.people.desk.calls import build_past_call_action
+from mulin.core.people.desk.calls import serve_released_call
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.list_filters import build_door_search, build_place_filter
 from mulin.core.places.queries import list_cached_communities
@@ -156,6 +156,9 @@ def list_visits(request: Request) -> HttpResponse:
         url = reverse("care:pair", args=[visit.pair.uuid]) if is_managed else ""
         return Cell(person.name, href=url, note=visit.home)
 
+    if "call" in {request.GET.get("do"), request.POST.get("do")}:
+        return serve_released_call(request, None, request.path)
+
     listing = Listing(
         title=gettext_lazy("走访记录"),
         parent=build_care_overview_link(),
@@ -187,7 +190,7 @@ def list_visits(request: Request) -> HttpResponse:
             Column(_("状态"), lambda visit: Cell(describe_visit_state(visit), note=visit.get_outcome_display())),
         ],
         export=Export(_build_visits_disclosure, table=export_visit_rows, rows=visits),
-        actions={"past": build_past_visits_action(request), "call": build_past_call_action(request)},
+        actions={"past": build_past_visits_action(request)},
         primary=Link(_("安排下周走访"), reverse("care:week"), "calendar-days"),
     )
     return serve_list(request, listing)

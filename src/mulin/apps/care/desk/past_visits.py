@@ -1,4 +1,4 @@
-"""补记走访: a table for visits that have taken place, one line each."""
+"""补记帮扶走访: a table for helpers' visits that have taken place, one line each."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ class VisitLine:
             "day": DayField(label=_("日期"), required=False),
             "clock": ClockField(label=_("开始时间"), required=False),
             "minutes": WholeNumberField(label=_("分钟"), required=False, min_value=1, max_value=8 * 60),
-            "outcome": forms.ChoiceField(label=_("情况"), required=False, choices=list(OUTCOMES.items())),
+            "outcome": forms.ChoiceField(label=_("情况"), required=False, choices=[("", ""), *OUTCOMES.items()]),
         }
         form.fields.update({self.get_name(name): field for name, field in fields.items()})
         self.cells = [form[self.get_name(name)] for name in fields]
@@ -108,7 +108,7 @@ class VisitLine:
             helper=helpers[0] if helpers else None,
             began_at=datetime.combine(day, self.get_value("clock") or time(), ZONE),
             minutes=self.get_value("minutes") or 0,
-            outcome=self.get_value("outcome") or "well",
+            outcome=self.get_value("outcome"),
         )
 
 
@@ -126,7 +126,7 @@ class PastVisitsForm(TokenForm):
     def clean(self) -> dict[str, Any]:
         """Check every line that has something in it."""
         for line in self.lines:
-            *typed_cells, _preselected_outcome = line.cells
+            *typed_cells, _outcome = line.cells  # earlier versions preselected it
             if any(cell.value() for cell in typed_cells):
                 line.add_errors()
                 if line.day:
@@ -161,10 +161,10 @@ def build_past_visits_action(request: Request) -> Action:
         messages.success(request, ngettext("已登记 %(n)s 次走访。", "已登记 %(n)s 次走访。", count) % {"n": count})
 
     return Action(
-        _("补记走访"),
+        _("补记帮扶走访"),
         save_visits,
         partial(PastVisitsForm, viewer=viewer, line_count=line_count),
-        note=_("帮扶人的走访须由同事核实，填写分钟数后才计时长。您本人的走访将记入您的民情日记。"),
+        note=_("帮扶人的走访须由同事核实，填写分钟数后才计时长。"),
         success="",
         button=_("保存"),
         icon="pencil-line",

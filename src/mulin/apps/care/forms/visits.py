@@ -45,6 +45,28 @@ class LateCheckOutForm(forms.Form):
     outcome = forms.ChoiceField(label=_("走访结果"), choices=list(OUTCOMES.items()))
 
 
+def list_follow_up_results(kind: str) -> list[FollowUp.Result]:
+    # SEARCHES are the kinds in which the resident has not been found, so only a result that shows that somebody
+    # has taken care of the resident can settle them.
+    if kind in SEARCHES:
+        results = [Result.WENT, Result.FAMILY, Result.RESCUE]
+    elif kind in {FollowUp.Kind.ENDED, FollowUp.Kind.RESUMED}:
+        results = [Result.SPOKE, Result.ARRANGED]
+    else:
+        results = [Result.SPOKE, Result.WENT, Result.FAMILY, Result.RESCUE, Result.ARRANGED]
+
+    # URGENT are the searches and the other kinds in which the resident may be in danger. They can also have one of
+    # the CONSEQUENTIAL results: "keep searching", "escalate" (report it one level up), "hospital" or "died".
+    if kind in URGENT:
+        results += CONSEQUENTIAL
+        # Escalating closes a follow-up and opens a new one of `_ESCALATED_SEARCH_KIND`. If that search fails as
+        # well, it must be escalated again.
+        if kind == _ESCALATED_SEARCH_KIND:
+            results.remove(_KEEP_SEARCHING_RESULT)
+
+    return results
+
+
 class FollowUpResultForm(forms.Form):
     """A form for the result of a follow-up; `kind` is the follow-up's cause, which decides the results on offer."""
 
@@ -53,24 +75,7 @@ class FollowUpResultForm(forms.Form):
 
     def __init__(self, *args: Any, kind: str, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        # SEARCHES are the kinds in which the resident has not been found, so only a result that shows that somebody
-        # has taken care of the resident can settle them.
-        if kind in SEARCHES:
-            results = [Result.WENT, Result.FAMILY, Result.RESCUE]
-        elif kind in {FollowUp.Kind.ENDED, FollowUp.Kind.RESUMED}:
-            results = [Result.SPOKE, Result.ARRANGED]
-        else:
-            results = [Result.SPOKE, Result.WENT, Result.FAMILY, Result.RESCUE, Result.ARRANGED]
-
-        # URGENT are the searches and the other kinds in which the resident may be in danger. They can also have one of
-        # the CONSEQUENTIAL results: "keep searching", "escalate" (report it one level up), "hospital" or "died".
-        if kind in URGENT:
-            results += CONSEQUENTIAL
-            # Escalating closes a follow-up and opens a new one of `_ESCALATED_SEARCH_KIND`. If that search fails as
-            # well, it must be escalated again.
-            if kind == _ESCALATED_SEARCH_KIND:
-                results.remove(_KEEP_SEARCHING_RESULT)
-
+        results = list_follow_up_results(kind)
         self.fields["result"].choices = [(result.value, result.label) for result in results]  # type: ignore[attr-defined]
 
 

@@ -24,9 +24,9 @@ class FollowUp(models.Model):
         """The cause of a follow-up."""
 
         DANGER = "danger", _("走访发现险情")
-        NOT_MET = "nobody", _("上门未见到人")
+        NOT_MET = "nobody", _("帮扶人上门未联系上")
         UNREACHED = "unreached", _("未联系上")
-        HELP = "help", _("需要帮助")
+        HELP = "help", _("急需帮助")
         MISSING = "missing", _("查找未果，已上报")
         LEFT_OPEN = "open", _("帮扶人到达后一直未签退")
         DENIED = "denied", _("本人反映无人上门")

@@ -61,7 +61,7 @@ OUTCOMES: dict[str, Text] = {
     "thing": _("有事要社区办"),
     "worse": _("比上次差，要重新看看需要什么"),
     "danger": _("有危险，社区要马上来"),
-    "nobody": _("没有见到人"),
+    "nobody": _("未联系上"),
 }
 POOR_EYESIGHT = "eyes"
 NOT_MET = "nobody"

@@ -30,8 +30,10 @@ from mulin.apps.diary.models import (
     DiaryVoice,
     VisitResult,
     Way,
+    format_stored_result,
 )
 from mulin.apps.diary.search import DIARY
+from mulin.apps.diary.visit_results import MISSED_RESULTS
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.actions.intake import ANONYMOUS, Speaker
 from mulin.apps.voice.actions.location import NOWHERE, ProblemLocation, parse_problem_location
@@ -47,10 +49,12 @@ from mulin.core.gate import Viewer
 from mulin.core.people.models import Household, Person
 from mulin.core.people.past.roll import PastRoll
 from mulin.core.people.queries import list_current_residents
+from mulin.core.people.queries.act_places import locate_permitted_act
 from mulin.core.places.mentions import find_leading_door
+from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.places.past_addresses import require_unchanged_address
-from mulin.core.places.queries import find_place_by_address, find_successor_on
+from mulin.core.places.queries import find_place_by_address, find_successor_on, get_community_path
 from mulin.core.records import attachments, idempotency, search
 from mulin.core.records.act_days import compute_act_moment
 from mulin.core.records.audio import ValidatedRecording
@@ -61,6 +65,8 @@ from mulin.core.refusals import Refusal, Unconfirmed, require
 _MAX_DOOR_LENGTH = 60
 _MAX_ISSUE_LENGTH = 300
 _MAX_WHOM_LENGTH = 120
+_NO_VISIT = "非走访"
+_FOUND_BY_WORKER = Speaker(name="社工发现")
 
 
 @dataclass(frozen=True)
@@ -77,7 +83,8 @@ class Resolution:
 class DiaryInput:
     """The submitted content of a diary entry; `replaces` lists the earlier versions that its writer had seen.
 
-    A visit (`is_visit`) is to `visited`, or else to those at its door; its result may still be open.
+    It is about the `people` whom its writer named. Without them, a visit (`is_visit`) is to `visited`, or else to those
+    at its door; its result may still be open.
     """
 
     text: str
@@ -94,16 +101,18 @@ class DiaryInput:
     is_visit: bool = False
     visit_result: str = ""
     visited: Person | None = None
+    people: tuple[Person, ...] = ()
+    is_shared: bool = False
 
 
 def _clean_note_text(note: DiaryInput) -> str:
-    """Return a note's text; with a recording or photos it need not have any."""
+    """Return a note's text; with a recording, photos or a result it need not have any."""
     typed_text = note.text.strip()
     if not typed_text and note.recording:
         return rules.clean_entry_text(RECORDING_PLACEHOLDER)
     if not typed_text and note.photos:
         return ""
-    return rules.clean_entry_text(typed_text)
+    return rules.clean_entry_text(typed_text or format_stored_result(note.visit_result))
 
 
 def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEntry:
@@ -121,6 +130,9 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
     if not by.can("voice.record", note.community.path):
         raise Http404
 
+    if note.is_shared:
+        rules.require_shareable(text, note.door)
+
     door, place = _resolve_sent_address(note, text, by)
     with transaction.atomic():
         try:
@@ -137,6 +149,7 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
                     received_at=now,
                     follow_on=note.follow_on,
                     visit_result=note.visit_result,
+                    is_shared=note.is_shared,
                 )
         # The uuid has arrived before; the inner savepoint keeps the outer transaction usable.
         except IntegrityError:
@@ -148,12 +161,30 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
         if note.settled:
             _create_diary_issue_resolution(entry, note.settled, entry.heard_at, now)
         if note.is_visit:
-            tag_visited_people(entry, note.visited)
-            update_entry_contacts(entry, now)
+            _link_people(entry, note, now)
 
         search.refresh_search_index(DIARY, [entry.pk])
 
     return entry
+
+
+def _link_people(entry: DiaryEntry, note: DiaryInput, now: datetime) -> None:
+    entry.people.set(note.people)
+    if not note.people:
+        tag_visited_people(entry, note.visited)
+    update_entry_contacts(entry, now, note.people)
+
+
+def _locate_named_people(note: DiaryInput, by: Viewer) -> tuple[str, Place]:
+    """Return the address and the place of a note about people: their home of that day, or else their community."""
+    day = to_local_date(note.heard_at)
+    homes = {locate_permitted_act(person, day, "voice.record", by) for person in note.people}
+    community_paths = {get_community_path(home.path) for home in homes}
+    require(len(community_paths) == 1, _("这几位居民不在同一社区，请分别记录。"))
+
+    place = homes.pop() if len(homes) == 1 else Place.objects.get(path=community_paths.pop())
+    own_door = place.exported_address if place.kind == PlaceKind.DOOR else ""
+    return (note.door or own_door)[:_MAX_DOOR_LENGTH], place
 
 
 def _clean_photos(photos: Sequence[bytes]) -> list[bytes]:
@@ -191,6 +222,9 @@ def _resolve_sent_address(note: DiaryInput, text: str, by: Viewer) -> tuple[str,
 
     An address that has been renumbered since the note's day stays text, until the writer edits the entry and is asked.
     """
+    if note.people:
+        return _locate_named_people(note, by)
+
     try:
         return _resolve_diary_entry_address(note.community, note.door, text, note.heard_at, by)
     except Unconfirmed:
@@ -247,14 +281,19 @@ def _merge_resubmitted_diary_entry(note: DiaryInput, text: str, *, by: Viewer, n
         entry.heard_at = note.heard_at
         entry.written_at = min(note.written_at, now)
         entry.versions = " ".join(dict.fromkeys([*stored_versions, *submitted_versions]))
+        entry.is_shared = note.is_shared
+        if note.is_visit:
+            entry.visit_result = note.visit_result
+            _link_people(entry, note, now)
     else:
         if text != entry.text and not entry.additions.filter(text=text).exists():
             DiaryAddition.objects.create(entry=entry, text=text, at=now)
+        entry.is_shared = entry.is_shared and note.is_shared
         # The stored text stays the latest version.
         entry.versions = " ".join(dict.fromkeys([*submitted_versions, *stored_versions]))
 
     entry.follow_on = note.follow_on or entry.follow_on
-    entry.save(update_fields=["text", "door", "place", "heard_at", "written_at", "versions", "follow_on"])
+    entry.save()
 
     if note.settled:
         _create_resolution_unless_stored(entry, note.settled, now)
@@ -291,6 +330,9 @@ def update_diary_entry(
         if seen and seen != rules.compute_text_digest(entry.text):
             raise Refusal(_("该日记刚在其他设备上修改过，本次未保存。请打开查看后再修改。"))
 
+        if entry.is_shared:
+            rules.require_shareable(cleaned_text, door)
+
         earlier_versions = _list_stored_version_ids(entry)
         former_place = entry.place
         if heard_at != entry.heard_at.replace(second=0, microsecond=0):  # the form shows minutes
@@ -300,10 +342,13 @@ def update_diary_entry(
         entry.heard_at = heard_at
         entry.written_at = now
         entry.versions = " ".join([*earlier_versions, rules.format_diary_version_id(now)])
+        is_same_address = (door, community.path) == (entry.door, get_community_path(former_place.path))
         entry.door, entry.place = _resolve_diary_entry_address(community, door, cleaned_text, heard_at, by)
+        if is_same_address and former_place.path.startswith(entry.place.path):  # a named resident, met elsewhere
+            entry.place = former_place
         entry.save(update_fields=["text", "door", "place", "heard_at", "written_at", "versions"])
 
-        if entry.visit_result:
+        if entry.visit_result or entry.is_shared or entry.people.exists():
             _follow_changed_door(entry, former_place)
             update_entry_contacts(entry, now)
 
@@ -323,8 +368,11 @@ def set_visit_result(*, uuid: UUID, result: str, by: Viewer, now: datetime) -> N
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
         require(result in {"", *VisitResult.values}, _("请选择结果。"))
+        if entry.text and not entry.has_words:
+            entry.text = format_stored_result(result) or _NO_VISIT
         entry.visit_result = result
-        entry.save(update_fields=["visit_result"])
+        entry.save(update_fields=["visit_result", "text"])
+        search.refresh_search_index(DIARY, [entry.pk])
 
         if result and not entry.people.exists():
             tag_visited_people(entry, person=None)
@@ -337,6 +385,8 @@ def append_to_diary_entry(*, uuid: UUID, text: str, by: Viewer, now: datetime, k
     cleaned_text = rules.clean_entry_text(text)
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
+        if entry.is_shared:
+            rules.require_shareable(cleaned_text)
         if idempotency.claim_form_token(key, now=now) is None:
             DiaryAddition.objects.create(entry=entry, text=cleaned_text, at=now)
             search.refresh_search_index(DIARY, [entry.pk])
@@ -383,7 +433,7 @@ def mark_diary_item_done(*, uuid: UUID, thing: UUID | None, by: Viewer, now: dat
     """
     with transaction.atomic():
         entry = lock_row_or_404(DiaryEntry, "place", uuid=uuid)
-        gate.require_permission(by, "read", entry)
+        gate.require_permission(by, "list", entry)
         done_at = compute_act_moment(on, since=entry.heard_at, now=now)
         if thing is None:
             entry.followed_at = entry.followed_at or done_at
@@ -412,6 +462,7 @@ def create_voice_from_diary_entry(
     words: str,
     place: Place,
     person: Person | None,
+    unnamed_speaker: Speaker = ANONYMOUS,
     kind: str = VoiceKind.COMPLAINT,
     where: ProblemLocation = NOWHERE,
     with_photos: bool = False,
@@ -443,7 +494,7 @@ def create_voice_from_diary_entry(
             channel=Channel.DIARY,
             kind=kind,
             place=place,
-            speaker=Speaker(person=person) if person else ANONYMOUS,
+            speaker=Speaker(person=person) if person else unnamed_speaker,
             where=where,
             photos=photos,
             heard_at=entry.heard_at,
@@ -471,12 +522,19 @@ def save_note_as_voice(*, note: DiaryInput, by: Viewer, now: datetime) -> Voice:
         if earlier_link:
             return earlier_link.voice
 
+        # Somebody who was not reached has asked for nothing, and a door does not say who spoke.
+        is_missed = entry.visit_result in MISSED_RESULTS.values()
+        met_people = list(entry.people.all()) if entry.visit_result else []
+        speakers = note.people or (met_people if len(met_people) == 1 else [])
+        speaker = Person.objects.get(pk=speakers[0].pk) if speakers and not is_missed else None
+
         location = parse_problem_location(entry.door, home=entry.place)
         receipt = create_voice_from_diary_entry(
             uuid=entry.uuid,
             words=words,
             place=entry.place,
-            person=None,
+            person=speaker,
+            unnamed_speaker=_FOUND_BY_WORKER,
             where=location,
             with_photos=True,
             with_recording=True,

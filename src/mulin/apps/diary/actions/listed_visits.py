@@ -8,16 +8,13 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.diary.actions.entries import DiaryInput, save_diary_entry
 from mulin.apps.diary.models import DiaryEntry, VisitResult
-from mulin.apps.diary.search import DIARY
 from mulin.core import events
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Grant, Viewer
 from mulin.core.people.models import Person
 from mulin.core.people.queries.act_places import locate_act
-from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_community_of_path
-from mulin.core.records import search
 from mulin.core.refusals import require
 
 NAMESPACE = UUID("6f1d2a0e-7c5b-4d0a-9b53-2e8f4c1a7d36")
@@ -42,7 +39,6 @@ def on_home_visit_noted(event: events.HomeVisitNoted) -> None:
     entry_uuid = uuid5(NAMESPACE, f"{event.by} {event.person} {event.visited_at.isoformat()}")
     require(not DiaryEntry.objects.filter(uuid=entry_uuid).exists(), _("当天已登记过这次走访。"))
 
-    has_door = home.kind == PlaceKind.DOOR
     note = DiaryInput(
         text=event.text,
         community=community,
@@ -52,14 +48,9 @@ def on_home_visit_noted(event: events.HomeVisitNoted) -> None:
         uuid=entry_uuid,
         is_visit=True,
         visit_result=_get_visit_result(event),
-        visited=person,
+        people=(person,),
     )
     # `save_diary_entry` requires "voice.record". The event names the worker but carries no permissions, and the
     # visit is already authorised, so the grant is supplied here.
     worker = Viewer(ref=event.by, grants=(Grant("voice.record", community.path),))
-    entry = save_diary_entry(note=note, by=worker, now=event.at)
-
-    # The door is known exactly here, so it is not read again from a typed address.
-    if has_door:
-        DiaryEntry.objects.filter(pk=entry.pk).update(place=home, door=home.chinese_title[:60])
-        search.refresh_search_index(DIARY, [entry.pk])
+    save_diary_entry(note=note, by=worker, now=event.at)

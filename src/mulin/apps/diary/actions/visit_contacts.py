@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from datetime import datetime
 
 from django.db.models import F
@@ -20,8 +21,11 @@ CONTACTS: dict[str, tuple[str, str]] = {
     VisitResult.MISSED: (Channel.VISIT, Finding.MISSED),
     VisitResult.CALLED: (Channel.CALL, Finding.REACHED),
     VisitResult.UNANSWERED: (Channel.CALL, Finding.MISSED),
+    VisitResult.CALL_HELP: (Channel.CALL, Finding.NEEDS_HELP),
+    VisitResult.CAME: (Channel.CAME, Finding.REACHED),
+    VisitResult.CAME_HELP: (Channel.CAME, Finding.NEEDS_HELP),
 }
-_ALARMING_RESULTS = (VisitResult.MISSED, VisitResult.UNANSWERED, VisitResult.NEEDS_HELP)
+_ALARMING_RESULTS = {result for result, (_channel, finding) in CONTACTS.items() if finding != Finding.REACHED}
 
 
 def tag_visited_people(entry: DiaryEntry, person: Person | None) -> None:
@@ -43,8 +47,8 @@ def tag_visited_people(entry: DiaryEntry, person: Person | None) -> None:
         entry.people.add(*(named_residents if is_narrowed else residents))
 
 
-def update_entry_contacts(entry: DiaryEntry, now: datetime) -> None:
-    """Write a contact for everybody whom a visit tags. Colleagues learn who, when and the result, never the words.
+def update_entry_contacts(entry: DiaryEntry, now: datetime, named: Sequence[Person] = ()) -> None:
+    """Write a contact for everybody whom a visit tags; its result is stated of each of the `named` in person.
 
     The finding NEEDS_HELP raises an alarm, and a household should raise only one. So the eldest person whose age is
     known gets that finding. Somebody who was met in person stays so when others are tagged afterwards.
@@ -55,9 +59,11 @@ def update_entry_contacts(entry: DiaryEntry, now: datetime) -> None:
         finding_for_others = Finding.REACHED if visit_finding == Finding.NEEDS_HELP else visit_finding
         oldest_first = list(entry.people.order_by(F("birth_year").asc(nulls_last=True), "pk"))
         met_ids = set(ContactRecord.objects.filter(IN_PERSON, source_uuid=entry.uuid).values_list("person", flat=True))
+        met_ids.update(person.pk for person in named)
+        eldest_by_home = {person.place_id: person for person in reversed(oldest_first)}
         shared_channel = choose_channel(way, is_stated=True, people_count=len(oldest_first))
 
-        for index, person in enumerate(oldest_first):
+        for person in oldest_first:
             is_about_person = visit_finding == Finding.MISSED or person.pk in met_ids
             records.append(
                 ContactRecord(
@@ -65,7 +71,7 @@ def update_entry_contacts(entry: DiaryEntry, now: datetime) -> None:
                     at=entry.heard_at,
                     place=entry.place,
                     channel=way if is_about_person else shared_channel,
-                    finding=visit_finding if index == 0 else finding_for_others,
+                    finding=visit_finding if person == eldest_by_home[person.place_id] else finding_for_others,
                     actor=entry.author,
                     source="diary",
                     source_uuid=entry.uuid,

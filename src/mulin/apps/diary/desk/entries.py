@@ -7,33 +7,29 @@ worker plans to follow it up (`follow_on`).
 
 from __future__ import annotations
 
-import uuid
-from datetime import date, datetime
+from collections.abc import Sequence
+from datetime import date
 from functools import partial
-from typing import Any
 
-from django.contrib import messages
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.http import HttpResponse
-from django.shortcuts import redirect
 from django.template.defaultfilters import truncatechars
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
-from django.utils.translation import pgettext
+from django.utils.translation import gettext_noop, pgettext
 
-from mulin.apps.diary.actions import entries as actions
-from mulin.apps.diary.actions.entries import DiaryInput, Resolution
-from mulin.apps.diary.forms import DiaryForm
+from mulin.apps.diary.desk.quick_notes import serve_note
 from mulin.apps.diary.models import DiaryEntry, DiaryThing, Way
+from mulin.apps.diary.policies import SHARED
 from mulin.apps.diary.queries import entries as queries
 from mulin.apps.diary.queries.volumes import list_diary_volumes
-from mulin.apps.voice.desk.intake import get_default_community_path, list_communities_allowed_for_intake
-from mulin.apps.voice.queries.emergency_phones import describe_unreported_danger
+from mulin.core import gate
 from mulin.core.dates import drop_unknown_time, to_local_date
+from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
+from mulin.core.people.access_log import log_person_access
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.web.submit import refusal_as_form_error
 from mulin.core.workbench import (
     Cell,
     ChoiceFilter,
@@ -54,25 +50,17 @@ _OVERDUE_TONE = "warm"
 _PENDING_TONE = "gold"
 
 
-def build_diary_input(data: dict[str, Any], now: datetime) -> DiaryInput:
-    """Convert the diary form's cleaned data into the input for saving an entry."""
-    resolution = Resolution(data["way"], whom=data["whom"], due_on=data["due_on"]) if data["way"] else None
-    return DiaryInput(
-        uuid=data["uuid"],
-        text=data["text"],
-        community=data["community"],
-        door=data["door"],
-        heard_at=data["heard_at"],
-        written_at=data["written_at"] or now,
-        replaces=data["after"],
-        follow_on=data["follow_on"],
-        settled=resolution,
-    )
+def log_reading(entries: Sequence[DiaryEntry], viewer: Viewer) -> Sequence[DiaryEntry]:
+    """Log for their residents that colleagues' notes are read, and return the notes."""
+    uuids = {person.uuid for entry in entries for person in entry.people.all()}
+    log_person_access(uuids, field="diary", purpose=gettext_noop("了解走访情况"), viewer=viewer, now=timezone.now())
+    return entries
 
 
 def _build_diary_entry_link_cell(entry: DiaryEntry, text: str = "") -> Cell:
     excerpt = truncatechars(text or entry.text, EXCERPT_LENGTH)
-    return Cell(excerpt or _("（仅照片）"), href=reverse("diary:entry", args=[entry.uuid]))
+    readers = _("同事可见") if entry.is_shared else ""
+    return Cell(excerpt or _("（仅照片）"), note=readers, href=reverse("diary:entry", args=[entry.uuid]))
 
 
 def _build_issue_tag(issue: DiaryThing, today: date) -> tuple[str, str]:
@@ -121,6 +109,7 @@ def _list_diary_tabs(open_count: int) -> list[ListTab]:
     return [
         ListTab(_("全部日记"), reverse("diary:diary")),
         ListTab(_("待跟进"), reverse("diary:due"), open_count),
+        ListTab(_("同事的记录"), reverse("diary:shared")),
         ListTab(_("日记交接"), reverse("diary:handover")),
     ]
 
@@ -128,32 +117,17 @@ def _list_diary_tabs(open_count: int) -> list[ListTab]:
 @declare_page_access(verb="voice.record", post=True)
 def list_diary_entries(request: Request) -> HttpResponse:
     """List the viewer's diary below the form for a new entry; a diary can be printed but never exported."""
+    if request.method == "POST":
+        return serve_note(request, is_released=True, next_url=request.path)
+
     viewer = request.viewer
-    now = timezone.now()
-
-    initial = {
-        "community": get_default_community_path(viewer),
-        "heard_at": timezone.localtime(now),
-        "uuid": uuid.uuid4(),
-    }
-    form = DiaryForm(
-        request.POST or None, communities=list_communities_allowed_for_intake(viewer, ended=True), initial=initial
-    )
-    if form.is_valid():
-        with refusal_as_form_error(form):
-            actions.save_diary_entry(note=build_diary_input(form.cleaned_data, now), by=viewer, now=now)
-            messages.success(request, _("已存入日记，仅自己可见。"))
-            if warning := describe_unreported_danger(form.cleaned_data["text"], form.cleaned_data["community"].path):
-                messages.warning(request, warning)
-            return redirect("diary:diary")
-
-    today = to_local_date(now)
+    today = timezone.localdate()
     volumes = list_diary_volumes(viewer)
     years = sorted({today.year, *(volume.year for volume in volumes)}, reverse=True)
     open_count, overdue_count = queries.count_open_diary_items(viewer, today=today)
     listing = Listing(
         title=_("民情日记"),
-        subtitle=_("仅自己可见"),
+        subtitle=_("未注明同事可见的，仅自己可见"),
         rows=queries.select_diary_entries(viewer),
         views=_list_diary_tabs(open_count),
         filters=[
@@ -169,8 +143,32 @@ def list_diary_entries(request: Request) -> HttpResponse:
         per_page=queries.ROWS,
     )
 
-    context = {"form": form, "books": volumes, "late": overdue_count, "owner": viewer.ref.removeprefix("login:")}
-    return render_list(request, listing, "diary/diary.html", context)
+    return render_list(request, listing, "diary/diary.html", {"books": volumes, "late": overdue_count})
+
+
+@declare_page_access(verb="voice.record")
+def list_shared_notes(request: Request) -> HttpResponse:
+    """List the notes that colleagues share, also those that are on no resident's record."""
+    viewer = request.viewer
+    notes = gate.filter_visible(DiaryEntry.objects.exclude(author=viewer.ref), viewer, SHARED)
+    *columns, _own_plans = build_diary_list_columns(timezone.localdate())
+    listing = Listing(
+        title=_("同事的记录"),
+        rows=notes.select_related("place").prefetch_related("people").order_by("-heard_at", "-pk"),
+        prepare=partial(log_reading, viewer=viewer),
+        views=_list_diary_tabs(queries.select_open_diary_items(viewer).count()),
+        filters=[
+            SearchFilter(
+                _("搜索"), apply=lambda rows, words: rows.filter(Q(text__icontains=words) | Q(door__icontains=words))
+            ),
+            DateFilter(_("日期"), "heard_at__date"),
+        ],
+        columns=columns,
+        export=None,
+        empty=_("暂无记录"),
+        per_page=queries.ROWS,
+    )
+    return serve_list(request, listing)
 
 
 @declare_page_access(verb="voice.record")

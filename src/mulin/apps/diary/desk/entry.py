@@ -18,7 +18,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from mulin.apps.diary.actions import entries as actions
+from mulin.apps.diary.actions.corrections import can_delete_note, delete_note, set_note_sharing
 from mulin.apps.diary.actions.entries import Resolution
+from mulin.apps.diary.desk.entries import log_reading
 from mulin.apps.diary.forms import (
     AdditionForm,
     EditEntryForm,
@@ -38,6 +40,7 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.forms.act_day import ActDayForm
 from mulin.core.i18n.language import format_short_date
+from mulin.core.people.entry_text import get_actor_names
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.address import parse_address
@@ -130,6 +133,10 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
             household_uuid = _parse_uuid_or_404(household_uuid)
         actions.tag_diary_entry(people=person_uuids, household=household_uuid, **action_arguments)
 
+    def take_back(_form: object) -> str:
+        delete_note(**action_arguments)
+        return reverse("diary:write")
+
     return {
         "draw": Action(
             _("登记为诉求"),
@@ -141,7 +148,7 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
                 has_recording=recordings.exists(),
                 initial=voice_initial,
             ),
-            note=_("请将内容改为反映人的原话。登记后，诉求开始计时，同事可以查看；日记仍不公开。"),
+            note=_("请将内容改为反映人的原话。登记后，诉求开始计时，同事可以查看。"),
             success="",
             icon="send",
         ),
@@ -173,7 +180,7 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
             tag_people,
             partial(TagPeopleForm, people=people, households=households, initial=tag_initial),
             offered=bool(people or households),
-            note=_("居民可以查到日记提到了自己，但看不到内容。"),
+            note="" if entry.is_shared else _("居民可以查到日记提到了自己，但看不到内容。"),
             icon="user-round",
             edits=True,
         ),
@@ -181,7 +188,7 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
             _("登记走访结果"),
             lambda form: actions.set_visit_result(result=form.cleaned_data["result"], **action_arguments),
             partial(VisitResultForm, initial={"result": entry.visit_result}),
-            note=_("同事可查看日期和结果，看不到日记内容。关联了多位居民的，不算联系上其中某一位。"),
+            note=_("同事可查看日期和结果。关联了多位居民的，不算联系上其中某一位。"),
             button=_("保存"),
             icon="door-open",
             frequent=True,
@@ -198,6 +205,25 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
             button=_("保存修改"),
             icon="pencil-line",
             edits=True,
+        ),
+        "hide": Action(
+            _("设为仅自己可见"),
+            lambda _form: set_note_sharing(uuid=entry.uuid, is_shared=False, by=viewer),
+            offered=entry.is_shared,
+            note=_("内容仅自己可见，同事只能看到日期和结果。"),
+        ),
+        "share": Action(
+            _("设为同事可见"),
+            lambda _form: set_note_sharing(uuid=entry.uuid, is_shared=True, by=viewer),
+            offered=not entry.is_shared,
+            note=_("同事可查看内容、补记、照片和录音。居民申请资料副本时，也能看到文字。"),
+        ),
+        "delete": Action(
+            _("撤销记录"),
+            take_back,
+            offered=can_delete_note(entry, now),
+            note=_("将删除这条记录及其联系结果，无法恢复。一并保存的诉求、登记表内容和待办处理结果不变。"),
+            success=_("已撤销。"),
         ),
     }
 
@@ -227,7 +253,13 @@ def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpRespon
     is_own = gate.has_permission(viewer, "own", entry)
 
     def build_context() -> dict[str, Any]:
-        handed_over_at = None if is_own else queries.get_diary_handover_time(viewer, entry.author)
+        # Whoever only shares a note reads its words, but not what its writer means to do about it.
+        keeps_diary = is_own or gate.has_permission(viewer, "list", entry)
+        is_handed_over = keeps_diary and not is_own
+        if not keeps_diary:
+            log_reading([entry], viewer)
+
+        handed_over_at = queries.get_diary_handover_time(viewer, entry.author) if is_handed_over else None
         related_rows = queries.select_diary_entry_related_rows(entry, handed_over_at)
         recording_uuid = DiaryRecording.objects.filter(entry=entry).values_list("uuid", flat=True).first()
 
@@ -242,7 +274,9 @@ def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpRespon
         return {
             "entry": entry,
             "own": is_own,
-            "additions": related_rows["additions"],
+            "keeps_diary": keeps_diary,
+            "writer": "" if is_own else get_actor_names([entry.author]).get(entry.author, ""),
+            "additions": entry.additions.order_by("at", "pk") if entry.is_shared else related_rows["additions"],
             "photos": entry.photos.order_by("pk").values_list("uuid", flat=True),
             "recording": recording_uuid,
             "tagged": entry.people.all(),

@@ -67,11 +67,11 @@ def name_outcomes(round_: Round, way: str = "") -> dict[str, Text]:
     if round_.kind == Round.Kind.PAIRING:
         return {Outcome.SKIPPED: _("不需要")}
     if (way or round_.way) == Round.Way.CALL:
-        outcomes = {Outcome.REACHED: _("已接通本人"), Outcome.MISSED: _("未接通"), Outcome.SKIPPED: _("无需致电")}
+        outcomes = {Outcome.REACHED: _("联系上本人"), Outcome.MISSED: _("未联系上"), Outcome.SKIPPED: _("无需致电")}
     elif round_.questions:
         outcomes = {Outcome.REACHED: _("无变化"), Outcome.MISSED: round_.missed_label, Outcome.SKIPPED: _("无需上门")}
     else:
-        outcomes = {Outcome.REACHED: _("已见到"), Outcome.MISSED: _("未见到"), Outcome.SKIPPED: _("无需上门")}
+        outcomes = {Outcome.REACHED: _("联系上本人"), Outcome.MISSED: _("未联系上"), Outcome.SKIPPED: _("无需上门")}
 
     # In a round with questions, REACHED without answers says that nothing has changed (无变化). That is a complete
     # result only if every question is an optional check of what the roll already says.

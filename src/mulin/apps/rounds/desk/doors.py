@@ -141,7 +141,7 @@ def list_doors(request: Request) -> HttpResponse:
 
     rounds = Round.objects.in_bulk({stop.round_id for door in doors for stop in door.stops})
     has_only_homes = all(round_.visits_residents for round_ in rounds.values())
-    states = {WAITING: _("待上门"), MISSED: _("无人在家") if has_only_homes else _("未能进入"), DONE: _("已完成")}
+    states = {WAITING: _("待上门"), MISSED: _("未联系上") if has_only_homes else _("未能进入"), DONE: _("已完成")}
     scopes = {
         MINE: _("我的"),
         EVERYBODYS: _("全部"),

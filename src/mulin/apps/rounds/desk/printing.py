@@ -124,7 +124,7 @@ def _build_printed_stops(
                 person_facts = facts_by_person.get(stop.person_id, {}) if stop.person_id else {}
                 phone = str(person_facts.get(PHONE) or "")
                 met_label = stop.round.met_label if stop.round.questions and stop.round.visits_residents else ""
-                missed_label = _("未接通") if stop.way == Round.Way.CALL else stop.round.missed_label
+                missed_label = _("未联系上") if stop.way == Round.Way.CALL else stop.round.missed_label
                 lines_by_target[target] = PrintedStop(
                     stop.door_title, name, phone, met_label, missed_label, questions=[]
                 )

@@ -108,7 +108,7 @@ def _build_editing_actions(round_: Round, viewer: Viewer, now: datetime, waiting
         ),
         "visit": replace(
             edit,
-            label=_("未接通的改为上门"),
+            label=_("未联系上的改为上门"),
             run=lambda form: actions.turn_calls_into_visits(
                 terms=_read_edited_terms(round_, form), now=now, **action_kwargs
             ),

@@ -180,8 +180,8 @@ class AnswersForm(forms.Form):
         )
 
         results = [
-            (Attempt.Outcome.REACHED, _("见到了")),
-            (Attempt.Outcome.MISSED, _("没见到")),
+            (Attempt.Outcome.REACHED, _("联系上本人")),
+            (Attempt.Outcome.MISSED, _("未联系上")),
             (Attempt.Outcome.SKIPPED, _("无需上门")),
         ]
         self.fields["result"] = _build_radio_field(_("结果"), results)

@@ -258,7 +258,7 @@ class SentDoor:
         existing_uuids = {section.stop.uuid for section in self.sections}
         deleted_inputs = [StopInput(stop_uuid) for stop_uuid in self.stop_uuids if stop_uuid not in existing_uuids]
         inputs = self._list_stop_inputs()
-        require(inputs or deleted_inputs, _("尚未选择任何回答。如家中无人，请点击“无人，下一户”。"))
+        require(inputs or deleted_inputs, _("尚未选择任何回答。如家中无人，请点击“未联系上”。"))
 
         return DoorVisit(
             uuid=uuid or values.get("uuid") or uuid4(),

@@ -73,6 +73,8 @@ def _list_contact_history(person: Person, viewer: Viewer, limit: int) -> Iterato
     names = get_actor_names({record.actor for record in records})
     for record in records:
         url = reverse("people:undo_call", args=[record.uuid]) if record.source == CALL_SOURCE else ""
+        if record.source == "diary" and record.actor == viewer.ref:
+            url = reverse("diary:entry", args=[record.source_uuid])
         yield HistoryItem(
             at=record.at,
             what=record.get_channel_display(),

@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 from mulin.core.dates import to_local_date
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.models import Person
+from mulin.core.people.note_parts import build_note_url
 from mulin.core.people.rules.ages import compute_age
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path
@@ -54,9 +55,8 @@ def get_home_url(place: Place) -> str:
 
 def build_record_visit_link(place: Place, person: Person | None = None) -> Link:
     """Return the link to record a visit (记走访) to one resident or to all at a door, with the address filled in."""
-    query = {
-        "community": get_community_path(place.path),
-        "door": place.exported_address,
-        "visit": str(person.uuid) if person else "door",
-    }
-    return Link(_("登记走访"), reverse("diary:note", query=query), "pencil-line")
+    if person:
+        url = build_note_url(person)
+    else:
+        url = build_note_url(community=get_community_path(place.path), door=place.exported_address, visit="door")
+    return Link(_("登记走访"), url, "pencil-line")

@@ -33,6 +33,7 @@ from mulin.core.people.guests import list_resident_namesakes
 from mulin.core.people.history import Topic
 from mulin.core.people.models import Consent, Delegation, Merge, Person, Purpose
 from mulin.core.people.models.residence import Dwelling
+from mulin.core.people.note_parts import build_note_url
 from mulin.core.people.queries.absences import describe_absences
 from mulin.core.people.rules import consent
 from mulin.core.people.rules.phone import mask_phone
@@ -280,8 +281,8 @@ def _build_consent_context(person: Person, viewer: Viewer, today: date) -> dict[
 def render_person_record(request: Request, person: Person, identity_number: str = "", **call: str) -> HttpResponse:
     """Render a person's record and log the access, optionally with a revealed identity or phone number.
 
-    Only `reveal_phone_number` passes further keywords, which the template gets as `call`: the phone `number`, the form
-    token `key` for recording the call, and the URL to go `back` to.
+    Only `reveal_phone_number` passes further keywords, which the template gets as `call`: the phone `number`, the
+    URL that follows the note (`after_note`), and the URL to go `back` to.
     """
     if person.guest:
         return _render_guest_record(request, person, call)
@@ -324,7 +325,7 @@ def render_person_record(request: Request, person: Person, identity_number: str 
     if may_edit:
         links = [*_list_record_action_links(person), *list_personal_details_links(person, details_context)]
     if viewer.can(CONTACT_PERMISSION, person.place_path):
-        links.append(Link(_("补记电话"), reverse("people:past_call", args=[person.uuid]), "phone", _("档案")))
+        links.append(Link(_("补记电话"), build_note_url(person, how="call"), "phone", _("档案")))
         if person.left_on is None:
             away_url = reverse("people:away", args=[person.uuid])
             links.append(Link(_("登记外出或住院"), away_url, "calendar-days", _("档案")))
@@ -359,10 +360,9 @@ def reveal_phone_number(request: Request, uuid: UUID) -> HttpResponse:
     back_url = back.removesuffix("call/").removesuffix("number/show/") if is_elsewhere else ""
 
     phone_column = request.POST.get("kind", "")  # "" for the resident's own number
-    # With a token, the page shows a form for recording whether the resident answered. A call to another number does
-    # not tell that, so it gets no token.
-    form_token = "" if phone_column else uuid4().hex
+    # A call to another number does not tell whether she answered, so it opens no note.
+    note_back = "" if phone_column else back_url or url
     with refusal_as_message(request, messages.WARNING):
         number = reveal_phone(person, request.viewer, timezone.now(), phone_column)
-        return render_person_record(request, person, number=number, key=form_token, back=back_url)
+        return render_person_record(request, person, number=number, after_note=note_back, back=back_url)
     return redirect(url)

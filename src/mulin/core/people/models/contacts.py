@@ -27,6 +27,7 @@ class ContactRecord(models.Model):
 
         VISIT = "visit", _("上门走访")
         CALL = "call", _("电话联系")
+        CAME = "came", pgettext_lazy("contact", "来访")
         HELPER = "helper", _("帮扶人走访")
         MESSAGE = "message", _("本人填写")
         HOUSEHOLD = "home", _("走访本户")
@@ -35,9 +36,9 @@ class ContactRecord(models.Model):
     class Finding(models.TextChoices):
         """The result of an attempt to reach a resident."""
 
-        REACHED = "reached", _("已联系")
+        REACHED = "reached", _("联系上本人")
         MISSED = "missed", _("未联系上")
-        NEEDS_HELP = "help", _("需要帮助")
+        NEEDS_HELP = "help", _("急需帮助")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")
@@ -94,6 +95,7 @@ class TimeAway(models.Model):
 PERSONAL_CHANNELS = (
     ContactRecord.Channel.VISIT,
     ContactRecord.Channel.CALL,
+    ContactRecord.Channel.CAME,
     ContactRecord.Channel.HELPER,
     ContactRecord.Channel.MESSAGE,
 )

@@ -16,6 +16,7 @@ from mulin.core.dates import choose_default_month, last_day_of_month
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
+from mulin.core.people.note_parts import build_note_url
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.refusals import catch_refusal
@@ -175,7 +176,7 @@ def list_work_log(request: Request) -> HttpResponse:
         export=Export(NOBODY),
         links=[
             Link(_("生成工作总结"), reverse("reports:summary", query=summary_query), "file-text"),
-            Link(_("补记走访"), reverse("care:visits", query={"do": "past"}), "door-open"),
+            Link(_("补记走访"), build_note_url(how="visit"), "door-open"),
         ],
         primary=Link(_("补记"), reverse("worklog:new"), "plus"),
         empty=_("该时段暂无记录"),

@@ -117,7 +117,7 @@ window.kept = (() => {
       left = await store.of(owner, "*");
       if (left.length && !confirm(form.dataset.keptAsk.replace("{n}", left.length))) { location.assign(left[0].box || form.dataset.keptHome); return; }
       for (const page of PAGES) await store.note(page);
-      if (!left.length) for (const unfinished of ["typing", "note"]) await store.note(`${unfinished}:${owner}`);
+      if (!left.length) for (const unfinished of ["typing", "note", "notes"]) await store.note(`${unfinished}:${owner}`);
     } catch { /* this browser keeps nothing */ }
     settled = true;
     setTimeout(() => form.requestSubmit()); // a form ignores this while its first submit event is still running

@@ -1,181 +1,193 @@
-// The quick note: a note, its photos and its recording lie on the phone first, and leave it when the server says that it has them.
+// The note: its words, photos and recording lie on the phone first, and leave it when the server says that it has them.
 // On a page without the form it only sends what waits, and has the phone keep the form for when there is no connection.
 "use strict";
 (async () => {
-  const outbox = document.querySelector("[data-outbox]"), form = document.querySelector("form[data-note]");
+  const outbox = document.querySelector("[data-outbox][data-scope]"), form = document.querySelector("form[data-note]");
   if (!outbox) return;
-  const store = window.kept, say = outbox.dataset, BOX = say.page, MOST = 3, THUMB = 144;
-  const NAMES = ["text", "door", "community", "keep_as", "visit", "result"];
+  const store = window.kept, say = outbox.dataset, BOX = say.page;
   const node = (tag, more) => Object.assign(document.createElement(tag), more);
   const warn = (lack) => { if (form) document.querySelector(`[data-lacks="${lack}"]`).hidden = false; };
   const [count, standing] = outbox.querySelectorAll("p");
   const tell = (text, href) => standing.replaceChildren(text && href ? node("a", { href, textContent: text, className: "diary__link" }) : text || "");
 
+  const isShell = form && !say.owner; // the page that a phone keeps, which stands for every address of the diary
+  if (isShell) form.elements.private.checked = location.pathname !== BOX;
+
   let who;
   try { who = await store.noted("who"); } catch { warn("storage"); return; } // missing or forbidden: a plain form
   if (say.owner && form) {
-    const communities = store.listChoices(form.elements.community);
-    who = { ...(who && who.owner === say.owner ? who : {}), owner: say.owner, communities, community: form.elements.community.value };
-    if (who.name) await store.note("who", who);
-  }
-  if (say.owner && !(who && who.owner === say.owner && who.name)) {
+    who = { owner: say.owner, communities: store.listChoices(form.elements.community), community: form.elements.community.value };
+    await store.note("who", who).catch(() => {});
+  } else if (say.owner && !(who && who.owner === say.owner)) {
     fetch(say.who, { cache: "no-store" }).then((answer) => answer.json())
-      .then(({ owner, name, communities, community }) => owner && store.note("who", { owner, name, communities, community })).catch(() => {});
+      .then(({ owner, communities, community }) => owner && store.note("who", { owner, communities, community })).catch(() => {});
   }
   const owner = say.owner || (who && who.owner);
   if (say.owner && "serviceWorker" in navigator && isSecureContext) {
-    navigator.serviceWorker.register(say.worker, { scope: say.page }).catch(() => warn("worker"));
+    navigator.serviceWorker.register(say.worker, { scope: say.scope }).catch(() => warn("worker"));
+    navigator.serviceWorker.ready.then(() => { outbox.dataset.ready = "yes"; });
+    // Earlier versions had a second worker, whose page and files would be found first.
+    navigator.serviceWorker.getRegistration(say.releasedPage).then(async (worker) => {
+      if (worker && worker.scope.endsWith(say.releasedPage)) await worker.unregister();
+      for (const name of await caches.keys()) if (name.startsWith("mulin-note-")) await caches.delete(name);
+    }).catch(() => {});
   } else if (say.owner) warn("worker");
   if (!owner) { tell(say.never); outbox.hidden = false; form.hidden = true; return; }
 
-  // Photos are kept as bytes: Safari refuses a Blob in IndexedDB in some of its modes.
-  const asBlob = (photo) => new Blob([photo.bytes], { type: photo.type });
-  let listDrafts = () => {};
+  // Half-written notes, each under whom it is about.
+  const loadUnfinished = async () => (await store.noted(`notes:${owner}`)) || {};
+  async function keepUnfinished(slot, draft) {
+    const unfinished = await loadUnfinished();
+    if (draft) unfinished[slot] = draft;
+    else delete unfinished[slot];
+    await store.note(`notes:${owner}`, unfinished);
+  }
+
+  // What the two forms of earlier versions left on this phone stays private, and goes to the address that says so.
+  function translateReleased({ values: { heard_at: _typedTime, ...values }, photos = [], recording = null }) {
+    const call = { called: "seen", unanswered: "missed" }[values.result], how = values.visit || values.result ? "visit" : "";
+    const translated = { ...values, how: call ? "call" : how, result: call || values.result, remind: values.follow_on && "on", private: "on" };
+    const names = values.visit && values.visit !== "door" ? [[values.visit, ""]] : [];
+    return { entries: Object.entries(translated).filter(([, value]) => value), names, photos, recording };
+  }
+  for (const draft of await store.of(owner, "*")) {
+    if (draft.box && draft.box !== say.releasedPage) continue;
+    await store.put({ ...draft, ...translateReleased(draft), box: BOX, to: say.releasedSend, heard_at: draft.heard_utc || draft.heard_at }).catch(() => {});
+  }
+  for (const slot of ["typing", "note"]) {
+    const draft = await store.noted(`${slot}:${owner}`);
+    if (draft) await keepUnfinished(slot, translateReleased(draft.values ? draft : { values: draft })).then(() => store.note(`${slot}:${owner}`), () => {});
+  }
+
+  let listDrafts = () => {}, awaited = "", nextPage = ""; // `awaited`: the note that was just saved, until anything else happens
   async function show() {
     const drafts = await store.of(owner, BOX);
     count.textContent = say.kept.replace("{n}", drafts.length);
     outbox.hidden = !drafts.length;
-    if (drafts.length && drafts.every((one) => one.error)) tell(say.wrong, form ? "" : BOX);
-    listDrafts(drafts);
+    if (drafts.length && drafts.every((draft) => draft.error)) tell(say.wrong, BOX);
+    await listDrafts(drafts);
   }
   const send = store.sender({
     box: BOX, who: say.who, owner: () => owner,
     rests: (draft) => draft.error, // photos are too large to send again and again
     post(draft) {
-      const body = new FormData();
-      for (const name of NAMES) body.append(name, draft.values[name] || "");
-      for (const name of ["uuid", "owner", "heard_at"]) body.append(name, draft[name]);
-      draft.photos.forEach((photo) => body.append("photos", asBlob(photo), "photo"));
-      if (draft.recording) body.append("recording", asBlob(draft.recording), "recording");
-      return [say.send, body];
+      const body = new FormData(), attach = (name, file) => body.append(name, new Blob([file.bytes], { type: file.type }), name);
+      for (const [name, value] of draft.entries) body.append(name, value);
+      for (const name of ["uuid", "owner", "heard_at", "written_at"]) body.append(name, draft[name]);
+      body.append("after", (draft.after || []).join(" "));
+      if (draft.uuid === awaited) body.append("waiting", "yes");
+      draft.photos.forEach((photo) => attach("photos", photo));
+      if (draft.recording) attach("recording", draft.recording);
+      return [draft.to || BOX, body];
     },
-    tell: (state) => tell(say[state], state === "signIn" ? say.door : ""),
-    arrived(_draft, { said, url }) {
+    tell(state) {
+      if (state !== "sending") awaited = "";
+      tell(say[state], state === "signIn" ? say.door : "");
+    },
+    arrived(draft, { said, url, next }) {
+      if (draft.uuid === awaited) nextPage = next;
       const done = document.querySelector("[data-arrived]"), line = node("p", { textContent: `${said} ` });
       line.append(node("a", { href: url, textContent: say.open, className: "diary__link" }));
       done.firstElementChild.append(line);
       done.hidden = false;
+      document.dispatchEvent(new Event("mulin:saved"));
     },
-    done: show,
+    done: () => (nextPage && awaited ? location.assign(nextPage) : show()),
   });
   if (form) await openForm();
   await show();
+  if (form) form.dataset.open = "yes";
   send();
 
+  function fillShell(note) {
+    const asked = new URLSearchParams(location.search), visit = asked.get("visit"), isPerson = visit && visit !== "door";
+    store.offerChoices(form.elements.community, who.communities, who.community);
+    form.querySelector("[data-community]").hidden = who.communities.length < 2;
+    if (visit && !asked.has("how")) asked.set("how", "visit");
+    const known = [...asked].filter(([name]) => ["visit", "door", "community", "how", "alarm", "back"].includes(name));
+    note.fill({ ...note.read(), entries: [...known, ...note.read().entries], names: isPerson ? [[visit, ""]] : [] });
+    form.dataset.subject = isPerson ? visit : asked.get("door") || "";
+  }
+
   async function openForm() {
-    const words = form.dataset, fields = form.elements, typing = `note:${owner}`;
-    const error = form.querySelector("[data-error]"), strip = form.querySelector("[data-photos]");
-    const { recorder } = form.querySelector("[data-recorder]");
-    let photos = [], recording = null, reading = Promise.resolve(), saving = false, wait;
-    const complain = (text) => { error.textContent = text; error.hidden = !text; };
-    const values = () => Object.fromEntries(NAMES.map((name) => [name, fields[name].value]));
-    const isBlank = () => !fields.text.value.trim() && !photos.length && !recording && !fields.result.value;
-    const remember = () => store.note(typing, isBlank() && !fields.door.value ? undefined : { values: values(), photos, recording }).catch(() => {});
-    function button(more, act) {
-      const made = node("button", { type: "button", ...more });
-      made.addEventListener("click", act);
-      return made;
-    }
-    function showPhotos() {
-      strip.replaceChildren(...photos.map((photo) => {
-        const picture = node("canvas", { width: THUMB, height: THUMB }); // the content security policy allows no blob: image
-        Promise.resolve().then(() => createImageBitmap(asBlob(photo))).then((whole) => {
-          const side = Math.min(whole.width, whole.height);
-          picture.getContext("2d").drawImage(whole, (whole.width - side) / 2, (whole.height - side) / 2, side, side, 0, 0, THUMB, THUMB);
-        }).catch(() => {}); // a grey square then stands for the photo
-        const remove = button({}, () => { photos = photos.filter((one) => one !== photo); showPhotos(); remember(); });
-        remove.setAttribute("aria-label", words.remove);
-        remove.append(picture);
-        return remove;
-      }));
-    }
-    function fill(from) {
-      for (const choice of fields.result) choice.checked = false;
-      for (const name of NAMES) if (from.values[name] !== undefined) fields[name].value = from.values[name];
-      form.querySelector("[data-visit]").hidden = !fields.visit.value;
-      photos = from.photos;
-      recording = from.recording || null;
-      recorder.set(recording && asBlob(recording));
-      showPhotos();
-    }
-    async function addPhotos(files) {
-      for (const chosen of files) {
-        if (photos.length === MOST) { complain(words.many); break; }
-        const file = await window.shrinkPhoto(chosen);
-        photos.push({ bytes: await new Response(file).arrayBuffer(), type: file.type });
-      }
-      showPhotos();
-      await remember();
+    let timer, isSaving = false, edited = {}; // `edited`: the identity of the waiting note that the form holds
+    const words = form.dataset;
+    const note = window.openNoteForm(form, () => { awaited = ""; clearTimeout(timer); timer = setTimeout(remember, 300); });
+    if (isShell) fillShell(note);
+
+    const slot = [words.subject, form.elements.how.value, form.elements.private.checked].join("|");
+    const today = () => new Date(Date.now() - new Date().getTimezoneOffset() * 60000).toISOString().slice(0, 10);
+    const remember = () => keepUnfinished(slot, !note.isBlank() && { ...note.read(), edited, day: today() }).catch(() => {});
+    const entrance = note.read();
+    entrance.entries = entrance.entries.filter(([name]) => ["community", "private", "back", ...(words.subject ? ["visit", "door", "how"] : [])].includes(name));
+
+    function resume(draft) {
+      const ownDay = draft.day && draft.day < today() ? [["on", draft.day]] : [];
+      note.fill({ ...draft, entries: [...draft.entries, ...ownDay] });
+      edited = draft.uuid ? { uuid: draft.uuid, heard_at: draft.heard_at, after: [...(draft.after || []), draft.written_at] } : draft.edited || {};
     }
     async function save() {
-      await reading;
-      const lack = fields.keep_as.value === "report" && !fields.text.value.trim() && !recording ? words.wordless : isBlank() ? words.blank : "";
-      complain(lack);
-      if (lack) { fields.text.focus(); return; }
-      clearTimeout(wait);
+      await note.waitForFiles();
+      note.complain(note.findLack());
+      if (note.findLack()) return;
+
       const at = new Date().toISOString();
-      try { await store.put({ uuid: store.uuid(), box: BOX, owner, heard_at: at, written_at: at, values: values(), photos, recording }); } catch { sendAsForm(); return; }
-      fill({ values: { text: "", door: "", keep_as: "diary", visit: "" }, photos: [] });
+      const draft = { uuid: store.uuid(), heard_at: at, ...edited, ...note.read(), box: BOX, owner, slot, written_at: at };
+      try { await store.put(draft); } catch { note.sendAsForm(); return; } // the phone's storage is full
+      resume({ ...entrance, recording: null });
+      awaited = draft.uuid;
       await remember();
       if (navigator.storage && navigator.storage.persist) navigator.storage.persist();
       await show();
       scrollTo(0, 0);
       send();
     }
-    function sendAsForm() { // the phone's storage is full
-      const list = new DataTransfer();
-      photos.forEach((photo) => list.items.add(new File([asBlob(photo)], "photo", { type: photo.type })));
-      form.querySelector("input[multiple]").files = list.files;
-      form.submit();
-    }
-    listDrafts = (drafts) => document.querySelector("[data-drafts]").replaceChildren(...drafts.map((draft) => {
-      const row = node("li", { className: "card" }), acts = node("p", { className: "row" });
-      row.append(node("p", { className: "diary__text", textContent: [draft.values.door, draft.values.text].filter(Boolean).join(" · ") || new Date(draft.heard_at).toLocaleString() }));
-      if (draft.error) row.append(node("p", { className: "field__error", textContent: draft.error }));
-      // Only a refused note is changed here: any other may have arrived without the answer coming back.
-      if (draft.error) acts.append(button({ className: "button", textContent: words.change }, async () => {
-        if (!isBlank()) await save();
-        if (!isBlank()) return;
-        fill(draft);
+    function buildCard(draft, remark, drop) {
+      const values = new URLSearchParams(draft.entries), card = node("li", { className: "card" }), buttons = node("p", { className: "row" });
+      const summary = [...draft.names.map(([, name]) => name), values.get("door"), values.get("text")].filter(Boolean).join(" · ");
+      card.append(node("p", { className: "diary__text", textContent: summary || new Date(draft.heard_at || Date.now()).toLocaleString() }));
+      if (remark) card.append(node("p", { className: "field__error", textContent: remark }));
+      async function change() {
+        if (!note.isBlank() && !(draft.uuid && draft.uuid === edited.uuid)) await keepUnfinished(store.uuid(), { ...note.read(), edited, day: today() });
+        resume(draft);
         await remember();
-        await store.drop(draft.uuid);
+        if (!draft.uuid) await drop();
         show();
-      }));
-      acts.append(button({ className: "button", textContent: words.drop }, async () => { if (confirm(words.sure)) { await store.drop(draft.uuid); show(); } }));
-      row.append(acts);
-      return row;
-    }));
-
-    if (!say.owner) {
-      store.offerChoices(fields.community, who.communities, who.community);
-      form.querySelector("[data-community]").hidden = who.communities.length < 2;
-      const asked = new URLSearchParams(location.search); // a visit's note, opened just as the connection went
-      if (asked.has("visit")) fill({ values: { door: asked.get("door") || "", visit: asked.get("visit") }, photos: [] });
+      }
+      async function discard() {
+        if (confirm(words.sure)) await drop();
+        show();
+      }
+      for (const [textContent, onclick] of [[words.change, change], [words.drop, discard]]) buttons.append(node("button", { type: "button", className: "button", textContent, onclick }));
+      card.append(buttons);
+      return card;
     }
-    const unfinished = await store.noted(typing);
-    if (unfinished && isBlank() && (unfinished.values.text || unfinished.photos.length || unfinished.recording || !fields.door.value)) fill(unfinished);
-    form.addEventListener("input", () => { clearTimeout(wait); wait = setTimeout(remember, 300); });
-    form.addEventListener("recorded", () => {
-      const blob = recorder.get();
-      reading = reading.then(async () => {
-        recording = blob && { bytes: await new Response(blob).arrayBuffer(), type: blob.type };
-        await remember();
-      }).catch(() => {});
-    });
-    if (recorder.get()) form.dispatchEvent(new Event("recorded")); // given back by the server
-    form.addEventListener("change", ({ target }) => {
-      if (target.name !== "photos") return;
-      const files = [...target.files];
-      reading = reading.then(() => addPhotos(files)).catch(() => {}).then(() => { target.value = ""; });
-    });
+    listDrafts = async (drafts) => {
+      const refused = drafts.find((draft) => draft.uuid === awaited && draft.error);
+      if (refused) { awaited = ""; resume(refused); }
+
+      // A page that was opened for somebody shows nothing about anybody else.
+      const waiting = drafts.filter((draft) => !words.subject || draft.slot === slot);
+      const unfinished = Object.entries(await loadUnfinished()).filter(([otherSlot]) => !words.subject && otherSlot !== slot);
+      document.querySelector("[data-drafts]").replaceChildren(
+        ...waiting.map((draft) => buildCard(draft, draft.error, () => store.drop(draft.uuid))),
+        ...unfinished.map(([otherSlot, draft]) => buildCard(draft, words.unfinished, () => keepUnfinished(otherSlot))),
+      );
+    };
+
+    const ownDraft = (await loadUnfinished())[slot];
+    if (ownDraft && note.isBlank()) {
+      const describeSubject = ({ entries }) => String(entries.filter(([name]) => name === "door" || (name === "visit" && entrance.names.length)));
+      if (!words.subject || describeSubject(ownDraft) === describeSubject(entrance)) resume(ownDraft);
+      else await keepUnfinished(store.uuid(), ownDraft).then(remember, () => {}); // begun here, but then turned to another door
+    }
     form.addEventListener("submit", async (event) => {
       event.preventDefault();
       event.stopPropagation();
-      if (saving) return;
-      saving = true;
-      try { await save(); } finally { saving = false; }
+      if (isSaving) return;
+      isSaving = true;
+      try { await save(); } finally { isSaving = false; }
     });
     store.promiseOfflineUse();
-    form.dataset.open = "yes";
   }
 })();

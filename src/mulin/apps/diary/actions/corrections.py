@@ -1,0 +1,41 @@
+"""Changing who reads a note, and taking a note back. Neither writes a register entry."""
+
+from __future__ import annotations
+
+from datetime import datetime
+from uuid import UUID
+
+from django.db import transaction
+from django.utils.translation import gettext as _
+
+from mulin.apps.diary import rules
+from mulin.apps.diary.actions.entries import lock_own_diary_entry
+from mulin.apps.diary.models import DiaryEntry
+from mulin.apps.diary.search import DIARY
+from mulin.core.gate import Viewer
+from mulin.core.people.changes.contacts import replace_contacts
+from mulin.core.records import search
+from mulin.core.refusals import require
+
+
+def set_note_sharing(*, uuid: UUID, is_shared: bool, by: Viewer) -> None:
+    with transaction.atomic():
+        entry = lock_own_diary_entry(uuid, by=by)
+        if is_shared:
+            rules.require_shareable(entry.text, entry.door, *entry.additions.values_list("text", flat=True))
+        entry.is_shared = is_shared
+        entry.save(update_fields=["is_shared"])
+
+
+def can_delete_note(entry: DiaryEntry, now: datetime) -> bool:
+    return rules.can_edit_entry_text(entry.received_at, now) or not entry.has_words
+
+
+def delete_note(*, uuid: UUID, by: Viewer, now: datetime) -> None:
+    """Delete a note with its contacts; a request that was made from it stays."""
+    with transaction.atomic():
+        entry = lock_own_diary_entry(uuid, by=by)
+        require(can_delete_note(entry, now), _("保存已超过一天，不能再修改，请使用补记。"))
+        replace_contacts([entry.uuid], [], now)
+        search.remove_from_search_index(DIARY, [entry.pk])
+        entry.delete()

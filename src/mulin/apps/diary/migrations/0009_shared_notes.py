@@ -1,0 +1,13 @@
+"""Let colleagues read a note; those that exist stay private."""
+
+from django.db import migrations, models
+
+
+class Migration(migrations.Migration):
+    dependencies = [
+        ("diary", "0008_fill_places"),
+    ]
+
+    operations = [
+        migrations.AddField("diaryentry", "is_shared", models.BooleanField(db_default=False, default=False)),
+    ]
