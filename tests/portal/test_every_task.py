@@ -177,6 +177,7 @@ CASES = {
     "people.review": Case("core.people:who_may_change_households_and_columns", Step(), before="close_record_review"),
     "people.vacancy": Case("core.people:who_may_change_resident_records", Step("do=close")),
     # The permit ends on 28 February 2027, and its renewal is listed from 60 days before. Day 320 is 16 January.
+    "practices.request": Case("core.practices:who_may_ask_for_a_feature", Step()),
     "press.permit": Case(
         "",
         Step("do=", name="桂花通讯", readers="社工", copies="100", ends_on="2027-12-31"),

@@ -53,7 +53,8 @@ def extract_results(page: str) -> str:
     _head, _tag, from_main = compact_markup(page).partition("<main")
     main, _tag, _footer = from_main.partition("</main>")
     without_heading = re.sub(r"<h1>.*?</(header|div)>", "", main, count=1)
-    return re.sub(r"<form.*?</form>", "", without_heading, flags=re.DOTALL)
+    without_new_table = re.sub(r'\?title=[^"]*|新建登记表“.*?”', "", without_heading)
+    return re.sub(r"<form.*?</form>", "", without_new_table, flags=re.DOTALL)
 
 
 def record_voice(town: world.World, words: str, **fields: object) -> Voice:
@@ -89,7 +90,7 @@ def test_matters_voices_and_people_are_found_with_the_words_marked(town: world.W
     assert f"/desk/voice/{voice.thread.number}/" in page
     assert "<mark>𠮷</mark>" in fetch_search_page(worker, "𠮷")
     assert "<mark>桂</mark>" in fetch_search_page(worker, "桂")
-    assert fetch_search_page(worker, "没人说过").count("未找到相关内容") == 1
+    assert fetch_search_page(worker, "没人说过").count("没有找到相关的居民、记录或功能") == 1
     assert "<mark>" not in fetch_search_page(worker, "<script>")
 
 
@@ -120,7 +121,7 @@ def test_hidden_records_cannot_be_found_or_inferred(town: world.World, worker: C
     other_worker = signed_in("yx-worker", "worker", town.yx)
     empty_results = extract_results(fetch_search_page(other_worker, "壬申无此话"))
 
-    assert empty_results.count("未找到相关内容") == 1
+    assert empty_results.count("没有找到相关的居民、记录或功能") == 1
 
     for words in ("丁卯", "丁卯年的", town.wang.name):
         page = fetch_search_page(other_worker, words)

@@ -14,11 +14,12 @@ class PortalConfig(AppConfig):
     def ready(self) -> None:
         """Install plain form error messages, and register indicators, feature switches and menu entries."""
         from mulin.core.practices import actions, registry
-        from mulin.core.records import entry_text
+        from mulin.core.records import entry_text, tasks
         from mulin.portal import distances, form_errors, list_exports
         from mulin.portal.full_export.job import register_full_export
         from mulin.portal.places import stragglers
         from mulin.portal.practices.catalogue import PRACTICES
+        from mulin.portal.practices.tasks import FEATURE_REQUEST
 
         form_errors.install_plain_error_messages()
         distances.register_indicators()
@@ -26,6 +27,7 @@ class PortalConfig(AppConfig):
         register_full_export()
         stragglers.subscribe_to_returns()
         registry.register(*PRACTICES)
+        tasks.register(FEATURE_REQUEST)
         entry_text.register((actions.KIND,), actions.describe_feature_switch_entry)
         autodiscover_modules("menu")
         autodiscover_modules("typed_days")

@@ -86,19 +86,19 @@ def reverse_url_or_empty(url_name: str) -> str:
 
 
 @cache
-def _get_page_access_rule(href: str) -> PageAccess:
+def get_page_access_rule(href: str) -> PageAccess:
     admission: PageAccess = vars(resolve(href).func)["admission"]  # set by `declare_page_access`
     return admission
 
 
-def _is_menu_entry_visible(entry: MenuEntry, viewer: Viewer) -> bool:
+def is_menu_entry_permitted(entry: MenuEntry, viewer: Viewer) -> bool:
     if entry.verbs and viewer.verbs.isdisjoint(entry.verbs):
         return False
     if entry.when and not entry.when(viewer):
         return False
 
     href = reverse_url_or_empty(entry.url_name)
-    return bool(href) and _get_page_access_rule(href).admits(viewer)
+    return bool(href) and get_page_access_rule(href).admits(viewer)
 
 
 def _list_visible_menu_entries(viewer: Viewer) -> list[MenuEntry]:
@@ -106,7 +106,7 @@ def _list_visible_menu_entries(viewer: Viewer) -> list[MenuEntry]:
     return [
         entry
         for entry in menu.list_menu_entries()
-        if _is_menu_entry_visible(entry, viewer) and switches.is_enabled_for(entry.url_name, viewer)
+        if is_menu_entry_permitted(entry, viewer) and switches.is_enabled_for(entry.url_name, viewer)
     ]
 
 

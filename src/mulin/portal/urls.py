@@ -25,7 +25,7 @@ from mulin.portal.full_export import views as full_export
 from mulin.portal.grids import views as grids
 from mulin.portal.places.views import show_place_changes
 from mulin.portal.population import views as population
-from mulin.portal.practices.views import show_feature_switches
+from mulin.portal.practices.views import show_feature_switches, submit_feature_request
 
 urlpatterns = [
     path("community/<slug:code>/", community.show_community_home, name="community"),
@@ -48,6 +48,7 @@ urlpatterns = [
     path("desk/menu/", navigation.show_full_menu, name="menu"),
     path("desk/menu/counts/", navigation.serve_menu_task_counts, name="menu-counts"),
     path("desk/practices/", show_feature_switches, name="practices"),
+    path("desk/practices/request/", submit_feature_request, name="practice-request"),
     path("desk/people/population/", population.show_population_change, name="population"),
     path("desk/grids/", grids.list_grids_with_counts, name="grids"),
     path("desk/grids/new/", grids.create_grid, name="grid-new"),

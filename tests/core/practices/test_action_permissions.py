@@ -18,3 +18,18 @@ def test_who_may_switch_a_feature(s: Scene) -> None:
 
     # To switch a feature for the whole sub-district (the street), the permission must be held there.
     s.do(switch, code="care", place=s.world.street, on=True, allowed="places.edit at street", by=s.clerk)
+
+
+@who_may(
+    {
+        actions.request_feature: "people.read",
+        actions.withdraw_feature_request: "people.read",
+        actions.decline_feature_request: "places.edit",
+    }
+)
+def test_who_may_ask_for_a_feature(s: Scene) -> None:
+    actions.switch_feature(code="care", place=s.world.gh, on=False, by=s.secretary, now=s.wait(hours=1))
+
+    for end_request in (actions.withdraw_feature_request, actions.decline_feature_request):
+        s.do(actions.request_feature, code="care", place=s.world.gh, by=s.world.worker)
+        s.do(end_request, code="care", place=s.world.gh, by=s.secretary)

@@ -1,6 +1,6 @@
 """The search page (查找): a register number redirects to its thread; other words find what the viewer may see.
 
-Each kind of result has a section, and a page of its own (`kind=`). The desk's own three are `SECTIONS`;
+Each kind of result has a section, and a page of its own (`kind=`). The desk's own are `SECTIONS`;
 all others are in `sources`. Nothing is counted: a page knows only whether there are more results.
 
 Above the results, the page may answer the words as a question, from the public directory of organisations, places and
@@ -12,177 +12,59 @@ for, and `is_referral` if they only say whom to ask.
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Sequence
+from dataclasses import replace
 from typing import Any
 
-from django.db.models import Prefetch, Q, QuerySet
 from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
-from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
-from django.utils.translation import pgettext_lazy
+from django.views.decorators.vary import vary_on_headers
 
 from mulin.apps.surveys.models import Survey
-from mulin.apps.voice import search as voice_search
-from mulin.apps.voice.models import Correction, Matter, Voice
+from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.emergency_phones import build_danger_advice
-from mulin.apps.voice.queries.voices import MASKING_COLUMNS, match_speaker_phone, match_unregistered_speaker
-from mulin.apps.voice.rules.matter import Phase
 from mulin.core import gate
 from mulin.core.danger.advice import DangerAdvice
 from mulin.core.danger.reading import detect_danger
 from mulin.core.gate import Viewer
-from mulin.core.parsing import normalize_input
-from mulin.core.people import queries as people
-from mulin.core.people.models import Person
-from mulin.core.people.rules import phone as phones
-from mulin.core.places.models import Place, list_title_columns
+from mulin.core.people.access_log import deduplicate_access_log
 from mulin.core.places.queries import (
     find_subdistrict,
     get_community_path,
     get_current_community_code,
     list_cached_communities,
 )
-from mulin.core.records import search as search_index
 from mulin.core.records.models import Thread
 from mulin.core.records.numbering import BadNumber, parse_register_number
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.engines.text.excerpts import ExcerptPart, build_search_excerpt
 from mulin.engines.text.query_parsing import broaden_search_question, parse_search_question
 from mulin.engines.text.tokens import normal
 from mulin.portal.public_pages import get_thread_link
 from mulin.portal.search.answers import Answer, answer_question
+from mulin.portal.search.hits import LONGEST_SEARCH, Search, SearchHit, SectionResults, StaffSearchSection
+from mulin.portal.search.pages import FOR, LISTS, NEW_TABLES, PAGES, find_resident_chooser, list_new_table_hits
 from mulin.portal.search.query import SearchSource, search_all_sources
 from mulin.portal.search.question import Intent, Reading, parse_everyday_words
+from mulin.portal.search.requests import MATTERS, VOICES
+from mulin.portal.search.residents import CONTACTS, HOMES, NAMED_RESIDENTS, RESIDENTS
 from mulin.portal.search.sources import FOR_ALL, FOR_STAFF, NOTICES_BY_SUBJECT
-from mulin.portal.templatetags.mulin import day
+from mulin.portal.search.tables import TABLES
 
 RESULTS_PER_SECTION = 5
 RESULTS_PER_PAGE = 20
 MAX_PAGES = 50
 _MAX_PAGE_DIGITS = 3
-_MAX_QUERY_LENGTH = 60
 STRAY_PUNCTUATION = " \t\r\n\u3000。，、；？！“”"  # what a dictation or a copied sentence leaves around the words
-PARTIAL_NUMBER = re.compile(r"[A-Za-z\d-]*\d{6}[\d-]*")  # of a register number, with its running number
 EXAMPLE_QUESTIONS = (_("居委会电话"), _("居委会几点上班"), _("物业电话"), _("灯坏了找谁"), _("居住证怎么办"))
 # These sections hold past discussions and decisions, which do not say how to get something done.
 RECORD_SECTIONS = frozenset(["meetings", "surveys", "contracts", "others", "clubs", "items"])
-PLACE_FIELDS = list_title_columns("place")
-MATTER_FIELDS = ("title", "description", "opened_at", "thread__number", "holder__name", "holder__name_en")
-VOICE_FIELDS = ("state", "where", "channel", "heard_at", "thread__number", "words__text", *PLACE_FIELDS)
-
-
-@dataclass(frozen=True)
-class SearchHit:
-    """One displayed search result: its URL, highlighted heading and text, and details shown beside it."""
-
-    url: str
-    head: Sequence[ExcerptPart]
-    text: Sequence[ExcerptPart] = ()
-    details: Sequence[str | Place] = ()
-    person: Person | None = None  # the person whom the 拨打 button beside the result calls
-    phone: str = ""
-
-
-@dataclass(frozen=True)
-class StaffSearchSection:
-    """A staff search section: its permission, its query and how each result is displayed."""
-
-    code: str
-    title: str | Promise
-    verb: str
-    find: Callable[[Viewer, str], QuerySet[Any]]
-    show: Callable[[Any, Sequence[str]], SearchHit]
-
-
-def _search_matters(viewer: Viewer, words: str) -> QuerySet[Matter]:
-    matters = Matter.objects.exclude(phase=Phase.MERGED).select_related("thread", "holder").only(*MATTER_FIELDS)
-    community_tags = voice_search.list_viewer_community_search_tags(viewer, "voice.read")
-    matches = search_index.filter_by_search(matters, voice_search.MATTER, words, marks=community_tags)
-    return gate.filter_visible(matches, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
-
-
-def _build_matter_search_hit(matter: Matter, spellings: Sequence[str]) -> SearchHit:
-    return SearchHit(
-        details=(matter.thread.number, matter.holder.title, day(matter.opened_at)),
-        url=reverse("voice:matter_desk", args=[matter.thread.number]),
-        head=build_search_excerpt(matter.title, spellings),
-        text=build_search_excerpt(matter.details, spellings),
-    )
-
-
-def _search_voices(viewer: Viewer, words: str) -> QuerySet[Voice]:
-    voices = Voice.objects.select_related("thread", "words", "place").only(*VOICE_FIELDS, *MASKING_COLUMNS)
-    voices = voices.prefetch_related(Prefetch("corrections", Correction.objects.select_related("words").order_by("pk")))
-
-    phone = phones.parse_phone_search(words)
-    if phone:
-        phone_matches = gate.filter_visible(voices.filter(match_speaker_phone(phone)), viewer, "search")
-        phone_matches = phone_matches.filter(viewer.build_scope_filter("voice.read"))
-        if phone_matches.exists():
-            return phone_matches.order_by("-heard_at", "-pk")
-
-    community_tags = voice_search.list_viewer_community_search_tags(viewer, "voice.read")
-    matches = search_index.filter_by_search(voices, voice_search.VOICE, words, marks=community_tags)
-
-    # Beyond the text, look for a ticket, the name and door that the speaker gave, or part of a register number.
-    typed_text = normalize_input(words) or words
-    identifies_voice = Q(ticket=typed_text)
-    if not phone:
-        identifies_voice |= match_unregistered_speaker(typed_text, community_tags)
-    if PARTIAL_NUMBER.fullmatch(typed_text):
-        identifies_voice |= Q(thread__number__icontains=typed_text)
-
-    identified_voices = Voice.objects.filter(identifies_voice, viewer.build_scope_filter("voice.read", lookup="below"))
-    if identified_voices.exists():
-        in_either = Q(pk__in=identified_voices.values("pk")) | Q(pk__in=matches.values("pk"))
-        matches = voices.filter(in_either).order_by("-heard_at", "-pk")
-
-    return gate.filter_visible(matches, viewer, "search").filter(viewer.build_scope_filter("voice.read"))
-
-
-def _build_voice_search_hit(voice: Voice, spellings: Sequence[str]) -> SearchHit:
-    text = voice_search.join_search_text(
-        voice.words.text, voice.where, *(correction.words.text for correction in voice.corrections.all())
-    )
-    details = (voice.get_state_display(), voice.get_channel_display(), voice.place, day(voice.heard_at))
-    url = reverse("voice:voice_desk", args=[voice.thread.number])
-    heading = [ExcerptPart(voice.thread.number, found=False)]
-    excerpt = build_search_excerpt(voice.hide_caller_details(text), spellings)
-    return SearchHit(url, head=heading, text=excerpt, details=details)
-
-
-def _search_people(viewer: Viewer, words: str) -> QuerySet[Person]:
-    return people.search_people(words, viewer=viewer, newest=True).only("uuid", "name", "phone", *PLACE_FIELDS)
-
-
-def _build_person_search_hit(person: Person, spellings: Sequence[str]) -> SearchHit:
-    return SearchHit(
-        url=reverse("people:person", args=[person.uuid]),
-        head=build_search_excerpt(person.name, spellings),
-        details=(person.place,),
-        person=person,
-    )
-
-
-SECTIONS = (
-    StaffSearchSection("matters", _("事项"), "voice.read", _search_matters, _build_matter_search_hit),
-    StaffSearchSection("voices", _("诉求"), "voice.read", _search_voices, _build_voice_search_hit),
-    StaffSearchSection("people", pgettext_lazy("tab", "居民"), "people.read", _search_people, _build_person_search_hit),
-)
-
-
-@dataclass(frozen=True)
-class SectionResults:
-    """A search section's hits on one page, and whether there are more."""
-
-    section: StaffSearchSection | SearchSource
-    hits: list[SearchHit]
-    has_more: bool
+PAGE_SECTIONS = (NEW_TABLES, PAGES, LISTS)
+RETRIED_SECTIONS = (NAMED_RESIDENTS, MATTERS, VOICES)
+SECTIONS = (HOMES, RESIDENTS, CONTACTS, TABLES, *PAGE_SECTIONS, MATTERS, VOICES)
+BOX_HEADER = "X-Search-Box"  # the top bar's script asks for the lines alone
 
 
 def _find_url_for_register_number(words: str, viewer: Viewer, *, is_staff: bool) -> str:
@@ -201,20 +83,6 @@ def _find_url_for_register_number(words: str, viewer: Viewer, *, is_staff: bool)
 
     thread = Thread.objects.filter(number=number).first()
     return get_thread_link(thread) if thread else ""
-
-
-def _list_search_word_spellings(words: str) -> list[str]:
-    return [spelling for spellings in parse_search_question(words) for spelling in spellings]
-
-
-def _run_staff_search_for_section(
-    section: StaffSearchSection, viewer: Viewer, words: str, start: int, count: int
-) -> SectionResults:
-    # One extra row shows whether there are more, without a count query.
-    rows = list(section.find(viewer, words)[start : start + count + 1])
-    spellings = _list_search_word_spellings(words)
-    hits = [section.show(row, spellings) for row in rows[:count]]
-    return SectionResults(section, hits, has_more=len(rows) > count)
 
 
 def _get_visitor_community_path(request: Request) -> str:
@@ -236,7 +104,7 @@ def _search_sources_into_result_sections(
     results_by_code = search_all_sources(
         sources, request.viewer, words, most=start + count + 1, home=_get_visitor_community_path(request)
     )
-    spellings = _list_search_word_spellings(words)
+    search = Search(request.viewer, words, timezone.now())
     source_by_code = {source.code: source for source in sources}  # sources with the same code share a section
     sections = []
     for code, source in source_by_code.items():
@@ -244,14 +112,14 @@ def _search_sources_into_result_sections(
         hits = [
             SearchHit(
                 url=result.url,
-                head=build_search_excerpt(result.head, spellings),
-                text=build_search_excerpt(result.text, spellings),
+                head=search.highlight(result.head),
+                text=search.highlight(result.text),
                 details=result.details,
                 phone=result.phone,
             )
             for result in results[:count]
         ]
-        sections.append(SectionResults(source, hits, has_more=len(results) > count))
+        sections.append(SectionResults(code, source.title, hits, has_more=len(results) > count, words=words))
 
     return sections
 
@@ -259,10 +127,8 @@ def _search_sources_into_result_sections(
 def _search_all_sections(
     sections: Sequence[StaffSearchSection], sources: Sequence[SearchSource], request: Request, words: str
 ) -> list[SectionResults]:
-    staff_results = [
-        _run_staff_search_for_section(section, request.viewer, words, start=0, count=RESULTS_PER_SECTION)
-        for section in sections
-    ]
+    search = Search(request.viewer, words, timezone.now())
+    staff_results = [section.run(search, start=0, count=RESULTS_PER_SECTION) for section in sections]
     source_results = _search_sources_into_result_sections(sources, request, words, start=0, count=RESULTS_PER_SECTION)
     return [results for results in (*staff_results, *source_results) if results.hits]
 
@@ -289,6 +155,12 @@ def _loosen_search_words(words: str, keywords: Sequence[str]) -> str:
     return broaden_search_question(words)
 
 
+def _has_sure_hit(all_results: Sequence[SectionResults]) -> bool:
+    """Return whether more was found than pages whose names merely stand among the words."""
+    page_codes = {section.code for section in PAGE_SECTIONS}
+    return any(results.code not in page_codes or results.hits[0].is_named for results in all_results)
+
+
 def _search_with_retries(
     staff_sections: Sequence[StaffSearchSection],
     sources: Sequence[SearchSource],
@@ -300,16 +172,18 @@ def _search_with_retries(
 
     The looser form of a question is its keywords, without words such as 怎么办. Other words are cut into shorter ones.
     """
-    if results := _search_all_sections(staff_sections, sources, request, words):
-        return results, words
+    first_results = _search_all_sections(staff_sections, sources, request, words)
+    if _has_sure_hit(first_results):
+        return first_results, words
 
     question_keywords = question.keywords if question.is_question else ()
     looser_words = _loosen_search_words(words, question_keywords)
     if _is_same_search(looser_words, words):
-        return [], words
+        return first_results, words
 
     # A question's bare keywords also occur in unrelated texts. Staff see every hit; other visitors only the likely.
-    results = _search_all_sections(staff_sections, sources, request, looser_words)
+    retried_sections = [section for section in RETRIED_SECTIONS if request.viewer.can_somewhere(section.verb)]
+    results = first_results + _search_all_sections(retried_sections, sources, request, looser_words)
     if question_keywords and not staff_sections:  # only staff have `staff_sections`
         results = _keep_hits_about_the_words(results)
     return results, looser_words
@@ -341,9 +215,9 @@ def _fit_results_to_answer(
     if answer.is_direct and asks_for_phone_or_hours:
         excluded_codes |= {"matters", "held", "activities", "lessons"}
 
-    all_results = [results for results in all_results if results.section.code not in excluded_codes]
+    all_results = [results for results in all_results if results.code not in excluded_codes]
 
-    has_articles = any(results.section.code == NOTICES_BY_SUBJECT.code for results in all_results)  # "articles" too
+    has_articles = any(results.code == NOTICES_BY_SUBJECT.code for results in all_results)  # "articles" too
     if question.subjects and not has_articles:
         (notices,) = _search_sources_into_result_sections(
             [NOTICES_BY_SUBJECT], request, words, start=0, count=RESULTS_PER_SECTION
@@ -385,7 +259,8 @@ def _find_answer(viewer: Viewer, words: str, question: Reading, *, home: str, ha
     # Somebody who only looked up a word or a name, and found it, does not need to be told whom to ask.
     asks_about_subject = question.subjects and question.is_question
     is_successful_lookup = has_results and not asks_about_subject
-    if answer.is_referral and is_successful_lookup:
+    is_staff_lookup = viewer.grants and not question.intents  # it would refer staff to themselves
+    if answer.is_referral and (is_successful_lookup or is_staff_lookup):
         return Answer(question)
     return answer
 
@@ -398,29 +273,77 @@ def _offers_choice_of_community(request: Request, answer: Answer | None) -> bool
     return bool(answer.cards) and "community" in request.GET
 
 
-def _list_staff_sections(viewer: Viewer, words: str, *, is_staff: bool) -> list[StaffSearchSection]:
-    sections = [section for section in SECTIONS if viewer.can_somewhere(section.verb)] if is_staff else []
-    if phones.parse_phone_search(words):  # probably an incoming call, so residents come first
-        sections.sort(key=lambda section: section.code != "people")
-    return sections
+def _list_staff_sections(viewer: Viewer) -> list[StaffSearchSection]:
+    if not viewer.grants:
+        return []
+    return [section for section in SECTIONS if not section.verb or viewer.can_somewhere(section.verb)]
+
+
+def _arrange_staff_results(all_results: list[SectionResults], words: str) -> list[SectionResults]:
+    """Put first what the words name, since Enter opens the first line."""
+    named_codes = {results.code for results in all_results if results.hits[0].is_named}
+    arranged_results = []
+    for results in all_results:
+        is_table_in_use = results.code == NEW_TABLES.code and TABLES.code in named_codes
+        is_household = results.code == RESIDENTS.code and HOMES.code in named_codes
+        if is_household and all(hit.is_named for hit in results.hits):
+            arranged_results.append(replace(results, title=_("住在这里的居民")))
+        elif not is_table_in_use:
+            arranged_results.append(results)
+
+    def rank_section(results: SectionResults) -> tuple[bool, ...]:
+        return results.words == words, results.hits[0].is_resident_action, results.hits[0].is_named
+
+    return sorted(arranged_results, key=rank_section, reverse=True)
+
+
+def _render_staff_results(request: Request, search: Search, context: dict[str, Any]) -> HttpResponse:
+    """Render the staff's page or, for the top bar's box, its lines alone."""
+    all_results = context["shown"]
+    if not context["chosen"]:
+        all_results = _arrange_staff_results(all_results, search.words)
+    retried_codes = [results.code for results in all_results if results.words != search.words]
+    if context["none"]:
+        all_results = [SectionResults("none", _("没有找到相关的居民、记录或功能"), list_new_table_hits(search))]
+    elif all_results and not context["chosen"] and not _has_sure_hit(all_results):
+        table_hits = list_new_table_hits(search)
+        all_results += [SectionResults("none", _("都不是要办的事？"), table_hits)] if table_hits else []
+
+    context |= {"shown": all_results, "first_retried_code": next(iter(retried_codes), "")}
+    if BOX_HEADER not in request.headers:
+        return render(request, "portal/search.html", context)
+
+    # The directory's cards are too large for the box, so each is a line that leads to the page.
+    cards = context["answer"].cards if context["answer"] else []
+    if hits := [SearchHit(request.get_full_path(), search.highlight(card.heading), icon="info") for card in cards]:
+        named_count = sum(results.hits[0].is_named for results in all_results)
+        all_results.insert(named_count, SectionResults("answers", _("居民常见问题"), hits))
+    return render(request, "portal/hits.html", context | {"in_box": True})
 
 
 @declare_page_access(everybody=True)
+@vary_on_headers(BOX_HEADER)
+@deduplicate_access_log()
 def show_search_results(request: Request) -> HttpResponse:
     """Show search results: the first few of each kind, or a page of one kind."""
     viewer = request.viewer
-    words = request.GET.get("q", "").replace("\x00", "").strip(STRAY_PUNCTUATION)[:_MAX_QUERY_LENGTH]
-    is_staff = viewer.can_somewhere("voice.read")
-    direct_url = _find_url_for_register_number(words, viewer, is_staff=is_staff) if words else ""
+    words = request.GET.get("q", "").replace("\x00", "").strip(STRAY_PUNCTUATION)[:LONGEST_SEARCH]
+    search = Search(viewer, words, timezone.now())
+    is_staff = bool(viewer.grants)
+    reads_requests = viewer.can_somewhere("voice.read")
+    direct_url = _find_url_for_register_number(words, viewer, is_staff=reads_requests) if words else ""
+    if BOX_HEADER in request.headers and (direct_url or not is_staff):  # the box stays shut, and Enter asks again
+        return HttpResponse()
     if direct_url:
         return redirect(direct_url)
 
-    staff_sections = _list_staff_sections(viewer, words, is_staff=is_staff)
-    sources = FOR_STAFF if is_staff else FOR_ALL
+    staff_sections = _list_staff_sections(viewer)
+    sources = FOR_STAFF if reads_requests else FOR_ALL
 
     # `?kind=` asks for the pages of one staff section, or of the sources that share that code.
     kind = request.GET.get("kind")
-    chosen_section = next((section for section in staff_sections if section.code == kind), None)
+    chooser = find_resident_chooser(viewer, request.GET.get(FOR, ""))
+    chosen_section = chooser or next((section for section in staff_sections if section.code == kind), None)
     chosen_sources = [source for source in sources if source.code == kind]
     page_number = _parse_page_number(request.GET.get("page", ""))
     start = (page_number - 1) * RESULTS_PER_PAGE
@@ -436,7 +359,7 @@ def show_search_results(request: Request) -> HttpResponse:
     if not normalized_words:
         results = []
     elif chosen_section:
-        results = [_run_staff_search_for_section(chosen_section, viewer, words, start, RESULTS_PER_PAGE)]
+        results = [chosen_section.run(search, start, RESULTS_PER_PAGE)]
     elif chosen_sources:
         results = _search_sources_into_result_sections(chosen_sources, request, words, start, RESULTS_PER_PAGE)
     else:
@@ -464,7 +387,10 @@ def show_search_results(request: Request) -> HttpResponse:
         "examples": EXAMPLE_QUESTIONS,
         "shown": results,
         "chosen": bool(chosen_section or chosen_sources),
+        "chooser": chooser,
         "number": page_number,
         "deepest": page_number == MAX_PAGES,
     }
-    return render(request, "portal/search.html" if is_staff else "portal/search_all.html", context)
+    if is_staff:
+        return _render_staff_results(request, search, context)
+    return render(request, "portal/search_all.html", context)

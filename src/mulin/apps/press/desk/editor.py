@@ -24,7 +24,7 @@ from mulin.core.forms.concurrent_edits import TextConflictError, bind_edit_form,
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.refusals import CaughtRefusal, Changed
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, update_form_version
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message, update_form_version
 from mulin.core.workbench import Link
 
 
@@ -77,6 +77,18 @@ def _render_editor(
     return render(request, "press/editor.html", context, status=get_form_status_code(request))
 
 
+def _publish_new_notice(request: Request, article: Article) -> bool:
+    """Publish a notice that was just saved; after a refusal it stays saved, and its page says why."""
+    if article.state == State.PUBLISHED:  # the button was pressed twice
+        return True
+
+    with refusal_as_message(request):
+        article_review.submit_article_for_review(uuid=article.uuid, by=request.viewer, now=timezone.now())
+        article_review.publish_urgent_notice(uuid=article.uuid, by=request.viewer, now=timezone.now())
+        return True
+    return False
+
+
 @declare_page_access(verb=WRITE, post=True)
 def start_article(request: Request) -> HttpResponse:
     """Show the editor for a new article and save it as a draft."""
@@ -84,6 +96,7 @@ def start_article(request: Request) -> HttpResponse:
     places = list_permitted_places(viewer, WRITE)
     requested_kind = request.GET.get("kind")
     initial = {"kind": requested_kind} if requested_kind in dict(SELECTABLE_KINDS) else {}
+    initial["title"] = request.GET.get("title", "")
     place_path = request.POST.get("place", "")
     if not place_path:  # the first place is the one that the form preselects
         place_path = next(iter(places.values_list("path", flat=True)), "")
@@ -100,7 +113,9 @@ def start_article(request: Request) -> HttpResponse:
                 now=timezone.now(),
                 key=cleaned["key"],
             )
-            messages.success(request, _("草稿已保存。"), extra_tags="draft-article-new")
+            is_published = "urgent" in request.POST and _publish_new_notice(request, article)
+            message = _("已发布。") if is_published else _("草稿已保存。")
+            messages.success(request, message, extra_tags="draft-article-new")
             return redirect("press:write", number=article.thread.number)
 
     title = _("写公告") if initial.get("kind") == "notice" else _("写文章")

@@ -273,6 +273,9 @@ class StartPage:
     def build_action(self) -> Action:
         """Return the action of the page."""
         initial = build_initial_terms(self.template, self.viewer, self.community_paths, self.now)
+        if searched_title := self.request.GET.get("title"):
+            initial["title"] = searched_title[:LONGEST_TITLE]
+
         handler_paths = self.community_paths
         if self.copied_round:
             initial |= self._propose_copy_terms(self.copied_round)

@@ -5,7 +5,6 @@ A blank cell's value is "". Whoever declined to answer is counted, but no search
 
 from __future__ import annotations
 
-import re
 from collections import Counter
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass
@@ -13,8 +12,8 @@ from functools import cached_property
 from typing import Any
 
 from django.db.models import Case, Count, Exists, OuterRef, Q, QuerySet, Subquery, Sum, TextField, Value, When
-from django.db.models.functions import Cast, Coalesce, Concat, NullIf, Replace, StrIndex
-from django.db.models.lookups import IContains, In, Range
+from django.db.models.functions import Cast, Coalesce, Concat, NullIf, StrIndex
+from django.db.models.lookups import In, Range
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.models import Answer, Stop
@@ -22,16 +21,14 @@ from mulin.apps.rounds.rules.column_types import DATE, MONEY, PERSON, YES_NO
 from mulin.apps.rounds.rules.questions import DECLINED, RoundQuestion
 from mulin.core.db.natural_order import pad_numbers
 from mulin.core.questions import NUMBER, ONE
-from mulin.core.records.search import build_column_search_filter, contains_all_search_words
+from mulin.core.records.search import contains_all_search_words
+from mulin.core.records.search.columns import build_words_or_code_filter
 from mulin.core.refusals import Refusal
 
 NO_ROWS = Q(pk__in=[])
 RANGE_TYPES = (NUMBER, MONEY, DATE)
 MOST_COMPUTED_ROWS = 10_000  # only joined tables have more; SQLite limits the keys in a query
 PERSON_MARK = "#"  # between a name and the resident's uuid, which keeps namesakes apart in a count
-# A code such as the number plate 浙A·12345 is written with any of these marks, or with none.
-_CODE_MARKS = "·•.- "
-_CODE = re.compile("[A-Za-z][0-9]")
 
 ValueCounts = Counter[tuple[int, str]]  # by the key of the round and the value
 
@@ -140,22 +137,10 @@ def read_shown_answer(question: RoundQuestion, column: Any = "value") -> Subquer
     return Subquery(Answer.objects.filter(shown_in=OuterRef("pk"), question=question.key).values_list(column)[:1])
 
 
-def _match_code(words: str) -> Q:
-    """Return a `Q` for the answers that hold a code of letters and digits, however it is punctuated."""
-    code = "".join(character for character in words if character not in _CODE_MARKS)
-    if not (code.isalnum() and _CODE.search(code)):
-        return NO_ROWS
-
-    bare_value: Any = "value"
-    for mark in _CODE_MARKS:
-        bare_value = Replace(bare_value, Value(mark), output_field=TextField())
-    return Q(IContains(bare_value, code))
-
-
 def match_answer_words(keys: Collection[str], words: str) -> Q:
     """Return a `Q` for the rows in which the answer to one of these questions has all the words."""
     answers = Answer.objects.filter(shown_in=OuterRef("pk"), question__in=keys).exclude(value=DECLINED)
-    return Q(Exists(answers.filter(build_column_search_filter(words, ["value", "note"]) | _match_code(words))))
+    return Q(Exists(answers.filter(build_words_or_code_filter(words, ["value", "note"]))))
 
 
 def order_by_text(value: Any) -> NullIf:

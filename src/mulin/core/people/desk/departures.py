@@ -144,7 +144,7 @@ def register_resident_departure(request: Request, uuid: UUID) -> HttpResponse:
         return None
 
     initial = {
-        "died": person.died,
+        "died": person.died or "died" in request.GET,
         "to": request.GET.get("to"),
         "takes_part": has_agreed,
         **_build_departure_initial(person, now),

@@ -17,6 +17,11 @@ from django.db.models import Q
 from mulin.engines.text.query_parsing import Spellings, build_numbered_word_regex, parse_search_question
 from mulin.engines.text.tokens import normal
 
+# A code such as the number plate 浙A·12345 is written with any of these marks, or with none.
+_CODE_MARKS = "[ \u3000·•・‧.．。—–－-]*"
+_LETTER_BESIDE_DIGIT = re.compile("[a-z][0-9]|[0-9][a-z]")
+_FULL_WIDTH_OFFSET = 0xFEE0
+
 
 def build_regex_filter(pattern: str, columns: Sequence[str]) -> Q:
     """Return a Q for rows in which a regular expression matches one of the columns."""
@@ -57,3 +62,28 @@ def contains_all_search_words(text: str, texts: Iterable[str]) -> bool:
         if not re.search(pattern, searched):
             return False
     return True
+
+
+def build_code_regex(text: str) -> str:
+    """Return a pattern for a code of letters and digits in any case, width and punctuation; "" for any other text.
+
+    >>> bool(re.search(build_code_regex("浙a-3k"), "浙Ａ·3 K528")), build_code_regex("3-201")
+    (True, '')
+    """
+    code = re.sub(_CODE_MARKS, "", normal(text))
+    if not (code.isalnum() and _LETTER_BESIDE_DIGIT.search(code)):
+        return ""
+
+    classes = []
+    for character in code:
+        cases = character + character.upper()
+        wide_cases = "".join(chr(ord(case) + _FULL_WIDTH_OFFSET) for case in cases if case.isascii())
+        classes.append(f"[{cases}{wide_cases}]")
+    return _CODE_MARKS.join(classes)
+
+
+def build_words_or_code_filter(text: str, columns: Sequence[str]) -> Q:
+    """Return a Q for rows that contain every search word, or the text as a code however it is written."""
+    has_words = build_column_search_filter(text, columns)
+    pattern = build_code_regex(text)
+    return has_words | build_regex_filter(pattern, columns) if pattern else has_words

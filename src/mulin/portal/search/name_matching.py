@@ -1,0 +1,77 @@
+"""How well typed words fit the names of a page."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from enum import IntEnum
+from typing import NamedTuple
+
+from mulin.engines.text.tokens import normal
+
+LONGEST_SENTENCE = 3  # times the length of the name in it; a longer one is about something else
+
+
+class Fit(IntEnum):
+    """The ways in which words can fit a name, the best first."""
+
+    SAME = 0
+    PART_OF_NAME = 1
+    HOLDS_NAME = 2
+
+
+class NameMatch(NamedTuple):
+    """The name that fits some words; the smallest match is the best."""
+
+    fit: Fit
+    spare_length: int  # of the words beyond the name
+    is_other_name: bool
+    name: str
+
+
+def _contains(text: str, part: str) -> bool:
+    """Return whether a text has a part; Latin letters must begin a word, and digits be a whole number."""
+    if part not in text:
+        return False
+    if not part.isascii():
+        return True
+
+    ending = "(?![0-9])" if part.isdecimal() else ""
+    return re.search(f"(?<![a-z0-9]){re.escape(part)}{ending}", text) is not None
+
+
+def match_names(words: str, names: Sequence[str]) -> NameMatch | None:
+    """Return the best match among a page's names, of which the first is its title, or None.
+
+    >>> [match_names(words, ["登记去世", "死亡"]).fit.name for words in ("死亡", "去世", "老人死亡")]
+    ['SAME', 'PART_OF_NAME', 'HOLDS_NAME']
+    >>> match_names("2345", ["12345"]), match_names("rent", ["Current"])
+    (None, None)
+    """
+    text = normal(words)
+    matches = []
+    for position, name in enumerate(names):
+        key = name.lower()
+        is_other_name = position > 0
+        if key == text:
+            matches.append(NameMatch(Fit.SAME, 0, is_other_name, name))
+        elif all(_contains(key, word) for word in text.split()):
+            matches.append(NameMatch(Fit.PART_OF_NAME, 0, is_other_name, name))
+        elif _contains(text, key) and len(text) <= LONGEST_SENTENCE * len(key) and not key.isdecimal():
+            matches.append(NameMatch(Fit.HOLDS_NAME, len(text) - len(key), is_other_name, name))
+    return min(matches, key=lambda match: (match[:-1], len(match.name)), default=None)
+
+
+def remove_name(words: str, names: Sequence[str]) -> str:
+    """Return what the words say besides one of a page's names, or "" if they have none of them.
+
+    >>> remove_name("葛秀兰 证明", ["开具居住证明"]), remove_name("葛秀兰去世", ["去世"])
+    ('葛秀兰', '葛秀兰')
+    """
+    text = normal(words)
+    keys = [name.lower() for name in names]
+    if held_keys := [key for key in keys if _contains(text, key)]:
+        return text.replace(max(held_keys, key=len), " ").strip()
+
+    other_words = [word for word in text.split() if len(word) == 1 or not any(_contains(key, word) for key in keys)]
+    return " ".join(other_words) if other_words != text.split() else ""
