@@ -33,6 +33,8 @@ OUTSIDER = "matter.open but not first party or second party or family"
         actions.record_court_application: OUTSIDER,
         actions.record_agreement_follow_up: OUTSIDER,
         actions.end_mediation: OUTSIDER,
+        actions.undo_last_mediation_step: OUTSIDER,
+        actions.correct_mediation_party: OUTSIDER,
     }
 )
 def test_who_may_act_on_a_mediation_case(s: Scene) -> None:
@@ -62,3 +64,5 @@ def test_who_may_act_on_a_mediation_case(s: Scene) -> None:
 
     second_case = actions.open_mediation_case(**dispute, now=s.now)
     do(actions.end_mediation, number=second_case.thread.number, text="不调了")
+    do(actions.undo_last_mediation_step, number=second_case.thread.number, step="mediation_ended:1")
+    do(actions.correct_mediation_party, party=3, who="楼下的房东")

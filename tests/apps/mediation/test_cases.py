@@ -368,3 +368,25 @@ def test_a_party_without_a_telephone_hears_once_that_the_mediation_is_over(town,
             actions.end_mediation(text="谈不拢", key="once", **case_args)
 
     assert dict(read_call_list(town.secretary, NOW))["装修公司"].count("调解已终止") == 1
+
+
+def test_a_wrong_party_loses_the_file_and_gets_an_apology(case_args, wang):
+    actions.add_mediation_party(who="物业", **case_args)
+    Notification.objects.update(done_at=NOW, outcome="told")
+
+    actions.correct_mediation_party(party=1, who=None, **case_args)
+
+    assert not queries.list_visible_cases(as_resident(wang)).exists()
+    assert "此事与您无关" in Notification.objects.get(person=wang).text
+    with pytest.raises(Refusal, match="至少须有两方"):
+        actions.correct_mediation_party(party=2, who=None, **case_args)
+
+    actions.add_mediation_party(who="房东", **case_args)
+    assert list(Party.objects.values_list("order", flat=True)) == [2, 3, 4]
+
+
+def test_a_partys_own_refusal_is_not_undone_by_a_worker(case_args, wang):
+    actions.record_party_consent(party=1, answer="no", **case_args | {"by": as_resident(wang)})
+
+    with pytest.raises(Refusal, match="本人作出的答复"):
+        actions.undo_last_mediation_step(step="party_answered:1", **case_args)

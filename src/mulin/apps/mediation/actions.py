@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.mediation import rules
 from mulin.apps.mediation.models import Case, Note, Party
-from mulin.apps.mediation.notices import build_party_addressees
+from mulin.apps.mediation.notices import build_party_addressees, delete_notices_to_wrong_party
 from mulin.apps.mediation.policies import WORKER_PERMISSION
 from mulin.core import gate
 from mulin.core.access.past_places import locate_place_on
@@ -24,8 +24,8 @@ from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import audience, queries
 from mulin.core.meetings.actions.conditions import record_mediation_consent
 from mulin.core.meetings.actions.scheduling import clean_long_text, clean_required_line
-from mulin.core.meetings.models import Meeting
-from mulin.core.notifications import delivery_records, direct_recipients
+from mulin.core.meetings.models import ERASED_NAME, Meeting
+from mulin.core.notifications import delivery_records, direct_recipients, retracting
 from mulin.core.notifications.models import Notification
 from mulin.core.people.guests import GuestDetails, get_or_create_guest
 from mulin.core.people.models import Person
@@ -39,7 +39,8 @@ from mulin.core.records import idempotency
 from mulin.core.records.act_days import build_day_fact
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Thread
-from mulin.core.records.sealed_texts import store_sealed_text
+from mulin.core.records.references import find_referenced_rows
+from mulin.core.records.sealed_texts import redact_sealed_texts, store_sealed_text
 from mulin.core.records.transaction import FoldedTransaction, action_transaction
 from mulin.core.records.writing import EntryData, RegisterWriter, write_to_register
 from mulin.core.refusals import require
@@ -91,7 +92,11 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         self.writer.update_thread(case.thread, state=case.phase)
         self.update_meeting()
 
-        if case.phase != old_phase or entry.verb in ("party_added", "mediator_changed"):
+        if entry.verb == "step_undone" and case.phase != "asking":
+            return  # the parties have heard of this phase before
+
+        may_void_consent = entry.verb in ("party_added", "party_corrected", "mediator_changed", "step_undone")
+        if case.phase != old_phase or (may_void_consent and case.phase == "asking"):
             self._replace_notifications(old_phase)
         else:
             self._cancel_fulfilled_notifications()
@@ -125,7 +130,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         if not self.is_replay:
             require_named_people_present(self.case.mediator, place_path=self.case.place.path, on=on, by=self.writer.by)
 
-    def create_party(self, party_identity: Who, on: date | None = None) -> None:
+    def create_party(self, party_identity: Who, order: int, on: date | None = None) -> None:
         if isinstance(party_identity, GuestDetails):
             path = self.case.place.path
             party_identity = get_or_create_guest(
@@ -146,7 +151,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         require_present(person, on=on or to_local_date(self.writer.now), by=self.writer.by)
         parties = self.case.parties
         require(not parties.filter(person=person, name=name).exists(), _("%(name)s已是当事人。") % {"name": name})
-        parties.create(order=parties.count() + 1, person=person, name=name)
+        parties.create(order=order, person=person, name=name)
 
         # Checked after adding: the new party may be the worker, a namesake or a member of the worker's household.
         require(
@@ -184,7 +189,7 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
 
     def _replace_notifications(self, old_phase: str) -> None:
         """Cancel the old phase's request for consent or promise of a session, and announce the current phase."""
-        if old_phase in ("asking", "talking"):
+        if old_phase in ("asking", "talking", "ended"):
             self._cancel_pending_notifications(phase=old_phase)
         if self.case.phase in PHASE_NOTIFICATIONS:
             self._notify_parties()
@@ -200,7 +205,8 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
             self._cancel_pending_notifications(phase="talking", only_to=parties.all())
 
     def _cancel_pending_notifications(self, *, phase: str, only_to: QuerySet[Party] | None = None) -> None:
-        notifications = Notification.objects.filter(about=self.case.thread.number, text=PHASE_NOTIFICATIONS[phase])
+        opening, _brace, _placeholder = PHASE_NOTIFICATIONS[phase].partition("{")
+        notifications = Notification.objects.filter(about=self.case.thread.number, text__startswith=opening)
         if only_to is not None:
             notifications = notifications.filter(person__in=only_to.values("person"))
         delivery_records.expire_pending_notifications(notifications, self.writer.now)
@@ -277,8 +283,8 @@ def open_mediation_case(
         writer.update_thread(thread, opened_at=to_act_moment(on, now))
         case = Case.objects.create(thread=thread, place=place, meeting=meeting)
         locked = _CaseTransaction(writer, rules.MediationState(), case)
-        locked.create_party(first, on)
-        locked.create_party(second, on)
+        locked.create_party(first, 1, on)
+        locked.create_party(second, 2, on)
         locked.appoint_mediator(mediator)
         locked.record_note("mediation_opened", Note.Kind.DISPUTE, text, on)
         idempotency.store_form_token_result(key, thread.number)
@@ -292,7 +298,10 @@ def record_party_consent(
     """Record a party's consent to the mediator, for a private or public session; a refusal ends the case."""
     with _case_transaction(number, by=by, now=now, key=key, party=party) as locked:
         locked.require_parties_present([party], on)
-        locked.apply_entry("party_answered", {"party": party, "answer": answer, "on": str(on or to_local_date(now))})
+        facts = {"party": party, "answer": answer, "on": str(on or to_local_date(now))}
+        if not gate.has_permission(by, "work", locked.case):
+            facts["own"] = True  # no worker can undo it
+        locked.apply_entry("party_answered", facts)
         _notify_unregistered_parties_of_end(locked)
 
 
@@ -302,7 +311,7 @@ def add_mediation_party(
     """Add a party to a case; the new party must consent too, and any drafted agreement lapses."""
     with _case_transaction(number, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
-            locked.create_party(who, on)
+            locked.create_party(who, locked.state.last_party + 1, on)
             # Check the mediator again: the new party or that party's household may include the mediator.
             locked.appoint_mediator(locked.case.mediator)
             locked.apply_entry("party_added", build_day_fact(on, now))
@@ -402,3 +411,78 @@ def end_mediation(*, number: str, text: str, by: Viewer, now: datetime, on: date
     with _case_transaction(number, by=by, now=now, key=key) as locked:
         locked.record_note("mediation_ended", Note.Kind.OUTCOME, text, on)
         _notify_unregistered_parties_of_end(locked)
+
+
+def _require_not_erased(case: Case) -> None:
+    require(not case.parties.filter(person=None, name=ERASED_NAME).exists(), _("卷宗内容已删除，不能再更正。"))
+
+
+def _redact_notes(locked: _CaseTransaction, notes: QuerySet[Note]) -> None:
+    texts = [(locked.thread, note.text) for note in notes.select_related("text")]
+    redact_sealed_texts(texts, by=locked.writer.by, now=locked.writer.now)
+
+
+def _delete_guest_made_for_case(locked: _CaseTransaction, person: Person | None) -> None:
+    step_times = {entry.at for entry in locked.writer.list_thread_entries(locked.thread)}
+    if person and person.guest and person.added_at in step_times and not find_referenced_rows([person]):
+        person.delete()
+
+
+def correct_mediation_party(
+    *, number: str, party: int, who: Who | None, by: Viewer, now: datetime, text: str = "", key: str = ""
+) -> None:
+    """Put the right person in a wrongly named party's place, or with None remove that party.
+
+    `text` replaces the account of the dispute, which may name the wrong person too.
+    """
+    with _case_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return
+
+        case = locked.case
+        _require_not_erased(case)
+        require(party in locked.state.parties, _("名单中没有此人。"))
+        wrong_party = case.parties.get(order=party)
+        require(who != (wrong_party.person or wrong_party.name), _("内容没有变化。"))
+
+        delete_notices_to_wrong_party(wrong_party, now)
+        wrong_party.delete()
+        if who:
+            locked.create_party(who, party, to_local_date(case.thread.opened_at))
+            locked.appoint_mediator(case.mediator)
+        _delete_guest_made_for_case(locked, wrong_party.person)
+
+        verb = "party_corrected" if who else "party_removed"
+        accounts = case.notes.filter(kind=Note.Kind.DISPUTE)
+        if text and text.split() != accounts.latest("pk").text.text.split():
+            require(not locked.state.signed_on, _("协议已生效，其中的主要事实和争议不能再修改。"))
+            _redact_notes(locked, accounts)
+            locked.record_note(verb, Note.Kind.DISPUTE, text, party=party)
+        else:
+            locked.apply_entry(verb, {"party": party})
+
+
+def undo_last_mediation_step(*, number: str, step: str, by: Viewer, now: datetime, key: str = "") -> None:
+    """Take back a wrongly recorded last step and erase its text; `step` is its `rules.format_step_key`."""
+    with _case_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return
+
+        _require_not_erased(locked.case)
+        entries = rules.list_standing_entries(locked.writer.list_thread_entries(locked.thread))
+        last_step = rules.find_last_step(entries)
+        require(step == rules.format_step_key(entries), _("无法撤回：该操作已撤回，或已有后续操作。"))
+        require(
+            not last_step.payload.get("own") and last_step.actor.startswith("login:"),
+            _("这是当事人本人作出的答复，不能由社区撤销。"),
+        )
+
+        wrong_notifications = retracting.list_notifications_created_at(number, last_step.at)
+        retracting.retract_notifications(
+            wrong_notifications, text="抱歉，上一条调解通知有误，请以调解员的说明为准。", now=now
+        )
+        locked.apply_entry("step_undone", {"verb": last_step.verb})
+        if "text" in last_step.payload:
+            notes = locked.case.notes.filter(text__uuid=last_step.payload["text"]["sealed"])
+            _redact_notes(locked, notes)
+            notes.delete()

@@ -24,7 +24,9 @@ def _list_case_register_mismatches(thread: Thread) -> Iterator[str]:
     entries = load_thread_entries(thread)
     state = rules.compute_mediation_state(entries)
     # An entry holds a private text only as the UUID of its `Sealed` row.
-    text_uuids = [entry.payload["text"]["sealed"] for entry in entries if "text" in entry.payload]
+    text_uuids = [
+        entry.payload["text"]["sealed"] for entry in rules.list_standing_entries(entries) if "text" in entry.payload
+    ]
     if case is None or not _case_matches_entries(case, state, text_uuids):
         yield "调解卷宗与台账不一致"
 

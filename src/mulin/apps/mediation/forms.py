@@ -93,6 +93,24 @@ class PartyForm(StepForm):
     on = ActDayField(label=_("追加日期"))
 
 
+class CorrectPartyForm(StepForm):
+    """A form to replace a wrongly named party, or to remove one of three or more."""
+
+    party = forms.TypedChoiceField(label=_("登记有误的当事人"), coerce=int, widget=forms.RadioSelect)
+    who = PersonField(label=_("更正为"), required=False, help_text=PARTY_HELP_TEXT)
+    text = _build_textarea_field(_("主要事实和争议"), _("如其中写错了人，请一并修改"))
+
+    def __init__(self, *args: Any, parties: list[tuple[int, str]], **kwargs: Any) -> None:
+        super().__init__(*args, parties=parties, **kwargs)
+        self.fields["who"].required = len(parties) <= 2
+
+
+class UndoStepForm(StepForm):
+    """A form that names the step to be undone."""
+
+    step = forms.CharField(max_length=40, widget=forms.HiddenInput)
+
+
 class MediatorForm(StepForm):
     """A form to replace a case's mediator."""
 

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from uuid import NAMESPACE_OID, UUID, uuid5
+from datetime import datetime
+from uuid import NAMESPACE_OID, UUID, uuid4, uuid5
 
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 
 from mulin.apps.mediation.models import Case, Party
 from mulin.core.meetings import audience
 from mulin.core.meetings.models import ERASED_NAME, Meeting
-from mulin.core.notifications import bare_names, confidential, direct_recipients
+from mulin.core.notifications import bare_names, confidential, direct_recipients, private_notices
 from mulin.core.notifications.actions import Addressee
+from mulin.core.notifications.models import DELIVERED_OUTCOMES, Notification
 
 
 def _compute_party_uuid(number: str, order: int) -> UUID:
@@ -33,6 +35,23 @@ def build_party_addressees(parties: QuerySet[Party]) -> list[Addressee]:
             addressees.append(bare_names.build_name_only_addressee(party_uuid, party.case.place.path))
 
     return addressees
+
+
+def delete_notices_to_wrong_party(party: Party, now: datetime) -> None:
+    """Delete a case's messages to somebody wrongly named. Who has had one gets an apology that names no case."""
+    case = party.case
+    numbers = [case.thread.number, case.meeting.thread.number] if case.meeting else [case.thread.number]
+    addressees = build_party_addressees(Party.objects.filter(pk=party.pk))
+    is_to_party = (
+        Q(person=party.person) if party.person else Q(number__in=[addressee.number for addressee in addressees])
+    )
+    notifications = Notification.objects.filter(is_to_party, about__in=numbers)
+
+    if party.person and notifications.filter(outcome__in=DELIVERED_OUTCOMES).exists():
+        reference = private_notices.format_arrangement_reference("GZ", uuid4())
+        text = "抱歉，社区此前征求您意见的通知发错了人，此事与您无关。"
+        private_notices.queue_personal_notes([private_notices.PersonalNote(party.person, reference, text)], now=now)
+    notifications.delete()
 
 
 def _find_unregistered_party_names(party_uuids: Collection[UUID]) -> Iterator[tuple[UUID, str]]:

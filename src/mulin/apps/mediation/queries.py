@@ -41,9 +41,8 @@ class CaseFile:
 
     def answers(self) -> Iterator[tuple[Party, str, str]]:
         """Yield each party with its label and latest answer on consent."""
-        refusing_parties = {entry.payload["party"] for entry in self.lines if entry.payload.get("answer") == "no"}
         for party in self.parties:
-            if party.order in refusing_parties:
+            if party.order == self.state.refused_by:
                 answer = str(rules.ANSWERS["no"])
             elif party.order in self.state.agreed_to_public:
                 answer = str(rules.ANSWERS["public"])
@@ -78,7 +77,14 @@ def load_case_file(number: str, by: Viewer, now: datetime) -> CaseFile:
         notes = list(gate.filter_visible(case.notes.select_related("text"), by, "read"))
 
     state = rules.compute_mediation_state(entries)
-    return CaseFile(case=case, viewer_is_worker=is_worker, state=state, parties=parties, notes=notes, lines=entries)
+    return CaseFile(
+        case=case,
+        viewer_is_worker=is_worker,
+        state=state,
+        parties=parties,
+        notes=notes,
+        lines=rules.list_standing_entries(entries),
+    )
 
 
 def list_visible_cases(viewer: Viewer) -> QuerySet[Case]:

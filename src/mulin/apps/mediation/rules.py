@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from datetime import date, timedelta
 from functools import reduce
 from typing import Any
@@ -15,7 +15,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.laws import Provision
 from mulin.core.records.act_days import read_day_fact
 from mulin.core.records.writing import EntryData
-from mulin.core.refusals import require
+from mulin.core.refusals import Refusal, require
 
 COURT_WITHIN = timedelta(days=30)
 NEXT_STEP = timedelta(days=7)
@@ -58,7 +58,11 @@ ALLOWED_IN = {
     "court_asked": ("signed", "performing", "kept", "broken"),
     "agreement_followed": ("performing", "broken"),
     "mediation_ended": UNSIGNED,
+    "party_corrected": tuple(PHASES),
+    "party_removed": (*UNSIGNED, "ended"),
 }
+# These change rows as well as the state. They are put right by another such step, and no undo reaches past them.
+_NOT_UNDONE = ("party_added", "party_corrected", "party_removed", "mediator_changed")
 _SELF_CHECKING = ("session_noted", "agreement_signed", "court_asked")  # these steps have their own limits for the day
 Fact = Mapping[str, Any]
 
@@ -81,6 +85,9 @@ class MediationState:
     court_on: date | None = None
     outcome: str = ""
     moved_on: date = date.min  # the latest day on which a step happened
+    last_party: int = 2  # the number of a removed party is not given again
+    refused_by: int | None = None
+    before_last_step: MediationState | None = field(default=None, compare=False, repr=False)  # if that can be undone
 
     @property
     def phase(self) -> str:
@@ -133,6 +140,7 @@ def _apply_party_consent_answer(state: MediationState, fact: Fact) -> MediationS
             agreed=state.agreed - this_party,
             agreed_to_public=state.agreed_to_public - this_party,
             outcome="ended",
+            refused_by=fact["party"],
         )
     if fact["answer"] == "public":
         return replace(state, agreed=state.agreed | this_party, agreed_to_public=state.agreed_to_public | this_party)
@@ -141,7 +149,27 @@ def _apply_party_consent_answer(state: MediationState, fact: Fact) -> MediationS
 
 def _apply_party_added(state: MediationState, _fact: Fact) -> MediationState:
     require(len(state.parties) < MOST_PARTIES, _("名单人数过多，最多 %(most)s 人。") % {"most": MOST_PARTIES})
-    return replace(state, parties=state.parties | {len(state.parties) + 1}, perform_by=None)
+    order = state.last_party + 1
+    return replace(state, parties=state.parties | {order}, last_party=order, perform_by=None)
+
+
+def _apply_party_corrected(state: MediationState, fact: Fact) -> MediationState:
+    """Forget the wrong person's answer. A signed agreement stands, because the paper shows who signed."""
+    require(fact["party"] in state.parties, _("名单中没有此人。"))
+    if state.signed_on:
+        return state
+
+    if state.refused_by == fact["party"]:
+        state = replace(state, outcome="", refused_by=None)
+    this_party = {fact["party"]}
+    return replace(
+        state, agreed=state.agreed - this_party, agreed_to_public=state.agreed_to_public - this_party, perform_by=None
+    )
+
+
+def _apply_party_removed(state: MediationState, fact: Fact) -> MediationState:
+    require(len(state.parties) > 2, _("至少须有两方当事人，请填写正确的当事人。"))
+    return replace(_apply_party_corrected(state, fact), parties=state.parties - {fact["party"]})
 
 
 def _apply_mediation_session_recorded(state: MediationState, fact: Fact) -> MediationState:
@@ -181,6 +209,8 @@ def _apply_court_application(state: MediationState, fact: Fact) -> MediationStat
 _STEPS: dict[str, Callable[[MediationState, Fact], MediationState]] = {
     "party_answered": _apply_party_consent_answer,
     "party_added": _apply_party_added,
+    "party_corrected": _apply_party_corrected,
+    "party_removed": _apply_party_removed,
     "mediator_changed": lambda state, _fact: replace(
         state, agreed=frozenset(), agreed_to_public=frozenset(), perform_by=None
     ),
@@ -199,6 +229,12 @@ def apply_mediation_entry(state: MediationState, line: EntryData) -> MediationSt
     if line.verb == "redacted":
         return state
 
+    if line.verb == "step_undone":
+        if state.before_last_step is None:
+            raise Refusal(_("无法撤回：该操作已撤回，或已有后续操作。"))
+        # A draft's number stands on its printed copies, so it is not given again.
+        return replace(state.before_last_step, draft_number=state.draft_number)
+
     typed_on = to_local_date(line.at)
     day = read_day_fact(line.payload) or typed_on
     if line.verb == "mediation_opened" and not state.parties:
@@ -214,9 +250,38 @@ def apply_mediation_entry(state: MediationState, line: EntryData) -> MediationSt
 
     # The steps read `moved_on` as today's date.
     next_state = _STEPS[line.verb](replace(state, moved_on=typed_on), line.payload)
-    return replace(next_state, moved_on=max(state.moved_on, day))
+    before_last_step = None if line.verb in _NOT_UNDONE else state
+    return replace(next_state, moved_on=max(state.moved_on, day), before_last_step=before_last_step)
 
 
 def compute_mediation_state(entries: Iterable[EntryData]) -> MediationState:
     """Compute a mediation's state by applying all its entries in order."""
     return reduce(apply_mediation_entry, entries, MediationState())
+
+
+def find_last_step(entries: Sequence[EntryData]) -> EntryData:
+    """Return the latest step among a case's standing entries."""
+    return next(entry for entry in reversed(entries) if entry.verb not in {"redacted", "step_undone"})
+
+
+def format_step_key(entries: Sequence[EntryData]) -> str:
+    """Return what tells the last standing step from one that a colleague has recorded or uncovered since."""
+    step = find_last_step(entries)
+    return f"{step.verb}:{entries.index(step)}"
+
+
+def list_standing_entries(entries: Iterable[EntryData]) -> list[EntryData]:
+    """Return a case's entries without the steps that were undone and the answers of wrongly named parties."""
+    standing: list[EntryData] = []
+    for entry in entries:
+        if entry.verb == "step_undone":
+            undone_step = find_last_step(standing)
+            standing = [step for step in standing if step is not undone_step]
+        elif entry.verb in {"party_corrected", "party_removed"}:
+            is_signed = any(step.verb == "agreement_signed" for step in standing)
+            wrong_answer = ("party_answered", entry.payload["party"])
+            standing = [
+                step for step in standing if is_signed or (step.verb, step.payload.get("party")) != wrong_answer
+            ]
+        standing.append(entry)
+    return standing

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 from datetime import date
 from operator import attrgetter
 from typing import Any
@@ -14,6 +15,7 @@ from mulin.apps.mediation.models import Case
 from mulin.core import gate
 from mulin.core.dates import to_act_moment
 from mulin.core.records.day_corrections import (
+    CorrectableDate,
     CorrectableDateSource,
     list_entry_dates,
     register,
@@ -36,6 +38,14 @@ DAYS = {
 }
 
 
+def _list_case_days(case: Case) -> list[CorrectableDate]:
+    entries = load_thread_entries(case.thread)
+    standing_entries = rules.list_standing_entries(entries)
+    # A correction finds its entry by counting, so a step that was undone keeps its place and only loses its day.
+    entries = [entry if entry in standing_entries else replace(entry, payload={}) for entry in entries]
+    return list(list_entry_dates(entries, DAYS))
+
+
 def _on_case_date_corrected(case: Case, _was: Mapping[str, Any], writer: RegisterWriter) -> None:
     """Bring the case's deadline and the dates of its thread and notes in line with the corrected entries."""
     entries = writer.list_thread_entries(case.thread)
@@ -55,7 +65,7 @@ register(
     Case,
     CorrectableDateSource(
         may_correct=lambda case, by: gate.has_permission(by, "work", case),
-        list_days=lambda case: list_entry_dates(load_thread_entries(case.thread), DAYS),
+        list_days=_list_case_days,
         follow=_on_case_date_corrected,
         note=_("申请司法确认的期限随签订日期重新计算。"),
         thread=attrgetter("thread"),

@@ -59,14 +59,14 @@ STEPS = {
         forms.PartyAnswerForm,
         actions.record_party_consent,
         "inbox",
-        _("任何一方不同意，调解即终止，且不能恢复。"),
+        _("任何一方不同意，调解即终止。"),
     ),
     "session_noted": CaseAction(
         _("登记调解经过"),
         forms.SessionForm,
         actions.record_mediation_session,
         "users-round",
-        _("调解记录仅工作人员可见，保存后不能修改。"),
+        _("调解记录仅工作人员可见。"),
     ),
     "agreement_drafted": CaseAction(
         _("起草协议"),
@@ -106,6 +106,15 @@ STEPS = {
         "plus",
         _("新增当事人也须同意调解，已起草的协议作废。"),
     ),
+    "party_corrected": CaseAction(
+        _("更正当事人"),
+        forms.CorrectPartyForm,
+        actions.correct_mediation_party,
+        "pencil-line",
+        _(
+            "登记错的人将不能再查看卷宗。协议尚未签订的，其答复和已起草的协议作废。多登记了一方的，“更正为”留空即可移除。"
+        ),
+    ),
     "mediator_changed": CaseAction(
         _("更换调解员"),
         forms.MediatorForm,
@@ -125,7 +134,14 @@ STEPS = {
         forms.EndMediationForm,
         actions.end_mediation,
         "circle-x",
-        _("终止后不能恢复。各方将收到通知，可打印告知书。"),
+        _("各方将收到通知，可打印告知书。"),
+    ),
+    "step_undone": CaseAction(
+        _("撤销上一步"),
+        forms.UndoStepForm,
+        actions.undo_last_mediation_step,
+        "undo-2",
+        _("将撤销“%(step)s”并删除其文字，仅用于登记有误的情况。已收到通知的当事人会收到更正通知。"),
     ),
 }
 NEXT_STEP_BY_PHASE: dict[str, tuple[str, Text]] = {
@@ -149,7 +165,7 @@ def _build_action_arguments(form: Form, by: Viewer) -> dict[str, Any]:
     """Return a form's cleaned data as action arguments, with typed party names resolved to residents."""
     data = form.cleaned_data
     parties = {
-        name: _resolve_typed_mediation_party(form, name, by) for name in ("first", "second", "who") if name in data
+        name: _resolve_typed_mediation_party(form, name, by) for name in ("first", "second", "who") if data.get(name)
     }
     return data | parties | {"by": by, "now": timezone.now()}
 
@@ -187,6 +203,8 @@ def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
     offered_names = {name for name, phases in rules.ALLOWED_IN.items() if state.phase in phases}
     if not state.session_on:
         offered_names.discard("agreement_drafted")
+    if state.before_last_step:
+        offered_names.add("step_undone")
     # `state.public` means that all parties consent to a public meeting.
     if state.public and state.phase in rules.UNSIGNED and by.can("meeting.call", file.case.place.path):
         offered_names.add("public")
@@ -197,6 +215,14 @@ def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
     ]
     agreement_initial: dict[str, Any] = {"text": file.get_latest_note(Note.Kind.TERMS), "perform_by": state.perform_by}
     default_initial: dict[str, Any] = {"on": timezone.localdate(), "draft": state.draft_number}
+    initials: dict[str, dict[str, Any]] = {
+        "agreement_drafted": agreement_initial,
+        "party_corrected": {"text": file.get_latest_note(Note.Kind.DISPUTE)},
+        "step_undone": {"step": rules.format_step_key(file.lines)},
+    }
+    last_step = rules.find_last_step(file.lines)
+    _day, description, party_names = list(file.history())[file.lines.index(last_step)]
+    undo_note = str(STEPS["step_undone"].note) % {"step": f"{party_names} {description}".strip()}
 
     def run_case_action(step: CaseAction, form: Form) -> None:
         step.run(number=number, **_build_action_arguments(form, by))
@@ -204,13 +230,13 @@ def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
     case_actions = {}
     for name, step in STEPS.items():
         is_drafting = name == "agreement_drafted"
-        initial = agreement_initial if is_drafting else default_initial
+        initial = initials.get(name, default_initial)
         case_actions[name] = Action(
             step.label,
             partial(run_case_action, step),
             partial(step.form, parties=parties, initial=dict(initial)),
             offered=name in offered_names,
-            note=step.note,
+            note=undo_note if name == "step_undone" else step.note,
             icon=step.icon,
             group=_("办理"),
             edits=is_drafting,
@@ -258,6 +284,8 @@ def _build_case_timeline(file: CaseFile) -> list[TimelineItem]:
         detail = party_names
         if "answer" in payload:  # the description is then the party's answer
             detail = _("%(line)s：%(why)s") % {"line": party_names, "why": description}
+        elif entry.verb == "step_undone":
+            detail = str(STEPS[payload["verb"]].label)
 
         # A step entered on a later day shows the day it happened, without a time.
         at: date = entry.at if day == to_local_date(entry.at) else day
