@@ -10,6 +10,57 @@ from dateutil.relativedelta import relativedelta
 
 ZONE = ZoneInfo("Asia/Shanghai")
 _FIRST_DAYS_OF_MONTH = 7
+MONTH = "month"
+YEAR = "year"
+UNKNOWN = "unknown"
+_ISO_LENGTHS = {MONTH: 7, YEAR: 4, UNKNOWN: 0}
+
+
+class RoughDate(date):
+    """A date of which only the month or the year is known, or nothing. `with_precision` makes one.
+
+    It is stored and compared as a day, by default its period's first, and shown only as far as it is known.
+    A model keeps the precision in a column beside the day.
+    """
+
+    precision = ""  # so a day that is computed from a rough one is an ordinary day
+
+
+def with_precision(day: date, precision: str) -> date:
+    """Return a day that is known only to the `MONTH` or `YEAR`, or is `UNKNOWN`; "" means to the day."""
+    if not precision:
+        return day
+
+    rough_date = RoughDate(day.year, day.month, day.day)
+    rough_date.precision = precision
+    return rough_date
+
+
+UNKNOWN_DAY = with_precision(date(1900, 1, 1), UNKNOWN)  # before every day that can be entered
+
+
+def get_precision(day: object) -> str:
+    """Return how roughly a date is known; "" for an exact one, and for what is no date."""
+    return day.precision if isinstance(day, RoughDate) else ""
+
+
+def to_period_end(day: date) -> date:
+    """Return a month or a year as its last day, and any other date as it is."""
+    precision = get_precision(day)
+    if precision == MONTH:
+        return with_precision(last_day_of_month(day), MONTH)
+    if precision == YEAR:
+        return with_precision(date(day.year, 12, 31), YEAR)
+    return day
+
+
+def format_iso_date(day: date) -> str:
+    """Format as much of a date or datetime as is known.
+
+    >>> [format_iso_date(with_precision(date(2021, 3, 1), precision)) for precision in ("", MONTH, YEAR, UNKNOWN)]
+    ['2021-03-01', '2021-03', '2021', '']
+    """
+    return day.isoformat()[: _ISO_LENGTHS.get(get_precision(day))]
 
 
 def to_local_date(at: datetime) -> date:

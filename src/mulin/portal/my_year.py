@@ -26,11 +26,12 @@ from mulin.apps.timebank.paper import build_letterhead, format_local_date, forma
 from mulin.apps.timebank.queries.helps import parse_year
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
-from mulin.core.dates import choose_default_year, end_of_day, start_of_day, to_local_date
+from mulin.core.dates import choose_default_year, end_of_day, get_precision, start_of_day, to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.groups.models import Membership, Office
 from mulin.core.i18n.begun_periods import mark_begun_year
+from mulin.core.i18n.language import format_short_date
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.people.models import Person, Proof
 from mulin.core.people.queries import get_signed_in_resident
@@ -70,7 +71,9 @@ def build_resident_yearly_summary(person: Person, today: date, year: int | None 
     attendances = attendances.select_related("meeting__thread").order_by("-meeting__starts_at")
     attended_activities = attendance.list_attended_activities(person, year_start, year_end)
     proofs = Proof.objects.filter(person=person, last_on__year=year).select_related("thread")
-    helper = Helper.objects.filter(person=person, left_at=None).first() if is_this_year else None
+    helper = (
+        Helper.objects.filter(person=person, left_at=None).exclude(trained_until=None).first() if is_this_year else None
+    )
 
     return {
         "courses": [attended for attended in attended_activities if attended.activity.traits.learning],
@@ -110,13 +113,15 @@ def _list_visits_made_and_received(summary: dict[str, Any]) -> list[tuple[str, s
     return [(label, ngettext("%(n)d 次", "%(n)d 次", count) % {"n": count}) for label, count in counts if count]
 
 
+def _format_start(day: date) -> str:
+    return format_short_date(day) if get_precision(day) else format_print_date(day)
+
+
 def _list_role_lines(summary: dict[str, Any]) -> list[tuple[str, str]]:
-    lines = [
-        (f"{office.group.title} {office.title}", format_print_date(office.starts_on)) for office in summary["duties"]
-    ]
+    lines = [(f"{office.group.title} {office.title}", _format_start(office.start)) for office in summary["duties"]]
     for membership in summary["groups"]:
         joined_on = membership.known_starts_on
-        lines.append((membership.group.title, format_print_date(joined_on) if joined_on else ""))
+        lines.append((membership.group.title, _format_start(joined_on) if joined_on else ""))
     if home_count := summary["homes"]:
         lines.append((_("结对帮扶"), ngettext("%(n)s 户", "%(n)s 户", home_count) % {"n": home_count}))
     return lines

@@ -16,9 +16,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import UNKNOWN_DAY, to_local_date
 from mulin.core.exports.disclosure import NOBODY
-from mulin.core.forms.fields import DayField
+from mulin.core.forms.fields import DayField, RoughDayField
 from mulin.core.groups import actions
 from mulin.core.groups.models import Group, Office
 from mulin.core.notifications.arrangements_desk import add_dependency_check
@@ -53,8 +53,8 @@ class OfficeForm(forms.Form):
         max_length=actions.LONGEST_TITLE,
         help_text=gettext_lazy("如：主任、副主任、委员。姓名和职务将对外公开。"),
     )
-    starts_on = DayField(label=gettext_lazy("任期开始日期"))
-    ends_on = DayField(label=gettext_lazy("任期结束日期"), required=False)
+    starts_on = RoughDayField(label=gettext_lazy("任期开始日期"))
+    ends_on = RoughDayField(label=gettext_lazy("任期结束日期"), help_text="")
 
 
 class EndOfficeForm(forms.Form):
@@ -98,6 +98,7 @@ def list_organisation_office_holders(request: Request, group: UUID) -> HttpRespo
         cleaned_data = form.cleaned_data
         person = None if cleaned_data["outsider"] else resolve_person_field(form, "who", viewer)
         term = {name: cleaned_data[name] for name in ("title", "starts_on", "ends_on")}
+        term["starts_on"] = term["starts_on"] or UNKNOWN_DAY
         new_office = actions.appoint_unless_terms_overlap(
             group=organisation, person=person, holder_name=cleaned_data["who"], by=viewer, now=now, **term
         )
@@ -108,7 +109,7 @@ def list_organisation_office_holders(request: Request, group: UUID) -> HttpRespo
     action = Action(
         _("登记任职"),
         record_term_of_office,
-        partial(OfficeForm, initial={"starts_on": today}),
+        OfficeForm,
         offered=organisation.ended_on is None,
         note=_("登记任职不会开通账号或权限，如有需要请在“账号与权限”中设置。"),
         success="",
@@ -126,12 +127,12 @@ def list_organisation_office_holders(request: Request, group: UUID) -> HttpRespo
             Column(gettext_lazy("状态"), lambda office: _build_term_of_office_status_cell(office, today)),
             Column(
                 gettext_lazy("任期开始日期"),
-                lambda office: _build_day_cell(office.starts_on, office.recorded_at),
+                lambda office: _build_day_cell(office.start, office.recorded_at),
                 sort="starts_on",
             ),
             Column(
                 gettext_lazy("任期结束日期"),
-                lambda office: _build_day_cell(office.ends_on, office.end_recorded_at),
+                lambda office: _build_day_cell(office.end, office.end_recorded_at),
                 sort="ends_on",
             ),
             Column(gettext_lazy("操作"), lambda office: _build_end_term_button_cell(office, today), exported=False),
@@ -163,8 +164,7 @@ def end_term_of_office(request: Request, office: UUID) -> HttpResponse:
 
     def build_context() -> dict[str, object]:
         # The side panel links to the form for deleting, except on that form's own page.
-        starts_today_or_later = term.starts_on >= to_local_date(now)
-        shows_delete_link = starts_today_or_later and not is_mistaken
+        shows_delete_link = actions.can_delete_office(term, to_local_date(now)) and not is_mistaken
         return {"office": term, "removable": shows_delete_link}
 
     subject = ActionSubject(

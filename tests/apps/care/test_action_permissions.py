@@ -28,6 +28,7 @@ from mulin.apps.care.actions import (
     follow_up_outcomes,
     follow_ups,
     import_undo,
+    mistaken_ends,
     notices,
     pair_ending,
     pair_resuming,
@@ -103,6 +104,9 @@ def arrange_visit(scene: Scene, pair: Pair) -> Visit:
         pair_ending.ban_pairing_between_people: WORKER,
         pair_ending.record_help_not_needed: WORKER,
         pair_ending.retire_helper: WORKER,
+        mistaken_ends.lift_ban: "care.trust",
+        mistaken_ends.undo_end_of_care: WORKER,
+        mistaken_ends.undo_helper_retirement: WORKER,
     }
 )
 def test_who_may_list_households_and_helpers(s: Scene) -> None:
@@ -121,10 +125,13 @@ def test_who_may_list_households_and_helpers(s: Scene) -> None:
     (spare_helper,) = do(assessments.enlist_helpers, listed=[(s.person("赵义工"), offer)])
     do(import_undo.restore_imported_row, row=spare_helper, values={"capacity": 2})
     do(import_undo.delete_imported_rows, rows=[spare_helper])
-    do(pair_ending.ban_pairing, helper=helper, person=wang, side="home", reason="吵过架")
+    ban = do(pair_ending.ban_pairing, helper=helper, person=wang, side="home", reason="吵过架")
     do(pair_ending.ban_pairing_between_people, one=li, other=s.person("钱阿婆"), side="home", reason="吵过架")
     do(pair_ending.record_help_not_needed, person=wang)
     do(pair_ending.retire_helper, helper=helper)
+    do(mistaken_ends.lift_ban, ban=ban, was_mistaken=True, by=s.secretary)
+    do(mistaken_ends.undo_end_of_care, person=wang)
+    do(mistaken_ends.undo_helper_retirement, person=li)
 
 
 @who_may(
@@ -316,12 +323,19 @@ def test_who_may_record_the_outcomes_of_an_urgent_follow_up(s: Scene) -> None:
     do(follow_up_outcomes.report_resident_death, row=last_follow_up, on=s.today)
 
 
-@who_may({existing_pairs.record_existing_pair: WORKER, past_visits.record_past_visit: "care.work but not helper"})
+@who_may(
+    {
+        existing_pairs.record_existing_pair: WORKER,
+        existing_pairs.delete_mistaken_pair: WORKER,
+        past_visits.record_past_visit: "care.work but not helper",
+    }
+)
 def test_who_may_enter_pairs_and_visits_afterwards(s: Scene) -> None:
     helper = s.person("老周")
     pair = existing_pairs.ExistingPair(helper=helper, person=s.world.wang, consent_wording="同意登记")
     s.party("helper", helper)
-    s.do(existing_pairs.record_existing_pair, pair=pair, by=s.worker)
+    entered_pair = s.do(existing_pairs.record_existing_pair, pair=pair, by=s.worker)
+    s.do(existing_pairs.delete_mistaken_pair, pair=entered_pair, by=s.worker)
 
     visit = past_visits.PastVisit(person=s.world.wang, helper=helper, began_at=s.now - timedelta(days=1))
     s.do(past_visits.record_past_visit, visit=visit, by=s.worker)

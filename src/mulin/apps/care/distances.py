@@ -15,6 +15,7 @@ from django.db.models import Min, Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.models import Ask, Assessment, Contact, Pair, Visit
+from mulin.apps.care.models.pairing import ENTERED
 from mulin.apps.care.policies import CARE_PERMISSION
 from mulin.apps.care.queries import contacts
 from mulin.apps.care.queries.proposals import round_up_to_minutes
@@ -103,9 +104,9 @@ def _measure_urgent_households_paired(span: MonthRange) -> Iterator[Observation]
             yield Observation(get_home_at_end(span, person_id, path), good=None, silent=True)
 
 
-def _were_visits_on_time(began_on: date, interval: int, visit_days: Iterable[date], span: MonthRange) -> bool:
+def _were_visits_on_time(first_due: date, interval: int, visit_days: Iterable[date], span: MonthRange) -> bool:
     """Return whether no visit within a period was late and none was due at its end; `interval` is in days."""
-    due_on = compute_first_visit_due(began_on, interval)
+    due_on = first_due
     for day in visit_days:
         if day > due_on and day >= span.first:
             return False
@@ -146,6 +147,8 @@ def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
     first_began_at = dict(
         Pair.objects.filter(began_at__lt=span.end).values_list("person").annotate(first=Min("began_at"))
     )
+    entered_pairs = Pair.objects.filter(ENTERED).values_list("person", "began_at", "made_at")
+    entering_times = {(person_id, began_at): made_at for person_id, began_at, made_at in entered_pairs}
     reported_days, confirmed_days = _load_visit_days(span)
     default_interval = FIRST_DAYS  # a household without a current assessment counts as due every week
 
@@ -153,15 +156,19 @@ def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
     for person_id, path in path_by_person.items():
         began_on = to_local_date(first_began_at[person_id])
         interval = interval_by_person.get(person_id, default_interval)
-        is_first_visit_ahead = compute_first_visit_due(began_on, interval) > span.last
+        first_due = compute_first_visit_due(began_on, interval)
+        if entered_at := entering_times.get((person_id, first_began_at[person_id])):  # earlier visits are not known
+            first_due = to_local_date(entered_at) + timedelta(days=interval)
+
+        is_first_visit_ahead = first_due > span.last
         if is_first_visit_ahead and not reported_days[person_id]:
             continue
 
         has_confirmed_visit = bool(confirmed_days[person_id])
-        if has_confirmed_visit and _were_visits_on_time(began_on, interval, confirmed_days[person_id], span):
+        if has_confirmed_visit and _were_visits_on_time(first_due, interval, confirmed_days[person_id], span):
             yield Observation(path, good=1)
         else:
-            are_reported_on_time = _were_visits_on_time(began_on, interval, reported_days[person_id], span)
+            are_reported_on_time = _were_visits_on_time(first_due, interval, reported_days[person_id], span)
             yield Observation(path, good=0, silent=are_reported_on_time)
 
 

@@ -39,6 +39,7 @@ SENTENCES: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "pairs_adopted": _describe_pairs_adopted,
     "pairs_dropped": lambda _fact: (_("该结对方案未采用"), ""),
     "kept_apart": lambda _fact: (_("已为两人设置回避，理由保密"), ""),
+    "ban_lifted": lambda _fact: (_("已撤销一项回避"), ""),
     "glass_broken": lambda fact: (
         _("紧急调阅了一户居民的资料：%(why)s") % {"why": Emergency.Reason(fact["why"]).label},
         _("调阅有效期一天，须由所在社区书记复核"),

@@ -59,7 +59,8 @@ def _refuse_merging_different_people(work: MergeContext) -> None:
 def keep_latest_assessment(work: MergeContext) -> None:
     """End all but the latest current needs assessment of two merged records."""
     assessments = Assessment.objects.filter(person__in=(work.kept, work.other), ended_at=None)
-    latest_assessment = assessments.order_by("-assessed_on", "-pk").first()
+    latest_first = assessments.order_by("-assessed_on", "-pk")
+    latest_assessment = latest_first.exclude(expires_on=None).first() or latest_first.first()
     if latest_assessment is not None:
         work.update_rows(assessments.exclude(pk=latest_assessment.pk), ended_at=work.now)
 

@@ -18,8 +18,8 @@ def _describe_care_shortfalls(span: NewsPeriod) -> Iterator[str]:
     """Yield a sentence on the shortfalls: unvisited pairs, unpaired households and denied visits."""
     active_pairs = Pair.objects.filter(person__place_path__below=span.path, state=Pair.State.ACTIVE)
     visits = Visit.objects.filter(place__path__below=span.path, ended_at__gt=span.since, ended_at__lte=span.until)
-    assessments = Assessment.objects.filter(
-        person__place_path__below=span.path, ended_at=None, expires_on__gte=to_local_date(span.until)
+    assessments = Assessment.objects.filter(person__place_path__below=span.path, ended_at=None).exclude(
+        expires_on__lt=to_local_date(span.until)
     )
 
     visited_pairs = visits.filter(state=Visit.State.CONFIRMED).values("pair")

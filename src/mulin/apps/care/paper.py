@@ -95,7 +95,7 @@ def _build_letters_for_pair(pair: Pair, assessment: Assessment | None, today: da
     resident = pair.person
     need_codes = assessment.needs if assessment else ""
     tip_codes = assessment.tips if assessment else ""
-    needs_text = _("、").join(str(label) for label in list_code_labels(need_codes, NEEDS))
+    needs_text = _("、").join(str(label) for label in list_code_labels(need_codes, NEEDS)) or _("未评估")
 
     if pair.state == Pair.State.ACTIVE:
         resident_paragraphs = [

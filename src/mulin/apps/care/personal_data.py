@@ -79,7 +79,8 @@ class AssessmentData(PersonalModel[Assessment]):
         for assessment in rows:
             labels = [*list_code_labels(assessment.needs, NEEDS), *list_code_labels(assessment.tips, TIPS)]
             words = _("、").join(map(str, labels))
-            yield PersonalDataRow(assessment.assessed_on, _("帮扶需求"), f"{assessment.risk_label}：{words}", _("帮扶"))
+            text = "：".join(filter(None, (assessment.risk_label, words)))
+            yield PersonalDataRow(assessment.known_assessed_on, _("帮扶需求"), text, _("帮扶"))
 
 
 @CARE.declare
@@ -157,7 +158,8 @@ class PairData(PersonalModel[Pair]):
     def describe(self, rows: QuerySet[Pair], person: Person) -> Iterator[PersonalDataRow]:
         for pair in rows.select_related("person", "helper__person"):
             label, text = _describe_pair_for_person(pair, person)
-            yield PersonalDataRow(pair.made_at, label, text, _("帮扶"))
+            began_at = None if pair.start_precision else pair.began_at
+            yield PersonalDataRow(began_at if pair.is_entered else pair.made_at, label, text, _("帮扶"))
 
     def select_notices(self, rows: QuerySet[Pair]) -> QuerySet[Notification]:
         return Notification.objects.filter(about__in=list(map(notices.build_notice_reference, rows)))

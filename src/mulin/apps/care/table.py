@@ -54,7 +54,7 @@ def export_household_rows(rows: Iterable[Pair | Assessment]) -> Iterator[tuple[o
         if assessment:
             assessment_cells = (
                 _join_code_labels(assessment.needs, EXPORTED_NEEDS),
-                assessment.get_risk_display(),
+                assessment.get_risk_display() if assessment.expires_on else "",
                 VISIT_INTERVALS.get(assessment.every, assessment.every),
                 _join_code_labels(assessment.tips, TIPS),
                 _join_code_labels(assessment.slots, SLOTS),
@@ -81,7 +81,7 @@ def export_helper_rows(rows: QuerySet[Helper]) -> Iterator[tuple[object, ...]]:
             helper.capacity,
             *label_cells,
             helper.get_sex_display(),
-            helper.trained_until,
+            helper.trained_until or "不详",
         )
 
 

@@ -28,8 +28,9 @@ from django.urls import reverse
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.care.models import URGENT, Assessment, FollowUp, Helper, Pair
+from mulin.apps.care.models import URGENT, Assessment, FollowUp, Helper, Pair, Visit
 from mulin.apps.care.models.follow_ups import ENDED_WITH_DEPARTURE_TITLE
+from mulin.apps.care.models.pairing import ENTERED
 from mulin.apps.care.policies import CARE_PERMISSION, CONFIRM
 from mulin.apps.care.queries import contacts, due, pairs, stand_ins, weekly_visits
 from mulin.apps.care.rules.participants import get_actor_uuid
@@ -133,6 +134,14 @@ def _build_visit_typed_at_expression() -> Subquery:
     return Subquery(contact_records.values("recorded_at")[:1])
 
 
+def _select_pairs_to_plan(viewer: Viewer, now: datetime) -> QuerySet[Pair]:
+    """Return the pairs that need a visit planned; an entered one keeps its own rhythm for its first interval."""
+    today = to_local_date(now)
+    has_visits = Exists(Visit.objects.filter(pair=OuterRef("pk")))
+    is_newly_entered = ENTERED & Q(~has_visits, next_due__gt=today)
+    return weekly_visits.select_pairs_needing_visit_planned(viewer, today).exclude(is_newly_entered)
+
+
 def _select_expiring_assessments(viewer: Viewer, now: datetime) -> QuerySet[Assessment]:
     assessments = Assessment.objects.filter(
         viewer.build_scope_filter(CARE_PERMISSION, RESIDENT_COLUMNS["place"]), ended_at=None, person__left_on=None
@@ -213,7 +222,7 @@ def register_tasks() -> None:
             "care.visit",
             _("安排走访"),
             CARE_PERMISSION,
-            lambda viewer, now: weekly_visits.select_pairs_needing_visit_planned(viewer, to_local_date(now)),
+            _select_pairs_to_plan,
             day="next_due",
             text=HELPER_NAME_COLUMN,
             refine=_label_task_with_helper,

@@ -12,13 +12,14 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.actions.contacts import require_answer_time
+from mulin.apps.care.actions.existing_pairs import require_possible_start
 from mulin.apps.care.actions.follow_ups import is_involved_in_follow_up
 from mulin.apps.care.actions.visit_contacts import update_visit_contacts
 from mulin.apps.care.actions.visits import CHECK_OUT_LIMIT, require_no_overlapping_visit, update_next_visit_due
 from mulin.apps.care.models import Ask, Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
 from mulin.core import gate
-from mulin.core.dates import start_of_day, to_local_date
+from mulin.core.dates import UNKNOWN_DAY, get_precision, start_of_day, to_local_date
 from mulin.core.events import VisitMoved, publish_event
 from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.records.act_days import compute_act_moment, require_day_since
@@ -83,14 +84,15 @@ def _require_uninvolved(*, is_involved: bool) -> None:
 
 def _list_assessment_days(assessment: Assessment) -> list[CorrectableDate]:
     day = CorrectableDate("assessed_on", _("评估日期"), assessment.assessed_on, typed_at=assessment.recorded_at)
-    return [day, *list_column_dates(assessment, ended_at=_("结束时间"))]
+    end = list_column_dates(assessment, ended_at=_("结束时间"))
+    return [day, *end] if assessment.expires_on else end
 
 
 def _save_assessment_days(assessment: Assessment, was: Mapping[str, Any], writer: RegisterWriter) -> None:
     """Check and save an assessment's days, and move the ends of the assessment and the pairs that depend on them."""
     _require_uninvolved(is_involved=is_actor_among_people(writer.by, assessment.person))
-    day = assessment.assessed_on
-    require(day < assessment.expires_on, _("评估有效期最长一年，到期须重新评估。"))
+    day = assessment.known_assessed_on or UNKNOWN_DAY
+    require(day < (assessment.expires_on or date.max), _("评估有效期最长一年，到期须重新评估。"))
     if assessment.ended_at:
         require_day_since(to_local_date(assessment.ended_at), start_of_day(day), writer.now)
     assessment.save(update_fields=["assessed_on", "ended_at"])
@@ -105,7 +107,7 @@ def _save_assessment_days(assessment: Assessment, was: Mapping[str, Any], writer
 
     if "ended_at" in was and assessment.ended_at:
         for pair in pairs.filter(ended_at=was["ended_at"]):
-            pair.ended_at = max(assessment.ended_at, pair.began_at or pair.made_at)
+            pair.ended_at = max(assessment.ended_at, pair.earliest_end)
             record_date_correction(
                 pair, _("结束时间"), was["ended_at"], pair.ended_at, ref=writer.by.ref, now=writer.now
             )
@@ -120,7 +122,7 @@ def _move_end_of_previous_assessment(assessment: Assessment, old_day: date, now:
     was_replaced = to_local_date(previous.ended_at) == old_day
     if was_replaced:
         previous.ended_at = compute_act_moment(
-            assessment.assessed_on, since=start_of_day(previous.assessed_on), now=now
+            assessment.assessed_on, since=start_of_day(previous.known_assessed_on or UNKNOWN_DAY), now=now
         )
         previous.save(update_fields=["ended_at"])
     else:
@@ -136,13 +138,32 @@ def _list_pair_end(pair: Pair) -> list[CorrectableDate]:
 def _save_pair_end(pair: Pair, was: Mapping[str, Any], writer: RegisterWriter) -> None:
     """Check and save a pair's end. The time of typing stays, because an undo finds the end's effects by it."""
     _require_uninvolved(is_involved=is_actor_among_people(writer.by, pair.person, pair.helper.person))
-    began_at = pair.began_at or pair.made_at
+    began_at = pair.earliest_end
     ended_at = pair.ended_at or writer.now
     require_day_since(to_local_date(ended_at), began_at, writer.now)
 
     pair.ended_at = max(ended_at, began_at)
     pair.end_recorded_at = pair.end_recorded_at or was["ended_at"]
-    pair.save(update_fields=["ended_at", "end_recorded_at"])
+    pair.began_at = pair.began_at and min(pair.began_at, pair.ended_at)
+    pair.save(update_fields=["began_at", "ended_at", "end_recorded_at"])
+
+
+def _list_pair_days(pair: Pair) -> list[CorrectableDate]:
+    start = CorrectableDate("began_at", _("结对日期"), pair.start, typed_at=pair.made_at, may_be_rough=True)
+    return [start, *_list_pair_end(pair)] if pair.is_entered else _list_pair_end(pair)
+
+
+def _save_pair_days(pair: Pair, was: Mapping[str, Any], writer: RegisterWriter) -> None:
+    if "began_at" in was:
+        start: date = pair.began_at or UNKNOWN_DAY  # the form has put a day there
+        latest_start = min(pair.made_at, pair.ended_at or pair.made_at)
+        require_possible_start(start, to_local_date(latest_start))
+        pair.began_at = latest_start if start == UNKNOWN_DAY else start_of_day(start)
+        pair.start_precision = get_precision(start)
+        pair.save(update_fields=["began_at", "start_precision"])
+
+    if "ended_at" in was:
+        _save_pair_end(pair, was, writer)
 
 
 def _list_follow_up_day(follow_up: FollowUp) -> list[CorrectableDate]:
@@ -177,7 +198,7 @@ def _save_call_back_time(ask: Ask, was: Mapping[str, Any], writer: RegisterWrite
 _source = partial(CorrectableDateSource, may_correct=lambda row, by: gate.has_permission(by, CARE_PERMISSION, row))
 register(Assessment, _source(list_days=_list_assessment_days, follow=_save_assessment_days))
 register(Ask, _source(list_days=_list_call_back_time, follow=_save_call_back_time, shown_on=attrgetter("person")))
-register(Pair, _source(list_days=_list_pair_end, follow=_save_pair_end))
+register(Pair, _source(list_days=_list_pair_days, follow=_save_pair_days))
 register(FollowUp, _source(list_days=_list_follow_up_day, follow=_save_follow_up_day))
 register(
     Visit,

@@ -68,7 +68,7 @@ def _describe_annual_account(fact: dict[str, Any]) -> tuple[str, str]:
 
 
 ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
-    "association_begun": lambda _fact: (_("社团开始筹备"), ""),
+    "association_begun": lambda fact: (_("已录入社团") if fact.get("precision") else _("社团开始筹备"), ""),
     "association_changed": lambda _fact: (_("社团已变更名称或类别"), ""),
     "association_applied": lambda _fact: (_("社团已申请备案"), ""),
     "association_returned": lambda _fact: (_("社团备案申请已退回"), ""),
@@ -82,9 +82,15 @@ ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
 }
 
 
+def describe_association_day(line: EntryData) -> str:
+    """Return the day of a step if it differs from the day of typing; a rough one is that of the founding."""
+    day_text = describe_late_entry(line)
+    return _("成立日期：%(day)s") % {"day": day_text} if day_text and line.payload.get("precision") else day_text
+
+
 def _describe_association_entry(line: EntryData) -> tuple[str, str]:
     sentence, detail = ENTRY_TEXTS[line.verb](line.payload)
-    return sentence, " ".join(filter(None, (detail, describe_late_entry(line))))
+    return sentence, " ".join(filter(None, (detail, describe_association_day(line))))
 
 
 def _verify_associations() -> Iterator[int | checks.Finding]:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
 from datetime import date, datetime
 from operator import attrgetter
 from typing import Any
@@ -13,11 +14,11 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.culture.actions.associations import FILE, RUN, end_terms_by_last_day, require_steps_in_order
 from mulin.apps.culture.models import Association
 from mulin.core import gate
-from mulin.core.dates import to_act_moment, to_local_date
+from mulin.core.dates import UNKNOWN_DAY, get_precision, to_act_moment, to_local_date, with_precision
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import may_manage_group
-from mulin.core.records.day_corrections import CorrectableDateSource, list_entry_dates, register
+from mulin.core.records.day_corrections import CorrectableDate, CorrectableDateSource, list_entry_dates, register
 from mulin.core.records.writing import RegisterWriter, load_thread_entries
 from mulin.core.refusals import require
 
@@ -38,18 +39,39 @@ def _may_correct_days(association: Association, by: Viewer) -> bool:
     return gate.has_permission(by, FILE if was_filed else RUN, association)
 
 
+def _list_association_days(association: Association) -> Iterator[CorrectableDate]:
+    entries = load_thread_entries(association.thread)
+    for day in list_entry_dates(entries, DAYS):
+        if day.name == "association_begun_0":
+            value = with_precision(day.value, entries[0].payload.get("precision", ""))
+            yield replace(day, value=value, may_be_rough=True, derive=lambda new: {"precision": get_precision(new)})
+        else:
+            yield day
+
+
 def _move_founding(association: Association, old_day: date, day: date, writer: RegisterWriter) -> None:
     """Move an association's beginning, with the offices and memberships that began then."""
+    founding_entry = writer.list_thread_entries(association.thread)[0]
+    precision = founding_entry.payload.get("precision", "")
+    writer.update_thread(
+        association.thread, opened_at=founding_entry.at if precision else to_act_moment(day, writer.now)
+    )
+    if get_precision(old_day):  # nobody was entered as a founder
+        return
+
     offices = association.group.offices.filter(starts_on=old_day)
     memberships = association.group.memberships.filter(starts_on=old_day)
     has_ended_earlier = offices.filter(ends_on__lte=day).exists() or memberships.filter(ends_on__lt=day).exists()
     require(not has_ended_earlier, _("此前已有负责人卸任或成员退出。"))
 
     leader_ids = list(offices.values_list("person", flat=True))
-    offices.update(starts_on=day)
+    offices.update(starts_on=day, start_precision=precision)
     # Of members who were entered without a day, it is not known that they were founders.
-    memberships.filter(Q(start_unknown=False) | Q(person__in=leader_ids)).update(starts_on=day, start_unknown=False)
-    writer.update_thread(association.thread, opened_at=to_act_moment(day, writer.now))
+    founders = memberships.filter(Q(start_unknown=False) | Q(person__in=leader_ids))
+    if day == UNKNOWN_DAY:
+        founders.update(start_unknown=True)
+    else:
+        founders.update(starts_on=day, start_unknown=False, start_precision=precision)
 
 
 def _move_dissolution(group: Group, old_day: date, day: date, now: datetime) -> None:
@@ -97,7 +119,7 @@ register(
     Association,
     CorrectableDateSource(
         may_correct=_may_correct_days,
-        list_days=lambda row: list_entry_dates(load_thread_entries(row.thread), DAYS),
+        list_days=_list_association_days,
         follow=_apply_date_correction,
         thread=attrgetter("thread"),
     ),

@@ -7,6 +7,9 @@ from typing import TYPE_CHECKING, Any
 
 from django.db import models
 from django.db.migrations.operations.base import Operation
+from django.utils.translation import gettext_lazy
+
+from mulin.core.dates import MONTH, UNKNOWN, YEAR
 
 if TYPE_CHECKING:
     from django.db.migrations.state import ProjectState
@@ -63,3 +66,11 @@ class UseCurrentChoices(Operation):
     def describe(self) -> str:
         """Name the step for `migrate --plan`."""
         return "Take the choices out of the migrations"
+
+
+_PRECISIONS = {MONTH: gettext_lazy("精确到月"), YEAR: gettext_lazy("精确到年"), UNKNOWN: gettext_lazy("不详")}
+
+
+def build_precision_field() -> models.CharField[str, str]:
+    """Return the column that says how roughly the date beside it is known (`dates.RoughDate`)."""
+    return models.CharField(max_length=7, choices=CurrentChoices(_PRECISIONS), blank=True, default="", db_default="")

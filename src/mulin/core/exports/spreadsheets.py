@@ -14,6 +14,8 @@ from typing import TYPE_CHECKING
 
 from django.utils.timezone import localtime
 
+from mulin.core.dates import format_iso_date, get_precision
+
 if TYPE_CHECKING:
     from openpyxl.worksheet._write_only import WriteOnlyWorksheet
 
@@ -39,6 +41,8 @@ def _format_cell(value: object) -> str:
     """Return a cell's value as text, with datetimes in local time."""
     if isinstance(value, datetime):
         return f"{localtime(value):%Y-%m-%d %H:%M}"
+    if isinstance(value, date):
+        return format_iso_date(value)
     return "" if value is None else str(value)
 
 
@@ -79,7 +83,7 @@ def _build_xlsx_cell(sheet: WriteOnlyWorksheet, value: object) -> object:
         cell = WriteOnlyCell(sheet, localtime(value).replace(tzinfo=None))
         cell.number_format = _DATETIME_FORMAT
         return cell
-    if isinstance(value, date):
+    if isinstance(value, date) and not get_precision(value):
         cell = WriteOnlyCell(sheet, value)
         cell.number_format = _DATE_FORMAT
         return cell

@@ -18,8 +18,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import parsing
+from mulin.core.dates import UNKNOWN, format_iso_date, get_precision
 from mulin.core.forms.readback import ReadbackField
 from mulin.core.parsing import amounts, phones
+from mulin.core.parsing.days import parse_rough_date
 from mulin.core.refusals import Refusal
 
 _MIDNIGHT = time(0)
@@ -121,6 +123,27 @@ class DayField(PlannedDateMixin, forms.DateField):
 
     widget = DayInput
     read = staticmethod(parsing.parse_typed_date)
+
+
+class RoughDayField(DayField):
+    """An optional date of something long-standing: a day, a month or a year. Unknown is None."""
+
+    widget = forms.TextInput  # type: ignore[assignment]
+    read = staticmethod(parse_rough_date)
+
+    def __init__(self, **kwargs: Any) -> None:
+        help_text = gettext_lazy("如 2021-03-05、2021年3月或2021年，不详可留空")
+        options: dict[str, Any] = {"required": False, "help_text": help_text, **kwargs}
+        super().__init__(**options)
+
+    def to_python(self, value: Any) -> Any:
+        """Return the date, or None if it is unknown."""
+        day = super().to_python(value)
+        return None if get_precision(day) == UNKNOWN else day
+
+    def prepare_value(self, value: Any) -> Any:
+        """Return typed text as it is, and of a stored date what is known."""
+        return format_iso_date(value) if isinstance(value, date) else value
 
 
 def read_sent_day(field: forms.BoundField) -> date | None:

@@ -12,7 +12,7 @@ from django.db import IntegrityError, transaction
 from django.db.models import Max
 from django.utils.translation import gettext as _
 
-from mulin.core.dates import start_of_day, to_local_date
+from mulin.core.dates import UNKNOWN, get_precision, start_of_day, to_local_date, to_optional_local_date, to_period_end
 from mulin.core.gate import Viewer
 from mulin.core.groups.eligibility import require_eligible_for_office
 from mulin.core.groups.life_events import build_office_vacancy_key
@@ -227,6 +227,14 @@ def end_group_membership(
     return membership
 
 
+def compute_first_certain_day(starts_on: date, ends_on: date | None, now: datetime) -> date:
+    """Return the day by which a term had surely begun, so that no check refuses it for days that nobody gave."""
+    latest_start = min(ends_on or date.max, to_local_date(now))
+    if get_precision(starts_on) == UNKNOWN:
+        return latest_start
+    return max(starts_on, min(to_period_end(starts_on), latest_start))
+
+
 def appoint_to_office(
     *,
     group: Group,
@@ -256,14 +264,16 @@ def appoint_to_office(
     require_plausible_year(starts_on)
     if ends_on is not None:
         require_plausible_year(ends_on)
+        ends_on = to_period_end(ends_on)
         if ends_on <= starts_on:
             raise Refusal(_("任期结束日期须晚于开始日期。"))
 
     if group.ended_on is not None and starts_on > group.ended_on:
         raise Refusal(_("%(name)s 已撤销。") % {"name": group.title})
 
-    require_supervisor_independence(group, person, name, starts_on, ends_on)
-    require_eligible_for_office(group, person, starts_on, ends_on)
+    certain_day = compute_first_certain_day(starts_on, ends_on, now)
+    require_supervisor_independence(group, person, name, certain_day, ends_on)
+    require_eligible_for_office(group, person, certain_day, ends_on)
     if ends_on is None or ends_on >= to_local_date(now):
         fill_vacancy(build_office_vacancy_key(group, cleaned_title))
 
@@ -274,6 +284,8 @@ def appoint_to_office(
         holder_name=name,
         starts_on=starts_on,
         ends_on=ends_on,
+        start_precision=get_precision(starts_on),
+        end_precision=get_precision(ends_on),
         recorded_at=now,
     )
 
@@ -292,7 +304,8 @@ def end_office_term(*, office: Office, by: Viewer, now: datetime, on: date | Non
 
         locked_office.ends_on = day
         locked_office.end_recorded_at = now
-        locked_office.save(update_fields=["ends_on", "end_recorded_at"])
+        locked_office.end_precision = ""
+        locked_office.save(update_fields=["ends_on", "end_precision", "end_recorded_at"])
 
     return locked_office
 
@@ -322,11 +335,12 @@ def appoint_unless_terms_overlap(
             now=now,
         )
 
-        require_present(person, on=starts_on, by=by)
+        certain_day = compute_first_certain_day(starts_on, new_office.ends_on, now)
+        require_present(person, on=certain_day, by=by)
 
         # This also catches a form that was submitted twice. The refusal rolls the new row back.
         same_offices = Office.objects.filter(group=locked_group, title=new_office.title)
-        overlapping_terms = same_offices.filter(starts_on__lt=ends_on or date.max).exclude(ends_on__lte=starts_on)
+        overlapping_terms = same_offices.filter(starts_on__lt=ends_on or date.max).exclude(ends_on__lte=certain_day)
         new_holder = ServingMember(person, new_office.holder_name)
         for other_office in overlapping_terms.exclude(pk=new_office.pk):
             if new_holder.is_same_person(other_office.person_id, other_office.holder_name):
@@ -334,6 +348,12 @@ def appoint_unless_terms_overlap(
                 raise Refusal(message % {"name": new_office.holder_name, "title": new_office.title})
 
     return new_office
+
+
+def can_delete_office(office: Office, today: date) -> bool:
+    """Return whether a term has not begun before today, or was entered today without its exact first day."""
+    is_entered_today = to_optional_local_date(office.recorded_at) == today
+    return office.starts_on >= today or (is_entered_today and bool(office.start_precision))
 
 
 def delete_mistaken_office(*, office: Office, by: Viewer, now: datetime) -> None:
@@ -344,6 +364,6 @@ def delete_mistaken_office(*, office: Office, by: Viewer, now: datetime) -> None
             Office.objects.filter(pk=office.pk, **{f"{relation.name}__isnull": False}).exists()
             for relation in Office._meta.related_objects
         )
-        if is_referenced or office.starts_on < to_local_date(now):
+        if is_referenced or not can_delete_office(office, to_local_date(now)):
             raise Refusal(_("该任期已开始或已被其他记录引用，只能结束，不能删除。"))
         Office.objects.filter(pk=office.pk).delete()

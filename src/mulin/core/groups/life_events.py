@@ -99,7 +99,10 @@ def end_offices_and_memberships(work: DepartureContext) -> None:
 
     memberships = list_active_memberships(work.now).filter(person=work.person)
     for membership in memberships.select_related("group").order_by("pk"):
-        work.update_rows(Membership.objects.filter(pk=membership.pk), ends_on=max(last_day, membership.starts_on))
+        days = {"ends_on": max(last_day, membership.starts_on)}
+        if membership.start_unknown and last_day < membership.starts_on:  # that is only the day of typing
+            days = {"starts_on": last_day, "ends_on": last_day}
+        work.update_rows(Membership.objects.filter(pk=membership.pk), **days)
         if membership.group.kind == GroupKind.DELEGATES:
             _open_find_successor_task(work, membership.group, title="")
 

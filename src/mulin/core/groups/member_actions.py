@@ -10,7 +10,7 @@ from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.core.dates import to_local_date
+from mulin.core.dates import get_precision, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import require_plausible_year
 from mulin.core.groups.life_events import build_office_vacancy_key
@@ -29,6 +29,7 @@ VERSIONED_FIELDS = (
     "starts_on",
     "ends_on",
     "start_unknown",
+    "start_precision",
     "subgroup",
     "status",
     "status_since",
@@ -44,6 +45,7 @@ class NewMember:
 
     person: Person | GuestDetails
     subgroup: str = ""
+    since: date | None = None  # if it differs from the whole list's
 
 
 @dataclass(frozen=True)
@@ -108,14 +110,17 @@ def add_group_members(
             if person in people_in_group:
                 continue
 
-            require_supervisor_independence(group, person, person.name, since or today)
+            joined_on = member.since or since
+            _require_past_day(joined_on, today)
+            require_supervisor_independence(group, person, person.name, joined_on or today)
             people_in_group.add(person)
             new_memberships.append(
                 Membership(
                     group=group,
                     person=person,
-                    starts_on=since or today,
-                    start_unknown=since is None,
+                    starts_on=joined_on or today,
+                    start_unknown=joined_on is None,
+                    start_precision=get_precision(joined_on),
                     added_at=now,
                     subgroup=member.subgroup[:_LONGEST_SUBGROUP],
                 )
@@ -211,6 +216,7 @@ def update_membership(
             latest_start = details.ends_on or today
             locked_membership.starts_on = min(locked_membership.starts_on, latest_start)
         locked_membership.start_unknown = details.starts_on is None
+        locked_membership.start_precision = get_precision(details.starts_on)
         locked_membership.ends_on = details.ends_on
         locked_membership.subgroup = collapse_whitespace(details.subgroup)
         locked_membership.status = details.status

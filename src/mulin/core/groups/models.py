@@ -8,7 +8,8 @@ from datetime import date
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.db.choices import CurrentChoices
+from mulin.core.dates import to_period_end, with_precision
+from mulin.core.db.choices import CurrentChoices, build_precision_field
 from mulin.core.i18n import language
 
 
@@ -91,6 +92,7 @@ class Membership(models.Model):
     starts_on = models.DateField()
     ends_on = models.DateField(null=True, blank=True)
     start_unknown = models.BooleanField(default=False, db_default=False)
+    start_precision = build_precision_field()
     added_at = models.DateTimeField(null=True, blank=True)
     end_recorded_at = models.DateTimeField(null=True, blank=True)  # when `ends_on` was typed, if known
     subgroup = models.CharField(max_length=20, blank=True, default="", db_default="")
@@ -112,7 +114,7 @@ class Membership(models.Model):
     @property
     def known_starts_on(self) -> date | None:
         """Return the day of joining if one was stated, for display."""
-        return None if self.start_unknown else self.starts_on
+        return None if self.start_unknown else with_precision(self.starts_on, self.start_precision)
 
     def describe_status_on(self, day: date) -> str:
         """Return why the member cannot come on a day, or ""."""
@@ -144,6 +146,8 @@ class Office(models.Model):
     holder_name = models.CharField(max_length=120)
     starts_on = models.DateField()
     ends_on = models.DateField(null=True, blank=True)
+    start_precision = build_precision_field()  # an unknown start is `UNKNOWN_DAY`, so the office was held before
+    end_precision = build_precision_field()
     recorded_at = models.DateTimeField(null=True, blank=True)  # the time of typing; earlier versions did not store it
     end_recorded_at = models.DateTimeField(null=True, blank=True)  # when an early end was typed, if known
 
@@ -157,3 +161,16 @@ class Office(models.Model):
 
     def __str__(self) -> str:
         return f"{self.title} {self.holder_name}"
+
+    @property
+    def start(self) -> date:
+        """Return the term's beginning as far as it is known, for display."""
+        return with_precision(self.starts_on, self.start_precision)
+
+    @property
+    def end(self) -> date | None:
+        """Return the term's end for display: the month or year that was given, unless it was cut short."""
+        if self.ends_on is None:
+            return None
+        given_end = to_period_end(with_precision(self.ends_on, self.end_precision))
+        return given_end if given_end == self.ends_on else self.ends_on

@@ -10,7 +10,7 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.dates import to_local_date
+from mulin.core.dates import UNKNOWN_DAY, format_iso_date, get_precision, to_local_date
 from mulin.core.groups import life_events, merging
 from mulin.core.groups.models import Membership, Office
 from mulin.core.people import guests
@@ -32,9 +32,11 @@ OFFICES = DataSection("offices", gettext_lazy("职务"), rank=59)
 MEMBERSHIPS = DataSection("memberships", gettext_lazy("参加的组织"), rank=60)
 
 
-def _describe_term(description: str, starts_on: date, ends_on: date | None) -> str:
-    until = ends_on.isoformat() if ends_on else _("至今")
-    return _("%(what)s（%(days)s）") % {"what": description, "days": f"{starts_on.isoformat()} — {until}"}
+def _describe_term(label: str, description: str, start: date, end: date | None) -> PersonalDataRow:
+    since = format_iso_date(start) or _("不详")
+    until = format_iso_date(end) if end else _("至今")
+    text = _("%(what)s（%(days)s）") % {"what": description, "days": f"{since} — {until}"}
+    return PersonalDataRow(None if get_precision(start) else start, label, text, _("组织"))
 
 
 @MEMBERSHIPS.declare
@@ -54,13 +56,12 @@ class MembershipData(PersonalModel[Membership]):
     def describe(self, rows: QuerySet[Membership], person: Person) -> Iterator[PersonalDataRow]:
         for membership in rows.select_related("group"):
             parts = (membership.group.title, membership.subgroup, membership.get_status_display())
-            text = _describe_term(" ".join(filter(None, parts)), membership.starts_on, membership.ends_on)
-            yield PersonalDataRow(membership.starts_on, _("参加的组织"), text, _("组织"))
+            start = membership.known_starts_on or UNKNOWN_DAY
+            yield _describe_term(_("参加的组织"), " ".join(filter(None, parts)), start, membership.ends_on)
 
             for status, since, until in membership.list_status_periods()[: len(membership.former_statuses)]:
-                first_day = since or membership.starts_on
-                text = _describe_term(f"{membership.group.title} {Membership.Status(status).label}", first_day, until)
-                yield PersonalDataRow(first_day, _("参加的组织"), text, _("组织"))
+                description = f"{membership.group.title} {Membership.Status(status).label}"
+                yield _describe_term(_("参加的组织"), description, since or start, until)
 
 
 @OFFICES.declare
@@ -79,8 +80,7 @@ class OfficeData(PersonalModel[Office]):
     def describe(self, rows: QuerySet[Office], person: Person) -> Iterator[PersonalDataRow]:
         for office in rows.select_related("group"):
             description = f"{office.group.title} {_(office.title)} {office.holder_name}"
-            text = _describe_term(description, office.starts_on, office.ends_on)
-            yield PersonalDataRow(office.starts_on, _("职务"), text, _("组织"))
+            yield _describe_term(_("职务"), description, office.start, office.end)
 
 
 def _list_members_since(moment: datetime) -> QuerySet[Any, Any]:

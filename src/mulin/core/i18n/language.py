@@ -13,7 +13,7 @@ from django.db.models import QuerySet
 from django.utils import dateformat, timezone
 from django.utils.translation import get_language
 
-from mulin.core.dates import to_local_time
+from mulin.core.dates import UNKNOWN, YEAR, get_precision, to_local_time
 from mulin.core.db import shared_cache
 
 NAME_CACHE_SECONDS = 60
@@ -25,8 +25,20 @@ def is_english_active() -> bool:
     return (get_language() or "").startswith("en")
 
 
+def _format_rough_date(day: date, precision: str) -> str:
+    is_english = is_english_active()
+    if precision == UNKNOWN:
+        return "Unknown" if is_english else "不详"
+    if precision == YEAR:
+        return str(day.year) if is_english else f"{day.year}年"
+    return dateformat.format(day, "M Y") if is_english else f"{day.year}年{day.month}月"
+
+
 def format_short_date(day: date, seen_from: date | None = None) -> str:
     """Format a date like 11月24日, with the year if it differs from that of `seen_from` (default: today)."""
+    if precision := get_precision(day):
+        return _format_rough_date(day, precision)
+
     reference_day = seen_from or to_local_time(timezone.now())
     is_same_year = day.year == reference_day.year
     if is_english_active():

@@ -11,7 +11,7 @@ from functools import lru_cache
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.dates import ZONE
+from mulin.core.dates import MONTH, UNKNOWN_DAY, YEAR, ZONE, with_precision
 from mulin.core.parsing.numerals import convert_chinese_numerals
 from mulin.core.parsing.text import build_invalid_input_refusal, normalize_for_parsing
 from mulin.core.parsing.times import DAY_PART_PATTERN, ROUGH_TIME, ParsedTime, build_am_pm_refusal, match_time_of_day
@@ -53,6 +53,7 @@ _REPUBLIC_YEAR = re.compile(r"民国 ?([1-9]|[12]\d|3[0-8]) ?年")  # as old hou
 _YEAR_AND_OPTIONAL_MONTH = re.compile(r"(?P<year>\d{4})(?: ?年| ?[-./年] ?(?:0?[1-9]|1[0-2]) ?月?|(?:0[1-9]|1[0-2]))?")
 # Such as 1944年3月初5, which is reduced to its year. A later lunar month may lie in the next year.
 _LUNAR_DATE = re.compile(r"(\d{4})年(?:农历)?(?:[1-9正]|10)月初\d\d?")
+_YEAR_OR_MONTH = re.compile(r"(?P<year>\d{4})(?: ?年|(?: ?[-./年] ?|(?=\d\d$))(?P<month>0?[1-9]|1[0-2]) ?(?:月份?)?)?")
 _YEAR_AS_AMOUNT = re.compile(r"\d,?\d{3}(?:\.0+)?")
 _START_OF_FULL_DATE = re.compile(r"\d{8}(?!\d)|\d{4}\D")
 _MALFORMED_DATE = re.compile(r"\d[-./年月]\d+[-./年月]|^\d{5,7}$")
@@ -200,6 +201,25 @@ def parse_typed_date(text: str) -> date:
 
     _parsed_time, zone = time_and_zone
     return day if zone is ZONE else parse_typed_datetime(text).date()
+
+
+def parse_rough_date(text: str) -> date:
+    """Parse a day, a month or a year; nothing, or 不详 as pages show it, is `UNKNOWN_DAY`."""
+    normalized_text = normalize_for_parsing(text)
+    if normalized_text.strip("-—/?") in {"", "不详", "unknown"}:
+        return UNKNOWN_DAY
+
+    date_text = _rewrite_date_in_digits(normalized_text)
+    match = _YEAR_OR_MONTH.fullmatch(date_text)
+    if match is None:
+        return parse_typed_date(text)
+
+    year = int(match["year"])
+    if year not in YEARS:
+        raise build_invalid_input_refusal(_("请核对“%(text)s”的年份。"), text)
+    if date_text.endswith(".1"):  # a spreadsheet makes this of 2021.10
+        raise build_invalid_input_refusal(_("无法区分“%(text)s”是1月还是10月，请按 2021年10月 的格式填写。"), text)
+    return with_precision(date(year, int(match["month"] or 1), 1), MONTH if match["month"] else YEAR)
 
 
 @lru_cache(maxsize=1000)  # a sub-district's roll holds only a few hundred different values

@@ -21,9 +21,10 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.core.dates import to_local_date
+from mulin.core.dates import format_iso_date, get_precision, to_local_date, with_precision
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.i18n.language import format_short_date
+from mulin.core.parsing.days import parse_rough_date
 from mulin.core.records import entry_text
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import DayCorrection, Thread
@@ -52,6 +53,7 @@ class CorrectableDate:
     typed_at: datetime | None = None
     planned: bool = False
     derive: Callable[[Any], Mapping[str, str]] | None = None
+    may_be_rough: bool = False  # it may be a month or a year, or unknown
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -126,6 +128,8 @@ def list_entry_dates(
 
 
 def parse_iso_date_or_datetime(text: str) -> date:
+    if len(text) < len("2021-03-01"):
+        return parse_rough_date(text)
     return datetime.fromisoformat(text) if "T" in text else date.fromisoformat(text)
 
 
@@ -139,7 +143,7 @@ def format_date_with_year(value: date) -> str:
 def mark_late_entry(text: Text, happened: date, typed_at: datetime | None) -> str:
     """Return the text about an act, with the day of typing if that was later than the day on which it happened."""
     day = to_local_date(happened) if isinstance(happened, datetime) else happened
-    if typed_at is None or to_local_date(typed_at) <= day:
+    if typed_at is None or get_precision(happened) or to_local_date(typed_at) <= day:
         return str(text)
 
     mark = _("%(day)s补记") % {"day": format_short_date(to_local_date(typed_at))}
@@ -152,7 +156,7 @@ def describe_late_entry(line: EntryData) -> str:
     if not isinstance(fact, str):
         return ""
 
-    happened = parse_iso_date_or_datetime(fact)
+    happened = with_precision(parse_iso_date_or_datetime(fact), line.payload.get("precision", ""))
     day = to_local_date(happened) if isinstance(happened, datetime) else happened
     return mark_late_entry(format_short_date(day), day, line.at) if day < to_local_date(line.at) else ""
 
@@ -164,7 +168,7 @@ def append_late_entry(detail: str, line: EntryData) -> str:
 
 def compute_dates_version(days: Iterable[CorrectableDate]) -> str:
     """Return a hash of the dates, which a form sends back to detect a colleague's concurrent correction."""
-    dates_text = " ".join(day.value.isoformat() for day in days)
+    dates_text = " ".join(format_iso_date(day.value) for day in days)
     return canon.compute_chain_hash(canon.GENESIS, dates_text)[:_VERSION_LENGTH]
 
 
@@ -182,8 +186,8 @@ def _translate_to_chinese(label: Text) -> str:
 
 def record_date_correction(row: Model, label: Text, was: date | None, value: date, *, ref: str, now: datetime) -> None:
     """Record the old and new value of a changed date; do nothing if it was empty or is unchanged."""
-    if was is not None and was != value:
-        values = {"was": was.isoformat(), "value": value.isoformat()}
+    if was is not None and (was, get_precision(was)) != (value, get_precision(value)):
+        values = {"was": format_iso_date(was), "value": format_iso_date(value)}
         DayCorrection.objects.create(
             record=_build_corrected_record_key(row), label=_translate_to_chinese(label), by=ref, at=now, **values
         )
@@ -198,20 +202,20 @@ def write_date_correction_entry(writer: RegisterWriter, thread: Thread, day: Cor
     """Append a register entry that corrects a date."""
     facts: dict[str, Any] = {
         "label": _translate_to_chinese(day.label),
-        "was": day.value.isoformat(),
-        "now": value.isoformat(),
+        "was": format_iso_date(day.value),
+        "now": format_iso_date(value),
     }
     if day.entry:
         verb, nth, fact = day.entry
         derived: Mapping[str, str] = day.derive(value) if day.derive else {}
-        facts |= {"verb": verb, "nth": nth, "set": {fact: facts["now"], **derived}}
+        facts |= {"verb": verb, "nth": nth, "set": {fact: value.isoformat(), **derived}}
     writer.add_entry(thread, DAY_CORRECTED, facts)
 
 
 def _is_date_unchanged(day: CorrectableDate, value: date) -> bool:
     """Return whether a submitted value equals the stored one, to the minute that forms show."""
     if value == day.value:
-        return True
+        return get_precision(value) == get_precision(day.value)
     return isinstance(day.value, datetime) and value == day.value.replace(second=0, microsecond=0)
 
 

@@ -135,7 +135,7 @@ def _format_rounded_number_error(text: str) -> str:
 
 @lru_cache(maxsize=512)
 def _classify_number_format(number_format: str) -> str:
-    """Return a number format's kind: zero_padded, duration, percent, unit, plain, date_without_year or date."""
+    """Return a number format's kind: zero_padded, duration, percent, unit, plain, month, date_without_year or date."""
     from openpyxl.styles.numbers import is_date_format, is_timedelta_format  # slow to load
 
     if re.fullmatch(r"0{2,}", number_format):
@@ -149,6 +149,9 @@ def _classify_number_format(number_format: str) -> str:
 
     # Drop quoted and escaped text, brackets and later sections: m"月"d"日";@ leaves md.
     placeholders = re.sub(r'"[^"]*"|\\.|\[[^\]]*\]|;.*', "", number_format.lower())
+    if {"y", "m"} <= set(placeholders) and "d" not in placeholders:
+        return "month"
+
     shows_year_or_time = set(placeholders) & set("yhse")  # e is the year of an era
     lacks_year = "m" in placeholders and "d" in placeholders and not shows_year_or_time
     return "date_without_year" if lacks_year else "date"
@@ -212,7 +215,7 @@ def _convert_serial_date(value: float, kind: str, epoch: datetime) -> SheetCell:
         return SheetCell(moment.isoformat(timespec))
     if not isinstance(moment, datetime):
         return build_error_cell("####")
-    return build_date_cell(moment, short=kind == "date_without_year")
+    return build_date_cell(moment, short=kind == "date_without_year")._replace(month_only=kind == "month")
 
 
 def build_date_cell(moment: datetime, *, short: bool = False) -> SheetCell:

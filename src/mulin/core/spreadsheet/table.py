@@ -44,6 +44,12 @@ class SheetCell(NamedTuple):
     typed: str = ""
     format: str = ""
     group: int = 0
+    month_only: bool = False  # a date that is shown without its day, as a typed 2021年3月 is
+
+    @property
+    def rough_date_text(self) -> str:
+        """Return the text without the day that a spreadsheet adds to a month."""
+        return self.text.removesuffix("-01") if self.month_only else self.text
 
 
 class SheetRow(NamedTuple):

@@ -10,7 +10,8 @@ from django.db.models import Model
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.core.forms.fields import DayField, MomentField
+from mulin.core.dates import UNKNOWN_DAY
+from mulin.core.forms.fields import DayField, MomentField, RoughDayField
 from mulin.core.gate import Viewer
 from mulin.core.records import day_corrections
 from mulin.core.records.day_corrections import CorrectableDate
@@ -31,14 +32,16 @@ class DateCorrectionForm(forms.Form):
         super().__init__(*args)
         self.initial = {VERSION: day_corrections.compute_dates_version(days), **{day.name: day.value for day in days}}
         for day in days:
-            field_class = MomentField if isinstance(day.value, datetime) else DayField
+            day_class = RoughDayField if day.may_be_rough else DayField
+            field_class = MomentField if isinstance(day.value, datetime) else day_class
             help_text = _("当前为 %(day)s") % {"day": day_corrections.format_date_with_year(day.value)}
             self.fields[day.name] = field_class(label=day.label, required=False, help_text=help_text)
 
     @property
     def days(self) -> dict[str, date]:
         """Return the submitted dates by name."""
-        return {name: value for name, value in self.cleaned_data.items() if value and name != VERSION}
+        filled_names = [name for name in self.cleaned_data if name != VERSION and (self[name].data or "").strip()]
+        return {name: self.cleaned_data[name] or UNKNOWN_DAY for name in filled_names}
 
 
 def build_date_correction_action(row: Model, viewer: Viewer) -> Action | None:

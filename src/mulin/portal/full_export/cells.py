@@ -20,6 +20,7 @@ from mulin.core.places.models import Place
 from mulin.core.records.models import SHOWN_PAYLOAD, Entry, Sealed, Thread
 from mulin.core.takedowns.models import Takedown
 from mulin.portal.full_export.catalogue import Table
+from mulin.portal.full_export.rough_dates import reduce_to_known_dates
 from mulin.portal.full_export.selection import CommunityRows
 
 Record = dict[str, Any]  # a row's values by the key of their column
@@ -104,6 +105,8 @@ class TableReader:
         if table.thread:
             for record in records:
                 self._hide_confidential_caller(record)
+        for record in records:
+            reduce_to_known_dates(table.label, record)
         self._add_names(table, records)
         self._name_actors(table, records)
 

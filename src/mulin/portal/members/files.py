@@ -18,8 +18,10 @@ from mulin.core.spreadsheet.fields import guess_column_mapping
 from mulin.core.spreadsheet.import_field import ImportField
 from mulin.core.spreadsheet.reading import read_spreadsheet
 from mulin.core.spreadsheet.table import BadTable
+from mulin.portal.members.joining_days import JOINED
 
 SUBGROUP = ImportField("subgroup", gettext_lazy("党小组"), ("党小组", "所在党小组", "所属党小组"))
+_SINCE = ImportField("joined_on", gettext_lazy("加入日期"), ("加入日期", "加入时间"))
 BARE_NUMBER = re.compile(r"[\d一二三四五六七八九十]+")
 _MOBILE_NUMBER = re.compile(r"1\d{10}")
 ADDRESS_UNITS = {"compound": "", "building": "幢", "unit": "单元", "door": ""}
@@ -40,7 +42,7 @@ def convert_member_file_to_lines(data: bytes, group: Group) -> str:
     except BadTable as error:
         raise Refusal(str(error)) from error
 
-    columns = guess_column_mapping((*PERSON_FIELDS, SUBGROUP), sheet.head)
+    columns = guess_column_mapping((*PERSON_FIELDS, SUBGROUP, _SINCE), sheet.head)
     columns |= find_room_column(sheet.head, columns)
     require("name" in columns, _("表格中未找到“姓名”列。"))
 
@@ -63,7 +65,11 @@ def convert_member_file_to_lines(data: bytes, group: Group) -> str:
         if BARE_NUMBER.fullmatch(subgroup):
             subgroup = f"第{subgroup}组"
 
-        parts = (name, _format_address(cells | merge_road_cells(cells)), phone, subgroup)
+        joining = ""
+        if cells.get("joined_on"):
+            joining = "".join(line.cells[columns["joined_on"]].rough_date_text.split()) + JOINED
+
+        parts = (name, _format_address(cells | merge_road_cells(cells)), phone, subgroup, joining)
         lines.append(" ".join(part for part in parts if part))
 
     require(lines, _("表格中没有可添加的人员。"))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from datetime import date
 from typing import Any, cast
 
 from django import forms
@@ -11,7 +12,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core.access.participants import ParticipantQuestions
 from mulin.core.forms.act_day import ActDayField
-from mulin.core.forms.fields import DayField, read_sent_day
+from mulin.core.forms.fields import DayField, RoughDayField, read_sent_day
 from mulin.core.gate import Viewer
 from mulin.core.groups.member_actions import MembershipDetails, NewMember, compute_membership_version
 from mulin.core.groups.models import OPEN_TO_GUESTS, Group, GroupKind, Membership
@@ -23,6 +24,7 @@ from mulin.core.people.rules.presence import describe_departure, has_departed
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import catch_refusal, require
 from mulin.core.workbench.pasting import PasteForm
+from mulin.portal.members.joining_days import map_joining_days, remove_joining_days
 
 USUAL = "usual"  # the choice for a member who attends as usual
 
@@ -39,13 +41,13 @@ class AddMembersForm(PasteForm):
     """The form for a typed, pasted or uploaded list of new members, with a question for each doubtful name."""
 
     file = forms.FileField(label=gettext_lazy("或上传名册（Excel、WPS、CSV）"), required=False)
-    since = DayField(label=gettext_lazy("加入日期"), required=False, help_text=gettext_lazy("原有成员无需填写"))
+    since = RoughDayField(label=gettext_lazy("加入日期"))
 
     def __init__(self, *args: Any, group: Group, viewer: Viewer, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["text"].label = _("粘贴名单")
         self.fields["text"].required = False
-        self.fields["text"].help_text = _("每行一人，可附门牌、电话和党小组")
+        self.fields["text"].help_text = _("每行一人，可附门牌、电话、党小组和“2021年3月加入”")
         self.fields["text"].widget.attrs["rows"] = 6
 
         self.group = group
@@ -53,13 +55,20 @@ class AddMembersForm(PasteForm):
         self.members = {membership.person for membership in memberships}
 
         entries: list[ListedName] = []
+        self.joining_days: dict[str, date] = {}
         # A list that cannot be parsed gives no entries here; the action shows the refusal.
         with catch_refusal() as self.name_matching:
             within = get_community_path(group.place_path)
             day = read_sent_day(self["since"])
             entries = match_name_list(
-                self.pasted, viewer, within=within, preferred=self.members, on=day, with_guests=True
+                remove_joining_days(self.pasted),
+                viewer,
+                within=within,
+                preferred=self.members,
+                on=day,
+                with_guests=True,
             )
+            self.joining_days = map_joining_days(self.pasted, entries)
         # A unit's name is the list's heading, and no member.
         entries = [_ask_if_departed(entry, group) for entry in entries if not entry.is_unit]
         self.questions = ParticipantQuestions(self, entries, viewer, keeps_bare_names=True)
@@ -78,10 +87,11 @@ class AddMembersForm(PasteForm):
         return describe_person_among_namesakes(build_namesake_details(entry.candidates[0]))
 
     @property
-    def preview(self) -> list[tuple[ListedName, forms.BoundField | None, str]]:
-        """Return each name with its question, or else with what was found for it."""
+    def preview(self) -> list[tuple[ListedName, forms.BoundField | None, str, date | None]]:
+        """Return each name with its question, or else with what was found for it, and its day of joining."""
         return [
-            (entry, self.questions.find_field(entry), self._describe_match(entry)) for entry in self.questions.entries
+            (entry, self.questions.find_field(entry), self._describe_match(entry), self.joining_days.get(entry.label))
+            for entry in self.questions.entries
         ]
 
     def _is_member_already(self, entry: ListedName) -> bool:
@@ -95,7 +105,9 @@ class AddMembersForm(PasteForm):
     def list_new_members(self) -> list[NewMember]:
         """Return the people of the valid form; call it in the transaction that adds them, as it may create guests."""
         return [
-            NewMember(person or GuestDetails(entry.name, entry.phone), entry.subgroup)
+            NewMember(
+                person or GuestDetails(entry.name, entry.phone), entry.subgroup, self.joining_days.get(entry.label)
+            )
             for entry, person in self.questions.create_missing_records(self.group.place_path)
         ]
 
@@ -113,7 +125,7 @@ class MembershipForm(forms.Form):
     status_on = ActDayField(label=gettext_lazy("状态开始日期"))
     status_until = DayField(label=gettext_lazy("预计结束日期"), required=False)
     lesson_bringer = forms.ChoiceField(label=gettext_lazy("送学人"), required=False)
-    starts_on = DayField(label=gettext_lazy("加入日期"), required=False)
+    starts_on = RoughDayField(label=gettext_lazy("加入日期"))
     ends_on = DayField(label=gettext_lazy("退出或转出日期"), required=False, help_text=gettext_lazy("清空后恢复为成员"))
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
 

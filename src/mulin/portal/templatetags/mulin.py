@@ -18,7 +18,7 @@ from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin.core.dates import drop_unknown_time, to_local_time
+from mulin.core.dates import drop_unknown_time, get_precision, to_local_time
 from mulin.core.forms.concurrent_edits import list_text_differences
 from mulin.core.forms.confirmations import list_posted_confirmations
 from mulin.core.forms.fields import PlannedDateMixin
@@ -135,6 +135,8 @@ def day(value: date | datetime | None, when: str = "") -> str:
     """Format a date as 11月24日, with the year if it differs or on "year"; "weekday" adds 星期二."""
     if not value:
         return ""
+    if get_precision(value):
+        return language.format_short_date(value)
 
     local_date = _get_displayed_date(value)
     if when == "weekday":

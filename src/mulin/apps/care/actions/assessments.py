@@ -35,7 +35,7 @@ class AssessmentInput:
     needs: Sequence[str]
     risk: int
     every: int  # days between visits
-    expires_on: date
+    expires_on: date | None  # None registers a resident whom nobody has assessed
     tips: Sequence[str] = ()
     slots: Sequence[str] = ()
     dialect: str = ""
@@ -47,7 +47,7 @@ class HelperOffer:
     """A care helper's skills, available times and number of households, with choices stored as codes."""
 
     kind: str
-    trained_until: date
+    trained_until: date | None
     capacity: int = 1
     skills: Sequence[str] = ()
     dialects: Sequence[str] = ()
@@ -59,10 +59,13 @@ def validate_assessment(person: Person, assessment_input: AssessmentInput, today
     """Refuse an incomplete or over-long needs assessment, or one of a person who has left."""
     require_not_departed(person)
     require(not person.guest, _("帮扶对象须为本辖区居民，请先登记居民档案。"))
-    require(join_codes(assessment_input.needs, NEEDS), _("请至少选择一项帮扶需求。"))
     require(
         assessment_input.risk in RISKS and assessment_input.every in VISIT_INTERVALS, _("请选择关注等级和走访频次。")
     )
+    if assessment_input.expires_on is None:
+        return
+
+    require(join_codes(assessment_input.needs, NEEDS), _("请至少选择一项帮扶需求。"))
     require(
         today < assessment_input.expires_on <= today + MAX_ASSESSMENT_VALIDITY,
         _("评估有效期最长一年，到期须重新评估。"),
@@ -137,7 +140,7 @@ def record_assessments(
 def _require_nothing_newer(people: Sequence[Person], day: date) -> None:
     """Refuse an earlier day's assessment that would replace a later one, or revive care that has ended since."""
     day_end = end_of_day(day)
-    is_newer = Q(assessed_on__gt=day) | Q(ended_at__gte=day_end)
+    is_newer = Q(assessed_on__gt=day, expires_on__isnull=False) | Q(ended_at__gte=day_end)
     has_newer_assessment = Assessment.objects.filter(is_newer, person__in=people).exists()
     withdrawals = Consent.objects.filter(purpose=Purpose.CARE, subject="", person__in=people, withdrawn_at__gte=day_end)
     has_withdrawn_since = withdrawals.exclude(withdrawn_on__lte=day).exists()
@@ -161,7 +164,7 @@ def validate_helper_offer(person: Person, offer: HelperOffer, today: date) -> No
     require_not_departed(helper=person)
     require(offer.kind in Helper.Kind.values, _("请选择帮扶人身份。"))
     require(1 <= offer.capacity <= MAX_CAPACITY, _("每位帮扶人最多结对三户。"))
-    require(offer.trained_until >= today, _("帮扶人须完成培训后才能结对。"))
+    require(offer.trained_until is None or offer.trained_until >= today, _("帮扶人须完成培训后才能结对。"))
 
 
 def enlist_helper(

@@ -13,17 +13,24 @@ from django.db import transaction
 from django.db.models import Q
 from django.utils.translation import gettext as _
 
-from mulin.apps.care.actions.assessments import MAX_CAPACITY, AssessmentInput, lock_people_for_care, record_assessment
-from mulin.apps.care.actions.pairing import close_pair, forbid_answering_for_partner
+from mulin.apps.care.actions import notices
+from mulin.apps.care.actions.assessments import (
+    CARE_PERMISSION,
+    MAX_CAPACITY,
+    AssessmentInput,
+    lock_people_for_care,
+    record_assessment,
+)
+from mulin.apps.care.actions.pairing import close_pair, forbid_answering_for_partner, lock_pair
 from mulin.apps.care.models import Assessment, Ban, Helper, Pair
 from mulin.apps.care.models.pairing import OPEN
-from mulin.core.dates import start_of_day, to_local_date
+from mulin.core import gate
+from mulin.core.dates import UNKNOWN, UNKNOWN_DAY, get_precision, start_of_day, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people.models import Person
+from mulin.core.people.models import Consent, Person, Purpose
 from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.refusals import Refusal, require
 
-FIRST_ASSESSMENT_VALIDITY = timedelta(days=30)  # a worker is then asked to assess the needs properly
 DEFAULT_INTERVAL = 30
 _EARLIEST_PAIRING = date(1980, 1, 1)  # an earlier day is taken for a typing error
 _IS_REGULAR_PAIR = Q(last_on=None)
@@ -62,6 +69,11 @@ def _forbid_agreeing_for_partner(pair: ExistingPair, by: Viewer) -> None:
         forbid_answering_for_partner(by, partner=pair.person)
 
 
+def require_possible_start(start: date, latest: date) -> None:
+    """Refuse a pair's start that lies after a day or unbelievably far back."""
+    require(get_precision(start) == UNKNOWN or _EARLIEST_PAIRING <= start <= latest, _("请核对结对日期。"))
+
+
 def validate_existing_pair(pair: ExistingPair, by: Viewer, today: date, *, added_load: int = 0) -> None:
     """Refuse a pair that cannot be, or that a colleague must enter.
 
@@ -69,7 +81,7 @@ def validate_existing_pair(pair: ExistingPair, by: Viewer, today: date, *, added
     """
     require(pair.helper != pair.person, _("帮扶人和帮扶对象不能是同一个人。"))
     require_not_departed(pair.person, helper=pair.helper)
-    require(pair.since is None or _EARLIEST_PAIRING <= pair.since <= today, _("请核对结对日期。"))
+    require_possible_start(pair.since or UNKNOWN_DAY, today)
     require(not Ban.objects.filter(helper__person=pair.helper, person=pair.person).exists(), _("两人已设置回避。"))
     _forbid_agreeing_for_partner(pair, by)
 
@@ -87,16 +99,20 @@ def validate_existing_pair(pair: ExistingPair, by: Viewer, today: date, *, added
 
 
 def _get_or_enlist_helper(pair: ExistingPair, by: Viewer, now: datetime) -> Helper:
-    """Return the helper with room for one more household; a new one's training is due at once."""
-    defaults = {"kind": pair.kind, "trained_until": to_local_date(now), "added_at": now, "added_by": by.ref}
+    """Return the helper with room for one more household."""
+    defaults = {"kind": pair.kind, "added_at": now, "added_by": by.ref}
     helper, _is_new = Helper.objects.select_for_update().get_or_create(person=pair.helper, defaults=defaults)
+
+    if helper.left_at == helper.added_at:  # the row was made for a single visit, and nobody stated these
+        helper.kind = pair.kind
+        helper.trained_until = None
 
     pair_count = helper.pairs.filter(state=Pair.State.ACTIVE).count()
     needed_capacity = max(helper.capacity, pair_count + 1)
     helper.capacity = min(needed_capacity, MAX_CAPACITY)
     helper.left_at = None
     helper.end_recorded_at = None
-    helper.save(update_fields=["capacity", "left_at", "end_recorded_at"])
+    helper.save(update_fields=["kind", "trained_until", "capacity", "left_at", "end_recorded_at"])
     return helper
 
 
@@ -104,10 +120,7 @@ def _get_or_create_assessment(pair: ExistingPair, by: Viewer, now: datetime) -> 
     if assessment := Assessment.objects.filter(person=pair.person, ended_at=None).first():
         return assessment
 
-    # Until somebody assesses the resident: only company is needed, at the lowest risk.
-    needs = AssessmentInput(
-        needs=["company"], risk=1, every=pair.every, expires_on=to_local_date(now) + FIRST_ASSESSMENT_VALIDITY
-    )
+    needs = AssessmentInput(needs=[], risk=1, every=pair.every, expires_on=None)
     return record_assessment(person=pair.person, said=needs, wording=pair.consent_wording, by=by, now=now)
 
 
@@ -132,6 +145,8 @@ def record_existing_pair(*, pair: ExistingPair, by: Viewer, now: datetime) -> Pa
         # closed, so an open pair that remains is a stand-in's.
         is_standing_in = helper.pairs.filter(person=pair.person, state__in=OPEN).exists()
         require(not is_standing_in, _("两人目前是替班结对，请先结束替班。"))
+
+        start = pair.since or UNKNOWN_DAY
         return Pair.objects.create(
             helper=helper,
             person=pair.person,
@@ -141,6 +156,28 @@ def record_existing_pair(*, pair: ExistingPair, by: Viewer, now: datetime) -> Pa
             made_at=now,
             helper_yes_at=now,
             home_yes_at=now,
-            began_at=start_of_day(pair.since) if pair.since else now,
+            began_at=now if start == UNKNOWN_DAY else start_of_day(start),
+            start_precision=get_precision(start),
             next_due=today + timedelta(days=assessment.every),
         )
+
+
+def delete_mistaken_pair(*, pair: Pair, by: Viewer, now: datetime) -> None:
+    """Delete a wrongly entered pair, with the registrations that were made only for it. Nobody is told."""
+    with transaction.atomic():
+        locked_pair = lock_pair(pair)
+        gate.require_permission(by, CARE_PERMISSION, locked_pair)
+        is_used = locked_pair.visits.exists() or locked_pair.follow_ups.exists() or locked_pair.stand_ins.exists()
+        require(locked_pair.is_entered and not is_used, _("该结对已有走访或跟进记录，只能结束，不能删除。"))
+
+        notices.withdraw_pending_notices([locked_pair], now)
+        locked_pair.delete()
+
+        entered_at = locked_pair.made_at
+        unused_helpers = Helper.objects.filter(pairs=None, bans=None, photo=None, trained_until=None, skills="")
+        unused_helpers.filter(pk=pair.helper_id, added_at=entered_at).delete()
+
+        person = locked_pair.person
+        if not person.care_pairs.exists() and not person.assessments.exclude(expires_on=None).exists():
+            person.assessments.all().delete()
+            Consent.objects.filter(person=person, purpose=Purpose.CARE, given_at=entered_at).delete()

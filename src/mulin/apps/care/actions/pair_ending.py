@@ -15,6 +15,7 @@ from mulin.apps.care.actions.care_thread import care_transaction
 from mulin.apps.care.actions.pairing import close_pair, create_pairing_run, lock_pair, require_may_act_for_side
 from mulin.apps.care.actions.portraits import delete_portrait
 from mulin.apps.care.models import OPEN, Assessment, Ban, FollowUp, Helper, Pair, Run, Visit
+from mulin.apps.care.models.pairing import ENTERED
 from mulin.apps.care.queries.matching import list_barred_pairings
 from mulin.apps.care.queries.walking_times import (
     TOO_FAR_S,
@@ -24,7 +25,7 @@ from mulin.apps.care.queries.walking_times import (
 )
 from mulin.apps.care.rules.participants import is_actor_among_people
 from mulin.core import gate
-from mulin.core.dates import start_of_day, to_act_moment
+from mulin.core.dates import UNKNOWN_DAY, start_of_day, to_act_moment
 from mulin.core.events import ConsentWithdrawn, PeopleMoved, PersonLeft, PersonStayed, subscribe
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.availability import BusyPeriod, require_helpers_available
@@ -47,7 +48,7 @@ def end_pair(*, pair: Pair, side: str, by: Viewer, now: datetime, on: date | Non
         locked_pair = lock_pair(pair)
         require_may_act_for_side(by, locked_pair, side)
         require(locked_pair.state in OPEN, _("该结对已结束。"))
-        require_day_since(on, locked_pair.began_at or locked_pair.made_at, now)
+        require_day_since(on, locked_pair.earliest_end, now)
         end = Pair.End.HELPER if side == "helper" else Pair.End.HOME
         close_pair(locked_pair, end, now, parted=True, on=on)
 
@@ -74,7 +75,7 @@ def record_help_not_needed(*, person: Person, by: Viewer, now: datetime, on: dat
     require_permission_at(by, CARE_PERMISSION, person.place_path)
     with transaction.atomic():
         for assessment in Assessment.objects.filter(person=person, ended_at=None):
-            require_day_since(on, start_of_day(assessment.assessed_on), now)
+            require_day_since(on, start_of_day(assessment.known_assessed_on or UNKNOWN_DAY), now)
         end_care_for_person(person=person, end=Pair.End.HOME, now=now, on=on)
 
 
@@ -86,7 +87,8 @@ def retire_helper(*, helper: Helper, by: Viewer, now: datetime, on: date | None 
     with write_to_register(by=by, now=now):
         locked_helper = Helper.objects.select_for_update().get(pk=helper.pk)
         require(locked_helper.left_at is None, _("该居民已退出帮扶。"))
-        left_at = compute_act_moment(on, since=locked_helper.added_at, now=now)
+        earlier_starts = [pair.earliest_end for pair in locked_helper.pairs.filter(ENTERED)]
+        left_at = compute_act_moment(on, since=min([locked_helper.added_at, *earlier_starts]), now=now)
 
         pairs = list(locked_helper.pairs.filter(state__in=OPEN).select_related("person"))
         community_paths = {get_community_path(pair.person.place_path) for pair in pairs}

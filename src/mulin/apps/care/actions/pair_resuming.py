@@ -42,32 +42,42 @@ def undo_pair_end(*, pair: Pair, by: Viewer, now: datetime) -> int:
         other_person = locked_pair.person if side == HELPER else locked_pair.helper.person
         require(not is_actor_among_people(by, other_person), _("您是结对的一方，请由同事征求另一方的意见。"))
 
-        helper = Helper.objects.select_for_update(no_key=True).get(pk=locked_pair.helper_id)
-        _require_pair_restorable(locked_pair, helper, ended_at)
-        is_helper_full = helper.pairs.filter(state=Pair.State.ACTIVE).count() >= helper.capacity
-        if is_helper_full:
-            require(_was_extra_pair(locked_pair, helper, ended_at), _("帮扶人已另行结对且户数已满，无法撤销。"))
-            _raise_capacity_for_stand_in(helper)
-            locked_pair.extra = True
-        _withdraw_replacement_proposals(locked_pair, helper, ended_at, now)
+        return restore_ended_pair(locked_pair, ended_at, by, now)
 
-        locked_pair.state = Pair.State.ACTIVE
-        locked_pair.end = ""
-        locked_pair.ended_at = None
-        locked_pair.end_recorded_at = None
-        locked_pair.parted = False
-        locked_pair.save(update_fields=["state", "end", "ended_at", "end_recorded_at", "parted", "extra"])
 
-        cancelled_visits = list(locked_pair.visits.filter(pair_ended_at=ended_at))
-        restored_visits = restore_cancelled_visits(locked_pair, ended_at, now)
-        corrected_count = notices.notify_pair_end_undone(locked_pair, restored_visits, ended_at, now)
-        # The correction tells both sides that their booked visits will take place after all. A visit that could
-        # not be restored is an exception to that, so its cancellation is announced again.
-        for visit in cancelled_visits:
-            if visit not in restored_visits:
-                notices.notify_visit_cancelled(visit, by, now)
+def restore_ended_pair(pair: Pair, ended_at: datetime, by: Viewer, now: datetime) -> int:
+    """Put a locked pair back as it was before the end typed at `ended_at`; return how many get a correction."""
+    helper = Helper.objects.select_for_update(no_key=True).get(pk=pair.helper_id)
+    _require_pair_restorable(pair, helper, ended_at)
+    if pair.began_at is None:
+        Pair.objects.filter(pk=pair.pk).update(state=Pair.State.PROPOSED, end="", ended_at=None, end_recorded_at=None)
+        notices.withdraw_pending_notices([pair], now)
+        return 0
 
-        _correct_follow_up_about_end(locked_pair, now)
+    is_helper_full = helper.pairs.filter(state=Pair.State.ACTIVE).count() >= helper.capacity
+    if is_helper_full:
+        require(_was_extra_pair(pair, helper, ended_at), _("帮扶人已另行结对且户数已满，无法撤销。"))
+        _raise_capacity_for_stand_in(helper)
+        pair.extra = True
+    _withdraw_replacement_proposals(pair, helper, ended_at, now)
+
+    pair.state = Pair.State.ACTIVE
+    pair.end = ""
+    pair.ended_at = None
+    pair.end_recorded_at = None
+    pair.parted = False
+    pair.save(update_fields=["state", "end", "ended_at", "end_recorded_at", "parted", "extra"])
+
+    cancelled_visits = list(pair.visits.filter(pair_ended_at=ended_at))
+    restored_visits = restore_cancelled_visits(pair, ended_at, now)
+    corrected_count = notices.notify_pair_end_undone(pair, restored_visits, ended_at, now)
+    # The correction tells both sides that their booked visits will take place after all. A visit that could
+    # not be restored is an exception to that, so its cancellation is announced again.
+    for visit in cancelled_visits:
+        if visit not in restored_visits:
+            notices.notify_visit_cancelled(visit, by, now)
+
+    _correct_follow_up_about_end(pair, now)
 
     return corrected_count
 
@@ -98,7 +108,10 @@ def _require_pair_restorable(pair: Pair, helper: Helper, ended_at: datetime) -> 
     require((str(helper.uuid), pair.person_id) not in list_barred_pairings([pair.person_id]), _("两人已设置回避。"))
 
     resident_pairs = Pair.objects.filter(person=pair.person_id, state__in=OPEN)
-    require(not resident_pairs.filter(began_at__gte=ended_at).exists(), _("该户已由其他帮扶人接手，无法撤销。"))
+    # An entered pair may have begun long before it was typed.
+    successors = resident_pairs.filter(Q(began_at__gte=ended_at) | Q(made_at__gte=ended_at, pinned=True))
+    is_asked_again = pair.began_at is None and resident_pairs.filter(made_at__gt=ended_at).exists()
+    require(not successors.exists() and not is_asked_again, _("该户已由其他帮扶人接手，无法撤销。"))
 
 
 def _withdraw_replacement_proposals(pair: Pair, helper: Helper, ended_at: datetime, now: datetime) -> None:

@@ -22,10 +22,14 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import follow_ups, notices
-from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.actions.assessments import CARE_PERMISSION, MAX_CAPACITY
 from mulin.apps.care.actions.care_thread import care_transaction, suppress_small_count
 from mulin.apps.care.models import OPEN, Assessment, FollowUp, Helper, Pair, Run, Visit
-from mulin.apps.care.queries.matching import compute_pairing_proposal, list_barred_pairings
+from mulin.apps.care.queries.matching import (
+    compute_pairing_proposal,
+    list_barred_pairings,
+    select_helpers_without_offer,
+)
 from mulin.apps.care.queries.pairs import select_current_helpers
 from mulin.apps.care.rules.capacity import ReadyPair, list_pairs_within_capacity
 from mulin.apps.care.rules.due import compute_first_visit_due
@@ -109,9 +113,19 @@ def adopt_pairing_run(*, run: Run, by: Viewer, now: datetime, without: Collectio
     with care_transaction(run.place_path, by=by, now=now) as entries:
         locked_run = _close_pairing_run(run, Run.State.ADOPTED, by, now)
         new_pairs = Pair.objects.bulk_create(_build_proposed_pairs(locked_run, excluded_homes=without, now=now))
+        if locked_run.left_id:
+            _make_room_with_successors(new_pairs)
         entries.add_entry("pairs_adopted", run=str(locked_run.uuid), asked=suppress_small_count(len(new_pairs)))
 
     return new_pairs
+
+
+def _make_room_with_successors(new_pairs: list[Pair]) -> None:
+    """Raise the capacity of the successors who never stated one; each is still asked."""
+    for helper in select_helpers_without_offer().filter(pk__in=[pair.helper_id for pair in new_pairs]):
+        pair_count = helper.pairs.filter(state__in=OPEN).count()
+        helper.capacity = min(max(helper.capacity, pair_count), MAX_CAPACITY)
+        helper.save(update_fields=["capacity"])
 
 
 def _build_proposed_pairs(run: Run, *, excluded_homes: Collection[str], now: datetime) -> list[Pair]:
@@ -426,7 +440,10 @@ def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False, on:
     """
     ended_at = now
     if on and on < to_local_date(now):
-        ended_at = max(start_of_day(on), pair.began_at or pair.made_at)
+        ended_at = max(start_of_day(on), pair.earliest_end)
+    if pair.began_at and pair.start_precision:
+        pair.began_at = min(pair.began_at, ended_at)
+        pair.save(update_fields=["began_at"])
 
     pair.state = Pair.State.ENDED
     pair.end = end

@@ -74,7 +74,7 @@ def _get_or_create_pair(visit: PastVisit, visitor: Person, by: Viewer, now: date
         return pair
 
     # A visitor who is no registered helper gets a record that has ended, so that no plan uses it.
-    inactive_fields = {"trained_until": to_local_date(now), "added_at": now, "added_by": by.ref, "left_at": now}
+    inactive_fields = {"added_at": now, "added_by": by.ref, "left_at": now}
     helper, _is_new = Helper.objects.get_or_create(
         person=visitor, defaults={"kind": Helper.Kind.NEIGHBOUR, **inactive_fields}
     )

@@ -170,6 +170,8 @@ def update_next_visit_due(pair: Pair, now: datetime) -> None:
 
     if last_visit and last_visit.ended_at:
         due_on = compute_next_visit_due(to_local_date(last_visit.ended_at), interval, last_visit.outcome)
+    elif pair.is_entered:
+        due_on = to_local_date(pair.made_at) + timedelta(days=interval)
     else:
         due_on = compute_first_visit_due(to_local_date(pair.began_at or now), interval)
     Pair.objects.filter(pk=pair.pk, state=Pair.State.ACTIVE).update(next_due=due_on)

@@ -28,7 +28,7 @@ def _build_ban_action(run: Callable[[Any], object], form: type[BanForm]) -> Acti
         _("设置回避"),
         run,
         form,
-        note=_("如两人正在结对，将立即结束，今后不再配对。此操作不可撤销。"),
+        note=_("如两人正在结对，将立即结束，今后不再配对。如设置有误，您或书记可以撤销。"),
         success=_("已设置回避，两人今后不再配对。"),
         button=_("确认回避"),
     )

@@ -18,7 +18,7 @@ from mulin.apps.care.models import Helper
 from mulin.apps.care.rules.codes import VISIT_INTERVALS
 from mulin.core.access.participants import resolve_participant_field
 from mulin.core.access.person_lookup import AnybodyField
-from mulin.core.forms.fields import DayField
+from mulin.core.forms.fields import RoughDayField
 from mulin.core.people.forms.person_field import PersonField, resolve_person_field
 from mulin.core.people.models import Person
 from mulin.core.web.pages import Request
@@ -32,7 +32,7 @@ class ExistingPairForm(forms.Form):
         label=gettext_lazy("帮扶人"), help_text=gettext_lazy("居民、同事或来宾；新来宾请在姓名后加电话")
     )
     person = PersonField(label=gettext_lazy("帮扶对象"))
-    since = DayField(label=gettext_lazy("结对日期"), required=False)
+    since = RoughDayField(label=gettext_lazy("结对日期"))
     kind = forms.ChoiceField(label=gettext_lazy("帮扶人身份"), choices=Helper.Kind.choices)
     every = forms.TypedChoiceField(
         label=gettext_lazy("走访频次"), choices=list(VISIT_INTERVALS.items()), coerce=int, initial=DEFAULT_INTERVAL

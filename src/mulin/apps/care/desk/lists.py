@@ -93,6 +93,8 @@ def list_helpers(request: Request) -> HttpResponse:
         return Cell(helper.person.name, href=reverse("care:person", args=[helper.person.uuid]), tags=tags, note=note)
 
     def build_training_cell(helper: Helper) -> Cell:
+        if helper.trained_until is None:
+            return Cell(_("不详"))
         style = "late" if helper.trained_until < today else ""
         return Cell(helper.trained_until, style=style)
 

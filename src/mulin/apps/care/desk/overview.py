@@ -15,6 +15,7 @@ from django.utils.translation import gettext_lazy, gettext_noop
 from mulin.apps.care.desk import lists
 from mulin.apps.care.desk.action_subjects import log_care_access
 from mulin.apps.care.desk.existing_pairs import build_existing_pair_action
+from mulin.apps.care.desk.pasted_pairs import build_pasted_pairs_action
 from mulin.apps.care.models import Assessment, Pair
 from mulin.apps.care.queries import contacts, pairs, weekly_visits
 from mulin.apps.care.queries.due import list_soon_overdue_reasons
@@ -87,16 +88,18 @@ def _build_overview_columns(tab: str, today: date, grids: GridListing) -> list[C
         Column(_("关注等级"), lambda line: line.assessment.risk_label if line.assessment else ""),
     ]
     if tab == pairs.ALONE:
-        return [*columns, Column(_("评估日期"), "row__assessed_on", sort="assessed_on")]
+        return [*columns, Column(_("评估日期"), "row__known_assessed_on", sort="assessed_on")]
     return [
         *columns,
         Column(_("帮扶人"), "row__helper__person__name", sort="helper__person__name"),
+        Column(_("结对日期"), lambda line: line.row.start if line.row.began_at else ""),
         Column(_("走访时限"), lambda line: _build_visit_due_cell(line, tab, today), sort="next_due"),
     ]
 
 
 def _filter_by_risk(rows: QuerySet[Any], risks: list[str]) -> QuerySet[Any]:
-    return rows.filter(person__in=Assessment.objects.filter(ended_at=None, risk__in=risks).values("person"))
+    assessments = Assessment.objects.filter(ended_at=None, risk__in=risks).exclude(expires_on=None)
+    return rows.filter(person__in=assessments.values("person"))
 
 
 def _build_export_disclosure(rows: QuerySet[Any]) -> Disclosure:
@@ -181,7 +184,7 @@ def show_care_overview(request: Request) -> HttpResponse:
         columns=_build_overview_columns(tab, today, grids),
         export=Export(_build_export_disclosure, export_household_rows),
         links=[Link(_("帮扶人名单"), reverse("care:helpers")), Link(_("走访记录"), reverse("care:visits"))],
-        actions={"pair": build_existing_pair_action(request)},
+        actions={"pair": build_existing_pair_action(request), "pairs": build_pasted_pairs_action(request)},
         primary=Link(_("结对方案"), reverse("care:runs"), "hand-heart"),
         per_page=ROWS,
     )

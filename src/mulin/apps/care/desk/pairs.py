@@ -9,7 +9,7 @@ from functools import partial
 from typing import Any
 from uuid import UUID
 
-from django.db.models import F
+from django.db.models import F, Q
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -18,9 +18,11 @@ from django.utils.translation import pgettext
 
 from mulin.apps.care import paper
 from mulin.apps.care.actions import pair_resuming, visits
+from mulin.apps.care.actions.existing_pairs import delete_mistaken_pair
 from mulin.apps.care.actions.pairing import HELPER, HOME
 from mulin.apps.care.desk.action_subjects import build_care_overview_link, format_pair_title, log_care_access
 from mulin.apps.care.desk.lists import describe_visit_state
+from mulin.apps.care.desk.mistaken_ends import build_lift_ban_action
 from mulin.apps.care.desk.people import build_visit_pause_actions, describe_pair_end
 from mulin.apps.care.forms.visits import PairEndForm, PairSideForm, PlanVisitForm, VisitForm, VisitOutcomeForm
 from mulin.apps.care.models import URGENT, Assessment, FollowUp, Pair, Visit
@@ -84,13 +86,16 @@ def list_follow_up_history(follow_ups: Iterable[FollowUp], handler_names: Mappin
 def _list_pair_history(
     pair: Pair, past_visits: list[Visit], follow_up_items: Iterable[TimelineItem]
 ) -> list[TimelineItem]:
-    steps = (
-        (pair.ended_at, describe_pair_end(pair)),
-        (pair.began_at, _("开始结对")),
-        (pair.home_yes_at, _("%(name)s同意") % {"name": pair.person.name}),
-        (pair.helper_yes_at, _("%(name)s同意") % {"name": pair.helper.person.name}),
-        (pair.made_at, _("提出结对")),
-    )
+    steps = [(pair.ended_at, describe_pair_end(pair))]
+    if pair.is_entered:
+        steps.append((pair.made_at, _("登记结对")))
+    else:
+        steps += [
+            (pair.began_at, _("开始结对")),
+            (pair.home_yes_at, _("%(name)s同意") % {"name": pair.person.name}),
+            (pair.helper_yes_at, _("%(name)s同意") % {"name": pair.helper.person.name}),
+            (pair.made_at, _("提出结对")),
+        ]
 
     contacts = ContactRecord.objects.filter(source_uuid__in=[visit.uuid for visit in past_visits])
     typing_times = dict(contacts.values_list("source_uuid", "recorded_at"))
@@ -108,6 +113,8 @@ def _list_pair_history(
     timeline += [TimelineItem(at, title, icon="handshake") for at, title in steps if at]
     # Every item has a time here; the fallback is for the type, in which `at` is optional.
     timeline.sort(key=lambda item: item.at or pair.made_at, reverse=True)
+    if pair.is_entered:
+        timeline.append(TimelineItem(pair.start, _("开始结对"), icon="handshake"))
     return [
         replace(item, at=drop_unknown_time(item.at)) if isinstance(item.at, datetime) else item for item in timeline
     ]
@@ -129,6 +136,10 @@ def _build_pair_actions(
     def save_planned_visit(form: PlanVisitForm) -> None:
         visits.plan_visit(pair=pair, by=by, now=now, **form.cleaned_data)
         flash_visit_planned(request, form.cleaned_data["starts_at"])
+
+    def delete_pair(_form: object) -> str:
+        delete_mistaken_pair(pair=pair, by=by, now=now)
+        return reverse("care:desk")
 
     buttons = build_pair_buttons(request, pair, now)
     side_form = partial(PairSideForm, sides=sides)
@@ -167,6 +178,14 @@ def _build_pair_actions(
         ),
         # Two people who have parted are not paired again until this is lifted.
         "allow": replace(buttons["allow"], offered=pair.parted and not undo_deadline, note=_("须经双方同意。")),
+        "lift_ban": build_lift_ban_action(request, Q(helper=pair.helper_id, person=pair.person_id)),
+        "delete": Action(
+            _("删除误登记的结对"),
+            delete_pair,
+            offered=pair.is_entered and is_active and not pair.visits.exists(),
+            note=_("仅用于登记错的结对，不通知双方。"),
+            success=_("已删除。"),
+        ),
         **_build_visit_actions(request, pair, now),
     }
 

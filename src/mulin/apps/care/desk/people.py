@@ -21,6 +21,7 @@ from mulin.apps.care.actions import assessments, follow_up_outcomes, pair_ending
 from mulin.apps.care.desk.absence import build_absence_actions
 from mulin.apps.care.desk.action_subjects import build_care_overview_link, format_pair_title, log_care_access
 from mulin.apps.care.desk.existing_pairs import build_existing_pair_action
+from mulin.apps.care.desk.mistaken_ends import build_undo_end_actions
 from mulin.apps.care.forms.assessments import CONSENT_WORDING, AssessmentForm, HelperOfferForm, build_form_initial
 from mulin.apps.care.forms.visits import EndDayForm, PauseVisitsForm, ResumeVisitsForm
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair
@@ -80,6 +81,8 @@ def build_care_recipient_actions(request: Request, person: Person, assessment: A
         # The old expiry date is left out, so that the form offers its own default.
         stored_values = build_form_initial(assessment, codes=("needs", "tips", "slots"))
         initial = {name: value for name, value in stored_values.items() if value is not None and name != "expires_on"}
+        if assessment.expires_on is None:
+            del initial["risk"]
 
     def build_form(*form_args: Any) -> AssessmentForm:
         return AssessmentForm(
@@ -94,7 +97,7 @@ def build_care_recipient_actions(request: Request, person: Person, assessment: A
 
     return {
         "assess": Action(
-            _("重新评估") if assessment else _("登记帮扶需求"),
+            _("重新评估") if assessment and assessment.expires_on else _("登记帮扶需求"),
             save_assessment,
             build_form,
             offered=person.left_on is None and not person.guest,
@@ -110,7 +113,7 @@ def build_care_recipient_actions(request: Request, person: Person, assessment: A
             lambda form: pair_ending.record_help_not_needed(person=person, by=by, now=now, **form.cleaned_data),
             EndDayForm,
             offered=assessment is not None and person.left_on is None,
-            note=_("所有结对将结束，已安排的走访取消，并通知双方。此操作不可撤销，今后如有需要须重新登记。"),
+            note=_("所有结对将结束，已安排的走访取消，并通知双方。如登记有误，可以撤销。"),
         ),
     }
 
@@ -151,7 +154,7 @@ def _build_helper_actions(request: Request, person: Person, helper: Helper | Non
             EndDayForm,
             offered=helper is not None,
             note=_(
-                "将结束该帮扶人的全部结对，删除其照片，并通知相关住户。此操作不可撤销。如只是暂时无法上门，请登记请假。"
+                "将结束该帮扶人的全部结对，删除其照片，并通知相关住户。撤销后照片须重新上传。如只是暂时无法上门，请登记请假。"
             ),
             success="",
             group=_("帮扶人"),
@@ -177,8 +180,9 @@ def _list_care_history(person: Person, pairs: list[Pair]) -> Iterator[TimelineIt
             title = mark_late_entry(_("结束帮扶"), assessment.ended_at, assessment.end_recorded_at)
             yield TimelineItem(to_local_date(assessment.ended_at), title, icon="x")
 
-        title = mark_late_entry(_("评估"), assessment.assessed_on, assessment.recorded_at)
-        yield TimelineItem(assessment.assessed_on, title, assessment.risk_label, icon="clipboard-list")
+        if assessment.expires_on:
+            title = mark_late_entry(_("评估"), assessment.assessed_on, assessment.recorded_at)
+            yield TimelineItem(assessment.assessed_on, title, assessment.risk_label, icon="clipboard-list")
 
     for pair in pairs:
         href = reverse("care:pair", args=[pair.uuid])
@@ -186,9 +190,7 @@ def _list_care_history(person: Person, pairs: list[Pair]) -> Iterator[TimelineIt
             title = describe_pair_end(pair)
             yield TimelineItem(to_local_date(pair.ended_at), title, format_pair_title(pair), href=href, icon="x")
         if pair.began_at:
-            yield TimelineItem(
-                to_local_date(pair.began_at), _("开始结对"), format_pair_title(pair), href=href, icon="handshake"
-            )
+            yield TimelineItem(pair.start, _("开始结对"), format_pair_title(pair), href=href, icon="handshake")
 
 
 def _find_current_helper(person: Person) -> Helper | None:
@@ -258,6 +260,7 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
     today = to_local_date(timezone.now())
     assessment = Assessment.objects.filter(person=person, ended_at=None).first()
     helper = _find_current_helper(person)
+    last_assessment = assessment or Assessment.objects.filter(person=person).order_by("pk").last()
 
     record = Record(
         title=person.name,
@@ -265,10 +268,11 @@ def show_care_record(request: Request, uuid: UUID, action: str = "") -> HttpResp
         parent=build_care_overview_link(),
         template="care/person.html",
         facts="care/person_facts.html",
-        dated=assessment or Assessment.objects.filter(person=person).order_by("pk").last(),
+        dated=last_assessment,
         context=lambda: _build_care_record_context(viewer, person, assessment, helper, today),
     )
     actions = _build_care_record_actions(request, person, assessment, helper)
+    actions |= build_undo_end_actions(request, person, last_assessment)
 
     # A retired helper keeps the `Helper` row, so "leave" is still served; `retire_helper` refuses it with a message.
     if action == "leave" and not hasattr(person, "helper"):

@@ -75,7 +75,9 @@ class HelperOfferForm(forms.Form):
     sex = forms.ChoiceField(
         label=_("性别"), choices=[("", _("不填写")), ("f", _("女")), ("m", _("男"))], required=False
     )
-    trained_until = DayField(label=_("培训有效期至"))
+    trained_until = DayField(
+        label=_("培训有效期至"), required=False, help_text=_("不详可留空。新帮扶人填写后才会列入结对方案。")
+    )
     photo = build_photo_field()
     agreed = forms.BooleanField(label=_("本人同意向帮扶对象展示照片"), required=False)
 

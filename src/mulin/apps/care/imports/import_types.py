@@ -16,6 +16,7 @@ from mulin.core.imports.hints import format_choices_hint
 from mulin.core.imports.registry import Hints, ImportType
 from mulin.core.imports.roll.name_cells import read_names_out_of_cells
 from mulin.core.imports.roll.roads import read_road_columns
+from mulin.core.records.day_corrections import format_date_with_year
 
 MULTIPLE_CHOICE_FIELDS = {"skills", "dialects", "slots", "needs", "tips"}
 
@@ -68,11 +69,14 @@ PAIRS = ImportType(
     columns.HOME_STATUSES,
     rank=52,
     last_steps=(
+        pairs.read_kind_from_heading,
+        pairs.read_months_as_typed,
         pairs.ask_about_consent,
         partial(ask_about_outside_helpers, name_code="helper", door_code="helper_door", phone_code="helper_phone"),
     ),
     hints=lambda: {code: format_choices_hint(labels.values()) for code, labels in pairs.CHOICES.items()},
     value_labels=lambda: pairs.CHOICES,
+    value_formats={"since": format_date_with_year},
 )
 
 

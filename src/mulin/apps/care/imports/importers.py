@@ -262,7 +262,9 @@ class HelpersImport(_CareImport):
         sex = ""
         if row.text("sex"):
             sex = self._parse_single_choice(row, "sex", row.text("sex"), fallback="")
-        trained_until = self._parse_date_cell(row, "trained_until", fallback=self._today)
+        trained_until = None
+        if row.text("trained_until") != "不详":
+            trained_until = self._parse_date_cell(row, "trained_until", fallback=self._today)
         if row.faults or person is None:
             return ""
 
@@ -310,7 +312,7 @@ class _StoredAssessment(NamedTuple):
     every: int
     tips: str
     slots: str
-    expires_on: date
+    expires_on: date | None
 
 
 def _has_same_answers(stored: _StoredAssessment, assessment_input: AssessmentInput) -> bool:
@@ -338,7 +340,20 @@ class CareNeedsImport(_CareImport):
     def _has_active_record(self, person: Person) -> bool:
         return person.pk in self._stored_by_person
 
+    def _is_still_unassessed(self, row: ImportRow) -> bool:
+        """Return whether a row is that of an export, for a resident who came in with a pair and was never assessed."""
+        if row.text("needs") or row.text("risk"):
+            return False
+
+        person = self._find_person_or_add_fault(ImportRow(row.texts, row.line))
+        stored = self._stored_by_person.get(person.pk) if person else None
+        return stored is not None and stored.expires_on is None
+
     def _validate_and_queue_row(self, row: ImportRow) -> str:
+        if self._is_still_unassessed(row):
+            row.faults.clear()
+            return "same"
+
         person = self._find_person_or_add_fault(row)
         risk = self._parse_single_choice(row, "risk", row.text("risk"), fallback=1)
         every = self._parse_single_choice(row, "every", row.text("every"), fallback=7)

@@ -9,7 +9,7 @@ from functools import partial
 from typing import Any
 
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, pgettext_lazy
+from django.utils.translation import gettext_lazy, override, pgettext_lazy
 
 from mulin.apps.care.actions import existing_pairs
 from mulin.apps.care.forms.assessments import CONSENT_WORDING
@@ -17,7 +17,6 @@ from mulin.apps.care.imports.importers import ChoiceParser
 from mulin.apps.care.imports.outside_helpers import OUTSIDER_NAME, OutsideHelpers
 from mulin.apps.care.models import Assessment, Helper
 from mulin.apps.care.rules.codes import VISIT_INTERVALS
-from mulin.core import parsing
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.imports.journal import ImportJournal
@@ -31,6 +30,7 @@ from mulin.core.imports.plan import (
 )
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.imports.steps.states import ENDED
+from mulin.core.parsing.days import parse_rough_date
 from mulin.core.people.matching.cells import resolve_cells
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.remarks import describe_remarks, list_mention_remarks
@@ -84,9 +84,29 @@ FIELDS = (
         ("结对日期", "结对时间"),
         former_labels=("开始结对的日期", "Paired since"),
     ),
-    ImportField("every", gettext_lazy("走访频率"), ("走访频率",), former_labels=("多久去一次", "How often to visit")),
+    ImportField(
+        "every", gettext_lazy("走访频率"), ("走访频率", "走访频次"), former_labels=("多久去一次", "How often to visit")
+    ),
 )
 CHOICES: dict[str, Mapping[Any, Any]] = {"kind": dict(Helper.Kind.choices), "every": VISIT_INTERVALS}
+
+
+def read_kind_from_heading(draft: ImportDraft) -> None:
+    """Take the helpers under a heading such as 党员姓名 for what it calls them, unless their row says otherwise."""
+    heading = draft.sheet.head[draft.mapped["helper"]] if "helper" in draft.mapped else ""
+    with override("zh-hans"):
+        kinds = [str(label) for label in Helper.Kind.labels if str(label) in heading]
+
+    for line in draft.sheet.lines:
+        if len(kinds) == 1 and not draft.get_row_text(line, "kind"):
+            draft.set_text(line.number, "kind", kinds[0])
+
+
+def read_months_as_typed(draft: ImportDraft) -> None:
+    """Drop the first of the month, which a spreadsheet adds to a typed 2021年3月."""
+    if "since" in draft.mapped:
+        for line in draft.sheet.lines:
+            draft.set_text(line.number, "since", line.cells[draft.mapped["since"]].rough_date_text)
 
 
 def ask_about_consent(draft: ImportDraft) -> None:
@@ -179,7 +199,7 @@ class PairsImport:
 
         person = self._parse_person(row, "name", self._recipients)
         helper = self._parse_helper(row, person)
-        details = self._parse_optional(row, "since", parsing.parse_typed_date)
+        details = self._parse_optional(row, "since", parse_rough_date)
         for code, parser in self._choices.items():
             details |= self._parse_optional(row, code, parser.parse_choice)
         if row.faults or helper is None or person is None:

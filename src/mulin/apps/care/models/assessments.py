@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import uuid
+from datetime import date
 
 from django.db import models
 from django.utils.translation import gettext_lazy as _
@@ -16,6 +17,9 @@ class Assessment(models.Model):
 
     A person has one current assessment; `ended_at` is set when it is renewed or withdrawn. While
     `paused_until` is set no visit is due; on that day a worker asks whether the resident is home again.
+
+    Without `expires_on`, the resident came in with an existing pair and nobody has assessed her yet. `assessed_on`
+    is then the day of entering and `risk` the lowest; neither is shown.
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
@@ -30,7 +34,7 @@ class Assessment(models.Model):
         max_length=1, choices=CurrentChoices([("f", _("仅限女性")), ("m", _("仅限男性"))]), blank=True
     )
     assessed_on = models.DateField()
-    expires_on = models.DateField()
+    expires_on = models.DateField(null=True, blank=True)
     assessed_by = models.CharField(max_length=60)
     recorded_at = models.DateTimeField(null=True, blank=True)  # the time of typing; earlier versions did not store it
     paused_until = models.DateField(null=True, blank=True)
@@ -48,7 +52,12 @@ class Assessment(models.Model):
     @property
     def risk_label(self) -> str:
         """Return the care level as pages show it."""
-        return str(codes.RISK_LABELS[self.risk])
+        return str(codes.RISK_LABELS[self.risk] if self.expires_on else _("未评估"))
+
+    @property
+    def known_assessed_on(self) -> date | None:
+        """Return the day of the assessment if one was made, for display."""
+        return self.assessed_on if self.expires_on else None
 
 
 class Helper(models.Model):
@@ -73,7 +82,7 @@ class Helper(models.Model):
     dialects = models.CharField(max_length=40, blank=True)
     slots = models.CharField(max_length=60, blank=True)  # when the helper is free (`codes.SLOTS`)
     sex = models.CharField(max_length=1, choices=CurrentChoices([("f", _("女")), ("m", _("男"))]), blank=True)
-    trained_until = models.DateField()
+    trained_until = models.DateField(null=True, blank=True)  # None if nobody has said
     added_at = models.DateTimeField()
     added_by = models.CharField(max_length=60)
     left_at = models.DateTimeField(null=True, blank=True)

@@ -8,8 +8,8 @@ from datetime import date, datetime
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core.dates import to_local_date
-from mulin.core.db.choices import CurrentChoices
+from mulin.core.dates import UNKNOWN, UNKNOWN_DAY, start_of_day, to_local_date, with_precision
+from mulin.core.db.choices import CurrentChoices, build_precision_field
 
 
 class Run(models.Model):
@@ -80,6 +80,7 @@ class Pair(models.Model):
     helper_yes_at = models.DateTimeField(null=True, blank=True)
     home_yes_at = models.DateTimeField(null=True, blank=True)  # when the resident agreed
     began_at = models.DateTimeField(null=True, blank=True)
+    start_precision = build_precision_field()  # if the start is unknown, `began_at` is when the pair surely existed
     ended_at = models.DateTimeField(null=True, blank=True)
     end_recorded_at = models.DateTimeField(null=True, blank=True)  # when the end was typed, if on a later day
     end = models.CharField(max_length=10, choices=CurrentChoices(End), blank=True)  # why it ended
@@ -90,6 +91,23 @@ class Pair(models.Model):
     extra = models.BooleanField(default=False)  # the stand-in's capacity is raised by one while this pair lasts
     pinned = models.BooleanField(default=False, db_default=False)  # entered as existing: no computed plan changes it
     parted = models.BooleanField(default=False)
+
+    @property
+    def is_entered(self) -> bool:
+        """Return whether the pair existed before it was typed, so that nobody was asked through Mulin."""
+        return self.pinned and self.run_id is None
+
+    @property
+    def start(self) -> date:
+        """Return the day on which the pair began, or else was proposed, as far as it is known."""
+        if self.start_precision == UNKNOWN:
+            return UNKNOWN_DAY
+        return with_precision(to_local_date(self.began_at or self.made_at), self.start_precision)
+
+    @property
+    def earliest_end(self) -> datetime:
+        """Return the moment before which the pair cannot have ended."""
+        return start_of_day(self.start) if self.start_precision else self.began_at or self.made_at
 
     def covers_day(self, day: date) -> bool:
         """Return whether a visit may fall on a day; a stand-in comes only during the absence."""
@@ -120,3 +138,4 @@ class Pair(models.Model):
 
 
 OPEN = (Pair.State.PROPOSED, Pair.State.ACTIVE)
+ENTERED = models.Q(pinned=True, run=None)  # see `Pair.is_entered`

@@ -85,7 +85,7 @@ def filter_pairs_with_reported_problems(rows: QuerySet[Pair]) -> QuerySet[Pair]:
 def list_soon_overdue_reasons(pair: Pair, today: date) -> list[str | Promise]:
     """Return the reasons why a care pair's next visit is likely to be late."""
     reasons: list[str | Promise] = []
-    if pair.helper.trained_until <= today + TRAINING_WARNING_PERIOD:
+    if pair.helper.trained_until and pair.helper.trained_until <= today + TRAINING_WARNING_PERIOD:
         reasons.append(_("帮扶人培训即将到期"))
     if getattr(pair, "lapsing", False):  # annotated by `filter_pairs_soon_overdue`
         reasons.append(_("需重新评估"))

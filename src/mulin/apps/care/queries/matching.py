@@ -13,9 +13,11 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import NamedTuple
 
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 
+from mulin.apps.care.actions.assessments import MAX_CAPACITY
 from mulin.apps.care.models import OPEN, Assessment, Ban, Helper, Pair
+from mulin.apps.care.models.pairing import ENTERED
 from mulin.apps.care.queries.pairs import select_current_helpers
 from mulin.apps.care.queries.walking_times import compute_walk_seconds, get_building_path, list_unmapped_buildings
 from mulin.apps.care.rules.codes import split_codes
@@ -124,11 +126,21 @@ def _count_kept_pairs(assessments: Iterable[Assessment], consenting_ids: set[int
     decided_ids = [
         assessment.person_id
         for assessment in assessments
-        if assessment.person_id in consenting_ids and assessment.expires_on >= today
+        if assessment.person_id in consenting_ids and (assessment.expires_on or today) >= today
     ]
     is_decided_by_engine = Q(person__in=decided_ids, last_on=None)
     kept_pairs = Pair.objects.filter(state__in=OPEN).exclude(is_decided_by_engine)
     return Counter(kept_pairs.values_list("helper", flat=True))
+
+
+def select_helpers_by_experience() -> QuerySet[Helper]:
+    """Return the helpers who came in with a pair and without a day of training; they count as trained."""
+    return Helper.objects.filter(trained_until=None, pk__in=Pair.objects.filter(ENTERED).values("helper"))
+
+
+def select_helpers_without_offer() -> QuerySet[Helper]:
+    """Return the helpers who have not said what they offer, so that their capacity is only a count of their pairs."""
+    return select_helpers_by_experience().filter(skills="", slots="")
 
 
 def _load_helpers(path: str) -> list[Helper]:
@@ -165,13 +177,21 @@ def _map_possible_pairs_to_walks(
     return walk_by_edge
 
 
-def build_pairing_input(path: str, now: datetime, leaves: Helper | None = None) -> PairingInput:
-    """Build the pairing problem from everybody who needs help under a place path and every helper there."""
+def build_pairing_input(
+    path: str, now: datetime, leaves: Helper | None = None, *, asks_more: bool = False
+) -> PairingInput:
+    """Build the pairing problem from everybody who needs help under a place path and every helper there.
+
+    With `asks_more`, helpers who never stated a capacity have the greatest.
+    """
     today = to_local_date(now)
     assessments = _load_assessments_to_pair(path, leaves)
     consenting_ids = _load_consenting_ids(assessments)
     kept_pair_counts = _count_kept_pairs(assessments, consenting_ids, today)
     helpers = _load_helpers(path)
+    experienced_ids = set(select_helpers_by_experience().values_list("pk", flat=True))
+    open_ended_ids = set(select_helpers_without_offer().values_list("pk", flat=True)) if asks_more else set()
+    capacities = {helper.pk: MAX_CAPACITY if helper.pk in open_ended_ids else helper.capacity for helper in helpers}
 
     home_by_person = {assessment.person_id: str(assessment.uuid) for assessment in assessments}
     present_helpers = _load_present_helpers(home_by_person)
@@ -207,11 +227,11 @@ def build_pairing_input(path: str, now: datetime, leaves: Helper | None = None) 
         pairing.Helper(
             id=str(helper.uuid),
             node=node_by_building[get_building_path(helper.person.place)],
-            capacity=max(0, helper.capacity - kept_pair_counts[helper.pk]),
+            capacity=max(0, capacities[helper.pk] - kept_pair_counts[helper.pk]),
             skills=_parse_code_set(helper.skills),
             dialects=_parse_code_set(helper.dialects),
             sex=helper.sex,
-            trained_until=helper.trained_until,
+            trained_until=today if helper.pk in experienced_ids else helper.trained_until,
             slots=_parse_code_set(helper.slots),
         )
         for helper in helpers
@@ -241,7 +261,14 @@ def compute_pairing_proposal(
     `leaves` is a helper who is about to leave. If it is given, that helper's households get other helpers, and the
     remaining pairs change as little as possible. `alive` is called once for each household, to report progress.
     """
-    pairing_input = build_pairing_input(path, now, leaves)
+    proposal = _solve_pairing(build_pairing_input(path, now, leaves), leaves, alive)
+    # Where all pairs were entered, every helper is full, and one who leaves would have no successor.
+    if leaves and proposal.alone and select_helpers_without_offer().exists():
+        return _solve_pairing(build_pairing_input(path, now, leaves, asks_more=True), leaves, alive)
+    return proposal
+
+
+def _solve_pairing(pairing_input: PairingInput, leaves: Helper | None, alive: ProgressCallback) -> PairingProposal:
     problem = pairing_input.candidates.problem
     leaving_uuid = str(leaves.uuid) if leaves else ""
     if leaves is None:

@@ -9,7 +9,7 @@ from django.db.models import Count, F, Q, QuerySet
 
 from mulin.apps.care.actions.assessments import MAX_CAPACITY
 from mulin.apps.care.models import OPEN, Assessment, Helper, Pair
-from mulin.apps.care.queries.matching import list_barred_pairings
+from mulin.apps.care.queries.matching import list_barred_pairings, select_helpers_by_experience
 from mulin.apps.care.queries.pairs import select_current_helpers
 from mulin.apps.care.queries.walking_times import (
     TOO_FAR_S,
@@ -50,7 +50,7 @@ def _list_available_helpers(pair: Pair, today: date) -> list[Any]:
     last_on = pair.helper.away_until or today
     helpers = (
         select_current_helpers()
-        .filter(trained_until__gte=max(first_on, today))
+        .filter(Q(trained_until__gte=max(first_on, today)) | Q(pk__in=select_helpers_by_experience()))
         .filter(person__place_path__startswith=get_community_path(person.place_path))
         .exclude(person=person)
         .exclude(away_from__lte=last_on, away_until__gte=first_on)

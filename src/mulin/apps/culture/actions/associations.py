@@ -23,7 +23,7 @@ from mulin.apps.culture.models import Association, FilingRule, Occasion, YearAcc
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
 from mulin.core import gate
-from mulin.core.dates import start_of_day, to_act_moment, to_local_date
+from mulin.core.dates import UNKNOWN_DAY, get_precision, start_of_day, to_act_moment, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Group, GroupKind, Membership, Office
@@ -152,6 +152,7 @@ def found_association(
     associations.require_resident_founders(founders, about.name)
     day = on or to_local_date(now)
     groups.require_plausible_year(day)
+    require(day <= to_local_date(now), _("日期不能晚于今天。"))
 
     with write_to_register(by=by, now=now) as writer:
         if (earlier_number := idempotency.claim_form_token(key, now=now)) is not None:
@@ -170,7 +171,7 @@ def found_association(
             public=True,
         )
 
-        if day < to_local_date(now):
+        if day < to_local_date(now) and not get_precision(day):
             writer.update_thread(thread, opened_at=to_act_moment(day, now))
 
         is_new_group = group is None
@@ -191,11 +192,16 @@ def found_association(
 
         association = Association.objects.create(thread=thread, group=group, **_clean_profile_fields(about))
         facts = {"kind": association.kind, "field": association.field, **build_day_fact(on, now)}
+        if precision := get_precision(day):
+            facts["precision"] = precision
         writer.add_entry(thread, "association_begun", facts)
-        require_present(leader, on=day, by=by)
-        require_present(*members, on=day, by=by, as_guest=True)
-        _appoint_leader(association, leader, now, is_new_group=is_new_group, on=on)
-        _create_memberships(association, [leader, *members], now, is_new_group=is_new_group, on=on)
+
+        # Those who lead and belong to an association of many years need not be its founders.
+        joined_on = None if precision else on
+        require_present(leader, on=joined_on or to_local_date(now), by=by)
+        require_present(*members, on=joined_on or to_local_date(now), by=by, as_guest=True)
+        _appoint_leader(association, leader, now, is_new_group=is_new_group, on=UNKNOWN_DAY if precision else on)
+        _create_memberships(association, [leader, *members], now, is_new_group=is_new_group, on=joined_on)
         idempotency.store_form_token_result(key, thread.number)
 
     return association
@@ -258,7 +264,7 @@ def _appoint_leader(
     association: Association, person: Person, now: datetime, *, is_new_group: bool = False, on: date | None = None
 ) -> None:
     today = to_local_date(now)
-    day = on or today
+    day = groups.compute_first_certain_day(on or today, None, now)
     require(not may_be_under_14(person.birth_year, day, person.birth_date), _("不满十四周岁的居民不能担任负责人。"))
 
     leader_offices = [] if is_new_group else list(_list_leader_offices(association, today))
@@ -267,13 +273,16 @@ def _appoint_leader(
         return
 
     for office in leader_offices:
-        require_day_since(on, start_of_day(office.starts_on), now)
-        if office.starts_on == day:  # a term cannot end on the day it starts
+        require_day_since(day if on else None, start_of_day(office.starts_on), now)
+        # A term cannot end on the day it starts, and a leader who is entered and replaced today was a slip.
+        if office.starts_on == day or (day == today and groups.can_delete_office(office, today)):
             groups.delete_mistaken_office(office=office, by=SYSTEM, now=now)
         else:
             groups.end_office_term(office=office, on=day, by=SYSTEM, now=now)
 
-    groups.appoint_to_office(group=association.group, title=LEADER, person=person, starts_on=day, by=SYSTEM, now=now)
+    groups.appoint_to_office(
+        group=association.group, title=LEADER, person=person, starts_on=on or today, by=SYSTEM, now=now
+    )
 
 
 def change_association_leader(
@@ -301,12 +310,14 @@ def _create_memberships(
         member_ids = set(queries.list_current_memberships(association).values_list("person", flat=True))
 
     new_members = [person for person in dict.fromkeys(people) if person.pk not in member_ids]
-    # The form offers today, and an old association is entered with members of many years; so only another day is known.
     today = to_local_date(now)
+    groups.require_plausible_year(on or today)
+    require(on is None or on <= today, _("日期不能晚于今天。"))
     common_fields = {
         "group_id": association.group_id,
         "starts_on": on or today,
-        "start_unknown": on in {None, today},
+        "start_unknown": on is None,
+        "start_precision": get_precision(on),
         "added_at": now,
     }
     Membership.objects.bulk_create(Membership(person_id=person.pk, **common_fields) for person in new_members)

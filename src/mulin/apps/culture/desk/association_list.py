@@ -28,7 +28,7 @@ from mulin.core.workbench.action_pages import Text
 
 APPLIED = "applied"
 STATES = {
-    associations.IDEA: (_("筹备中"), DOING),
+    associations.IDEA: (_("未备案"), DOING),
     APPLIED: (_("待审核"), WAITING),
     associations.FILED: (_("已备案"), DONE),
     associations.REGISTERED: (_("已民政登记"), DONE),

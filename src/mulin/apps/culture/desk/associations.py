@@ -20,6 +20,7 @@ from django.utils.translation import ngettext, pgettext_lazy
 
 from mulin.apps.culture.actions import associations as actions
 from mulin.apps.culture.actions.associations import FILE, KEEP, PROFILE_FIELDS, RUN
+from mulin.apps.culture.associations import describe_association_day
 from mulin.apps.culture.desk.association_list import (
     build_association_listing,
     build_association_state_cell,
@@ -38,7 +39,6 @@ from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.people.models import Person
 from mulin.core.records import money
-from mulin.core.records.day_corrections import describe_late_entry
 from mulin.core.records.models import Money
 from mulin.core.records.money_forms import MoneyForm, MoneyReversalForm
 from mulin.core.web.pages import Request, declare_page_access
@@ -47,7 +47,7 @@ from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.register_history import build_register_timeline
 
 ENTRIES = {
-    "association_begun": (_("登记筹备"), "flag"),
+    "association_begun": (_("已录入社团"), "flag"),
     "association_changed": (_("变更名称或类别"), "pencil-line"),
     "association_applied": (pgettext_lazy("history", "申请备案"), "send"),
     "association_returned": (pgettext_lazy("history", "退回申请"), "undo-2"),
@@ -373,7 +373,8 @@ def manage_association(request: Request, number: str) -> HttpResponse:
         facts="culture/association_facts.html",
         dated=association,  # adds the action that corrects the association's mistyped dates
         context=lambda: (
-            context | {"history": build_register_timeline(association.thread, ENTRIES, describe=describe_late_entry)}
+            context
+            | {"history": build_register_timeline(association.thread, ENTRIES, describe=describe_association_day)}
         ),
         layout="desk.html" if is_staff else "base.html",
     )

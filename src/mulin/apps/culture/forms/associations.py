@@ -16,8 +16,9 @@ from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
 from mulin.core.access.participants import ParticipantQuestions
+from mulin.core.dates import UNKNOWN_DAY
 from mulin.core.forms.act_day import ActDayField, ActDayForm
-from mulin.core.forms.fields import AmountField, DayField, PhoneField, TokenField, WholeNumberField
+from mulin.core.forms.fields import AmountField, DayField, PhoneField, RoughDayField, TokenField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.gate import Viewer
 from mulin.core.i18n.stored_titles import translate_stored_text
@@ -87,9 +88,13 @@ class FoundAssociationForm(PlaceChoicesMixin, AssociationProfileForm, LeaderForm
         widget=forms.RadioSelect,
         initial=associations.NEIGHBOURS,
     )
-    on = ActDayField(label=_("成立日期"))
+    on = RoughDayField(label=_("成立日期"))
     key = TokenField()
-    field_order = ("name", "place", "founders", "leader")
+    field_order = ("name", "place", "founders", "leader", "on")
+
+    def clean_on(self) -> date:
+        """Return the day of founding, which the action would take for today if it were None."""
+        return self.cleaned_data["on"] or UNKNOWN_DAY
 
 
 class AddMembersForm(forms.Form):
@@ -101,7 +106,7 @@ class AddMembersForm(forms.Form):
         widget=forms.Textarea(attrs={"rows": 4}),
         help_text=_("每行一人，或用顿号分隔。同名的请加门牌，例如：王桂芳 3-201"),
     )
-    on = ActDayField(label=_("加入日期"))
+    on = RoughDayField(label=_("加入日期"))
 
     def __init__(self, *args: Any, viewer: Viewer, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -36,7 +36,7 @@ class Association(models.Model):
     class State(models.TextChoices):
         """The states of an association, from idea to closed."""
 
-        IDEA = associations.IDEA, _("筹备中")
+        IDEA = associations.IDEA, _("未备案")
         FILED = associations.FILED, _("已在街道备案")
         REGISTERED = associations.REGISTERED, _("已在民政部门登记")
         ASLEEP = associations.ASLEEP, _("暂停活动")

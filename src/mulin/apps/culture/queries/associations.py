@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import date
 
-from django.db.models import Count, Q, QuerySet, Sum
+from django.db.models import Count, Exists, OuterRef, Q, QuerySet, Sum
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.models import Activity, Association, FilingRule, Occasion, Presence, YearAccount
@@ -18,7 +18,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Membership
 from mulin.core.parsing import amounts
 from mulin.core.people.former_residents import build_taking_part_filter
-from mulin.core.records.models import Money
+from mulin.core.records.models import Entry, Money
 from mulin.core.records.search import build_column_search_filter
 
 
@@ -58,13 +58,14 @@ def list_current_memberships(association: Association) -> QuerySet[Membership]:
 
 
 def build_annual_account_due_filter(year: int) -> Q:
-    """Build the filter for associations that must post a year's account: active, and founded before that July."""
-    return Q(state__in=associations.ACTIVE, thread__opened_at__lt=start_of_day(date(year, 7, 1)))
+    """Build the filter for associations that must post a year's account: active, and entered before that July."""
+    earlier_entries = Entry.objects.filter(thread=OuterRef("thread"), at__lt=start_of_day(date(year, 7, 1)))
+    return Q(Exists(earlier_entries), state__in=associations.ACTIVE)
 
 
 def owes_annual_account(association: Association, year: int) -> bool:
     """Return whether an association must post an account for the year."""
-    return association.state in associations.ACTIVE and association.thread.opened_at < start_of_day(date(year, 7, 1))
+    return Association.objects.filter(build_annual_account_due_filter(year), pk=association.pk).exists()
 
 
 @dataclass(frozen=True)

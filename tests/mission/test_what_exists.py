@@ -1,0 +1,162 @@
+"""A community with two staff enters what it has had for years, and takes back its slips."""
+
+from __future__ import annotations
+
+from datetime import date, timedelta
+from io import BytesIO
+
+from django.urls import reverse
+from django.utils import timezone
+from openpyxl import load_workbook
+from time_machine import TimeMachineFixture
+
+from mulin.apps.care.actions.pairing import answer_proposed_pair
+from mulin.apps.care.models import Assessment, Helper, Pair
+from mulin.apps.culture.models import Association
+from mulin.core.access.models import Login
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.gate import SYSTEM
+from mulin.core.notifications.models import Notification
+from mulin.core.people.actions import record_departure, undo_departure
+from mulin.core.people.models import Consent
+from mulin.core.records.models import Sealed
+from mulin.core.records.tasks import Task
+from tests.browsing import Page
+from tests.mission.installation import FORTY_RESIDENTS, SECRETARY, WORKER, Installation, build_csv
+from tests.open_tasks import list_tasks_starting_with
+
+
+def paste_pairs(site: Installation, *lines: str, **typed: str) -> Page:
+    return site.open("/desk/care/?do=pairs", WORKER).send(text="\n".join(lines), agreed="on", **typed)
+
+
+def list_chores() -> list[Task]:
+    viewer = build_login_viewer(Login.objects.get(username=WORKER), today=timezone.localdate())
+    return list_tasks_starting_with(("care.", "culture."), viewer, now=timezone.now())
+
+
+def test_twelve_old_pairs_take_one_form_and_make_no_task(
+    small_site: Installation, time_machine: TimeMachineFixture
+) -> None:
+    days = ["2021年3月", "2021年", "2019.5.6", "不详", *[""] * 8]
+    lines = map("\t".join, zip(FORTY_RESIDENTS[:12], FORTY_RESIDENTS[20:32], days, strict=True))
+
+    page = paste_pairs(small_site, "党员姓名\t结对老人\t结对时间", *lines, kind="neighbour", every="3")
+
+    assert len(small_site.sent_forms) == 1
+    assert "高立群 2021年3月 " in page.text
+    assert "贺敏 2021年 " in page.text
+    assert page.text.count("不详") == 9
+    assert list(Helper.objects.values_list("kind", "trained_until")) == [("party", None)] * 12
+    assert not Notification.objects.exists()
+    assert list_chores() == []
+
+    time_machine.shift(timedelta(days=1))
+    assert list_chores() == []
+
+    time_machine.shift(timedelta(days=60))
+    assert {task.kind.name for task in list_chores()} == {"care.visit"}
+
+
+def test_a_typed_list_names_its_faults_and_asks_about_strangers(small_site: Installation) -> None:
+    page = paste_pairs(small_site, "高立群 钱美芳", "", "贺敏 孙国平 前年")
+    assert "第 3 行，结对日期：无法识别日期“前年”" in page.text
+    assert not Pair.objects.exists()
+
+    question = page.send(text="1. 高立群，钱美芳 2-108，2021年\n2. 林晓舟 孙国平")
+    question.submit(**question.choose("是，姓名无误"))
+    assert Pair.objects.get(helper__person__guest=True).person.name == "孙国平"
+
+    page = page.open(f"/desk/care/pairs/{Pair.objects.get(person__name='钱美芳').uuid}/")
+    page = page.follow("更正日期").submit(began_at="2021年1月")
+    assert "开始结对 2021年1月" in page.text
+    assert "原为 2021年，更正为 2021年1月" in page.text
+
+    page.follow("删除误登记的结对").submit()
+    assert [model.objects.count() for model in (Pair, Helper, Assessment, Consent)] == [1, 1, 1, 1]
+
+
+def test_a_pair_comes_back_as_it_was_after_each_mistaken_end(small_site: Installation) -> None:
+    paste_pairs(small_site, "高立群 钱美芳 2021年3月")
+    pair = Pair.objects.get()
+    page = small_site.open(f"/desk/care/pairs/{pair.uuid}/", WORKER)
+    page.follow("安排走访").submit(starts_at="2026-12-05 10:00")
+    row = Pair.objects.values().get()
+
+    for url, typed, way_back in (
+        ("apart/", {"reason": "点错了行"}, "撤销回避"),
+        (f"/desk/care/people/{pair.person.uuid}/?do=manages", {"on": "2026-11-01"}, "撤销结束帮扶"),
+        (f"/desk/care/people/{pair.helper.person.uuid}/?do=leave", {}, "撤销退出帮扶"),
+    ):
+        page.open(url).submit(**typed)
+        assert Pair.objects.get().state == "ended"
+
+        page.open(url.partition("?")[0].removesuffix("apart/")).follow(way_back).submit()
+        assert Pair.objects.values().get() == row
+        assert pair.visits.get().state == "planned"
+
+    assert list_chores() == []
+    assert not Sealed.objects.filter(text="点错了行").exists()
+
+
+def test_a_helper_of_an_old_pair_gets_a_successor_whom_no_undo_displaces(small_site: Installation) -> None:
+    page = paste_pairs(small_site, "高立群 钱美芳", "贺敏 孙国平")
+    url = f"/desk/care/people/{Helper.objects.get(person__name='高立群').person.uuid}/"
+
+    page.open(f"{url}?do=leave").submit(on="2026-10-01").follow("采用方案").submit()
+    successor = Pair.objects.get(state="proposed")
+    for side in ("home", "helper"):
+        answer_proposed_pair(pair=successor, side=side, yes=True, by=SYSTEM, now=timezone.now())
+
+    assert "该户已由其他帮扶人接手" in page.open(f"{url}?do=undo_leave").submit().response.text
+    assert list(Pair.objects.filter(state="active").values_list("helper__person__name", flat=True)) == ["贺敏"] * 2
+
+
+def test_a_club_its_members_and_offices_keep_their_dates_as_given(small_site: Installation) -> None:
+    club = small_site.open("/desk/associations/?do=found", SECRETARY).submit(
+        name="合唱团", leader="贺敏", purpose="唱歌"
+    )
+    assert "成立日期：不详" in club.text
+    assert "原为 不详，更正为 2009年" in club.follow("更正日期").submit(association_begun_0="2009年").text
+
+    group = Association.objects.get().group
+    page = club.open(reverse("group", args=[group.uuid]))
+    file = build_csv("姓名,加入时间", "高立群,2015年6月", "段建军,")
+    assert "2015年6月加入" in page.follow("添加成员").submit(file=file).submit().text
+    workbook = load_workbook(BytesIO(page.open("?list=members").content))
+    assert [cell.value for cell in workbook.worksheets[0]["F"]] == ["加入日期", None, "2015-06", None]
+
+    form = club.open(reverse("offices", args=[group.uuid], query={"do": "give"}))
+    offices = form.submit(who="高立群", title="指挥", starts_on="2021年3月", ends_on="2026年")
+    assert "负责人 在任 不详" in offices.text
+    assert "指挥 在任 2021年3月 2026年 " in offices.text
+    assert "负责人 在任 2012年 " in offices.follow("更正日期").submit(starts_on="2012").text
+
+    membership = group.memberships.get(person__name="段建军")
+    record_departure(person=membership.person, died=True, on=date(2026, 11, 10), by=SYSTEM, now=timezone.now())
+    assert group.memberships.get(pk=membership.pk).ends_on == date(2026, 11, 9)
+    undo_departure(person=membership.person, by=SYSTEM, now=timezone.now())
+    assert group.memberships.get(pk=membership.pk).ends_on is None
+
+    Association.objects.update(state="filed")
+    assert list_chores() == []  # no account is owed for the years before it was entered
+    Association.objects.update(state="idea")
+
+
+def test_a_mediations_wrong_party_and_wrong_end_are_put_right(small_site: Installation) -> None:
+    form = small_site.open("/mediation/", WORKER).follow("登记纠纷")
+    page = form.submit(first="高立群", second="贺敏", text="贺敏家漏水")
+    page = page.follow("登记答复").submit(party=2, answer="no")
+
+    page = page.follow("更正当事人").submit(party=2, who="程嘉敏", text="程嘉敏家漏水")
+    assert "贺敏" not in page.text
+    assert "不同意" not in page.text
+    assert not Notification.objects.filter(person__name="贺敏").exists()
+    assert not Notification.objects.filter(done_at=None, text__contains="已终止").exists()
+
+    page = page.follow("终止调解").submit(text="记错了卷宗")
+    colleagues_form = small_site.open(f"{page.url}?do=step_undone", SECRETARY)
+    page = page.follow("撤销上一步").submit()
+    assert "待各方同意" in page.text
+    assert "记错了卷宗" not in page.text
+    assert "该操作已撤回" in colleagues_form.send().text
