@@ -116,6 +116,11 @@ def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_
     assert "2028年6月主体完工" in site.open(public_url, PASSER_BY).text
     assert len(site.sent_forms) == 11
 
+    # Two slips were mistyped: one said 满意, and one was blank.
+    form = appraisal.open(appraisal.url).follow("更正评议结果")
+    form.submit(**{form.find_field("许志远"): "满意", form.find_field("贺敏"): ""})
+    assert "5人参加评议，5人满意。" in record.open(record.url).text
+
 
 @pytest.mark.main_path("basics")
 def test_a_party_day_counts_in_the_branchs_year(site: Installation) -> None:

@@ -156,6 +156,8 @@ OPEN = {
     "groups.Membership.subgroup": "the name of a part of the group",
     "worklog.Note.report_number": "a register number",
     "worklog.Note.report_words": "a reference",
+    "worklog.Writeup.proceedings": "shown with what was agreed; not plain text",
+    "worklog.Writeup.deleted_facts": "shown on no page; not plain text",
     "worklog.Writeup.counts_as": "codes",
     "timebank.Help.occasion": "a register number",
     "timebank.Help.arranger": "a reference",

@@ -30,6 +30,7 @@ from mulin.core.people.queries.identity_numbers import reencrypt_identity_number
 from mulin.core.records.days import record_missing_daily_checksums
 from mulin.core.registry import Registry
 from mulin.core.storage import StorageUnavailable
+from mulin.core.worklog.deleted import purge_deleted_writeups
 from mulin.core.worklog.files import delete_expired_temporary_files
 from mulin.operations import nightly
 from mulin.operations.upkeep.supervisors import notify_supervisors
@@ -55,6 +56,7 @@ def _delete_expired_files(now: datetime) -> None:
         recording_uploads.sweep_recordings(now=now)
         staging.delete_expired_uploads(now=now)
         delete_expired_temporary_files(now=now)
+        purge_deleted_writeups(now=now)
     except StorageUnavailable as error:
         log.warning("files were not swept: %s", error)
 

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+import pytest
 from django.urls import reverse
 
 from mulin.apps.culture.actions import attendance, dates, lottery, sign_ups, waiting_list_offers
@@ -18,6 +19,7 @@ from mulin.apps.culture.queries import activities, sign_up_lists
 from mulin.apps.timebank.models import Help
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records.days import record_missing_daily_checksums
+from mulin.core.refusals import Refusal
 from tests.apps.culture.activity_setup import NAMES, build_card_viewer
 from tests.apps.culture.fixed_dates import (
     NOW,
@@ -90,6 +92,15 @@ def test_a_party_has_at_most_eight_people_and_no_more_than_the_open_places(world
     assert sign_up_lists.compute_sign_up_totals(small_course) == sign_up_lists.SignUpTotals(
         all=5, placed=2, waiting=0, reserved=2
     )
+
+
+def test_those_who_signed_up_are_not_moved_into_too_small_a_room(world: World) -> None:
+    outing = announce_on_dates(world, build_occasion_plan("2027-03-01 14:00", room=add_room("大间", seats=4)))
+    sign_up_new_party(outing, 3)
+    plan = build_occasion_plan("2027-03-01 14:00", room=add_room("小间", seats=2))
+
+    with pytest.raises(Refusal, match="小间只能容纳 2 人，已有 3 人报名"):
+        dates.reschedule_activity_occasion(order=1, to=plan, why="装修", **build_action_arguments(outing))
 
 
 def test_without_a_draw_the_room_fills_to_its_last_seat(world: World) -> None:

@@ -16,14 +16,16 @@ from functools import partial
 from uuid import UUID
 
 from mulin.apps.deliberation import actions
-from mulin.apps.deliberation.actions import follow_ups, series
+from mulin.apps.deliberation.actions import appraisals, follow_ups, opinions, series, writeups
 from mulin.apps.deliberation.actions.paper_votes import PaperVote
 from mulin.apps.deliberation.models import Duty, Series
 from mulin.apps.voice.actions import intake
 from mulin.core.access.actions.cards import get_or_create_resident_login
 from mulin.core.gate import Viewer
 from mulin.core.meetings import actions as meetings
+from mulin.core.meetings.actions.recording import PastMeeting
 from mulin.core.meetings.rules import ChannelCount
+from mulin.core.worklog.proceedings import Sitting
 from tests.actions.scenarios import Scene, who_may
 from tests.apps.collective.village import Village
 from tests.core.takedowns.matter_setup import open_named_matter
@@ -70,6 +72,7 @@ def put_to_the_vote(s: Scene, number: str, seats: list[UUID]) -> UUID:
         actions.record_meeting_remark: CALLER,
         actions.record_opinion: CALLER,
         actions.answer_opinion: CALLER,
+        opinions.strike_opinion: CALLER,
         actions.set_spending_options: CALLER,
         actions.record_option_ballots: CALLER,
         actions.correct_option_ballot: CALLER,
@@ -97,6 +100,7 @@ def test_who_may_record_what_happens_in_the_room(s: Scene) -> None:
     do(actions.record_meeting_remark, words="路灯也坏了", item=1, seat=seats[1])
     opinion = do(actions.record_opinion, item=1, seat=seats[1], side="against", text="太贵")
     do(actions.answer_opinion, opinion=opinion.uuid, answer="adopted", reason="选便宜的")
+    do(opinions.strike_opinion, opinion=opinion.uuid)
     do(actions.set_spending_options, item=1, money=1000, options=[("道闸", 600), ("路灯", 500)])
     do(actions.record_option_ballots, item=1, text="1")
     do(actions.correct_option_ballot, item=1, slip=1, text="2")
@@ -151,6 +155,7 @@ def test_who_may_record_what_happens_in_the_room(s: Scene) -> None:
         actions.put_resolution_in_force: CALLER,
         actions.record_duty_done: "meeting.call or owner",
         actions.record_duty_appraisal: "meeting.call but not owner",
+        appraisals.correct_duty_appraisal: "meeting.call but not owner",
         actions.revoke_resolution: CALLER,
     }
 )
@@ -184,7 +189,17 @@ def test_who_may_take_a_resolution_from_the_vote_to_its_appraisal(s: Scene) -> N
 
     appraisal, seats = open_session(s, "appraisal")
     verdict = {"heard": True, "solved": True, "satisfied": 5}
-    do(actions.record_duty_appraisal, number=appraisal, item=1, seat=seats[0], duty=Duty.objects.get().uuid, **verdict)
+    rating = do(
+        actions.record_duty_appraisal, number=appraisal, item=1, seat=seats[0], duty=Duty.objects.get().uuid, **verdict
+    )
+    do(appraisals.correct_duty_appraisal, number=appraisal, appraisal=rating.uuid, **verdict)
+
+
+@who_may({writeups.write_up_called_meeting: CALLER})
+def test_who_may_write_up_a_called_meeting(s: Scene) -> None:
+    number, _seats = open_session(s, "talk")
+    past = PastMeeting(kind="talk", title="停车", starts_at=s.now, place=s.world.gh)
+    s.do(writeups.write_up_called_meeting, number=number, past=past, sitting=Sitting(), by=s.secretary)
 
 
 @who_may({actions.record_paper_vote: CALLER})

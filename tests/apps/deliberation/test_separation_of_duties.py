@@ -11,6 +11,7 @@ login "unit-gh-property". Staff may enter a company's acceptance, commitment or 
 from __future__ import annotations
 
 from datetime import timedelta
+from functools import partial
 from typing import Any
 
 import pytest
@@ -18,6 +19,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.deliberation import actions
+from mulin.apps.deliberation.actions.appraisals import correct_duty_appraisal
 from mulin.apps.deliberation.entry_text import describe_deliberation_entry
 from mulin.apps.deliberation.models import Appraisal, Duty
 from mulin.apps.voice.actions import evaluations, unit_actions
@@ -198,3 +200,27 @@ def test_minutes_are_confirmed_only_by_those_who_signed(story: Story) -> None:
     for path in ("minutes", "paper/minutes"):
         page = Client().get(f"/meetings/{story.council}/{path}/").content.decode()
         assert "到会 11 人，3 人签字，1 人拒绝签字" in page
+
+
+def test_correcting_an_appraisal_leaves_the_residents_verdict_and_is_not_for_who_entered_the_delivery(
+    story: Story,
+) -> None:
+    deliver_commitment(story, build_staff_viewer("gh-worker"))
+    arguments = prepare_appraisal(story) | {"duty": Duty.objects.get(number=story.matter).uuid}
+    appraisal = actions.record_duty_appraisal(by=build_staff_viewer("gh-colleague"), **arguments)
+    correct = partial(
+        correct_duty_appraisal,
+        number=arguments["number"],
+        appraisal=appraisal.uuid,
+        heard=True,
+        solved=False,
+        satisfied=2,
+        now=timezone.now(),
+    )
+
+    with pytest.raises(Refusal, match="您曾代单位录入"):
+        correct(by=build_staff_viewer("gh-worker"))
+    correct(by=build_staff_viewer("gh-colleague"))
+
+    assert not Appraisal.objects.get().solved
+    assert Evaluation.objects.get().solved

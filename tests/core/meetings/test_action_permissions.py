@@ -149,10 +149,17 @@ def test_who_may_hold_a_meeting(s: Scene) -> None:
     do(actions.adjourn_without_quorum, number=council.thread.number, now=s.wait(days=21, hours=1))
 
 
-@who_may({recording.record_past_meeting: CALLER, recording.withdraw_recorded_meeting: CALLER})
+@who_may(
+    {
+        recording.record_past_meeting: CALLER,
+        recording.replace_attendance: CALLER,
+        recording.withdraw_recorded_meeting: CALLER,
+    }
+)
 def test_who_may_record_a_past_meeting(s: Scene) -> None:
     past = recording.PastMeeting(kind="talk", title="恳谈会", starts_at=s.now - timedelta(days=1), place=s.world.gh)
     meeting = s.do(recording.record_past_meeting, past=past, by=s.secretary)
+    s.do(recording.replace_attendance, number=meeting.thread.number, past=past, by=s.secretary)
     s.do(recording.withdraw_recorded_meeting, number=meeting.thread.number, by=s.secretary)
 
 

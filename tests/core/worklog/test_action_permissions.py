@@ -29,6 +29,7 @@ def build_facts(s: Scene, category: str) -> EventFacts:
         actions.write_up_event: "activity.run",
         actions.update_event_files: "activity.run",
         actions.delete_recorded_event: "activity.run",
+        actions.restore_deleted_event: "activity.run",
     }
 )
 def test_who_may_write_up_and_delete_events(s: Scene) -> None:
@@ -37,6 +38,7 @@ def test_who_may_write_up_and_delete_events(s: Scene) -> None:
         event_key = s.do(actions.write_up_event, facts=build_facts(s, category), content=content, by=s.worker)
         s.do(actions.update_event_files, event_key=event_key, needs_sheet=False, by=s.worker)
         s.do(actions.delete_recorded_event, event_key=event_key, by=s.worker)
+        s.do(actions.restore_deleted_event, number=event_key.partition("/")[0], by=s.worker)
 
     party_day = build_facts(s, "party_day")
     allowed = "activity.run and meeting.call"

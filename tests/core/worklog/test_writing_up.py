@@ -19,6 +19,7 @@ from django.utils import timezone
 from time_machine import TimeMachineFixture
 
 from mulin.apps.culture.models import Occasion, Presence
+from mulin.apps.deliberation.models import Resolution
 from mulin.apps.press.models import Article
 from mulin.apps.voice.actions.intake import withdraw_voice
 from mulin.apps.voice.models import Voice
@@ -28,6 +29,7 @@ from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.personal_data import list_personal_data_stores
 from mulin.core.records.models import Attachment
+from mulin.core.worklog.deleted import purge_deleted_writeups
 from mulin.core.worklog.files import delete_expired_temporary_files
 from mulin.core.worklog.models import Note, TemporaryFile, Writeup
 from tests.browsing import Page
@@ -215,6 +217,9 @@ def test_a_deleted_record_counts_nowhere_and_leaves_its_report(street: NewStreet
 
     assert "该时段暂无记录" in worklog_page.text
     assert street.open(page.url).status == 404
+    purge_deleted_writeups(now=timezone.now() + timedelta(days=29))
+    assert Attachment.objects.count() == 1
+    purge_deleted_writeups(now=timezone.now() + timedelta(days=31))
     for model in (Attendance, Presence, Attachment, Note):
         assert model.objects.count() == 0, model
     assert Voice.objects.count() == 1
@@ -257,9 +262,17 @@ def test_a_meeting_that_votes_keeps_its_procedure(street: NewStreet) -> None:
 
     # A council needs 3 days' notice. This one is posted 1 day before the meeting, which is 2 days short.
     assert "目前还差 2 天" in refused_page.text
-    assert "补记" not in record.text
-    number = Meeting.objects.get().thread.number
-    assert street.open(f"/desk/worklog/{number}/0/").status == 404  # 0 is a meeting; an activity's dates count from 1
+
+    vote = {"vote-text-1": "加插座", "vote-yes-1": 2, "vote-mover-1": "贺敏", "vote-seconder-1": "高立群"}
+    form = record.follow("补记").send(names="贺敏 高立群", posted_on="2026-12-26", **vote)
+    assert "目前还差 2 天" in form.text
+    assert not Attendance.objects.exists()
+
+    # It did take place, so it can be recorded as a meeting that decides nothing.
+    page = form.submit(is_informal="on")
+    assert "“加插座”：赞成 2 票，反对 0 票，弃权 0 票。" in page.text
+    assert not Resolution.objects.exists()
+    assert list_verify_findings() == []
 
 
 def test_minutes_typed_in_the_room_a_day_late_carry_the_day_of_the_talk(street: NewStreet) -> None:
@@ -380,3 +393,36 @@ def test_a_withdrawn_urgent_report_is_no_longer_warned_of(street: NewStreet) -> 
     withdraw_voice(number=Voice.objects.get().thread.number, by=worker, now=timezone.now())
 
     assert "已标为紧急" not in street.open(page.url).text
+
+
+def test_a_deleted_record_comes_back_without_somebody_who_was_erased_meanwhile(street: NewStreet) -> None:
+    opinion = {"opinion-speaker-0": "段建军", "opinion-text-0": "插座太少"}
+    page = street.write_up(
+        category="party_day", names="贺敏 段建军 林晓舟", headcount=9, photo=build_photo(), **opinion
+    )
+    worklog_page = page.follow("删除").submit()
+    erase_person(person=street.people["段建军"], by=SYSTEM, now=timezone.now())
+    assert "恢复已删除的记录" not in street.open(worklog_page.url, "worker").text
+
+    page = worklog_page.follow("恢复已删除的记录").submit()
+
+    assert list_attendee_names(page) == ["贺敏", "林晓舟"]
+    assert all(text in page.text for text in ("（已删除）：插座太少", "7 人未登记姓名", "第二党支部", "2026年12月27日"))
+    assert len(list_photos(page)) == 1
+    assert list_verify_findings() == []
+
+
+def test_an_activity_becomes_a_talk_and_back_without_retyping(street: NewStreet) -> None:
+    page = street.write_up(
+        category="activity", names="贺敏", photo=build_photo(), **{"note-0": "灯坏了", "report-0": "on"}
+    )
+
+    for category, counts in (("talk", (1, 0)), ("activity", (0, 1))):
+        page = page.follow("编辑").submit(category=category)
+
+        assert (Attendance.objects.count(), Presence.objects.count()) == counts
+        assert "灯坏了 已转诉求" in page.text
+        assert len(list_photos(page)) == 1
+
+    assert Voice.objects.count() == 1
+    assert list_verify_findings() == []

@@ -8,8 +8,9 @@ from typing import Any
 
 from django.db.models import QuerySet
 from django.urls import reverse
+from django.utils import timezone
 
-from mulin.apps.culture.actions import recording
+from mulin.apps.culture.actions import planning, recording
 from mulin.apps.culture.models import Occasion, Presence
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.attendance import list_expected_sign_ups
@@ -75,11 +76,13 @@ def _load_details(event: Event) -> EventDetails:
         sign_ups = list_expected_sign_ups(occasion)
         expected = [Attendee(sign_up.who, sign_up.person) for sign_up in sign_ups if sign_up.person or sign_up.name]
 
+    can_be_summed_up = event.own_url and not planning.has_dates_ahead(activity, timezone.now())
     return EventDetails(
         attendees=[Attendee(presence.who, presence.person) for presence in presences],
         expected=expected,
         notice=notice,
         speeches=[activity.outcome] if activity.outcome else [],
+        outcome=activity.outcome if can_be_summed_up else None,
     )
 
 
@@ -104,6 +107,8 @@ def _save_event(event: Event | None, facts: EventFacts, by: Viewer, now: datetim
     number = event.thread.number if event else ""
     order = event.order if event else 1
     activity = recording.record_past_activity(past=past, number=number, order=order, by=by, now=now)
+    if facts.outcome and facts.outcome.splitlines() != activity.outcome.splitlines():
+        planning.report_activity_outcome(number=number, outcome=facts.outcome, by=by, now=now)
     return activity.thread, order
 
 

@@ -75,6 +75,12 @@ _ROOM_DESCRIBERS: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "opinion_given": lambda _fact: (_("1 人提出意见"), ""),
     "opinion_answered": lambda fact: (_ANSWER_HEADLINES[fact["answer"]](), fact["reason"]),
     "appraised": lambda fact: (_("1 人评议：已解决") if fact["solved"] else _("1 人评议：未解决"), ""),
+    "opinion_answer_corrected": lambda fact: (
+        _("答复已更正：%(answer)s") % {"answer": _ANSWER_HEADLINES[fact["answer"]]()},
+        fact["reason"],
+    ),
+    "opinion_struck": lambda _fact: (_("已删除 1 条登记有误的意见"), ""),
+    "appraisal_corrected": lambda _fact: (_("已更正 1 人的评议"), ""),
     "remark_noted": lambda fact: (_("会上反映的问题已登记"), fact["voice"]),
     "series_joined": lambda _fact: (_("已列入三会系列"), ""),
 }

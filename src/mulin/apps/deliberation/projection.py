@@ -112,6 +112,9 @@ def save_meeting_room_rows(
     saved_rows = {}
     for part, model, build_columns in PARTS:
         old_states = getattr(before, part)
+        if struck_uuids := old_states.keys() - getattr(after, part).keys():
+            model.objects.filter(uuid__in=struck_uuids).delete()
+
         for uuid, new_state in getattr(after, part).items():
             if old_states.get(uuid) == new_state:
                 continue

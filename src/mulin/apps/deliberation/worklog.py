@@ -7,6 +7,7 @@ work log, has `thread.public` set to False.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import datetime
 from operator import itemgetter
 from typing import Any, cast
@@ -15,15 +16,20 @@ from django.db.models import Count, F, Q, QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
+from mulin.apps.deliberation.actions import writeups
 from mulin.apps.deliberation.models import Duty, Opinion, Remark, Speech
 from mulin.apps.deliberation.queries.duties import list_rating_sentences
+from mulin.apps.deliberation.queries.meeting import describe_vote_and_validity, load_meeting_record
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind
+from mulin.core.meetings import drafts
 from mulin.core.meetings.actions import recording
 from mulin.core.meetings.models import ERASED_NAME, Attendance, Meeting
 from mulin.core.meetings.queries import HELD_STATES, load_meeting_state
-from mulin.core.meetings.rules.recording import can_record_afterwards
+from mulin.core.meetings.rules import NO_PROCEDURE, AgendaItemState
+from mulin.core.meetings.rules.material import list_items_awaiting_material
+from mulin.core.meetings.rules.recording import can_record_afterwards, is_binding_sitting_due
 from mulin.core.meetings.rules.state import MeetingState
 from mulin.core.meetings.rules.validity import SIGN_IN_LEAD_TIME
 from mulin.core.people.models import Person
@@ -34,6 +40,7 @@ from mulin.core.web.pages import Request
 from mulin.core.workbench.action_pages import Link
 from mulin.core.worklog import sources
 from mulin.core.worklog.models import Category, PartyForm
+from mulin.core.worklog.proceedings import SittingQuestions, WrittenOpinion
 from mulin.core.worklog.queries import PERMISSION
 from mulin.core.worklog.sources import Attendee, Event, EventDetails, EventFacts, EventQuery, EventSource, OpenItem
 
@@ -47,6 +54,8 @@ KINDS = {
 }
 PARTY_FORMS = {"branch_proposes": PartyForm.COMMITTEE.value, "members_review": PartyForm.ASSEMBLY.value}
 WORK_KINDS = (Meeting.Kind.WORK, Meeting.Kind.PARTY, Meeting.Kind.SUPERVISORS)
+# Any other kind would count towards a statutory duty, which only a meeting with a public record can meet.
+UNCALLED_KINDS = (Meeting.Kind.COUNCIL, Meeting.Kind.HEARING, Meeting.Kind.APPRAISAL)
 _EVENT_ORDER = 0  # a meeting is the only event of its thread
 
 
@@ -101,14 +110,13 @@ def _list_events(query: EventQuery) -> Iterator[Event]:
     meetings = meetings.annotate(seat_count=Count("attendance", filter=in_last_sitting))
 
     # The work log looks a meeting up by number to show or edit it. Only then is the meeting's state loaded, which takes
-    # a replay of its entries, to see whether the log may change it. Other lists skip that check and keep every meeting.
+    # a replay of its entries, to see whether the log may change it. Other lists skip that check.
     is_lookup_by_number = query.numbers is not None
     for meeting in meetings.select_related("thread", "place", "convenor"):
         event = _build_event(meeting, meeting.seat_count)
         if is_lookup_by_number and not can_record_afterwards(load_meeting_state(meeting)):
-            if not event.is_held:
-                continue  # there is nothing to show yet, and the log may not record it as held
-            event.fixed = ALL_FACTS  # the facts that the work log cannot change
+            # The notice of a binding meeting was for this time and place.
+            event.fixed = ALL_FACTS if event.is_held else ALL_FACTS - {"attendees"}
         yield event
 
 
@@ -119,19 +127,35 @@ def _list_notice_lines(state: MeetingState) -> Iterator[str]:
         yield state.notice
 
 
+def _list_opinions(meeting: Meeting) -> list[tuple[datetime, WrittenOpinion]]:
+    """Return the opinions whose words were not erased, each after its time."""
+    opinions = Opinion.objects.filter(meeting=meeting).exclude(text__text="").select_related("seat", "text")
+    return [(opinion.at, _build_written_opinion(opinion)) for opinion in opinions.order_by("pk")]
+
+
+def _build_written_opinion(opinion: Opinion) -> WrittenOpinion:
+    return WrittenOpinion(
+        text=opinion.text.text,
+        speaker=opinion.seat.name,
+        side=opinion.side,
+        answer=opinion.answer,
+        reason=opinion.reason,
+        item=opinion.order,
+        uuid=str(opinion.uuid),
+    )
+
+
 def _list_speeches(meeting: Meeting) -> list[str]:
     """Return the speeches, opinions and remarks in the order of time, each with its speaker."""
     speeches = Speech.objects.filter(meeting=meeting, spoke_at__isnull=False, gist__isnull=False)
-    opinions = Opinion.objects.filter(meeting=meeting)
     remarks = Remark.objects.filter(meeting=meeting)
 
     rows_and_suffixes = (
         (speeches.order_by("pk").values_list("spoke_at", "seat__name", "gist__text"), ""),
-        (opinions.order_by("pk").values_list("at", "seat__name", "text__text"), ""),
         (remarks.order_by("pk").values_list("at", "seat__name", "text__text"), "（已登记为诉求）"),
     )
 
-    timed_lines = []
+    timed_lines = [(at, opinion.describe()) for at, opinion in _list_opinions(meeting)]
     for rows, suffix in rows_and_suffixes:
         for at, name, text in rows:
             if text:
@@ -144,7 +168,10 @@ def _list_speeches(meeting: Meeting) -> list[str]:
 
 def _list_results(meeting: Meeting, state: MeetingState) -> Iterator[str]:
     for item in state.items.values():
-        if item.disposition:
+        verdict, _colon, motion = item.disposition.partition("：")
+        if motion and verdict in ("通过", "未通过"):
+            yield f"{item.title}：表决{verdict}“{motion}”"
+        elif item.disposition:
             yield f"{item.title}：{item.disposition}"
 
     duties = Duty.objects.filter(resolution__meeting=meeting).exclude(resolution__state="revoked")
@@ -155,40 +182,89 @@ def _list_results(meeting: Meeting, state: MeetingState) -> Iterator[str]:
         yield state.summary
 
 
+def _list_motions(state: MeetingState) -> dict[int, str]:
+    """Return the items that await a vote, each with its text if this kind of meeting votes only on drafts."""
+    open_items = {order: item for order, item in state.items.items() if not item.disposition}
+    if state.kind not in drafts.DRAFT_MEETING_KINDS:
+        return {order: "" for order, item in open_items.items() if item.purpose == "decide"}
+
+    item_drafts = {order: drafts.find_undecided_draft(state.kind, item.about) for order, item in open_items.items()}
+    return {order: draft.motion for order, draft in item_drafts.items() if draft}
+
+
+def _build_questions(meeting: Meeting, state: MeetingState) -> SittingQuestions:
+    publishes_opinions = state.kind == Meeting.Kind.HEARING and state.items
+    questions = SittingQuestions(
+        procedure=state.procedure,
+        agenda={order: item.title for order, item in state.items.items()},
+        opinions=[opinion for _at, opinion in _list_opinions(meeting)] if publishes_opinions else None,
+    )
+    if not is_binding_sitting_due(state):
+        return questions
+
+    procedure = state.procedure or NO_PROCEDURE
+    is_asked = {
+        "postponed": state.unsettled,
+        "posted_on": procedure.notice_days and not state.notices,
+        "material_on": list_items_awaiting_material(state),
+        "chair": procedure.supervisor_chairs and not state.chair,
+        "is_informal": state.kind in writeups.INFORMAL_KINDS and not (state.sitting_seats or state.opened_at),
+    }
+    return replace(
+        questions,
+        motions=_list_motions(state) if procedure.majority else {},
+        formalities=[name for name in is_asked if is_asked[name]],
+        counts_named_as_voters=bool(recording.get_capacity_without_roll(state)),
+    )
+
+
+def _get_kind_name(meeting: Meeting, state: MeetingState) -> str:
+    if not meeting.thread.public:
+        return ""  # the write-up knows it
+    return state.procedure.name if state.procedure else meeting.get_kind_display()
+
+
 def _load_details(event: Event) -> EventDetails:
     meeting = Meeting.objects.select_related("thread").get(thread=event.thread)
-    state = load_meeting_state(meeting)
+    record = load_meeting_record(meeting)
+    state = record.meeting_state
+    if writeups.needs_title_as_agenda(state):  # saving the form will add this item
+        state = replace(state, items={state.next_order: AgendaItemState(state.title, purpose="decide")})
+
     seats = meeting.attendance.filter(uuid__in=state.sitting_seats).exclude(name=ERASED_NAME)
-    can_add_results = can_record_afterwards(state)
-    roll = meeting.roll.exclude(name=ERASED_NAME) if can_add_results else meeting.roll.none()
+    is_binding = is_binding_sitting_due(state)  # its items may also be voted on or postponed
+    can_add_results = is_binding or can_record_afterwards(state)
+    expected = recording.map_expected_attendees(meeting) if can_add_results else {}
+    counted_motions = [motion for motion in record.room_state.motions.values() if motion.vote]
 
     return EventDetails(
         attendees=[Attendee(seat.name, seat.person) for seat in seats.select_related("person").order_by("pk")],
-        expected=[
-            Attendee(roll_entry.name, roll_entry.person) for roll_entry in roll.select_related("person").order_by("pk")
-        ],
+        expected=[Attendee(who) if isinstance(who, str) else Attendee(who.name, who) for who in expected],
         notice=list(_list_notice_lines(state)),
         speeches=_list_speeches(meeting),
+        votes=[f"“{motion.text}”：{describe_vote_and_validity(state, motion)}" for motion in counted_motions],
         results=list(_list_results(meeting, state)),
         ratings=list_rating_sentences(meeting),
         open_items=[
-            OpenItem(order, item.title, needs_result=bool(item.about))
+            OpenItem(order, item.title, needs_result=bool(item.about) and not is_binding)
             for order, item in state.items.items()
             if can_add_results and not item.disposition
         ],
+        kind_name=_get_kind_name(meeting, state),
+        questions=_build_questions(meeting, state),
     )
 
 
 def _save_event(event: Event | None, facts: EventFacts, by: Viewer, now: datetime) -> tuple[Thread, int]:
-    if event and event.fixed:
-        return event.thread, _EVENT_ORDER
-
     # The work log's own permission is enough to record an ordinary meeting. A Party meeting, or any meeting of a
     # Party branch, may be recorded only by somebody who really holds "meeting.call".
     kind = KINDS[Category(facts.category)]
     is_of_party_branch = facts.group and facts.group.kind == GroupKind.BRANCH
     if kind == Meeting.Kind.PARTY or is_of_party_branch:
         require_permission_at(by, "meeting.call", facts.place.path)
+
+    if kind == Meeting.Kind.TALK and facts.meeting_kind in UNCALLED_KINDS:
+        kind = Meeting.Kind(facts.meeting_kind)
 
     past_meeting = recording.PastMeeting(
         kind=kind,
@@ -201,6 +277,12 @@ def _save_event(event: Event | None, facts: EventFacts, by: Viewer, now: datetim
         headcount=facts.headcount,
         results=facts.results,
     )
+    if event and event.thread.public:
+        writeups.write_up_called_meeting(
+            number=event.thread.number, past=past_meeting, sitting=facts.sitting, by=by, now=now
+        )
+        return event.thread, _EVENT_ORDER
+
     # `record_past_meeting` demands "meeting.call" for every meeting, so the worker is lent it for this one call.
     organiser = by.with_grant("meeting.call", facts.place.path)
 

@@ -98,7 +98,7 @@ def _build_row(event: Event, viewer: Viewer) -> SourceRow:
             "attendees": documents.format_attendees(event, details),
             "absentees": "、".join(queries.list_absentees(event, details, members)),
             "content": "\n".join(documents.list_content_lines(event, details)),
-            "agreed": "\n".join(documents.list_agreed_lines(event, details)),
+            "agreed": "\n".join([*details.votes, *documents.list_agreed_lines(event, details), *details.ratings]),
             "recorder": queries.get_recorder_name(event),
         }
 

@@ -3,25 +3,30 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
 
+from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.core import events
 from mulin.core.dates import to_local_date
 from mulin.core.events import publish_event
 from mulin.core.gate import Viewer
+from mulin.core.meetings.queries.name_matching import list_viewer_names
+from mulin.core.meetings.queries.procedures import get_procedure_in_force
+from mulin.core.meetings.rules import NO_PROCEDURE, Procedure
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import attachments, idempotency
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Changed, require
-from mulin.core.worklog import files, queries
+from mulin.core.worklog import deleted, files, queries
 from mulin.core.worklog.entry_text import WRITTEN_UP
 from mulin.core.worklog.models import Category, Note, Writeup
+from mulin.core.worklog.proceedings import Proceedings, describe_verdict, parse_proceedings
 from mulin.core.worklog.reports import register_note_as_report
-from mulin.core.worklog.sources import Event, EventFacts, get_event_source, get_source_for_category
+from mulin.core.worklog.sources import Event, EventFacts, format_file_role, get_event_source, get_source_for_category
 
 MAX_AGE = timedelta(days=3 * 366)
 
@@ -43,6 +48,7 @@ class WriteupInput:
     notes: Sequence[NoteInput] = ()
     agreed: str = ""
     notified_on: date | None = None
+    proceedings: Proceedings = field(default_factory=Proceedings)
 
 
 def _require_possible_day(facts: EventFacts, notified_on: date | None, now: datetime) -> None:
@@ -71,13 +77,13 @@ def _get_or_create_writeup(thread: Thread, order: int, defaults: Mapping[str, st
     return writeup
 
 
-def _save_writeup(writeup: Writeup, token: str, writer: RegisterWriter) -> None:
+def _save_writeup(writeup: Writeup, token: str, writer: RegisterWriter, moved_files: Sequence[str] = ()) -> None:
     """Save a write-up with the uploads of its form, and note the change in the register."""
     writeup.version += 1
     writeup.save()
 
     hashes = files.attach_held_uploads(writeup, token, writer.by, writer.now)
-    writer.add_entry(writeup.thread, WRITTEN_UP, {"order": writeup.order, "files": hashes})
+    writer.add_entry(writeup.thread, WRITTEN_UP, {"order": writeup.order, "files": [*moved_files, *hashes]})
 
 
 def _save_notes(writeup: Writeup, typed_notes: Sequence[NoteInput], facts: EventFacts, writer: RegisterWriter) -> None:
@@ -118,6 +124,72 @@ def _announce_service_hours(thread: Thread, order: int, facts: EventFacts, write
     )
 
 
+def _get_procedure(proceedings: Proceedings, facts: EventFacts) -> Procedure:
+    if not proceedings.procedure or facts.category in (Category.ACTIVITY, Category.SERVICE):
+        return NO_PROCEDURE
+    return get_procedure_in_force(proceedings.procedure, to_local_date(facts.starts_at), facts.place.path)
+
+
+def _judge_proceedings(
+    typed: Proceedings, event: Event | None, procedure: Procedure, headcount: int, by: Viewer
+) -> Proceedings:
+    """Check the typed totals against the attendance, and give each vote its verdict."""
+    for totals in typed.ratings:
+        message = _("“%(text)s”：参加评议的共 %(n)s 人，多于到会的 %(attendance)s 人，请核对。")
+        placeholders = {"text": totals.text, "n": totals.total, "attendance": headcount}
+        require(not headcount or totals.total <= headcount, message % placeholders)
+
+    votes = [
+        replace(vote, verdict=describe_verdict(vote, procedure, entitled=typed.entitled, attendance=headcount))
+        for vote in typed.votes
+    ]
+    changed_votes = set(votes).symmetric_difference(event.proceedings.votes if event else ())
+    recused_names = {name for vote in changed_votes for name in vote.recused_names}
+    is_recused = recused_names and recused_names & list_viewer_names(by)
+    require(not is_recused, _("您是动议人或回避人员，不能登记票数。请由其他工作人员登录后登记。"))
+    return replace(typed, title=procedure.title, votes=votes)
+
+
+def _withdraw_event(event: Event, writer: RegisterWriter) -> None:
+    was_planned = bool(event.own_url)  # only a planned event has a page of its own
+    require(not was_planned, _("该场次为事先安排，请在其详情页更正。"))
+    get_event_source(event).withdraw(event, writer.by, writer.now)
+
+    # Announcing the event without attendees takes back the hours of its volunteers.
+    facts_without_attendees = EventFacts(
+        category=event.category, title="", starts_at=event.starts_at, room="", place=event.place, group=None
+    )
+    _announce_service_hours(event.thread, event.order, facts_without_attendees, writer)
+
+
+def _move_writeup(writeup: Writeup, thread: Thread, order: int) -> list[str]:
+    """Give a withdrawn event's write-up and files to the event that replaces it; return the files' hashes."""
+    moved_files = list(deleted.list_writeup_files(writeup))
+    for file in moved_files:
+        _prefix, kind, _order = file.role.split("-")
+        file.thread = thread
+        file.role = format_file_role(kind, order)
+        file.save(update_fields=["thread", "role"])
+
+    writeup.thread = thread
+    writeup.order = order
+    writeup.save(update_fields=["thread", "order"])
+    return [file.sha256 for file in moved_files]
+
+
+def _save_event(event: Event | None, facts: EventFacts, writer: RegisterWriter) -> tuple[Thread, int, list[str]]:
+    """Store the facts with the app that keeps their category; return thread, order and the files that moved there."""
+    if event and facts.category in get_event_source(event).categories:
+        thread, order = get_event_source(event).save(event, facts, writer.by, writer.now)
+        return thread, order, []
+
+    if event:
+        _withdraw_event(event, writer)
+    thread, order = get_source_for_category(facts.category).save(None, facts, writer.by, writer.now)
+    moved_files = _move_writeup(event.writeup, thread, order) if event and event.writeup else []
+    return thread, order, moved_files
+
+
 def write_up_event(
     *,
     facts: EventFacts,
@@ -144,15 +216,17 @@ def write_up_event(
             raise Changed(_("该记录已被他人修改。您填写的内容仍保留，请对照最新内容后重新保存。"))
         _require_possible_day(facts, content.notified_on, now)
 
-        source = get_event_source(event) if event else get_source_for_category(facts.category)
-        thread, order = source.save(event, facts, by, now)
+        procedure = _get_procedure(content.proceedings, facts)
+        proceedings = _judge_proceedings(content.proceedings, event, procedure, facts.headcount, by)
+        thread, order, moved_files = _save_event(event, replace(facts, meeting_kind=procedure.kind), writer)
 
         writeup = _get_or_create_writeup(thread, order, {"category": facts.category}, writer)
         writeup.category = facts.category
         writeup.counts_as = " ".join(content.counts_as)
         writeup.agreed = content.agreed
         writeup.notified_on = content.notified_on
-        _save_writeup(writeup, key, writer)
+        writeup.proceedings = proceedings.serialize()
+        _save_writeup(writeup, key, writer, moved_files)
         _save_notes(writeup, content.notes, facts, writer)
 
         # Only a planned event is public, and its helpers get their hours through their shifts.
@@ -191,20 +265,33 @@ def update_event_files(
 
 
 def delete_recorded_event(*, event_key: str, by: Viewer, now: datetime) -> None:
-    """Take back an event that was entered afterwards by mistake, with its write-up; its reports stay."""
+    """Take back an event that was entered afterwards; its reports stay, and for a while it can be restored."""
     with write_to_register(by=by, now=now) as writer:
         event = _lock_event(event_key, by)
-        was_planned = bool(event.own_url)  # only a planned event has a page of its own
-        require(not was_planned, _("该场次为事先安排，请在其详情页更正。"))
+        attendees = queries.load_event_details(event).attendees
+        _withdraw_event(event, writer)
 
-        get_event_source(event).withdraw(event, by, now)
-        # Announcing the event without attendees takes back the hours of its volunteers.
-        facts_without_attendees = EventFacts(
-            category=event.category, title="", starts_at=event.starts_at, room="", place=event.place, group=None
-        )
-        _announce_service_hours(event.thread, event.order, facts_without_attendees, writer)
+        writeup = _get_or_create_writeup(event.thread, event.order, {"category": event.category}, writer)
+        writeup.deleted_facts = deleted.serialize_facts(event, attendees)
+        writeup.deleted_at = now
+        writeup.save()
 
-        for file in event.files:
-            attachments.delete_attachment(file, by=by, now=now)
-        if event.writeup:
-            event.writeup.delete()
+
+def restore_deleted_event(*, number: str, by: Viewer, now: datetime) -> str:
+    """Record a deleted event again, under a new number, with its write-up and files; return its key."""
+    with write_to_register(by=by, now=now) as writer:
+        writeup = Writeup.objects.select_for_update(of=("self",)).filter(thread__number=number).first()
+        if writeup is None or writeup not in deleted.list_deleted_writeups(by):
+            raise Http404
+
+        facts = deleted.load_facts(writeup)
+        facts = replace(facts, meeting_kind=_get_procedure(parse_proceedings(writeup.proceedings), facts).kind)
+        thread, order = get_source_for_category(facts.category).save(None, facts, by, now)
+
+        moved_files = _move_writeup(writeup, thread, order)
+        writeup.deleted_facts = ""
+        writeup.deleted_at = None
+        _save_writeup(writeup, "", writer, moved_files)
+        _announce_service_hours(thread, order, facts, writer)
+
+    return f"{thread.number}/{order}"

@@ -200,15 +200,14 @@ def _describe_sheets(event: Event) -> str:
     return "；".join(parts)
 
 
-def _add_record_table(document: Document, event: Event, viewer: Viewer) -> None:
-    details = queries.load_event_details(event)
+def _add_record_table(document: Document, event: Event, details: EventDetails, viewer: Viewer) -> None:
     noun = "活动" if event.category in ACTIVITY_CATEGORIES else "会议"
     table = document.add_table(rows=0, cols=len(COLUMN_WIDTHS), style="Table Grid")
     table.autofit = False
     for column, width in zip(table.columns, COLUMN_WIDTHS, strict=True):
         column.width = Mm(width)
 
-    event_form = "、".join(event.counts_as_labels) or str(event.category.label)
+    event_form = "、".join(event.counts_as_labels) or details.kind_name or str(event.category.label)
     _add_wide_row(table, f"{noun}主题", [event.title])
     _add_double_row(table, ("时间", format_event_time(event)), ("地点", event.room))
     organiser = event.group.name if event.group else event.place.name
@@ -219,6 +218,8 @@ def _add_record_table(document: Document, event: Event, viewer: Viewer) -> None:
 
     content_cell = _add_wide_row(table, "主要内容", list_content_lines(event, details), height=30)
     content_cell.vertical_alignment = WD_CELL_VERTICAL_ALIGNMENT.TOP
+    if details.votes:
+        _add_wide_row(table, "表决情况", details.votes)
     if agreed_lines := list_agreed_lines(event, details):
         _add_wide_row(table, "议定事项", agreed_lines, height=14)
     if details.ratings:
@@ -253,12 +254,15 @@ def _add_sheet_pages(document: Document, event: Event) -> None:
 def render_event_record(event: Event, viewer: Viewer) -> bytes:
     """Render an event's record as a Word file, with its photos and the signed sheet."""
     with translation.override("zh-hans"):
-        title = word.clean_document_text(event.place.name + RECORD_NAMES[event.category])
+        details = queries.load_event_details(event)
+        is_named_by_kind = details.kind_name and event.category == Category.TALK
+        record_name = f"{details.kind_name}记录" if is_named_by_kind else RECORD_NAMES[event.category]
+        title = word.clean_document_text(event.place.name + record_name)
         document = word.create_official_document(title, author=event.place.name, made_at=timezone.now())
         document.sections[0].top_margin = document.sections[0].bottom_margin = Mm(24)  # a usual record is one page
         document.add_heading(title, level=0)
 
-        _add_record_table(document, event, viewer)
+        _add_record_table(document, event, details, viewer)
         _add_signature_line(document, event)
         _add_sheet_pages(document, event)
         return word.save_document(document)

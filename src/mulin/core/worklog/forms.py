@@ -31,6 +31,8 @@ from mulin.core.forms.fields import (
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
+from mulin.core.meetings.forms.scheduling import filter_procedures_for_places
+from mulin.core.meetings.queries.procedures import list_procedures_in_force
 from mulin.core.people.matching.name_lists import ListedName, NameQuestions, match_name_list
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
@@ -46,7 +48,9 @@ from mulin.core.workbench.pasting import PasteField
 from mulin.core.worklog import queries
 from mulin.core.worklog.actions import NoteInput, WriteupInput
 from mulin.core.worklog.files import list_temporary_files
-from mulin.core.worklog.models import PARTY_CATEGORIES, Category, PartyForm
+from mulin.core.worklog.models import PARTY_CATEGORIES, Category, PartyForm, Writeup
+from mulin.core.worklog.proceedings import Proceedings, Sitting
+from mulin.core.worklog.proceedings_fields import ProceedingsFields
 from mulin.core.worklog.sources import PARTY_DAY, Attendee, Event, EventDetails, EventFacts, get_event_source
 
 MAX_NOTES = 60
@@ -224,6 +228,7 @@ class WriteupForm(UploadsForm):
         self.places = self._load_places_by_path()
         self.groups = self._load_groups_by_uuid()
         self._set_up_fields()
+        self.proceedings = self._add_proceedings_fields(today, copied)
         self._read_sent_attendees(today)
 
     def _set_up_fields(self) -> None:
@@ -234,6 +239,17 @@ class WriteupForm(UploadsForm):
         self._add_note_fields()
         self._add_result_fields()
         self._lock_and_drop_fields()
+
+    def _add_proceedings_fields(self, today: date, copied: Event | None) -> ProceedingsFields | None:
+        """Add the fields for opinions, votes and ratings, unless the event was planned as an activity."""
+        event = self.event
+        if event and event.own_url:
+            is_meeting = Category.TALK in get_event_source(event).categories
+            return ProceedingsFields(self, event.proceedings, self.details.questions, ()) if is_meeting else None
+
+        stored = event.proceedings if event else Proceedings(procedure=copied.proceedings.procedure if copied else "")
+        procedures = filter_procedures_for_places(list_procedures_in_force(today), self.places.values())
+        return ProceedingsFields(self, stored, self.details.questions, procedures)
 
     def _read_sent_attendees(self, today: date) -> None:
         """Work out who can be ticked and whom the pasted names mean, from the group and day that were sent."""
@@ -269,7 +285,7 @@ class WriteupForm(UploadsForm):
 
     def _set_category_choices(self) -> None:
         """Offer the event's possible categories; the Party's ones and `counts_as` are only for party workers."""
-        categories = get_event_source(self.event).categories if self.event else Category.values
+        categories = get_event_source(self.event).categories if self.event and self.event.own_url else Category.values
         if not self.viewer.can_somewhere(PARTY_PERMISSION):
             categories = [code for code in categories if code not in PARTY_CATEGORIES]
             del self.fields["counts_as"]
@@ -319,10 +335,21 @@ class WriteupForm(UploadsForm):
             self.initial.update({f"note-{index}": note.text, f"stored-{index}": str(note.uuid)})
 
     def _add_result_fields(self) -> None:
+        if self.details.outcome is not None:
+            self.initial["outcome"] = self.details.outcome
+            self.fields["outcome"] = PublicTextField(
+                label=_("活动总结（公开）"),
+                required=bool(self.details.outcome),
+                max_length=LONGEST_TEXT,
+                widget=forms.Textarea(attrs={"rows": 3}),
+                help_text=_("人数、时长和收支自动统计，无需填写"),
+            )
+
         for agenda_item in self.details.open_items:
             self.fields[f"result-{agenda_item.order}"] = PublicTextField(
                 label=_("议题“%(title)s”的结果（公开）") % {"title": agenda_item.title},
                 required=agenda_item.needs_result,
+                help_text=_("已表决的无需填写") if agenda_item.order in self.details.questions.motions else "",
                 max_length=LONGEST_TEXT,
                 widget=forms.Textarea(attrs={"rows": 2}),
             )
@@ -457,6 +484,8 @@ class WriteupForm(UploadsForm):
         if cleaned_data.get("minutes") and not cleaned_data.get("clock") and "clock" not in self.errors:
             self.add_error("clock", _("登记服务时长须填写开始时间。"))
 
+        if self.proceedings:
+            self.proceedings.validate()
         if not self.errors:
             self._check_headcount_covers_attendees()
         return cleaned_data
@@ -506,6 +535,8 @@ class WriteupForm(UploadsForm):
             headcount=cleaned_data["headcount"] or len(attendees),
             minutes=cleaned_data.get("minutes") or 0,
             results={order: text for order, text in results.items() if text},
+            sitting=self.proceedings.build_sitting() if self.proceedings else Sitting(),
+            outcome=cleaned_data.get("outcome", ""),
         )
 
     def _list_notes(self) -> Iterator[NoteInput]:
@@ -531,4 +562,18 @@ class WriteupForm(UploadsForm):
             notes=notes,
             agreed=self.cleaned_data["agreed"].replace("\r\n", "\n"),
             notified_on=self.cleaned_data.get("notified_on"),
+            proceedings=self.proceedings.build_proceedings() if self.proceedings else Proceedings(),
         )
+
+
+class RestoreForm(TokenForm):
+    """The choice of a deleted write-up to bring back."""
+
+    number = forms.ChoiceField(label=gettext_lazy("已删除的记录"), widget=forms.RadioSelect)
+
+    def __init__(self, *args: Any, writeups: Iterable[Writeup]) -> None:
+        super().__init__(*args)
+        threads = [writeup.thread for writeup in writeups]
+        choices = [(thread.number, f"{thread.title} · {thread.number}") for thread in threads]
+        cast("forms.ChoiceField", self.fields["number"]).choices = choices
+        self.initial["number"] = threads[0].number if threads else ""

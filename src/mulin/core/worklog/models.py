@@ -51,6 +51,9 @@ class Writeup(models.Model):
     version = models.PositiveIntegerField(default=0)
     recorded_by = models.CharField(max_length=60)
     recorded_at = models.DateTimeField()
+    proceedings = models.TextField(blank=True, default="", db_default="")  # see `proceedings.py`
+    deleted_facts = models.TextField(blank=True, default="", db_default="")  # see `deleted.py`
+    deleted_at = models.DateTimeField(null=True, blank=True)
 
     class Meta:
         constraints = [models.UniqueConstraint(fields=["thread", "order"], name="one_writeup_per_event")]

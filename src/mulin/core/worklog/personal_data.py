@@ -14,7 +14,9 @@ from mulin.core.people.models import Person
 from mulin.core.people.personal_data import PersonalDataRow
 from mulin.core.people.personal_models import PersonalModel
 from mulin.core.people.traces.scanning import filter_rows_naming, load_name_terms
+from mulin.core.worklog.deleted import forget_attendee
 from mulin.core.worklog.models import Note, Writeup
+from mulin.core.worklog.proceedings import parse_proceedings
 from mulin.core.worklog.sources import list_event_sources
 
 # Erased before the attendance, by which the write-ups are found.
@@ -22,7 +24,7 @@ WORKLOG = DataSection("worklog", gettext_lazy("工作台账中的相关记录"),
 
 
 def _list_attended_writeups(person: Person) -> QuerySet[Writeup]:
-    attended_filter = Q(pk__in=[])
+    attended_filter = Q(deleted_facts__contains=str(person.uuid))
     for source in list_event_sources():
         attended_filter |= Q(thread__in=source.list_attended(person))
     return Writeup.objects.filter(attended_filter)
@@ -51,15 +53,26 @@ class WriteupData(PersonalModel[Writeup]):
     model = Writeup
 
     def select(self, person: Person) -> QuerySet[Writeup]:
-        return filter_rows_naming(_list_attended_writeups(person), ["agreed"], person)
+        writeups = _list_attended_writeups(person)
+        naming_writeups = filter_rows_naming(writeups, ["agreed", "proceedings"], person)
+        return writeups.filter(Q(pk__in=naming_writeups) | Q(deleted_at__isnull=False))
 
     def describe(self, rows: QuerySet[Writeup], person: Person) -> Iterator[PersonalDataRow]:
         for writeup in rows.select_related("thread"):
-            lines = [line for line in writeup.agreed.splitlines() if person.name in line]
+            proceedings = parse_proceedings(writeup.proceedings)
+            all_lines = [
+                *writeup.agreed.splitlines(),
+                *(opinion.describe() for opinion in proceedings.opinions),
+                *(vote.describe() for vote in proceedings.votes),
+                *(totals.describe() for totals in proceedings.ratings),
+            ]
+            lines = [line for line in all_lines if person.name in line] or [writeup.thread.title]
             yield PersonalDataRow(writeup.recorded_at, str(WORKLOG.title), " ".join(lines), writeup.thread.number)
 
     def erase(self, rows: QuerySet[Writeup], person: Person, by: Viewer, now: datetime) -> None:
         terms = load_name_terms(person)
         for writeup in rows:
             writeup.agreed = terms.erase(writeup.agreed)
-            writeup.save(update_fields=["agreed"])
+            writeup.proceedings = terms.erase(writeup.proceedings)
+            forget_attendee(writeup, person)
+            writeup.save(update_fields=["agreed", "proceedings", "deleted_facts"])

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 from datetime import date, datetime, timedelta
 from difflib import SequenceMatcher
 from typing import Any
@@ -19,10 +20,11 @@ from mulin.core.groups.queries import list_group_memberships, may_see_member_lis
 from mulin.core.people.models import ErasedCount
 from mulin.core.people.past.erased_counts import sum_erased_counts
 from mulin.core.places.normalization import build_name_key
-from mulin.core.records.models import Attachment
+from mulin.core.records.models import Attachment, Thread
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.worklog.entry_text import WRITTEN_UP
 from mulin.core.worklog.models import Category, Note, PartyForm, Writeup
+from mulin.core.worklog.proceedings import parse_proceedings
 from mulin.core.worklog.sources import (
     PARTY_DAY,
     Event,
@@ -80,8 +82,22 @@ def get_event_or_404(key: str, viewer: Viewer) -> Event:
 
 
 def load_event_details(event: Event) -> EventDetails:
-    """Return an event's attendees and what else its own app has recorded."""
-    return get_event_source(event).load_details(event)
+    """Return an event's attendees and what else its own app has recorded, with the write-up's proceedings."""
+    details = get_event_source(event).load_details(event)
+    proceedings = event.proceedings
+    return replace(
+        details,
+        speeches=[*details.speeches, *(opinion.describe() for opinion in proceedings.opinions)],
+        votes=[*details.votes, *(vote.describe() for vote in proceedings.votes)],
+        ratings=[*details.ratings, *(totals.describe() for totals in proceedings.ratings)],
+        kind_name=proceedings.title or details.kind_name,
+    )
+
+
+def list_rating_totals(thread: Thread) -> list[str]:
+    """Return a sentence on each subject whose ratings were written up as totals."""
+    texts = Writeup.objects.filter(thread=thread).values_list("proceedings", flat=True)
+    return [totals.describe() for text in texts for totals in parse_proceedings(text).ratings]
 
 
 def list_notes(event: Event) -> list[Note]:

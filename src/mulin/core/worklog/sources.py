@@ -24,6 +24,7 @@ from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 from mulin.core.workbench.action_pages import Link
 from mulin.core.worklog.models import Category, PartyForm, Writeup
+from mulin.core.worklog.proceedings import Proceedings, Sitting, SittingQuestions, parse_proceedings
 
 PHOTO = "photo"
 SHEET = "sheet"
@@ -100,6 +101,11 @@ class Event:
         return Category(self.writeup.category if self.writeup else self.default_category)
 
     @property
+    def proceedings(self) -> Proceedings:
+        """Return the opinions, votes and ratings that the write-up keeps."""
+        return parse_proceedings(self.writeup.proceedings if self.writeup else "")
+
+    @property
     def counts_as(self) -> tuple[str, ...]:
         """Return the codes of what the event counts as in a branch's year: `PartyForm` values and `PARTY_DAY`."""
         codes = tuple(self.writeup.counts_as.split()) if self.writeup else self.default_counts_as
@@ -167,6 +173,10 @@ class EventDetails:
     results: Sequence[str] = ()
     ratings: Sequence[str] = ()
     open_items: Sequence[OpenItem] = ()
+    votes: Sequence[str] = ()
+    kind_name: str = ""  # of a meeting, such as 居民听证会
+    questions: SittingQuestions = field(default_factory=SittingQuestions)
+    outcome: str | None = None  # an announced activity's public summary, once it can be written
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -183,6 +193,9 @@ class EventFacts:
     headcount: int = 0
     minutes: int = 0
     results: Mapping[int, str] = field(default_factory=dict)
+    meeting_kind: str = ""
+    sitting: Sitting = field(default_factory=Sitting)
+    outcome: str = ""
 
 
 @dataclass(frozen=True, kw_only=True)

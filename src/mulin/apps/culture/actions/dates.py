@@ -25,6 +25,7 @@ from mulin.apps.culture.actions.locking import (
 )
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries.activities import build_occasions_filter
+from mulin.apps.culture.queries.sign_up_lists import compute_sign_up_totals
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
@@ -291,13 +292,28 @@ def _notify_removed_helpers(
     locked.notify_people((helper.person, reference, text) for helper in removed_helpers)
 
 
+def _require_seats_in_new_room(activity: Activity, occasion: Occasion, plan: OccasionPlan) -> None:
+    """Refuse a room too small for those who signed up; a set number of places is checked with the plan."""
+    room = plan.room
+    if activity.places or room is None or not room.capacity or room.pk == occasion.room_id:
+        return
+
+    placed_count = compute_sign_up_totals(activity).placed
+    details = {"room": room.title, "seats": room.capacity, "n": placed_count}
+    require(
+        placed_count <= room.capacity, _("%(room)s只能容纳 %(seats)s 人，已有 %(n)s 人报名，请更换场地。") % details
+    )
+
+
 def reschedule_activity_occasion(
     *, number: str, order: int, to: OccasionPlan, why: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
     """Change the time, place or number of helpers of an activity's date; a cancelled date is reinstated."""
     with activity_transaction(number, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
-            _apply_occasion_move(locked, locked.get_occasion(order), to, why)
+            occasion = locked.get_occasion(order)
+            _require_seats_in_new_room(locked.activity, occasion, to)
+            _apply_occasion_move(locked, occasion, to, why)
             _update_activity_state(locked)
 
 

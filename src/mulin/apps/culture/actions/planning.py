@@ -249,6 +249,11 @@ def update_activity(
         locked.writer.add_entry(activity.thread, "activity_described", {"hoped": activity.hoped})
 
 
+def has_dates_ahead(activity: Activity, now: datetime) -> bool:
+    """Return whether a date of an activity or of its parts is neither over nor cancelled."""
+    return Occasion.objects.filter(build_occasions_filter(activity), cancelled=False, ends_at__gt=now).exists()
+
+
 def report_activity_outcome(*, number: str, outcome: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Store the written outcome of a finished activity; the figures shown beside it are computed."""
     with activity_transaction(number, by=by, now=now, key=key) as locked:
@@ -256,8 +261,7 @@ def report_activity_outcome(*, number: str, outcome: str, by: Viewer, now: datet
             return
 
         activity = locked.activity
-        upcoming_occasions = Occasion.objects.filter(build_occasions_filter(activity), cancelled=False, ends_at__gt=now)
-        require(not upcoming_occasions.exists(), _("还有场次未结束，请在全部结束后填写。"))
+        require(not has_dates_ahead(activity, now), _("还有场次未结束，请在全部结束后填写。"))
 
         activity.outcome = clean_long_text(outcome, MAX_TEXT_LENGTH)
         require(activity.outcome, _("请填写内容。"))

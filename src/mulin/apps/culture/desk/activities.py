@@ -227,6 +227,20 @@ def create_activity(request: Request) -> HttpResponse:
     )
 
 
+def _find_summary_link(desk: ActivityDesk) -> Link | None:
+    """Return the link to the write-up of a finished activity's last date, which also takes its summary.
+
+    There is none for a resident who leads the activity and has no work log, or if every date was cancelled.
+    """
+    activity = desk.file.row
+    orders = [slot.row.order for slot in desk.file.slots if slot.activity == activity and not slot.row.cancelled]
+    if desk.file.open or not orders or not desk.request.viewer.can(RUN_PERMISSION, activity.place_path):
+        return None
+
+    url = reverse("worklog:event", args=[activity.number, orders[-1]], query={"do": "edit"})
+    return Link(_("填写活动总结"), url, "file-text", _("经费和总结"))
+
+
 def _build_activity_actions(desk: ActivityDesk, slots_awaiting_roll: list[ProgrammeSlot]) -> dict[str, Action]:
     details = desk.file
     activity = details.row
@@ -310,6 +324,7 @@ def _build_activity_actions(desk: ActivityDesk, slots_awaiting_roll: list[Progra
             forms.OutcomeForm,
             planning.report_activity_outcome,
             offered=not details.open,
+            in_menu=_find_summary_link(desk) is None,
             note=_("总结将公开，请勿填写居民姓名。"),
             button=_("保存"),
             icon="file-text",
@@ -364,7 +379,7 @@ def _suggest_next_activity_step(
     attendance_count = details.outcome.came
     has_written_report = bool(activity.outcome)
     if not details.open and attendance_count and not has_written_report:
-        return _("活动已结束，请填写总结。"), "report"
+        return _("活动已结束，请填写总结。"), _find_summary_link(desk) or "report"
     return "", "certify"  # offered only for a finished course, so other activities get no button
 
 
@@ -415,6 +430,8 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
         links.append(Link(_("打印分工表"), desk.build_page_url("paper", "tasks"), "printer", print_group))
     if details.outcome.came:
         links.append(Link(_("打印活动账目"), desk.build_page_url("notice", "account"), "printer", print_group))
+    if summary_link := _find_summary_link(desk):
+        links.append(summary_link)
     links.append(Link(_("预览公开页面"), desk.build_page_url("activity"), "eye", print_group))
 
     record = Record(

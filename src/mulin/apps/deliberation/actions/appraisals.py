@@ -7,7 +7,7 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.actions.room_transaction import room_transaction
+from mulin.apps.deliberation.actions.room_transaction import RoomTransaction, room_transaction
 from mulin.apps.deliberation.models import Appraisal, Duty
 from mulin.core.access.queries import list_employing_units, list_login_actor_references
 from mulin.core.access.second_person import require_second_person
@@ -16,6 +16,7 @@ from mulin.core.events import CommitmentAppraised, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import Attendance
 from mulin.core.meetings.queries.name_matching import list_logins_named_like_attendee
+from mulin.core.people.models import Person
 from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 
@@ -46,6 +47,28 @@ def _require_impartial_appraisal(duty: Duty, seat: Attendance, by: Viewer) -> No
     appraiser_logins = list_login_actor_references(people) | list_logins_named_like_attendee(seat)
     if reporters & appraiser_logins:
         raise Refusal(message)
+
+
+def _publish_appraisal(room: RoomTransaction, appraisal: Appraisal, person: Person | None) -> None:
+    """Let the voice app refuse a recorder who answered the matter, and count the rating of a `person` who raised it."""
+    if not appraisal.number:
+        return
+
+    by = room.writer.by
+    publish_event(
+        CommitmentAppraised(
+            meeting=room.thread.number,
+            number=appraisal.number,
+            person=str(person.uuid) if person else "",
+            heard=appraisal.heard,
+            solved=appraisal.solved,
+            satisfied=appraisal.satisfied,
+            by=by.ref,
+            groups=tuple(sorted(by.groups)),
+            at=room.writer.now,
+            logins=tuple(sorted(list_logins_named_like_attendee(appraisal.seat))),
+        )
+    )
 
 
 def record_duty_appraisal(
@@ -89,26 +112,22 @@ def record_duty_appraisal(
             },
         )
         # The seat is read from the row just written; a refusal here rolls the entry back.
-        appraiser_seat = room.get_row(Appraisal, room.act).seat
-        _require_impartial_appraisal(appraised_duty, appraiser_seat, by)
+        appraisal = room.get_row(Appraisal, room.act)
+        _require_impartial_appraisal(appraised_duty, appraisal.seat, by)
+        _publish_appraisal(room, appraisal, appraisal.seat.person)
+        return appraisal
 
-        # The voice app handles this event. If the appraiser is one of the residents who raised the matter, it may
-        # also count the rating as their evaluation of the matter.
-        if matter_number:
-            person_uuid = str(appraiser_seat.person.uuid) if appraiser_seat.person else ""
-            publish_event(
-                CommitmentAppraised(
-                    meeting=number,
-                    number=matter_number,
-                    person=person_uuid,
-                    heard=heard,
-                    solved=solved,
-                    satisfied=satisfied,
-                    by=by.ref,
-                    groups=tuple(sorted(by.groups)),
-                    at=now,
-                    logins=tuple(sorted(list_logins_named_like_attendee(appraiser_seat))),
-                )
-            )
 
-        return room.get_row(Appraisal, room.act)
+def correct_duty_appraisal(
+    *, number: str, appraisal: UUID, heard: bool, solved: bool, satisfied: int, by: Viewer, now: datetime
+) -> None:
+    """Correct a mistyped appraisal, or remove it with the grade 0. A requester's verdict on her matter is untouched."""
+    with room_transaction(number, by=by, now=now) as room:
+        mistyped = room.meeting_transaction.meeting.appraisals.filter(uuid=appraisal).first()
+        if mistyped is None:
+            raise Refusal(_("该评议记录不存在。"))
+
+        _require_impartial_appraisal(Duty.objects.get(uuid=mistyped.duty), mistyped.seat, by)
+        _publish_appraisal(room, mistyped, person=None)
+        payload = {"appraisal": str(appraisal), "heard": heard, "solved": solved, "satisfied": satisfied}
+        room.apply_entry("appraisal_corrected", payload)

@@ -17,6 +17,8 @@ from mulin.apps.deliberation.models import Opinion
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.records.act_days import build_day_fact
+from mulin.core.records.models import Sealed
+from mulin.core.records.sealed_texts import redact_sealed_texts
 from mulin.core.refusals import Refusal
 
 
@@ -58,15 +60,26 @@ def answer_opinion(
     act: UUID | None = None,
     at: datetime | None = None,
     on: date | None = None,
+    corrects: bool = False,
 ) -> Opinion:
     """Record whether an opinion is adopted, partly adopted or refused, and why.
 
-    Every opinion must be answered before the resolution is posted.
+    Every opinion must be answered before the resolution is posted. With `corrects`, an answer replaces the last.
     """
     clean_reason = clean_long_text(reason, LONGEST_GIST)
     with room_transaction(number, by=by, now=now, act=act, at=at) as room:
         if not room.is_replay:
             payload = {"opinion": str(opinion), "answer": answer, "reason": clean_reason}
-            room.apply_entry("opinion_answered", payload | build_day_fact(on, room.at))
+            verb = "opinion_answer_corrected" if corrects else "opinion_answered"
+            room.apply_entry(verb, payload | build_day_fact(on, room.at))
             notifying.notify_opinion_answered(Opinion.objects.get(uuid=opinion), now)
         return Opinion.objects.get(uuid=opinion)
+
+
+def strike_opinion(*, number: str, opinion: UUID, by: Viewer, now: datetime) -> None:
+    """Strike out an opinion that was recorded wrongly. Its words are erased, as no speaker could ask for that later."""
+    with room_transaction(number, by=by, now=now) as room:
+        opinions_before = room.state.opinions
+        room.apply_entry("opinion_struck", {"opinion": str(opinion)})
+        words = Sealed.objects.get(uuid=opinions_before[str(opinion)].text)
+        redact_sealed_texts([(room.thread, words)], by=by, now=now)

@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.actions import motions, resolutions
 from mulin.apps.deliberation.models import Motion, Resolution
+from mulin.apps.deliberation.rules.vote_counts import get_meeting_procedure
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
@@ -43,8 +44,19 @@ class PaperVote:
     due: date | None = None
 
 
-def _read_meeting_state(action_kwargs: dict[str, Any]) -> rules.MeetingState:
-    """Return the meeting's current state from inside `record_paper_vote`'s batch of actions.
+@dataclass(frozen=True)
+class PaperMotion:
+    """A motion with its count, as the tally sheet has it; `mover` and `seconder` are seats."""
+
+    item: int
+    text: str
+    mover: UUID
+    seconder: UUID
+    count: rules.ChannelCount
+
+
+def read_meeting_state(action_kwargs: dict[str, Any]) -> rules.MeetingState:
+    """Return the meeting's current state from inside a batch of actions.
 
     A batch's `state` is the state at the moment the batch was opened, and later actions do not update it. A nested
     batch is opened now, so its `state` includes those actions.
@@ -60,12 +72,14 @@ def _sign_in_attendees(vote: PaperVote, at: datetime, action_kwargs: dict[str, A
             raise seat_or_refusal
 
 
-def _enter_paper_vote_steps(vote: PaperVote, text: str, at: datetime, action_kwargs: dict[str, Any]) -> Motion:
+def _enter_paper_vote_steps(
+    vote: PaperVote, text: str, at: datetime, action_kwargs: dict[str, Any]
+) -> Resolution | None:
     """Sign the attendees in, then propose, second and count the motion as the paper records report it."""
     _sign_in_attendees(vote, at, action_kwargs)
 
     # The paper names people by their line on the meeting's list (`seat.listed`); the actions want their seats.
-    state = _read_meeting_state(action_kwargs)
+    state = read_meeting_state(action_kwargs)
     seats_by_line = {UUID(seat.listed): UUID(seat_id) for seat_id, seat in state.sitting_seats.items() if seat.listed}
     named_lines = {vote.mover, vote.seconder}
     if vote.aside:
@@ -77,10 +91,14 @@ def _enter_paper_vote_steps(vote: PaperVote, text: str, at: datetime, action_kwa
     if vote.aside:
         meetings.record_attendee_recusal(seat=seats_by_line[vote.aside], order=vote.item, at=at, **action_kwargs)
 
-    proposed = motions.propose_motion(
-        item=vote.item, text=text, mover=seats_by_line[vote.mover], at=at, **action_kwargs
-    )
-    motions.second_motion(motion=proposed.uuid, seat=seats_by_line[vote.seconder], at=at, **action_kwargs)
+    motion = PaperMotion(vote.item, text, seats_by_line[vote.mover], seats_by_line[vote.seconder], vote.count)
+    return decide_paper_motion(motion, at, action_kwargs)
+
+
+def decide_paper_motion(vote: PaperMotion, at: datetime, action_kwargs: dict[str, Any]) -> Resolution | None:
+    """Move, second and count a motion at an open meeting, and settle its item; return any resolution that it made."""
+    proposed = motions.propose_motion(item=vote.item, text=vote.text, mover=vote.mover, at=at, **action_kwargs)
+    motions.second_motion(motion=proposed.uuid, seat=vote.seconder, at=at, **action_kwargs)
     motions.close_debate(motion=proposed.uuid, at=at, **action_kwargs)
     motion = motions.record_vote_count(motion=proposed.uuid, counts=[vote.count], at=at, **action_kwargs)
 
@@ -88,7 +106,15 @@ def _enter_paper_vote_steps(vote: PaperVote, text: str, at: datetime, action_kwa
     votes_cast = vote.count.returned
     message = _("到会人员中有 %(present)s 人有表决权，但票数合计为 %(votes)s 票，请核对。到会但未表决的人请计为弃权。")
     require(voters_present == votes_cast, message % {"present": voters_present, "votes": votes_cast})
-    return motion
+
+    passed = motion.state == Motion.State.PASSED
+    verdict = "通过" if passed else "未通过"
+    meetings.record_agenda_item_result(order=vote.item, text=f"{verdict}：{vote.text}", at=at, **action_kwargs)
+
+    state = read_meeting_state(action_kwargs)
+    if not passed or is_vote_only_a_proposal(get_meeting_procedure(state), state.items[vote.item]):
+        return None
+    return resolutions.create_resolution(motion=motion.uuid, **action_kwargs)
 
 
 def _describe_duty(vote: PaperVote, draft: Any, matter_number: str, posting_end: date) -> dict[str, Any]:
@@ -134,20 +160,13 @@ def record_paper_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime
 
         # The vote is dated to the last recorded moment of the sitting, not to when the paper is typed in.
         at = state.latest_known_time or now
-        motion = _enter_paper_vote_steps(vote, text, at, action_kwargs)
-        passed = motion.state == Motion.State.PASSED
-        verdict = "通过" if passed else "未通过"
-        meetings.record_agenda_item_result(order=vote.item, text=f"{verdict}：{text}", at=at, **action_kwargs)
-
-        resolution = None
-        if passed and not is_vote_only_a_proposal(state.procedure, item):
-            resolution = resolutions.create_resolution(motion=motion.uuid, **action_kwargs)
+        resolution = _enter_paper_vote_steps(vote, text, at, action_kwargs)
         if resolution and vote.owner:
             posting_end = compute_resolution_posting_end(state.procedure, now)
             duty = _describe_duty(vote, draft, item.about, posting_end)
             resolutions.add_resolution_duty(number=resolution.thread.number, owner=vote.owner, by=by, now=now, **duty)
 
-        if not _read_meeting_state(action_kwargs).unsettled:
+        if not read_meeting_state(action_kwargs).unsettled:
             meetings.close_meeting(at=at, **action_kwargs)
 
         resolution_number = resolution.thread.number if resolution else ""

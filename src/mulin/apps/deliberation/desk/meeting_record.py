@@ -42,6 +42,7 @@ from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
 from mulin.core.meetings.views.record import MeetingNextStep, MeetingRecordExtension, build_meeting_subject
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, serve_action
+from mulin.core.worklog.queries import list_rating_totals
 
 # A subject usually passes through three meetings: it is discussed at a talk or a hearing, decided at a council, and
 # the outcome is rated at an appraisal.
@@ -56,6 +57,9 @@ HEADINGS: dict[str, Heading] = {
     "count_corrected": ("", "pencil-line"),
     "motion_reopened": (pgettext_lazy("history", "重新审议动议"), "rotate-ccw"),
     "opinion_answered": ("", "send"),
+    "opinion_answer_corrected": ("", "pencil-line"),
+    "opinion_struck": ("", "undo-2"),
+    "appraisal_corrected": ("", "pencil-line"),
     "remark_noted": (gettext_lazy("会上登记诉求"), "inbox"),
 }
 
@@ -280,7 +284,8 @@ def build_meeting_page_additions(request: Request, meeting: Meeting) -> MeetingR
         next_step = MeetingNextStep("vote", _("会后按签到表和计票单登记表决结果，也可以进入会场实时记录。"), first=True)
 
     ratings = build_ratings_action(meeting, follow_up.state, request.viewer, follow_up.now)
-    if ratings.offered and follow_up.is_over and not follow_up.record.room_state.appraisals:
+    lacks_ratings = ratings.offered and follow_up.is_over and not follow_up.record.room_state.appraisals
+    if lacks_ratings and not list_rating_totals(meeting.thread):
         next_step = MeetingNextStep("ratings", _("按评议票登记每人的评议意见。"))
 
     later_actions = _build_post_meeting_actions(follow_up, request.viewer) if follow_up.is_over else {}

@@ -46,7 +46,7 @@ def _build_opinion_answer_action(request: Request, meeting: Meeting, rows: list[
         _("答复意见"),
         save_answer,
         OpinionAnswerForm,
-        note=_("处理结果和理由会立即公开，不能修改。保存后接着答复下一条。"),
+        note=_("处理结果和理由会立即公开。保存后接着答复下一条。"),
         success=_("答复已公开。"),
         button=_("保存并公开"),
     )

@@ -12,7 +12,7 @@ from django import forms
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.deliberation.actions.appraisals import record_duty_appraisal
+from mulin.apps.deliberation.actions.appraisals import correct_duty_appraisal, record_duty_appraisal
 from mulin.apps.deliberation.models import Appraisal, Duty, Resolution
 from mulin.apps.deliberation.queries.duties import was_duty_done_at
 from mulin.apps.deliberation.rules.opinions import CAPACITIES_BARRED_FROM_APPRAISAL
@@ -35,12 +35,13 @@ GRADES = (
 
 @dataclass(frozen=True)
 class OpenRating:
-    """One attendee's rating of one duty, which is not recorded yet."""
+    """One attendee's rating of one duty, which can still be recorded or corrected."""
 
     item: int
     duty: Duty
     seat: Attendance
     at: datetime
+    stored: Appraisal | None
 
     @property
     def key(self) -> str:
@@ -49,7 +50,7 @@ class OpenRating:
 
 
 def _list_open_ratings(meeting: Meeting, state: rules.MeetingState) -> list[OpenRating]:
-    """Return a rating for each attendee and duty that has none yet, from the opening until minutes are posted.
+    """Return a rating for each attendee and duty; once the minutes are posted, only those that were recorded.
 
     A duty is a task that a resolution gave to a unit. `Duty.number` and an agenda item's `about` both hold the
     register number of a matter, which is how the duties that an item appraises are found.
@@ -58,21 +59,22 @@ def _list_open_ratings(meeting: Meeting, state: rules.MeetingState) -> list[Open
         item.about: order for order, item in state.items.items() if item.about and item.purpose == "evaluate"
     }
     begun_at = state.opened_at
-    if not orders_by_matter or begun_at is None or state.minutes:
+    if not orders_by_matter or begun_at is None or state.confirmed_at:
         return []
 
     duties = Duty.objects.filter(number__in=orders_by_matter).exclude(resolution__state=Resolution.State.REVOKED)
     seats = meeting.attendance.filter(uuid__in=state.attendees).exclude(capacity__in=CAPACITIES_BARRED_FROM_APPRAISAL)
-    recorded_pairs = set(Appraisal.objects.filter(meeting=meeting).values_list("duty", "seat"))
+    appraisals = {(appraisal.duty, appraisal.seat_id): appraisal for appraisal in meeting.appraisals.all()}
 
     ratings = []
     for duty in duties.select_related("owner").order_by("pk"):
         for seat in seats.order_by("pk"):
-            if (duty.uuid, seat.pk) not in recorded_pairs:
+            stored = appraisals.get((duty.uuid, seat.pk))
+            if stored or not state.minutes:
                 # Ratings are typed in from paper later, but the rules accept one only for a time at which the meeting
                 # was sitting and the attendee was present. It is dated at the first such moment.
                 rated_at = max(begun_at, seat.came_at)
-                ratings.append(OpenRating(orders_by_matter[duty.number], duty, seat, rated_at))
+                ratings.append(OpenRating(orders_by_matter[duty.number], duty, seat, rated_at, stored))
     return ratings
 
 
@@ -93,6 +95,11 @@ class RatingsForm(forms.Form):
                 fields[f"heard-{rating.key}"] = forms.BooleanField(label=_("意见被听取"), required=False)
                 fields[f"solved-{rating.key}"] = forms.BooleanField(label=_("已解决"), required=False)
 
+            if rating.stored:
+                self.initial[f"grade-{rating.key}"] = rating.stored.satisfied
+                self.initial[f"heard-{rating.key}"] = rating.stored.heard
+                self.initial[f"solved-{rating.key}"] = rating.stored.solved
+
             self.fields.update(fields)
             self.fields_by_duty.setdefault(rating.duty, []).append([self[name] for name in fields])
 
@@ -103,37 +110,44 @@ def build_ratings_action(meeting: Meeting, state: rules.MeetingState, by: Viewer
     ratings = _list_open_ratings(meeting, state)
 
     def record_rating(rating: OpenRating, data: Mapping[str, Any]) -> None:
+        stored = rating.stored
+        arguments: dict[str, Any] = {
+            "number": number,
+            "heard": data.get(f"heard-{rating.key}", bool(stored and stored.heard)),
+            "solved": data.get(f"solved-{rating.key}", bool(stored and stored.solved)),
+            "satisfied": data[f"grade-{rating.key}"] or 0,
+            "by": by,
+            "now": now,
+        }
         with catch_refusal() as attempt:
-            record_duty_appraisal(
-                number=number,
-                item=rating.item,
-                seat=rating.seat.uuid,
-                duty=rating.duty.uuid,
-                heard=data.get(f"heard-{rating.key}", False),
-                solved=data.get(f"solved-{rating.key}", False),
-                satisfied=data[f"grade-{rating.key}"],
-                at=rating.at,
-                by=by,
-                now=now,
-            )
+            if stored is None:
+                record_duty_appraisal(
+                    item=rating.item, seat=rating.seat.uuid, duty=rating.duty.uuid, at=rating.at, **arguments
+                )
+            elif any(getattr(stored, name) != arguments[name] for name in ("heard", "solved", "satisfied")):
+                correct_duty_appraisal(appraisal=stored.uuid, **arguments)
 
         require(not attempt.refusal, _("%(line)s：%(why)s") % {"line": rating.seat.name, "why": attempt.why})
 
     def save_ratings(form: RatingsForm) -> None:
-        graded_ratings = [rating for rating in ratings if form.cleaned_data[f"grade-{rating.key}"]]
+        sent_ratings = [rating for rating in ratings if f"grade-{rating.key}" in form.data]
+        graded_ratings = [
+            rating for rating in sent_ratings if rating.stored or form.cleaned_data[f"grade-{rating.key}"]
+        ]
         require(graded_ratings, _("请至少登记一人的评议意见。"))
         with batch_meeting_actions(number, by=by, now=now):
             for rating in graded_ratings:
                 record_rating(rating, form.cleaned_data)
 
     return Action(
-        _("登记评议结果"),
+        _("更正评议结果") if ratings and all(rating.stored for rating in ratings) else _("登记评议结果"),
         save_ratings,
         partial(RatingsForm, ratings=ratings),
         offered=bool(ratings),
-        note=_("只公开人数，不公开个人评议意见。保存后不能修改，请先核对。"),
+        note=_("只公开人数，不公开个人评议意见。纪要确认前可以更正；已计入事项的反映人评价不随之改变。"),
         button=_("保存"),
         icon="star",
         group=_("会后办理"),
         fields="deliberation/ratings_fields.html",
+        edits=True,
     )

@@ -198,7 +198,8 @@ def _group_speeches_by_side(room_state: Room, order: int, texts: Mapping[str, st
     return gists_by_side
 
 
-def _describe_vote_and_validity(meeting: rules.MeetingState, motion: state.Motion) -> str:
+def describe_vote_and_validity(meeting: rules.MeetingState, motion: state.Motion) -> str:
+    """Describe a motion's vote, and why it must be repeated if it must."""
     invalidity = vote_counts.find_reason_vote_is_invalid(meeting, motion)
     description = vote_counts.describe_motion_result(meeting, motion)
     if invalidity:
@@ -215,7 +216,7 @@ def _list_agenda_item_votes(meeting: rules.MeetingState, room_state: Room, order
         CountedMotion(
             text=motion.text,
             counted=motion.vote,
-            words=_describe_vote_and_validity(meeting, motion),
+            words=describe_vote_and_validity(meeting, motion),
             amends=bool(motion.amends),
             changed=motion_uuid in amended_uuids,
         )

@@ -22,6 +22,7 @@ from mulin.core.i18n.numerals import format_chinese_numeral
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Capacity
 from mulin.core.meetings.rules.time_formats import format_clock_time
+from mulin.core.worklog.queries import list_rating_totals
 
 RECORDER_EVENT_TYPES = frozenset({"signed_in", "opened", "disposed", "closed", *ROOM_EVENT_TYPES})
 
@@ -154,7 +155,7 @@ def _compose_minutes_text(record: MeetingRecord, now: datetime) -> str:
             paragraphs = (_("无发言记录。"),)
         sections.append(MinutesSection(f"{format_chinese_numeral(position)}、{topic.item.title}", paragraphs))
 
-    if ratings := list_rating_sentences(record.meeting):
+    if ratings := list_rating_sentences(record.meeting) + list_rating_totals(record.meeting.thread):
         sections.append(MinutesSection(f"{format_chinese_numeral(len(sections) + 1)}、评议情况", ratings))
 
     is_named_as_meeting = record.meeting.title.endswith(("会", "会议"))

@@ -19,7 +19,9 @@ def build_matter_origin_meetings_filter(numbers: Collection[str]) -> Q:
     # A thread that was merged into another has that one's number in `continues_in`.
     voice_numbers = Thread.objects.filter(Q(number__in=numbers) | Q(continues_in__in=numbers)).values("number")
     remark_meetings = Remark.objects.filter(number__in=voice_numbers).values("meeting")
-    writeup_threads = Note.objects.filter(report_number__in=voice_numbers).values("writeup__thread")
+    writeup_threads = Note.objects.filter(report_number__in=voice_numbers, writeup__deleted_at=None).values(
+        "writeup__thread"
+    )
     return Q(pk__in=remark_meetings) | Q(thread__in=writeup_threads)
 
 

@@ -51,6 +51,24 @@ def apply_opinion_answered(room: Room, _meeting: MeetingState, entry: MeetingEnt
     return replace(room, opinions={**room.opinions, payload["opinion"]: answered_opinion})
 
 
+def apply_opinion_answer_corrected(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
+    """Replace an opinion's answer, until the minutes are confirmed."""
+    opinion_id = entry.payload["opinion"]
+    require(opinion_id in room.opinions, _("该意见不存在。"))
+    require(meeting.confirmed_at is None, _("纪要已确认，不能修改，可以补充说明。"))
+
+    opinions = {**room.opinions, opinion_id: replace(room.opinions[opinion_id], answer="")}
+    return apply_opinion_answered(replace(room, opinions=opinions), meeting, entry)
+
+
+def apply_opinion_struck(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
+    """Remove an opinion that was recorded wrongly, until the minutes are posted."""
+    require(meeting.minutes is None, _("纪要已公布，意见不能再增删或修改，请在纪要中说明。"))
+    opinions = dict(room.opinions)
+    require(opinions.pop(entry.payload["opinion"], None), _("该意见不存在。"))
+    return replace(room, opinions=opinions)
+
+
 def apply_appraisal_given(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
     """Add an attendee's appraisal of a duty; units, office holders and workers may not appraise."""
     payload = entry.payload
@@ -78,3 +96,20 @@ def apply_appraisal_given(room: Room, meeting: MeetingState, entry: MeetingEntry
         at=at,
     )
     return replace(room, appraisals={**room.appraisals, payload["act"]: appraisal})
+
+
+def apply_appraisal_corrected(room: Room, meeting: MeetingState, entry: MeetingEntry) -> Room:
+    """Replace a mistyped appraisal, or remove it with the grade 0, until the minutes are confirmed."""
+    payload = entry.payload
+    appraisal_id = payload["appraisal"]
+    require(meeting.confirmed_at is None, _("纪要已确认，不能修改，可以补充说明。"))
+    require(appraisal_id in room.appraisals, _("该评议记录不存在。"))
+    require(0 <= payload["satisfied"] <= 5, _("满意度请选择 1 至 5。"))
+
+    appraisals = dict(room.appraisals)
+    mistyped = appraisals.pop(appraisal_id)
+    if payload["satisfied"]:
+        appraisals[appraisal_id] = replace(
+            mistyped, heard=payload["heard"], solved=payload["solved"], satisfied=payload["satisfied"]
+        )
+    return replace(room, appraisals=appraisals)

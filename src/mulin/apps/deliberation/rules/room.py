@@ -77,6 +77,9 @@ _TRANSITIONS: dict[str, Callable[[Room, MeetingState, MeetingEntry], Room]] = {
     "opinion_given": opinions.apply_opinion_given,
     "opinion_answered": opinions.apply_opinion_answered,
     "appraised": opinions.apply_appraisal_given,
+    "opinion_answer_corrected": opinions.apply_opinion_answer_corrected,
+    "opinion_struck": opinions.apply_opinion_struck,
+    "appraisal_corrected": opinions.apply_appraisal_corrected,
     "remark_noted": _apply_attendee_remark_recorded,
     "series_joined": _apply_meeting_joined_series,
 }
@@ -85,7 +88,16 @@ ROOM_EVENT_TYPES = frozenset(_TRANSITIONS)
 LATE_EVENT_TYPES = frozenset({"speech_asked", "spoken", "opinion_given", "remark_noted", "appraised"})
 # These do not need the meeting to be in session.
 _ANY_TIME_EVENT_TYPES = frozenset(
-    {"opinion_answered", "series_joined", "count_corrected", "motion_reopened", "queue_cleared"}
+    {
+        "opinion_answered",
+        "opinion_answer_corrected",
+        "opinion_struck",
+        "appraisal_corrected",
+        "series_joined",
+        "count_corrected",
+        "motion_reopened",
+        "queue_cleared",
+    }
 )
 
 

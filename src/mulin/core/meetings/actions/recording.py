@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 
 from django.utils.translation import gettext as _
@@ -19,7 +19,9 @@ from mulin.core.meetings.actions.deadlines import compute_minutes_deadline
 from mulin.core.meetings.actions.scheduling import create_meeting_with_thread
 from mulin.core.meetings.actions.seating import SignInLine
 from mulin.core.meetings.actions.transition import MeetingTransaction, batch_meeting_actions, meeting_transaction
-from mulin.core.meetings.models import ERASED_NAME, Attendance, Capacity, Meeting
+from mulin.core.meetings.models import ERASED_NAME, Capacity, Meeting
+from mulin.core.meetings.rules import NO_PROCEDURE, MeetingState
+from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
@@ -78,45 +80,74 @@ def _apply_recorded_facts(locked: MeetingTransaction, past_meeting: PastMeeting)
         publish_event(MeetingHeld(number, meeting.place_path, locked.writer.now))
 
 
-def _build_sign_in_lines(meeting: Meeting, past: PastMeeting, attendees: Sequence[Person | str]) -> list[SignInLine]:
-    """Return each attendee's sign-in line, in the capacity on the roll, else as a branch member or a resident.
+def map_expected_attendees(meeting: Meeting) -> dict[Person | str, SignInLine]:
+    """Return those on a meeting's roll and its invitees, each with the line that signs them in as such."""
+    lines: dict[Person | str, SignInLine] = {}
+    for listed in meeting.roll.exclude(name=ERASED_NAME).select_related("person").order_by("pk"):
+        lines[listed.person or listed.name] = SignInLine(listed=listed.uuid)
 
-    Every line has `another=True`, so that nobody is taken for a namesake who is already signed in.
-    """
-    listed_ids = set(meeting.roll.values_list("person", flat=True))
+    for invitation in meeting.invitations.select_related("office__person", "unit").order_by("pk"):
+        if office := invitation.office:
+            holder = office.person or office.holder_name
+            lines[holder] = replace(lines.get(holder, SignInLine()), office=office, capacity=Capacity.OFFICE)
+        elif invitation.unit:
+            lines[invitation.unit.name] = SignInLine(unit=invitation.unit, name=invitation.unit.name)
+    return lines
+
+
+def get_capacity_without_roll(state: MeetingState) -> str:
+    """Return the capacity of those named at a binding meeting that knows only the number of its members, or ""."""
+    procedure = state.procedure or NO_PROCEDURE
+    if state.roll or not procedure.is_binding:
+        return ""
+
+    capacities = ELIGIBLE[procedure.eligible] - {Capacity.COMMITTEE}
+    return Capacity.RESIDENT if Capacity.RESIDENT in capacities else min(capacities, default="")
+
+
+def _build_sign_in_lines(
+    locked: MeetingTransaction, past: PastMeeting, attendees: Sequence[Person | str]
+) -> list[SignInLine]:
+    """Return each attendee's sign-in line: as listed or invited, else as a branch member or a resident."""
+    expected_lines = map_expected_attendees(locked.meeting)
+    default_capacity = get_capacity_without_roll(locked.state)
     member_ids = set()
-    if past.convenor and past.convenor.kind == GroupKind.BRANCH:
+    if past.convenor and past.convenor.kind == GroupKind.BRANCH and not default_capacity:
         memberships = filter_memberships_on(past.convenor.memberships.all(), to_local_date(past.starts_at))
         member_ids = set(memberships.values_list("person", flat=True))
 
     lines = []
     for attendee in attendees:
-        if isinstance(attendee, str):
-            lines.append(SignInLine(name=attendee, another=True, at=past.starts_at))
+        if attendee in expected_lines:
+            line = expected_lines[attendee]
+        elif isinstance(attendee, str):
+            line = SignInLine(name=attendee, capacity=default_capacity)
         else:
-            is_unlisted_member = attendee.pk in member_ids and attendee.pk not in listed_ids
-            # An empty capacity leaves the choice to the sign-in: the capacity on the roll, or else "resident".
-            capacity = Capacity.PARTY if is_unlisted_member else ""
-            lines.append(SignInLine(person=attendee, capacity=capacity, another=True, at=past.starts_at))
+            line = SignInLine(
+                person=attendee, capacity=Capacity.PARTY if attendee.pk in member_ids else default_capacity
+            )
+        # With `another`, nobody is taken for a namesake who is already signed in.
+        lines.append(replace(line, another=True, at=past.starts_at))
     return lines
 
 
-def _replace_attendance(meeting: Meeting, past: PastMeeting, by: Viewer, now: datetime) -> None:
-    number = meeting.thread.number
-    seats = Attendance.objects.filter(meeting=meeting).exclude(name=ERASED_NAME).select_related("person")
+def replace_attendance(*, number: str, past: PastMeeting, by: Viewer, now: datetime) -> None:
+    """Make the attendees of `past` those of a meeting's current sitting."""
+    with batch_meeting_actions(number, by=by, now=now) as locked:
+        seats = locked.meeting.attendance.filter(uuid__in=locked.state.sitting_seats).exclude(name=ERASED_NAME)
 
-    seated_attendees = set()
-    for seat in seats.order_by("pk"):
-        attendee = seat.person or seat.name
-        seated_attendees.add(attendee)
-        if attendee not in past.attendees:
-            remove_sign_in(number=number, seat=seat.uuid, by=by, now=now)
+        seated_attendees = set()
+        for seat in seats.select_related("person").order_by("pk"):
+            attendee = seat.person or seat.name
+            seated_attendees.add(attendee)
+            if attendee not in past.attendees:
+                remove_sign_in(number=number, seat=seat.uuid, by=by, now=now)
 
-    new_attendees = [attendee for attendee in past.attendees if attendee not in seated_attendees]
-    lines = _build_sign_in_lines(meeting, past, new_attendees)
-    for outcome in record_sign_in_sheet(number=number, lines=lines, by=by, now=now):
-        if isinstance(outcome, Refusal):
-            raise outcome
+        new_attendees = [attendee for attendee in past.attendees if attendee not in seated_attendees]
+        lines = _build_sign_in_lines(locked, past, new_attendees)
+        for outcome in record_sign_in_sheet(number=number, lines=lines, by=by, now=now):
+            if isinstance(outcome, Refusal):
+                raise outcome
 
 
 def record_past_meeting(*, past: PastMeeting, by: Viewer, now: datetime, number: str = "") -> Meeting:
@@ -135,7 +166,7 @@ def record_past_meeting(*, past: PastMeeting, by: Viewer, now: datetime, number:
         with batch_meeting_actions(number, by=by, now=now):
             with meeting_transaction(number, by=by, now=now) as locked:
                 _apply_recorded_facts(locked, past)
-            _replace_attendance(locked.meeting, past, by, now)
+            replace_attendance(number=number, past=past, by=by, now=now)
 
     return locked.meeting
 

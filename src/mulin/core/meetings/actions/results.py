@@ -72,6 +72,7 @@ def close_meeting(
     by: Viewer,
     now: datetime,
     summary: str = "",
+    unnamed: int = 0,
     at: datetime | None = None,
     act: UUID | None = None,
     key: str = "",
@@ -79,16 +80,19 @@ def close_meeting(
     """Close a meeting and carry its undecided items over to another one.
 
     `summary` states the outcome briefly. Without a procedure it serves as the minutes and is required.
+    `unnamed` attendees were only counted.
     """
     with meeting_transaction(number, by=by, now=now, key=key, act=act) as locked:
         if not locked.is_replay:
             ended_at = at or now
             publish_event(MeetingClosing(number, by.ref, now))
-            payload = {
+            payload: dict[str, object] = {
                 "summary": clean_long_text(summary),
                 "at": ended_at.isoformat(),
                 "minutes_by": compute_minutes_deadline(locked.state.procedure, ended_at),
             }
+            if unnamed:
+                payload["unnamed"] = unnamed
             locked.apply_entry("closed", payload)
             request_follow_up_meetings(locked)
             publish_event(MeetingHeld(number, locked.meeting.place_path, now))

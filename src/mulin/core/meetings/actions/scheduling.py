@@ -310,11 +310,8 @@ def call_meeting(
             **build_convening_details_payload(particulars, locked.state),
         }
 
-        reopened_invitation_uuids = []
         if _is_rescheduled(locked.state, starts_at):
-            reopened_invitation_uuids = _list_accepted_invitations(locked.state)
-        if reopened_invitation_uuids:
-            payload["ask_again"] = reopened_invitation_uuids
+            payload |= _clear_outdated_replies(locked)
 
         locked.apply_entry("called", payload)
         is_booking_changed = _book_room(meeting, payload["room"], starts_at, hours=hours, now=now)
@@ -322,8 +319,6 @@ def call_meeting(
         # Bring the roll and the invitations into line with the new call.
         eligibility.sync_ex_officio_roll(locked)
         invite_residents_committee(locked)
-        if reopened_invitation_uuids:
-            Invitation.objects.filter(meeting=meeting, uuid__in=reopened_invitation_uuids).update(answer="")
 
         _save_convenor_and_booking(meeting, new_convenor, is_booking_changed=is_booking_changed)
 
@@ -338,12 +333,16 @@ def _is_rescheduled(state: MeetingState, starts_at: datetime) -> bool:
     return state.phase is MeetingPhase.INQUORATE or (state.starts_at is not None and starts_at != state.starts_at)
 
 
-def _list_accepted_invitations(state: MeetingState) -> list[str]:
-    return sorted(
-        invitation_uuid
-        for invitation_uuid, invitation in state.invited.items()
-        if invitation.answer in ACCEPTING_ANSWERS
-    )
+def _clear_outdated_replies(locked: MeetingTransaction) -> dict[str, list[str]]:
+    """Clear the invitees' acceptances and remarks, which were about another date; return the entry's facts on it."""
+    invited = sorted(locked.state.invited.items())
+    accepted_uuids = [uuid for uuid, invitation in invited if invitation.answer in ACCEPTING_ANSWERS]
+    remarked_uuids = [uuid for uuid, invitation in invited if invitation.words]
+    Invitation.objects.filter(meeting=locked.meeting, uuid__in=accepted_uuids).update(answer="")
+    Invitation.objects.filter(meeting=locked.meeting, uuid__in=remarked_uuids).update(words=None)
+
+    facts = {"ask_again": accepted_uuids, "outdated_words": remarked_uuids}
+    return {name: uuids for name, uuids in facts.items() if uuids}
 
 
 def clean_register_number(typed_number: str) -> str:

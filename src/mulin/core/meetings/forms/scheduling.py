@@ -7,6 +7,8 @@ from typing import Any
 
 from django import forms
 from django.db.models import QuerySet
+from django.utils.choices import flatten_choices
+from django.utils.html import format_html
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
@@ -21,7 +23,7 @@ from mulin.core.meetings.rules.legal_limits import is_notice_period_statutory
 from mulin.core.places.form_mixins import PlaceChoicesMixin, describe_community_choice
 from mulin.core.places.models import Place
 
-USUAL_PROCEDURES = ("talk", "council", "appraisal", "party_talk", "party_council", "party_appraisal")
+USUAL_PROCEDURES = ("talk", "council", "hearing", "appraisal", "party_talk", "party_council", "party_appraisal")
 NO_PROCEDURE_PREFIX = "free:"  # before a kind of meeting that follows no procedure
 _KINDS_WITHOUT_PROCEDURE = (Meeting.Kind.TALK, Meeting.Kind.COUNCIL, Meeting.Kind.HEARING, Meeting.Kind.APPRAISAL)
 
@@ -34,6 +36,12 @@ def format_office_choice(office: Office) -> str:
 def _format_subarea_choice(place: Place) -> str:
     """Return a place's choice label, with the compound for a building: two may each have a building 1."""
     return place.title_with_area
+
+
+def filter_procedures_for_places(procedures: Iterable[Procedure], places: Iterable[Place]) -> list[Procedure]:
+    """Keep the procedures that one of the places can follow, except a mediation's, which begins with its case."""
+    place_kinds = {"", *(place.kind for place in places)}
+    return [procedure for procedure in procedures if procedure.held_in in place_kinds and not procedure.consent]
 
 
 def group_procedure_choices(procedures: Iterable[Procedure]) -> list[tuple[str, list[tuple[str, str]]]]:
@@ -73,9 +81,18 @@ def get_procedure_choice(meeting: Meeting) -> str:
 class ProcedureChoiceForm(TokenForm):
     """Base form for choosing a meeting's rules in its field `way`; its cleaned data has `procedure` and `kind`."""
 
-    def __init__(self, *args: Any, procedures: Iterable[Procedure], **kwargs: Any) -> None:
+    def __init__(self, *args: Any, procedures: Iterable[Procedure], shows_all: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.fields["way"].set_procedure_choices(procedures)  # type: ignore[attr-defined]
+        if not shows_all:
+            self._show_usual_procedures()
+
+    def _show_usual_procedures(self) -> None:
+        """List only the usual kinds and the chosen one, with a link to the rest; any kind is still accepted."""
+        field = self.fields["way"]
+        shown_codes = (*USUAL_PROCEDURES, self["way"].value())
+        field.widget.choices = [choice for choice in flatten_choices(field.widget.choices) if choice[0] in shown_codes]
+        self["way"].help_text = format_html('<a class="link" href="?all=1">{}</a>', gettext("显示全部会议类别"))
 
     def clean(self) -> dict[str, Any]:
         """Split the chosen value into `procedure` and `kind`."""

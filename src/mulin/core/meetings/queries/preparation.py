@@ -164,7 +164,10 @@ def _list_obstacles_to_step(state: rules.MeetingState, step: str, now: datetime)
 def _is_awaiting_write_up(state: rules.MeetingState, now: datetime) -> bool:
     if state.phase is not MeetingPhase.NOTICED or state.starts_at is None or state.kind == Meeting.Kind.MEDIATION:
         return False
-    return to_local_date(state.starts_at) < to_local_date(now) and can_record_afterwards(state)
+
+    # A binding meeting that is entered late is first led through its agenda, roll and notice.
+    is_prepared = can_record_afterwards(state) or _get_next_preparation_step(state) == "room"
+    return is_prepared and to_local_date(state.starts_at) < to_local_date(now)
 
 
 def build_meeting_progress(meeting: Meeting, *, now: datetime) -> MeetingProgress:

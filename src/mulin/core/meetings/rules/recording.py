@@ -13,12 +13,17 @@ from mulin.core.refusals import require
 
 
 def can_record_afterwards(state: MeetingState) -> bool:
-    """Return whether a meeting may be finished or corrected in one step, which a binding one never is."""
+    """Return whether a meeting may be finished or corrected by one entry, which a binding one never is."""
     if state.phase in HELD_PHASES:
         return state.is_recorded and state.minutes is None
 
     is_binding = state.procedure is not None and state.procedure.is_binding
     return state.phase is not MeetingPhase.CANCELLED and not is_binding
+
+
+def is_binding_sitting_due(state: MeetingState) -> bool:
+    """Return whether a meeting is still to be finished, and its write-up must pass the checks of its procedure."""
+    return state.phase in {MeetingPhase.NOTICED, MeetingPhase.OPEN} and not can_record_afterwards(state)
 
 
 def apply_meeting_recorded(state: MeetingState, entry: MeetingEntry) -> MeetingState:

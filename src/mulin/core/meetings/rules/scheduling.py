@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Mapping
 from dataclasses import replace
 from datetime import date, timedelta
 from typing import Any
@@ -92,7 +92,7 @@ def apply_meeting_called(state: MeetingState, entry: MeetingEntry) -> MeetingSta
         chair="" if is_next_sitting else state.chair,
         notices=() if is_rescheduled else state.notices,
         items=_mark_agenda_items_announced(state) if is_rescheduled else state.items,
-        invited=_reset_invitation_answers(state, payload.get("ask_again", ())),
+        invited=_reset_invitation_answers(state, payload),
         urgent=payload.get("urgent", ""),  # the reason for calling the meeting at short notice
         part=payload.get("part", ""),  # the path of the village group, compound or building, if only that meets
         part_name=payload.get("part_name", ""),
@@ -105,12 +105,14 @@ def apply_meeting_called(state: MeetingState, entry: MeetingEntry) -> MeetingSta
     return new_state
 
 
-def _reset_invitation_answers(state: MeetingState, invitation_uuids: Collection[str]) -> Mapping[str, InvitationState]:
-    """Clear the answers of invitees who accepted an earlier date; entries from older releases list none."""
-    return {
-        invitation_uuid: replace(invitation, answer="") if invitation_uuid in invitation_uuids else invitation
-        for invitation_uuid, invitation in state.invited.items()
-    }
+def _reset_invitation_answers(state: MeetingState, payload: Mapping[str, Any]) -> Mapping[str, InvitationState]:
+    """Clear the acceptances and remarks that were about an earlier date; entries from older releases list none."""
+    invitations = dict(state.invited)
+    for invitation_uuid in invitations.keys() & payload.get("ask_again", ()):
+        invitations[invitation_uuid] = replace(invitations[invitation_uuid], answer="")
+    for invitation_uuid in invitations.keys() & payload.get("outdated_words", ()):
+        invitations[invitation_uuid] = replace(invitations[invitation_uuid], words="")
+    return invitations
 
 
 def _mark_agenda_items_announced(state: MeetingState) -> dict[int, AgendaItemState]:

@@ -22,7 +22,6 @@ from mulin.core.meetings import pre_meeting_input, queries, rules
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.rules.material import list_items_awaiting_material
 from mulin.core.meetings.rules.procedure_text import summarize_procedure
-from mulin.core.meetings.rules.recording import can_record_afterwards
 from mulin.core.meetings.views.history import MEETING_HEADINGS, Heading, build_thread_timeline
 from mulin.core.meetings.views.listing import TITLE, build_meeting_status_cell
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
@@ -170,7 +169,7 @@ def _list_work_log_links(meeting: Meeting, state: rules.MeetingState, now: datet
     has_begun = (
         meeting.state in {Meeting.State.NOTICED, Meeting.State.OPEN} and meeting.starts_at and meeting.starts_at <= now
     )
-    if has_begun and can_record_afterwards(state):
+    if has_begun:
         return [_build_write_up_link(meeting)]
     return []
 

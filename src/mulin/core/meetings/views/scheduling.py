@@ -72,7 +72,11 @@ def add_meeting(request: Request) -> HttpResponse:
         _("新建会议"),
         create_meeting_from_form,
         lambda *form_args: NewMeetingForm(
-            *form_args, places=places, procedures=procedures, initial={"place": places.first(), "way": procedure_code}
+            *form_args,
+            places=places,
+            procedures=procedures,
+            shows_all="all" in request.GET,
+            initial={"place": places.first(), "way": procedure_code},
         ),
         note=_("会议名称会公开，请不要写居民姓名。下一步确定时间和地点。"),
         success="",
@@ -106,7 +110,7 @@ def _require_statutory_notice_period(cleaned_data: dict[str, Any], state: rules.
 
 
 def _build_schedule_form(
-    meeting: Meeting, state: rules.MeetingState, now: datetime, *form_args: Any
+    meeting: Meeting, state: rules.MeetingState, now: datetime, *form_args: Any, shows_all: bool
 ) -> CallMeetingForm:
     convenor = meeting.convenor
     if convenor is None:
@@ -136,7 +140,12 @@ def _build_schedule_form(
     # Without a path, these have the sub-district's figures. A community's own figures are applied on saving.
     procedures = queries.list_procedures_in_force(to_local_date(now))
     form = CallMeetingForm(
-        *form_args, groups=list_groups_in_meeting_area(meeting), parts=parts, procedures=procedures, initial=initial
+        *form_args,
+        groups=list_groups_in_meeting_area(meeting),
+        parts=parts,
+        procedures=procedures,
+        shows_all=shows_all,
+        initial=initial,
     )
 
     procedure = form.chosen
@@ -177,6 +186,18 @@ def _requires_notice(procedure: rules.Procedure) -> bool:
     return bool(procedure.notice_days and procedure.is_binding)
 
 
+def _warn_of_small_room(request: Request, meeting: Meeting) -> None:
+    room = meeting.facility
+    if room is None or not room.capacity:
+        return
+
+    state = queries.load_meeting_state(meeting)
+    expected_count = len(state.roll) or state.entitled
+    if expected_count > room.capacity:
+        warning = _("%(room)s只有 %(seats)s 个座位，本次会议应到 %(n)s 人，请考虑更换场地。")
+        messages.warning(request, warning % {"room": room.title, "seats": room.capacity, "n": expected_count})
+
+
 def _save_schedule(
     request: Request, meeting: Meeting, old_state: rules.MeetingState, now: datetime, form: CallMeetingForm
 ) -> None:
@@ -196,10 +217,11 @@ def _save_schedule(
     if not was_posted_in_time:
         _check_notice_period_before_saving(cleaned_data, meeting, old_state, now)
 
-    actions.call_meeting(number=number, by=request.viewer, now=now, **cleaned_data)
+    called_meeting = actions.call_meeting(number=number, by=request.viewer, now=now, **cleaned_data)
     if is_first_scheduling:
         enlist_branch_members(number=number, by=request.viewer, now=now)
 
+    _warn_of_small_room(request, called_meeting)
     success_text = _("已保存。通知可以打印张贴。")
     if late_warning := _describe_late_notice(meeting, now):
         success_text = _("已保存。如果通知还没有张贴，会议需要改期。")
@@ -228,7 +250,7 @@ def edit_meeting_schedule(request: Request, number: str) -> HttpResponse:
     action = Action(
         _("修改时间地点") if meeting.starts_at else _("安排会议"),
         lambda form: _save_schedule(request, meeting, state, now, form),
-        lambda *form_args: _build_schedule_form(meeting, state, now, *form_args),
+        lambda *form_args: _build_schedule_form(meeting, state, now, *form_args, shows_all="all" in request.GET),
         note=_("时间、地点和通知内容会立即公开，并通知相关居民。"),
         success="",
         button=_("保存并公布"),

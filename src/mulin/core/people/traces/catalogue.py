@@ -131,7 +131,7 @@ EDITABLE = {
     "voice.Posted": ("address", "email", "attributes"),
     "voice.Voice": ("address", "where", "speaker_name", "speaker_phone", "unit_warning"),
     "worklog.Note": ("text", "report_words"),
-    "worklog.Writeup": ("agreed",),
+    "worklog.Writeup": ("agreed", "proceedings", "deleted_facts"),
 }
 
 # Copies of a person's name that their own app erases, unless it gives a reason to keep the row.

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date
+from functools import partial
 
 from django.http import HttpResponse
 from django.urls import reverse
@@ -26,8 +27,8 @@ from mulin.core.workbench.action_pages import Link
 from mulin.core.workbench.columns import Cell, Column
 from mulin.core.workbench.filters import Filter
 from mulin.core.workbench.list_request import ListRequest
-from mulin.core.worklog import archive, queries
-from mulin.core.worklog.forms import list_organising_groups
+from mulin.core.worklog import actions, archive, deleted, queries
+from mulin.core.worklog.forms import RestoreForm, list_organising_groups
 from mulin.core.worklog.models import Category, PartyForm
 from mulin.core.worklog.periods import (
     MONTH,
@@ -132,6 +133,24 @@ def _build_download_action(request: Request, events: Sequence[Event], period: Pe
     )
 
 
+def _build_restore_action(request: Request) -> Action:
+    def restore_event(form: RestoreForm) -> str:
+        key = actions.restore_deleted_event(number=form.cleaned_data["number"], by=request.viewer, now=timezone.now())
+        return reverse("worklog:event", args=key.split("/"))
+
+    writeups = deleted.list_deleted_writeups(request.viewer)
+    return Action(
+        _("恢复已删除的记录"),
+        restore_event,
+        partial(RestoreForm, writeups=writeups),
+        offered=bool(writeups),
+        note=_("参加人员、内容、照片和签到表一并恢复，记录使用新的编号。"),
+        success=_("已恢复。"),
+        button=_("恢复"),
+        icon="undo-2",
+    )
+
+
 def _build_tabs(list_request: ListRequest, selected_events: Sequence[Event]) -> list[ListTab]:
     incomplete_events = _filter_lacking_files(selected_events)
     # The positional arguments of `build_url` are the parameters that it drops.
@@ -187,7 +206,9 @@ def list_work_log(request: Request) -> HttpResponse:
     selected_events = list(list_request.select_rows(events))
     tabs = _build_tabs(list_request, selected_events)
     download_action = _build_download_action(request, selected_events, period)
-    listing = replace(listing, views=tabs, actions={"download": download_action})
+    listing = replace(
+        listing, views=tabs, actions={"download": download_action, "restore": _build_restore_action(request)}
+    )
 
     period_links = []
     for name in SHOWN_PERIODS:

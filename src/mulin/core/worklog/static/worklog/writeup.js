@@ -2,6 +2,7 @@
 "use strict";
 (() => {
   const MAX_NOTES = 60; // as in core/worklog/forms.py
+  const MAX_ROWS = 60; // as in core/worklog/proceedings_fields.py
   const members = document.querySelector("[data-members]");
   const notes = document.querySelector("[data-notes]");
   const addNoteButton = notes.querySelector("[data-add-note]");
@@ -70,6 +71,28 @@
     return row.querySelector("textarea");
   }
 
+  // The last row of a section of opinions, votes or ratings comes empty from the server, and is the pattern for more.
+  function offerMoreRows(button) {
+    const rows = button.closest("details").getElementsByClassName("proceedings__row");
+    const pattern = rows[rows.length - 1].cloneNode(true);
+    let nextIndex = Number(pattern.querySelector("[name]").name.split("-").pop()) + 1;
+    button.type = "button";
+    button.disabled = nextIndex >= MAX_ROWS;
+    button.addEventListener("click", () => {
+      const row = pattern.cloneNode(true);
+      row.setAttribute("aria-label", row.getAttribute("aria-label").replace(/\d+$/, rows.length + 1));
+      for (const attribute of ["name", "id", "for"]) {
+        for (const part of row.querySelectorAll(`[${attribute}]`)) {
+          part.setAttribute(attribute, part.getAttribute(attribute).replace(/\d+/, nextIndex));
+        }
+      }
+      rows[rows.length - 1].after(row);
+      row.querySelector("[name]").focus();
+      nextIndex += 1;
+      button.disabled = nextIndex >= MAX_ROWS;
+    });
+  }
+
   function splitPastedLines(event) {
     const lines = event.clipboardData.getData("text").split(/\r?\n/).filter((line) => line.trim());
     if (event.target.value || lines.length < 2 || listNoteRows().length + lines.length > MAX_NOTES) return;
@@ -88,6 +111,7 @@
     if (box) box.focus();
   });
   notes.addEventListener("paste", splitPastedLines);
+  form.querySelectorAll("[data-add-row]").forEach(offerMoreRows);
 
   for (const part of form.querySelectorAll("[data-without-script]")) part.remove();
   form.addEventListener("change", ({ target }) => {
