@@ -8,6 +8,7 @@ on switches that on too, and switching "meetings" off switches them off.
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from datetime import UTC, date, datetime, timedelta
 
 import pytest
@@ -268,6 +269,10 @@ def test_a_hidden_task_is_not_overdue_on_the_day_it_returns(town: world.World) -
 
     switch_care(town.street, month=6, on=True)
     assert list_due() == [*promised_tasks, ("care.assess", "GH", "2026-04-01"), ("care.assess", "YX", "2026-06-01")]
+
+    # The time that a step is allowed runs from that day too.
+    records_tasks.register(replace(build_kind("care.confirm"), due=lambda day: day + timedelta(days=3)))
+    assert ("care.confirm", "YX", "2026-06-04") in list_due()
 
 
 def test_a_regular_meeting_is_not_owed_for_periods_before_the_switch() -> None:

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
+from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
@@ -15,6 +16,7 @@ from mulin.apps.care.queries.pairs import select_managed_pairs
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import list_path_prefixes
+from mulin.core.records.kept_sql import ViewerStatements, fetch_rows
 from mulin.portal.calendar import list_events_on_day
 from mulin.portal.todo.rows import TaskItem
 
@@ -40,7 +42,7 @@ def list_todays_appointments(viewer: Viewer, items: Sequence[TaskItem], now: dat
         already_listed = appointments.get((event.at, event.title))
         appointments[event.at, event.title] = event._replace(href=already_listed.href) if already_listed else event
 
-    visits = _list_visit_appointments(viewer, to_local_date(now))
+    visits = _list_visit_appointments(viewer, now)
     return sorted([*appointments.values(), *visits])
 
 
@@ -70,18 +72,26 @@ def _list_calendar_appointments(viewer: Viewer, now: datetime) -> Iterator[Appoi
                 yield Appointment(event.at, event.title, event.url, note)
 
 
-def _list_visit_appointments(viewer: Viewer, today: date) -> list[Appointment]:
-    """List today's care visits under the helper's name, so that onlookers cannot see who is visited."""
-    if not viewer.can_somewhere("care.work"):
-        return []
-
+def _select_todays_visits(viewer: Viewer, now: datetime) -> QuerySet[Visit]:
+    today = to_local_date(now)
     # A pair is a helper and the resident whom that helper visits.
-    unfinished_visits = Visit.objects.filter(
+    return Visit.objects.filter(
         pair__in=select_managed_pairs(viewer),
         starts_at__gte=start_of_day(today),
         starts_at__lt=end_of_day(today),
         state__in=[Visit.State.PLANNED, Visit.State.BEGUN],
     ).order_by("starts_at", "pk")
+
+
+def _list_visit_appointments(viewer: Viewer, now: datetime) -> list[Appointment]:
+    """List today's care visits under the helper's name, so that onlookers cannot see who is visited."""
+    if not viewer.can_somewhere("care.work"):
+        return []
+
+    if not fetch_rows(ViewerStatements(viewer, now).prepare("today's visits", _select_todays_visits)):
+        return []
+
+    unfinished_visits = _select_todays_visits(viewer, now)
     visit_values = unfinished_visits.values_list("starts_at", "pair__helper__person__name", "pair__uuid")
     visits = [
         Appointment(starts_at, _("帮扶走访"), reverse("care:pair", args=[pair_uuid]), note=helper_name)
@@ -89,7 +99,7 @@ def _list_visit_appointments(viewer: Viewer, today: date) -> list[Appointment]:
     ]
 
     if len(visits) > MAX_VISITS_LISTED:
-        return [_fold_visits(visits, today)]
+        return [_fold_visits(visits, to_local_date(now))]
     return visits
 
 

@@ -3,22 +3,25 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import date, datetime, timedelta
+from datetime import datetime, timedelta
 from functools import partial
 from typing import Any
 
 from django import forms
 from django.contrib import messages
+from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.access.absences import list_coming_absences, load_absences
 from mulin.core.access.actions.tasks import assign_tasks
+from mulin.core.access.models import Absence
 from mulin.core.access.task_assignment import list_possible_assignees, may_assign_task
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
+from mulin.core.records.kept_sql import ViewerStatements, fetch_rows
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 from mulin.portal.todo.rows import TaskItem, list_counted_tasks
@@ -98,10 +101,20 @@ def describe_new_assignments(items: Sequence[TaskItem]) -> str:
     return _("%(name)s指派给您 %(n)s 项待办。") % {"name": names, "n": len(new_items)}
 
 
-def describe_own_absences(viewer: Viewer, today: date) -> list[str]:
+def _select_own_absences(viewer: Viewer, now: datetime) -> QuerySet[Absence]:
+    today = to_local_date(now)
+    return list_coming_absences(viewer, today).filter(starts_on__lte=today + ABSENCE_NOTICE)
+
+
+def describe_own_absences(viewer: Viewer, now: datetime) -> list[str]:
     """Return a notice for each present or imminent absence in which the viewer is away or stands in."""
+    # On most days there is none, which the kept statement finds out without building the query.
+    if not fetch_rows(ViewerStatements(viewer, now).prepare("own absences", _select_own_absences)):
+        return []
+
+    today = to_local_date(now)
     notices = []
-    for absence in list_coming_absences(viewer, today).filter(starts_on__lte=today + ABSENCE_NOTICE):
+    for absence in _select_own_absences(viewer, now):
         details = {
             "first": format_short_date(absence.starts_on, today),
             "last": format_short_date(absence.ends_on, today),

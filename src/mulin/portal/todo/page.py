@@ -13,7 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.queries import voices
-from mulin.core.dates import to_local_date, to_local_time
+from mulin.core.dates import to_local_time
 from mulin.core.gate import Viewer
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.grids import build_grid_choices
@@ -91,7 +91,7 @@ def _add_details_to_rows(rows: list[TaskRow], viewer: Viewer, now: datetime) -> 
     """Add the place to the task that each row shows; a single task also gets its resident and a link to assign it."""
     single_items = [row.first for row in rows if not row.is_pile]
     add_place_and_resident_to_tasks([row.first for row in rows], viewer, now, named=single_items)
-    tables.add_progress_to_tasks([row.first for row in rows], viewer)
+    tables.add_progress_to_tasks([row.first for row in rows], viewer, now)
     for row in rows:
         item = row.first
         item.assign_url = "" if row.is_pile else assigning.build_assignment_url(item, viewer, back_url="today")
@@ -142,7 +142,7 @@ def show_todo_page(request: Request) -> HttpResponse:
         "view": view,
         "rows": [(row, _get_task_row_url(row, view, type_counts)) for row in rows],
         "new_assignments": assigning.describe_new_assignments(items),
-        "absences": assigning.describe_own_absences(viewer, to_local_date(now)) if viewer.grants else [],
+        "absences": assigning.describe_own_absences(viewer, now) if viewer.grants else [],
         "has_buttons": has_buttons,
         "rows_left": len(all_rows) - len(rows),
         "suggestions": suggestions.load_suggestions(viewer, now) if "suggestions" in request.GET else None,
@@ -157,7 +157,7 @@ def show_todo_page(request: Request) -> HttpResponse:
         "steers": viewer.can_somewhere("matter.steer"),
         "records": viewer.can_somewhere("voice.record"),
         "manages": viewer.can_somewhere("access.manage"),
-        "tables": [] if by_community else tables.list_everyday_tables(viewer),
+        "tables": [] if by_community else tables.list_everyday_tables(viewer, now),
         "stacks": voices.list_batches_with_unprinted_receipts(viewer) if may_read_voices else [],
     }
     return render(request, "todo/page.html", context)

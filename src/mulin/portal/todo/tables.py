@@ -3,22 +3,26 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from datetime import datetime
+from functools import partial
+from typing import Any
 from uuid import UUID
 
-from django.db.models import Count, Max, Q
+from django.db.models import Count, Max, Q, QuerySet
 
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
 from mulin.apps.rounds.queries.stops import COUNTED, SETTLED
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.practices.state import get_feature_switches
+from mulin.core.records.kept_sql import ViewerStatements, fetch_rows
 from mulin.portal.todo.rows import TaskItem
 
 MOST_LISTED_TABLES = 3
 _TABLE_TASK_TYPES = ("rounds.visit", "rounds.table")
 
 
-def add_progress_to_tasks(items: Sequence[TaskItem], viewer: Viewer) -> None:
+def add_progress_to_tasks(items: Sequence[TaskItem], viewer: Viewer, now: datetime) -> None:
     """Add to each task about a table how many of its rows are complete; a table of free rows has no end."""
     items_by_table = {}
     for item in items:
@@ -28,18 +32,29 @@ def add_progress_to_tasks(items: Sequence[TaskItem], viewer: Viewer) -> None:
     if not items_by_table:
         return
 
-    stops = Stop.objects.filter(COUNTED, round__uuid__in=items_by_table, person__merged_into=None)
+    uuids = tuple(sorted(items_by_table))
+    statement = ViewerStatements(viewer, now).prepare(("table progress", uuids), partial(_select_progress, uuids))
+    for uuid, done, total in fetch_rows(statement):
+        items_by_table[UUID(str(uuid))].progress = (done, total)
+
+
+def _select_progress(uuids: Sequence[UUID], viewer: Viewer, _now: datetime) -> QuerySet[Any, Any]:
+    stops = Stop.objects.filter(COUNTED, round__uuid__in=uuids, person__merged_into=None)
     stops = gate.filter_visible(stops.exclude(round__target=Round.Target.FREE), viewer, "list")
-    counts = stops.order_by().values_list("round__uuid")
-    for uuid, done, total in counts.annotate(done=Count("pk", filter=Q(outcome__in=SETTLED)), total=Count("pk")):
-        items_by_table[uuid].progress = (done, total)
+    by_table = stops.order_by().values_list("round__uuid")
+    return by_table.annotate(done=Count("pk", filter=Q(outcome__in=SETTLED)), total=Count("pk"))
 
 
-def list_everyday_tables(viewer: Viewer) -> list[tuple[UUID, str]]:
+def list_everyday_tables(viewer: Viewer, now: datetime) -> list[tuple[UUID, str]]:
     """List the uuid and title of the open tables of free rows, that with the newest row first."""
     if not (viewer.can_somewhere(ROUND_PERMISSION) and get_feature_switches().is_enabled_for("rounds:list", viewer)):
         return []
 
+    statement = ViewerStatements(viewer, now).prepare("everyday tables", _select_everyday_tables)
+    return [(UUID(str(uuid)), title) for uuid, title in fetch_rows(statement)]
+
+
+def _select_everyday_tables(viewer: Viewer, _now: datetime) -> QuerySet[Any, Any]:
     tables = gate.filter_visible(Round.objects.filter(target=Round.Target.FREE, closed_at=None), viewer, "list")
     tables = tables.alias(newest_row=Max("stops__pk", default=0)).order_by("-newest_row", "-pk")
-    return list(tables.values_list("uuid", "title")[:MOST_LISTED_TABLES])
+    return tables.values_list("uuid", "title")[:MOST_LISTED_TABLES]

@@ -1,4 +1,4 @@
-// The number beside 待办, asked for after the page is shown, and drop-down menus that close as expected.
+// The number in the staff menu, asked for after the page is shown, and drop-down menus that close as expected.
 "use strict";
 {
   const KEPT_MS = 60000, PAUSE_MS = 1500, KEY = "counts:" + document.body.dataset.draftOwner;
@@ -25,7 +25,7 @@
     if (last) remember(last.counts, 0);
   };
 
-  // 待办 has just counted its rows, so it need not ask.
+  // The to-do page has just counted its rows, so it need not ask.
   const todo = document.querySelector("[data-own-rows]");
   if (todo) remember({ desk: Number(todo.dataset.ownRows) }, Date.now());
   const known = recall();
