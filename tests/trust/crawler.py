@@ -338,10 +338,13 @@ def build_form_values(form: Form, **overrides: object) -> dict[str, object]:
         "display_name": "赵小满", "code": "GH9", "about": "", "lat": "", "lon": "", "shape": "", "name_en": "",
         "starts_at": f"{today + timedelta(days=9)}T15:00",
     }  # fmt: skip
+    is_resident_form = "hukou_address" in form.fields  # its many optional facts must agree with each other
     values: dict[str, object] = {}
     for form_field in form.fields.values():
         if form_field.kind == "file":
             values[form_field.name] = _build_upload(form, form_field.name)
+        elif is_resident_form and form_field.name not in {*plausible_texts, "column-remark", "hukou_address"}:
+            values[form_field.name] = form_field.value
         elif form_field.kind == "checkbox":
             values[form_field.name] = form_field.options[0]
         elif form_field.options:

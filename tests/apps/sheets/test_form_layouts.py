@@ -19,10 +19,13 @@ older, and 老年人 60 or older.
 from __future__ import annotations
 
 import io
+import re
 
 import openpyxl
 import pytest
 
+from mulin.core.people.models import Person
+from tests.browsing import Page
 from tests.engines.workbook.forms import draw_document, draw_sheet, draw_workbook, read_document_lines, read_sheet_lines
 
 JUNE = "说明：统计到2026年6月30日。"
@@ -257,3 +260,7 @@ def test_blanks_in_sentences_are_filled(worker):
         "年龄：80  性别：☑男 □女",
         "住址：百果街道桂花新村社区桂花新村1幢102",
     ]
+
+    records = {person.name: f"/desk/people/{person.uuid}/" for person in Person.objects.all()}
+    assert re.search(r"出具材料 \S+ 证明", Page(worker.client, records["陆阿根"]).text)
+    assert "出具材料" not in Page(worker.client, records["顾秀珍"]).text

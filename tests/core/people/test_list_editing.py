@@ -172,7 +172,7 @@ def test_an_offered_column_is_off_until_the_community_adds_it(street):
     """Mulin offers some columns ready-made, such as 文化程度 (education), each with its purpose."""
     assert "文化程度" not in open_list(street).text
 
-    page = open_list(street).follow("新增列").follow("文化程度").submit()
+    page = open_list(street).follow("新增标签").follow("文化程度").submit()
 
     assert "文化程度" in read_headings(page)
     # The public privacy notice now states the column's purpose, "helping with population and employment statistics".
@@ -182,7 +182,7 @@ def test_an_offered_column_is_off_until_the_community_adds_it(street):
 
 
 def test_a_column_that_a_worker_names_is_usable_at_once_and_shown_to_the_secretary(street):
-    page = open_list(street).follow("新增列").submit(name="车牌号", purpose="safety")
+    page = open_list(street).follow("新增标签").submit(name="车牌号", purpose="safety")
 
     code = MarkKind.objects.get().code
     save_cell(page, "贺敏", f"mark.{code}", "浙A12345")
@@ -192,7 +192,7 @@ def test_a_column_that_a_worker_names_is_usable_at_once_and_shown_to_the_secreta
 
 
 def test_a_column_about_a_refused_subject_is_refused(street):
-    refusal = open_list(street).follow("新增列").send(name="宗教信仰", purpose="service")
+    refusal = open_list(street).follow("新增标签").send(name="宗教信仰", purpose="service")
 
     assert "居民档案不得登记宗教信仰" in refusal.text
     assert not MarkKind.objects.exists()

@@ -141,7 +141,7 @@ def test_particulars_are_edited_and_a_day_against_the_number_is_asked_about(roll
 
     lu.refresh_from_db()
     assert (lu.birth_year, lu.ethnicity, lu.hukou_area) == (1947, "回族", "rural")
-    assert lu.relation == ""  # the form left it out
+    assert lu.relation == "head"  # the form left it out
 
     # An outdated form, a number in the address and a birth in the future are refused.
     response = worker.post(url, form_data | {"based_on": "an older one"})

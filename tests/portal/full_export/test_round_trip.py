@@ -276,7 +276,7 @@ def test_the_roll_comes_into_a_new_installation_with_every_fact(
     finish_import(upload(office, "places", archive, PLACES))
     facts_before = read_facts()
     preview = preview_roll(office, archive)
-    for words in ("将添加自设列“车位”（文字），每 24 个月核实一次", "5 行为来宾", "用电话联系我 已撤回"):
+    for words in ("将添加自设标签“车位”（文字），每 24 个月核实一次", "5 行为来宾", "用电话联系我 已撤回"):
         assert words in preview.text
     first_import = confirm_import(preview)
     assert read_facts() == facts

@@ -198,10 +198,11 @@ def mark_form_fill_done(fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
     fill.save(update_fields=["setup", "done_at", "rows", "title", "counted_changes", "handed_counts"])
 
     listed_people = set()
-    if opened.setup.mode in LISTS:
+    if opened.setup.mode in {*LISTS, RowMode.ONE}:
         listed_people = set(plan.listed_residents)
-    fill.listed.all().delete()
-    Listed.objects.bulk_create(Listed(fill=fill, person=person) for person in listed_people)
+    if opened.setup.mode != RowMode.ONE:  # a form for one resident may be made out again, for the next
+        fill.listed.all().delete()
+    Listed.objects.bulk_create([Listed(fill=fill, person=person) for person in listed_people], ignore_conflicts=True)
 
 
 def _confirm_all_sheets(opened: OpenForm, plan: FillPlan, other_sheets: list[PlannedSheet]) -> FormSetup:

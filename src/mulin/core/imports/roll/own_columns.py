@@ -57,7 +57,7 @@ def _may_approve(viewer: Viewer, path: str) -> bool:
 
 
 def _plan_kind(text: str, community: Place | None, by: Viewer) -> MarkKind | None:
-    """Return the unsaved kind that a cell defines, or None if the community has it; refuse what 新增列 would."""
+    """Return the unsaved kind that a cell defines, or None if the community has it; refuse what 新增标签 would."""
     listed = _parse_own_column(text)
     if community is None:
         raise Refusal(_("请填写所属社区（村）。"))
@@ -98,9 +98,11 @@ def read_own_column_rows(draft: ImportDraft, lines: Sequence[SheetRow]) -> None:
             if kind := _plan_kind(line.cells[column].text, community, draft.by):
                 kinds[kind.place_path, kind.name] = kind
         if attempt.refusal:
-            draft.add_note(_("第 %(line)s 行的自设列无法添加：%(why)s") % {"line": line.number, "why": attempt.why})
+            draft.add_note(_("第 %(line)s 行的自设标签无法添加：%(why)s") % {"line": line.number, "why": attempt.why})
 
-    message = _("将添加自设列“%(name)s”（%(type)s），每 %(months)s 个月核实一次。用途：%(purpose)s。依据：%(ground)s。")
+    message = _(
+        "将添加自设标签“%(name)s”（%(type)s），每 %(months)s 个月核实一次。用途：%(purpose)s。依据：%(ground)s。"
+    )
     for kind in kinds.values():
         draft.add_note(message % {**{name: getattr(kind, name) for name in _KEYS}, "type": kind.get_type_display()})
 

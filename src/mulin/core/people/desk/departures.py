@@ -20,7 +20,8 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import actions, journal, queries
 from mulin.core.people.changes.departures import list_departure_consequences
-from mulin.core.people.desk.editing import build_initial_address, build_initial_from_query
+from mulin.core.people.desk.adding import build_typed_address, find_queried_place
+from mulin.core.people.desk.editing import build_initial_address
 from mulin.core.people.desk.journal import report_overtaken_edit
 from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
 from mulin.core.people.former_residents import CONSENT_WORDING
@@ -247,7 +248,7 @@ def register_resident_return(request: Request, uuid: UUID) -> HttpResponse:
         report_open_reviews(request, [returned.household_id])
         return None
 
-    address = build_initial_from_query(request) or build_initial_address(person.place)
+    address = build_typed_address(find_queried_place(request)) or build_initial_address(person.place)
     initial = {**address, "based_on": actions.compute_person_version(person)}
     note = _("原邻里卡、爱心储蓄卡和往来记录继续有效。")
     action = Action(

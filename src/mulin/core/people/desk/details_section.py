@@ -1,7 +1,7 @@
 """The section of a resident's record with personal details, identity number, marks and data handovers.
 
 A `Mark` is a tag on a resident's record, and there are two sorts. A flag, such as 独居 (lives alone), just applies or
-not. A column holds a text or a telephone number, and is shown among the personal details.
+not. A column holds a text or a telephone number. Pages call both 标签.
 """
 
 from __future__ import annotations
@@ -10,8 +10,6 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any, NamedTuple
 
-from django.urls import reverse
-from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.core import gate
@@ -25,7 +23,6 @@ from mulin.core.people.queries.mark_kinds import get_resident_mark_kinds_by_code
 from mulin.core.people.queries.personal_details import describe_detail, read_recorded_details
 from mulin.core.people.queries.sensitive_reads import authorize_sensitive_read, may_see_sensitive_data
 from mulin.core.people.rules.phone import mask_phone
-from mulin.core.workbench import Link
 
 PURPOSE = gettext_noop("查看居民档案")
 HANDOVERS = 20  # the newest; the resident's data copy has all
@@ -129,23 +126,3 @@ def build_personal_details_context(person: Person, viewer: Viewer, now: datetime
             (handover.made_at, names.get(handover.made_by, ""), describe_handover(handover)) for handover in handovers
         ],
     }
-
-
-def list_personal_details_links(person: Person, context: dict[str, Any]) -> list[Link]:
-    """Return the menu links (更多操作) that edit a resident's details, identity number and tags."""
-
-    def build_action_link(label: str, name: str, icon: str, query: str = "") -> Link:
-        return Link(label, reverse(f"people:{name}", args=[person.uuid]) + query, icon, _("基本信息和标签"))
-
-    links = [build_action_link(_("编辑基本信息"), "particulars", "pencil-line")]
-    if not context.get("sees_sensitive"):
-        return links
-
-    if context["number_state"]:
-        links += [
-            build_action_link(_("更正身份证号"), "number", "key-round"),
-            build_action_link(_("删除身份证号"), "number", "trash-2", "?do=remove"),
-        ]
-    else:
-        links.append(build_action_link(_("登记身份证号"), "number", "key-round"))
-    return [*links, build_action_link(_("添加标签"), "add_mark", "plus")]

@@ -193,4 +193,7 @@ def show_door(request: Request, uuid: UUID) -> HttpResponse:
         messages.warning(request, _("该户成员已有变动，请刷新页面。"))
         return redirect(request.path)
     next_step, links = list_place_action_links(door, viewer)
+    if may_edit and not door.ended_on:
+        tenant_url = reverse("people:add", query={"at": str(door.uuid), "arrival": "moved_in", "use": "let"})
+        links.append(Link(_("登记租户"), tenant_url, "plus", frequent=True))
     return serve_record(request, record, actions, next_step=next_step, links=links)

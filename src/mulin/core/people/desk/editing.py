@@ -1,46 +1,64 @@
-"""Staff pages that add or edit a resident."""
+"""The staff page that edits a resident."""
 
 from __future__ import annotations
 
+from datetime import datetime
 from functools import partial
+from typing import Any
 from uuid import UUID
 
+from django import forms
 from django.contrib import messages
+from django.db import transaction
+from django.db.models import Q
 from django.http import HttpResponse
-from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_noop
+from django.views.decorators.cache import never_cache
 
+from mulin.core.dates import to_local_date
 from mulin.core.forms.concurrent_edits import SNAPSHOT
-from mulin.core.parsing import parse_uuid
+from mulin.core.gate import Viewer
 from mulin.core.people import actions, journal
-from mulin.core.people.actions.households import move_household_members, request_record_handover
-from mulin.core.people.actions.personal_details import update_personal_details
-from mulin.core.people.changes.households import create_household, list_households_at_door
+from mulin.core.people.actions.households import move_household_members
+from mulin.core.people.actions.marks import add_resident_mark
+from mulin.core.people.actions.personal_details import (
+    Disagreement,
+    compute_personal_details_version,
+    update_personal_details,
+)
+from mulin.core.people.actions.registration import EDITED
+from mulin.core.people.desk.identity_numbers import save_typed_number
 from mulin.core.people.desk.journal import report_overtaken_edit
 from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
-from mulin.core.people.forms import disambiguation
+from mulin.core.people.facts import list_detail_columns, list_detail_facts
 from mulin.core.people.forms.move_questions import (
-    OWN_HOUSEHOLD,
+    Destination,
     ask_about_destination,
-    build_household_field,
-    find_chosen_household,
     report_open_reviews,
     resolve_typed_address,
 )
-from mulin.core.people.forms.residents import EditPersonForm, NewPersonForm
-from mulin.core.people.models import Edit, Household, Person
-from mulin.core.people.rules.choices import Relation
-from mulin.core.people.rules.phone import extract_phone_digits
+from mulin.core.people.forms.record import EditPersonForm
+from mulin.core.people.forms.tag_fields import load_running_marks, save_changed_tags
+from mulin.core.people.models import SENSITIVE, Edit, IdentityNumber, Person
+from mulin.core.people.queries.mark_kinds import list_mark_kinds_for_places
+from mulin.core.people.queries.personal_details import may_see_detail, read_recorded_details
+from mulin.core.people.queries.sensitive_reads import authorize_sensitive_read, may_see_sensitive_data
 from mulin.core.places.models import Kind, Place
+from mulin.core.places.optimistic_locking import compute_row_fingerprint
+from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import (
     find_community_of_path,
     get_community_path,
     list_permitted_communities,
 )
-from mulin.core.refusals import Question, require
+from mulin.core.refusals import Changed
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.workbench import Action, ActionSubject, serve_action
+from mulin.core.workbench import Action, serve_action
+from mulin.core.workbench.action_pages import get_requested_action
+
+_PURPOSE = gettext_noop("更正居民档案")
 
 
 def build_initial_address(place: Place) -> dict[str, object]:
@@ -49,200 +67,180 @@ def build_initial_address(place: Place) -> dict[str, object]:
     return {"community": find_community_of_path(place.path), "door": door}
 
 
-def _choose_household_for_newcomer(form: NewPersonForm, place: Place) -> Household | None:
-    """Return the household that a new resident joins; ask if the door has several, or would get a second head."""
-    members_by_household = list_households_at_door(place) if place.kind == Kind.DOOR else {}
-    answer = form.cleaned_data["household"]
-    if answer == OWN_HOUSEHOLD and members_by_household:
-        return create_household(place)
+def _compute_record_version(person: Person) -> str:
+    return compute_row_fingerprint(person, *EDITED, *list_detail_columns())
 
-    chosen = find_chosen_household(answer, members_by_household)
-    candidates = [chosen] if chosen else list(members_by_household)
-    if not candidates:
+
+def _require_unchanged_record(person: Person, based_on: str) -> None:
+    """Refuse an outdated version of a locked record; older forms send that of their part of the record."""
+    current = Person.objects.filter(pk=person.pk).first()
+    if current is None:
+        raise Changed(_("该档案已合并或删除，请刷新页面。"))
+
+    part_versions = (actions.compute_person_version(current), compute_personal_details_version(current))
+    if based_on not in {"", _compute_record_version(current), *part_versions}:
+        raise Changed(_("该档案已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
+
+
+def _ask_about_move(form: EditPersonForm, place: Place) -> Destination | None:
+    """Return the answers about the household at a new door, or None if there is nothing to ask."""
+    person = form.person
+    # Only the page sends `SNAPSHOT`. A program could not answer a question, so its resident joins the door's household.
+    if place == person.place or SNAPSHOT not in form.data or person.left_on:
         return None
 
-    is_head = form.cleaned_data["relation"] == Relation.HEAD
-    first_members = [members_by_household[household][0] for household in candidates]  # a head is listed first
-    has_head = any(member.relation == Relation.HEAD for member in first_members)
-    would_be_second_head = is_head and has_head
-    if len(candidates) == 1 and not would_be_second_head:
-        return candidates[0]
-
-    _show_household_question(form, members_by_household)
-    # If the worker has chosen a household already, all that is wrong is the second head.
-    require(chosen is None, _("每户只能有一位户主。如需另立一户，请选择“单独一户”。"))
-    raise Question(_("%(door)s已有住户，请选择所属家庭。") % {"door": place.title})
+    question_name = f"relation-{person.uuid}"
+    if "relation" in form.changed_data:
+        form.data.setdefault(question_name, form.cleaned_data["relation"])  # type: ignore[attr-defined]
+    try:
+        return ask_about_destination(form, [person], place)
+    finally:
+        if question_name in form.fields:  # it takes the place of the form's own field
+            form.fields["relation"].widget = forms.HiddenInput()
 
 
-def _show_household_question(form: NewPersonForm, members_by_household: dict[Household, list[Person]]) -> None:
-    """Turn the form's hidden `household` field into a required choice at the top."""
-    question = build_household_field(members_by_household)
-    form["household"].label = question.label or ""
-    form["household"].field.widget = question.widget
-    form["household"].field.required = True
-    form.order_fields(["household"])
-
-
-def _continue_with_known_resident(request: Request, person: Person, place: Place, phone: str) -> str:
-    """Say that the typed person has a record already, and return the address of what is to be done about it."""
-    viewer = request.viewer
-    placeholders = {"name": person.name, "phone": phone}
-    if not viewer.can("people.edit", person.place_path):
-        request_record_handover(person=person, to=place, by=viewer, now=timezone.now())
-        messages.success(request, _("未新建档案，已通知原社区核实并转出档案。档案转入后，您会收到待办。"))
-        return reverse("people:list")
-
-    if person.left_on and not person.died:
-        messages.info(request, _("%(name)s曾建立档案，请登记迁回。") % placeholders)
-        return reverse("people:back", args=[person.uuid], query={"at": place.uuid})
-
-    messages.success(request, _("%(name)s 已有档案，已为您打开。") % placeholders)
-    if phone and extract_phone_digits(person.phone) != extract_phone_digits(phone):
-        messages.warning(
-            request, _("电话 %(phone)s 与档案不一致，未保存。如需更换电话，请使用“编辑档案”。") % placeholders
-        )
-    return reverse("people:person", args=[person.uuid])
-
-
-def _save_new_resident(request: Request, form: NewPersonForm) -> str:
-    """Register the typed person, or go on with their record, or ask who is meant; return the next page's URL.
-
-    `find_or_add_person` has three outcomes: it adds the person, finds their record for certain, or returns candidates
-    who resemble them and adds nobody. With candidates, the form comes back and asks in its `person` field who is meant.
-    """
-    viewer = request.viewer
-    now = timezone.now()
+def _save_details(form: EditPersonForm, viewer: Viewer, now: datetime) -> None:
+    """Store the changed details, except the relation, which must wait for a move."""
     data = form.cleaned_data
-    place = resolve_typed_address(form, viewer, on=data["arrived_on"])
-    # The value for "none of them" contains the name and door that were asked about, so editing either asks again.
-    chose_none_of_them = disambiguation.is_none_of_them_answer(data["person"], data["name"], data["door"])
-    # The hidden field `another` rejects all candidates in advance, without the question.
-    is_new_despite_namesakes = data["another"] or chose_none_of_them
-    details = {name: data[name] for name in ("birth_date", "sex", "relation") if data[name]}
+    values = {name: data[name] for name in form.detail_names if name in form.changed_data and name != "relation"}
+    if "birth_year" in form.changed_data:
+        values["birth_date"] = data["birth_date"]
+    if not values:
+        return
 
-    with journal.record_edit(Edit.Source.REGISTRATION, by=viewer, now=now):
-        result = actions.find_or_add_person(
+    ignores_stored_number = any(data.get(name) for name in ("despite_number", "number", "no_number"))
+    try:
+        update_personal_details(
+            person=form.person, values=values, despite_number=ignores_stored_number, by=viewer, now=now
+        )
+    except Disagreement:
+        form.fields["despite_number"].widget = forms.CheckboxInput()
+        raise
+
+
+def _save_name_and_home(
+    form: EditPersonForm, place: Place, destination: Destination | None, viewer: Viewer, now: datetime
+) -> None:
+    data = form.cleaned_data
+    person = form.person
+    if {"name", "birth_year", "phone", "no_phone", "community", "door"} & set(form.changed_data):
+        new_phone = data["phone"] or None  # None keeps the stored number
+        person = actions.update_person(
+            person=person,
             name=data["name"],
-            place=place,
-            phone=data["phone"],
+            phone="" if data.get("no_phone") else new_phone,
             birth_year=data["birth_year"],
-            birth_date=data["birth_date"],
-            arrival=data["arrival"],
-            arrived_on=data["arrived_on"],
-            another=is_new_despite_namesakes,
-            choose_household=partial(_choose_household_for_newcomer, form, place),
-            key=data["key"],
+            place=None if destination else place,
             by=viewer,
             now=now,
         )
-        if result.person and result.added and details:
-            update_personal_details(person=result.person, values=details, by=viewer, now=now)
 
-    if result.person and result.added:
-        messages.success(request, _("已登记：%(name)s。") % {"name": result.person.name})
-        report_open_reviews(request, [result.person.household_id])
-        return reverse("people:person", args=[result.person.uuid])
+    if destination:
+        household, relations = destination
+        move_household_members(people=[person], to=place, joins=household, relations=relations, by=viewer, now=now)
 
-    # If the worker has answered with a candidate, the same search has just returned the same candidates again.
-    person = result.person or disambiguation.find_chosen_person(data["person"], result.candidates)
-    if person:
-        return _continue_with_known_resident(request, person, place, data["phone"])
-
-    none_of_them = disambiguation.build_none_of_them_answer(data["name"], data["door"])
-    disambiguation.add_person_choice_field(form, "person", result.candidates, other=none_of_them)
-    form.order_fields(["person"])
-    raise Question(_("可能已有该居民的档案，请先确认是否为同一人。"))
+    is_relation_answered = destination and destination.relations
+    if "relation" in form.changed_data and not is_relation_answered:
+        update_personal_details(person=person, values={"relation": data["relation"]}, by=viewer, now=now)
 
 
-def build_initial_from_query(request: Request) -> dict[str, object]:
-    """Return the address of the place that the query names as `at`, or nothing."""
-    uuid = parse_uuid(request.GET.get("at", ""))
-    places = Place.objects.standing().filter(request.viewer.build_scope_filter("people.edit", "path"))
-    place = places.filter(uuid=uuid).first() if uuid else None
-    if place is None:
-        return {}
-    return {"community": find_community_of_path(place.path), "door": place.exported_address}
-
-
-@declare_page_access(verb="people.edit", post=True)
-def add_resident(request: Request) -> HttpResponse:
-    """Register a resident, at the door `at` and in the `household` of the query; ask first about likely matches."""
-    communities = list_permitted_communities(request.viewer, "people.edit")
-    initial = build_initial_from_query(request) or {"community": communities.first()}
-    initial["household"] = parse_uuid(request.GET.get("household", ""))
-
-    action = Action(
-        _("新增居民"),
-        partial(_save_new_resident, request),
-        partial(NewPersonForm, communities=communities, initial=initial),
-        note=_("仅登记工作所需的信息，不清楚的可不填。"),
-        success="",
-    )
-    return serve_action(request, ActionSubject(title=_("居民档案"), url=reverse("people:list")), action)
-
-
-@declare_page_access(verb="people.edit", post=True)
-def edit_resident(request: Request, uuid: UUID) -> HttpResponse:
-    """Edit a resident's record; a new door asks about the household there."""
+def _save_record(request: Request, form: EditPersonForm) -> None:
+    """Store what the user changed, all of it or nothing."""
     viewer = request.viewer
-    person = get_person_or_404(request.viewer, uuid, "people.edit")
-    home = build_initial_address(person.place)
-    initial = {
-        "name": person.name,
-        "birth_year": person.birth_year,
-        "based_on": actions.compute_person_version(person),
-        **home,
+    now = timezone.now()
+    data = form.cleaned_data
+    person = form.person
+
+    has_new_address = {"community", "door"} & set(form.changed_data)
+    place = resolve_typed_address(form, viewer, on=data["on"]) if has_new_address else person.place
+    destination = _ask_about_move(form, place)
+
+    with transaction.atomic():
+        with journal.record_edit(Edit.Source.FORM, [person], by=viewer, now=now, on=data["on"]) as edit:
+            _require_unchanged_record(person, data["based_on"])
+            save_changed_tags(form.tags, person, data["on"], viewer, now)
+            if "kind" in data:
+                tag = {name: data[name] for name in ("kind", "value", "starts_on", "ends_on")}
+                add_resident_mark(person=person, by=viewer, now=now, **tag)
+            _save_details(form, viewer, now)
+            _save_name_and_home(form, place, destination, viewer, now)
+            number_report = "" if form.has_stored_number else save_typed_number(form, person, viewer, now)
+
+        # A replaced number cannot be brought back. As an act of its own, it leaves the rest undoable.
+        if form.has_stored_number:
+            number_report = save_typed_number(form, person, viewer, now)
+
+    messages.success(request, " ".join(filter(None, (_("已保存。"), number_report))))
+    if edit.is_overtaken:
+        report_overtaken_edit(request)
+    if place != person.place:
+        report_open_reviews(request, [person.household_id, Person.objects.get(pk=person.pk).household_id])
+
+
+def _read_sensitive_options(person: Person, viewer: Viewer, now: datetime) -> dict[str, Any]:
+    """Return the form's arguments about tags and the identity number, and log the look at any tags."""
+    if not may_see_sensitive_data(viewer, person):
+        return {"kinds": [], "marks": {}, "stored_number": None}
+
+    marks = load_running_marks(person, to_local_date(now))
+    if marks:
+        authorize_sensitive_read([person], field="marks", purpose=_PURPOSE, viewer=viewer, now=now)
+    return {
+        "kinds": list_mark_kinds_for_places([person.place_path]),
+        "marks": marks,
+        "stored_number": IdentityNumber.objects.filter(person=person).only("uuid").first(),
     }
 
-    def update_resident_from_form(form: EditPersonForm) -> None:
-        data = form.cleaned_data
-        now = timezone.now()
-        is_same_door = data["door"].strip() == home["door"]
-        stays = is_same_door and data["community"].path == get_community_path(person.place_path)
-        place = person.place if stays else resolve_typed_address(form, viewer, on=data["on"])
 
-        # Only the page sends `SNAPSHOT`. A program that posts the fields alone could not answer a question, so its
-        # resident joins the door's household.
-        is_sent_from_page = SNAPSHOT in form.data
-        must_ask = place != person.place and is_sent_from_page and person.left_on is None
-        destination = ask_about_destination(form, [person], place) if must_ask else None
+def _serve_record_form(request: Request, person: Person, unfolded: str) -> HttpResponse:
+    viewer = request.viewer
+    now = timezone.now()
+    recorded_details = read_recorded_details([person], viewer=viewer, purpose=_PURPOSE, now=now)
+    initial = {
+        **{fact.column: getattr(person, fact.column) for fact in recorded_details},
+        **build_initial_address(person.place),
+        "name": person.name,
+        "birth_year": str(person.birth_date or person.birth_year or ""),
+        "no_number": unfolded == "number" and get_requested_action(request) == "remove",
+        "based_on": _compute_record_version(person),
+    }
 
-        new_phone = data["phone"] or None  # None keeps the stored number
-        if data["no_phone"]:
-            new_phone = ""
-
-        with journal.record_edit(Edit.Source.FORM, by=viewer, now=now, on=data["on"]) as edit:
-            updated = actions.update_person(
-                person=person,
-                name=data["name"],
-                phone=new_phone,
-                birth_year=data["birth_year"],
-                place=None if destination else place,  # with a destination, the move is made below
-                based_on=data["based_on"],
-                by=viewer,
-                now=now,
-            )
-            if destination:
-                move_household_members(
-                    people=[updated],
-                    to=place,
-                    joins=destination.household_to_join,
-                    relations=destination.relations,
-                    by=viewer,
-                    now=now,
-                )
-
-        messages.success(request, _("已保存。"))
-        if edit.is_overtaken:
-            report_overtaken_edit(request)
-        if place != person.place:
-            updated.refresh_from_db()
-            report_open_reviews(request, [person.household_id, updated.household_id])
-
-    communities = list_permitted_communities(viewer, "people.edit")
-    form = partial(EditPersonForm, communities=communities, stored_phone=person.phone, initial=initial)
-    note = _("档案不公开。此处仅修改本人的门牌；整户搬迁请在门牌页面办理。")
-    if person.birth_date:
-        note += _("修改出生年份将清除已登记的出生日期，请在“编辑基本信息”中重新填写。")
-    action = Action(_("编辑档案"), update_resident_from_form, form, note=note, button=_("保存"), success="", edits=True)
+    # A former resident's own community may have been merged away since.
+    is_permitted = Q(pk__in=list_permitted_communities(viewer, "people.edit"))
+    communities = Place.objects.filter(is_permitted | Q(path=get_community_path(person.place_path)))
+    form = partial(
+        EditPersonForm,
+        person=person,
+        communities=communities.order_by("kind", "path"),
+        details=[fact for fact in list_detail_facts() if may_see_detail(fact, person, viewer)],
+        unfolded=[unfolded],
+        initial=initial,
+        **_read_sensitive_options(person, viewer, now),
+    )
+    action = Action(
+        _("编辑档案"),
+        partial(_save_record, request),
+        form,
+        note=_("档案不公开。此处仅修改本人的门牌；整户搬迁请在门牌页面办理。"),
+        button=_("保存"),
+        success="",
+        fields="people/record_fields.html",
+        edits=True,
+    )
     return serve_action(request, build_person_action_page_header(person), action)
+
+
+@declare_page_access(verb="people.edit", post=True)
+@never_cache
+def edit_resident(request: Request, uuid: UUID, unfolded: str = "") -> HttpResponse:
+    """Edit all of a resident's record that the viewer may see; `unfolded` names a field whose fold is open."""
+    return _serve_record_form(request, get_person_or_404(request.viewer, uuid, "people.edit"), unfolded)
+
+
+@declare_page_access(verb=SENSITIVE, post=True)
+@never_cache
+def edit_sensitive_facts(request: Request, uuid: UUID, unfolded: str) -> HttpResponse:
+    """Open the same form at the identity number or at the tags."""
+    person = get_person_or_404(request.viewer, uuid, "people.edit")
+    require_permission_at(request.viewer, SENSITIVE, person.place_path)
+    return _serve_record_form(request, person, unfolded)

@@ -201,6 +201,13 @@ def _resolve_owner(form: DwellingForm, dwelling: Dwelling, viewer: Viewer) -> Pe
     return resolve_person_or_guest(form, "owner", viewer, preferred=occupants)
 
 
+def report_unchanged_owner_phone(request: Request, dwelling: Dwelling, typed_phone: str) -> None:
+    """Say so if the owner is a resident who has another number on record."""
+    if dwelling.owner and typed_phone and typed_phone != dwelling.owner.phone:
+        text = _("%(name)s已有居民档案，电话未修改。如需更换电话，请在其档案中修改。")
+        messages.warning(request, text % {"name": dwelling.owner.name})
+
+
 def build_dwelling_action(request: Request, dwelling: Dwelling) -> Action:
     """Build the action that records a door's use and owner."""
 
@@ -215,9 +222,7 @@ def build_dwelling_action(request: Request, dwelling: Dwelling) -> Action:
 
         if edit.is_overtaken:
             report_overtaken_edit(request)
-        if saved.owner and data["phone"] and data["phone"] != saved.owner.phone:
-            text = _("%(name)s已有居民档案，电话未修改。如需更换电话，请在其档案中修改。")
-            messages.warning(request, text % {"name": saved.owner.name})
+        report_unchanged_owner_phone(request, saved, data["phone"])
 
     return Action(
         _("编辑房屋信息"),

@@ -32,8 +32,7 @@ from mulin.core.workbench.list_request import select_columns
 
 BASICS = gettext_lazy("基本信息")
 HOME = gettext_lazy("居住与联系")
-OWN = gettext_lazy("标签和自设列")
-CONTACT_KINDS = (mark_kinds.CONTACT, mark_kinds.CONTACT_PHONE, mark_kinds.SECOND_PHONE)
+OWN = gettext_lazy("标签")
 DEFAULT_KINDS = (mark_kinds.CONTACT, mark_kinds.REMARK)
 DEFAULT_COLUMN_NAMES = ("door", "sex", "age", "use", *(f"mark.{code}" for code in DEFAULT_KINDS))
 
@@ -180,7 +179,7 @@ class ResidentColumns:
                 kind.title,
                 partial(_build_mark_cell, kind),
                 name=f"mark.{kind.code}",
-                group=HOME if kind.code in CONTACT_KINDS else OWN,
+                group=OWN,
                 shown=kind.code in DEFAULT_KINDS and not self.is_lookup,
                 editor=editor if is_editable else None,
             )

@@ -8,6 +8,7 @@ from typing import Any
 from uuid import UUID
 
 from django import forms
+from django.contrib import messages
 from django.db.models import QuerySet
 from django.http import HttpResponse
 from django.urls import reverse
@@ -28,7 +29,6 @@ from mulin.core.people.queries.mark_kinds import (
     find_offered_column_name,
     list_visible_resident_mark_kinds,
 )
-from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.web.pages import Request, declare_page_access
@@ -44,6 +44,10 @@ from mulin.core.workbench import (
     serve_list,
     serve_record,
 )
+from mulin.core.workbench.action_pages import get_requested_action
+
+_OWN_PURPOSE = "own"
+_USUAL_MONTHS = 12
 
 
 def _list_places_with_marks(viewer: Viewer) -> QuerySet[Place]:
@@ -51,44 +55,37 @@ def _list_places_with_marks(viewer: Viewer) -> QuerySet[Place]:
     return places.filter(viewer.build_scope_filter(SENSITIVE, "path")).order_by("path")
 
 
-class MarkKindProposalForm(forms.Form):
-    """The form that proposes a kind of resident tag, with its purpose and legal ground for the privacy notice."""
+class NewTagForm(forms.Form):
+    """The form for a kind of tag, with a ready-made purpose or with its own purpose, ground and period."""
 
-    place = forms.ModelChoiceField(label=gettext_lazy("适用范围"), queryset=Place.objects.none(), empty_label=None)
     name = forms.CharField(
-        label=gettext_lazy("名称"), max_length=20, help_text=gettext_lazy("与表格中的列名一致，如“空巢”")
+        label=gettext_lazy("名称"),
+        max_length=actions.LONGEST_NAME,
+        widget=forms.TextInput(attrs={"autocomplete": "off"}),
     )
     type = forms.ChoiceField(
         label=gettext_lazy("登记方式"),
         choices=MarkKind.Type.choices,
-        initial=MarkKind.Type.FLAG,
+        help_text=gettext_lazy("如“空巢”选“是 / 否”，“车牌号”选“文字”"),
         widget=forms.RadioSelect,
     )
-    purpose = forms.CharField(
-        label=gettext_lazy("用途"), max_length=200, help_text=gettext_lazy("登记该标签用于哪项工作")
+    purpose = forms.ChoiceField(label=gettext_lazy("用途"))
+    own_purpose = forms.CharField(
+        label=gettext_lazy("其他用途"),
+        max_length=200,
+        required=False,
+        help_text=gettext_lazy("须同时填写法律依据，经其他社区书记或街道办审核后方可使用"),
     )
     ground = forms.CharField(
-        label=gettext_lazy("法律依据"), max_length=200, help_text=gettext_lazy("法律或文件名称及条款")
+        label=gettext_lazy("法律依据"), max_length=200, required=False, help_text=gettext_lazy("法律或文件名称及条款")
     )
     months = WholeNumberField(
-        label=gettext_lazy("核实周期（月）"), min_value=1, max_value=actions.LONGEST_PERIOD, initial=12
+        label=gettext_lazy("核实周期（月）"),
+        min_value=1,
+        max_value=actions.LONGEST_PERIOD,
+        initial=_USUAL_MONTHS,
+        required=False,
     )
-
-    def __init__(self, *args: Any, viewer: Viewer, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        limit_place_choices(self.fields["place"], _list_places_with_marks(viewer))
-
-
-class NewColumnForm(forms.Form):
-    """The short form for a column: its name, and one of the ready-made purposes."""
-
-    name = forms.CharField(
-        label=gettext_lazy("列名"),
-        max_length=actions.LONGEST_NAME,
-        widget=forms.TextInput(attrs={"autocomplete": "off"}),
-    )
-    purpose = forms.ChoiceField(label=gettext_lazy("用途"))
-    type = forms.ChoiceField(label=gettext_lazy("登记方式"), choices=MarkKind.Type.choices)
     place = forms.ModelChoiceField(label=gettext_lazy("适用范围"), queryset=Place.objects.none(), empty_label=None)
 
     def __init__(self, *args: Any, viewer: Viewer, heading: str) -> None:
@@ -104,28 +101,52 @@ class NewColumnForm(forms.Form):
 
         super().__init__(*args)
         self.initial = initial
+        purpose_text = self.data.get("purpose", "")
+        if self.data.get("ground") and purpose_text not in {"", _OWN_PURPOSE, *PURPOSES}:  # as earlier releases sent it
+            self.data = {**dict(self.data.items()), "purpose": _OWN_PURPOSE, "own_purpose": purpose_text}
 
         label = _("%(purpose)s（每 %(months)s 个月核实一次）")
         purposes = [
             (code, label % {"purpose": _(purpose.text), "months": purpose.months}) for code, purpose in PURPOSES.items()
         ]
-        self.fields["purpose"].choices = [("", _("请选择")), *purposes]  # type: ignore[attr-defined]
+        self.fields["purpose"].choices = [("", _("请选择")), *purposes, (_OWN_PURPOSE, _("其他用途"))]  # type: ignore[attr-defined]
         self.fields["place"].queryset = places  # type: ignore[attr-defined]
         if len(places) == 1:
             self.fields["place"].widget = forms.HiddenInput()
 
+    def clean(self) -> dict[str, Any]:
+        """Refuse a typed purpose or ground that a ready-made purpose would replace."""
+        data = self.cleaned_data
+        if data.get("purpose") in PURPOSES and (data.get("own_purpose") or data.get("ground")):
+            self.add_error("purpose", _("已自行填写用途或依据，请选择“其他用途”。"))
+        return data
+
 
 @declare_page_access(verb=SENSITIVE, post=True)
 def add_column(request: Request) -> HttpResponse:
-    """Add a column to the roll, named as `name` of the query if given; `back` is an import's preview to return to."""
+    """Add a kind of tag, named as `name` of the query if given; `back` is an import's preview to return to."""
+    return _serve_new_tag_form(request)
+
+
+def _serve_new_tag_form(request: Request) -> HttpResponse:
     viewer = request.viewer
     back = request.GET.get("back", "")
     returns_to_preview = re.fullmatch(r"/desk/import/[\w/-]+", back, re.ASCII) is not None
     heading = collapse_whitespace(request.GET.get("name", "").replace("\x00", ""))[: actions.LONGEST_NAME]
 
-    def save_column(form: NewColumnForm) -> str:
-        data = dict(form.cleaned_data)
-        kind = actions.add_resident_column(value_type=data.pop("type"), by=viewer, now=timezone.now(), **data)
+    def save_kind(form: NewTagForm) -> str:
+        data = form.cleaned_data
+        arguments = {"place": data["place"], "name": data["name"], "by": viewer, "now": timezone.now()}
+        if data["purpose"] == _OWN_PURPOSE:
+            months = data["months"] or _USUAL_MONTHS
+            kind = actions.propose_resident_mark_kind(
+                purpose=data["own_purpose"], ground=data["ground"], months=months, type=data["type"], **arguments
+            )
+            messages.success(request, _("已提交审核。"))
+            return reverse("people:mark_kind", args=[kind.uuid])
+
+        kind = actions.add_resident_column(purpose=data["purpose"], value_type=data["type"], **arguments)
+        messages.success(request, _("已新增标签“%(name)s”，可在名单或“编辑档案”中填写。") % {"name": kind.title})
         columns = {"cols": [*DEFAULT_COLUMN_NAMES, f"mark.{kind.code}"]}
         return back if returns_to_preview else reverse("people:list", query=columns)
 
@@ -134,11 +155,13 @@ def add_column(request: Request) -> HttpResponse:
         return {"offered_columns": [(name, _(name)) for name in OFFERED_COLUMNS if name not in in_use]}
 
     action = Action(
-        _("新增列"),
-        save_column,
-        partial(NewColumnForm, viewer=viewer, heading=heading),
-        note=_("列名和用途将写入隐私说明，居民可查看本人的内容。不得登记宗教信仰、疾病诊断、违法犯罪和信访情况。"),
+        _("新增标签"),
+        save_kind,
+        partial(NewTagForm, viewer=viewer, heading=heading),
+        note=_("名称和用途将写入隐私说明，居民可查看本人的内容。不得登记宗教信仰、疾病诊断、违法犯罪和信访情况。"),
         button=_("保存"),
+        success="",
+        fields="people/mark_kind_fields.html",
         intro="" if heading else "people/offered_columns.html",
     )
     subject = ActionSubject(
@@ -158,7 +181,10 @@ def _describe_approval_state(kind: MarkKind) -> str:
 
 @declare_page_access(verb=SENSITIVE, post=True)
 def list_resident_mark_kinds(request: Request) -> HttpResponse:
-    """List the kinds of resident tag in use or proposed in the viewer's places, with a form to propose another."""
+    """List the kinds of resident tag in use or proposed in the viewer's places."""
+    if get_requested_action(request) == "propose":
+        return _serve_new_tag_form(request)
+
     viewer = request.viewer
     custom_kinds = MarkKind.objects.filter(viewer.build_scope_filter(SENSITIVE)).order_by("pk")
     visible_kinds = (*list_visible_resident_mark_kinds(viewer), *gate.filter_visible(custom_kinds, viewer, "list"))
@@ -171,21 +197,6 @@ def list_resident_mark_kinds(request: Request) -> HttpResponse:
         href = "" if kind.is_shipped else reverse("people:mark_kind", args=[kind.uuid])
         return Cell(kind.title, href=href, note=place_titles.get(kind.place_path) or _("系统内置"))
 
-    def propose_mark_kind_from_form(form: MarkKindProposalForm) -> str:
-        kind = actions.propose_resident_mark_kind(by=viewer, now=timezone.now(), **form.cleaned_data)
-        return reverse("people:mark_kind", args=[kind.uuid])
-
-    proposal = Action(
-        _("新增自设标签"),
-        propose_mark_kind_from_form,
-        partial(MarkKindProposalForm, viewer=viewer),
-        note=_(
-            "须由其他社区书记或街道办审核，通过后写入隐私说明。不得为宗教信仰、疾病诊断、违法犯罪和信访情况设置标签。"
-        ),
-        button=_("提交审核"),
-        success=_("已提交审核。"),
-        icon="plus",
-    )
     listing = Listing(
         title=gettext_lazy("标签设置"),
         parent=Link(_("居民档案"), reverse("people:list")),
@@ -196,12 +207,8 @@ def list_resident_mark_kinds(request: Request) -> HttpResponse:
             Column(_("核实周期"), lambda kind: _("%(n)s 个月") % {"n": kind.months}),
             Column(_("状态"), _describe_approval_state),
         ],
-        actions={"propose": proposal},
-        primary="propose",
-        links=[
-            Link(_("新增列"), reverse("people:add_column"), "plus"),
-            Link(_("待核实标签"), reverse("people:marks_due"), "clock"),
-        ],
+        primary=Link(_("新增标签"), reverse("people:add_column"), "plus"),
+        links=[Link(_("待核实标签"), reverse("people:marks_due"), "clock")],
         export=None,
     )
     return serve_list(request, listing)

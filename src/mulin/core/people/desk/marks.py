@@ -1,4 +1,4 @@
-"""Staff pages for resident marks: adding one, reviewing one, and the list of those due for review."""
+"""Staff pages for resident marks: reviewing one, and the list of those due for review."""
 
 from __future__ import annotations
 
@@ -18,21 +18,18 @@ from django.views.decorators.cache import never_cache
 
 from mulin.core import gate
 from mulin.core.dates import to_local_date
-from mulin.core.forms.fields import DayField
 from mulin.core.people.actions import marks as actions
 from mulin.core.people.desk.call_button import build_call_cell
-from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
+from mulin.core.people.desk.resident_record import build_person_action_page_header
+from mulin.core.people.forms.tag_fields import build_mark_detail_fields
 from mulin.core.people.models import SENSITIVE, Mark, MarkKind
 from mulin.core.people.queries.mark_kinds import (
-    BUILTIN_COLUMNS,
     get_resident_mark_kinds_by_code,
-    list_mark_kinds_for_places,
     list_visible_resident_mark_kinds,
 )
 from mulin.core.people.queries.marks import list_resident_marks_to_review
 from mulin.core.people.queries.sensitive_reads import authorize_sensitive_read
 from mulin.core.people.rules.phone import mask_phone
-from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -54,29 +51,7 @@ ENDED = "ended"
 WRONG = "wrong"
 
 
-class _MarkDetailsForm(forms.Form):
-    value = forms.CharField(
-        label=gettext_lazy("具体情况"),
-        max_length=actions.LONGEST_VALUE,
-        required=False,
-        help_text=gettext_lazy("如残疾等级“二级”。请勿填写病情。"),
-    )
-    starts_on = DayField(label=gettext_lazy("开始日期"), required=False)
-    ends_on = DayField(label=gettext_lazy("结束日期"), required=False)
-
-
-class NewMarkForm(_MarkDetailsForm):
-    """The form that gives a resident a tag, of a kind in use where the resident lives."""
-
-    kind = forms.ChoiceField(label=gettext_lazy("标签"), widget=forms.RadioSelect)
-    field_order = ("kind",)
-
-    def __init__(self, *args: Any, kinds: list[MarkKind], **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["kind"].choices = [(kind.code, kind.title) for kind in kinds if kind.code not in BUILTIN_COLUMNS]  # type: ignore[attr-defined]
-
-
-class MarkReviewForm(_MarkDetailsForm):
+class MarkReviewForm(forms.Form):
     """The form for the result of reviewing a resident's tag: still true, ended or mistaken."""
 
     found = forms.ChoiceField(
@@ -88,23 +63,11 @@ class MarkReviewForm(_MarkDetailsForm):
         ],
         widget=forms.RadioSelect,
     )
-    field_order = ("found",)
 
-
-@declare_page_access(verb=SENSITIVE, post=True)
-def show_add_resident_mark_form(request: Request, uuid: UUID) -> HttpResponse:
-    """Show and process the form that adds a tag to a resident's record."""
-    viewer = request.viewer
-    person = get_person_or_404(request.viewer, uuid)
-    require_permission_at(viewer, SENSITIVE, person.place_path)
-
-    action = Action(
-        _("添加标签"),
-        lambda form: actions.add_resident_mark(person=person, by=viewer, now=timezone.now(), **form.cleaned_data),
-        partial(NewMarkForm, kinds=list_mark_kinds_for_places([person.place_path])),
-        note=_("只有社工、社区书记和街道办能看到标签，居民可以查询谁查看过。标签需要重新核实时，待办中会有提醒。"),
-    )
-    return serve_action(request, build_person_action_page_header(person), action)
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields |= build_mark_detail_fields()
+        self.fields["value"].help_text = _("如残疾等级“二级”。请勿填写病情。")
 
 
 @declare_page_access(verb=SENSITIVE, post=True)

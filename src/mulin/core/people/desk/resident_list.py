@@ -91,7 +91,7 @@ def _list_toolbar_links(viewer: Viewer) -> list[Link]:
 def _list_column_links(request: Request) -> list[Link]:
     if not request.viewer.can_somewhere(SENSITIVE):
         return []
-    return [Link(_("新增列"), reverse("people:add_column"), "plus")]
+    return [Link(_("新增标签"), reverse("people:add_column"), "plus")]
 
 
 def _add_related(people: QuerySet[Person]) -> QuerySet[Person]:

@@ -27,7 +27,7 @@ from mulin.core.people.actions.registration import compute_person_version
 from mulin.core.people.changes.contacts import CONTACT_PERMISSION
 from mulin.core.people.desk.call_button import may_call_person, reveal_phone
 from mulin.core.people.desk.cells import build_last_visit_cell, describe_age, get_home_url
-from mulin.core.people.desk.details_section import build_personal_details_context, list_personal_details_links
+from mulin.core.people.desk.details_section import build_personal_details_context
 from mulin.core.people.forms import disambiguation
 from mulin.core.people.guests import list_resident_namesakes
 from mulin.core.people.history import Topic
@@ -129,6 +129,8 @@ def _list_record_action_links(person: Person) -> list[Link]:
         if person.household:
             query = {"at": str(person.place.uuid), "household": str(person.household.uuid)}
             move_links.append(Link(_("新增家庭成员"), reverse("people:add", query=query), "plus", record_group))
+            birth_url = reverse("people:add", query={**query, "arrival": "born"})
+            move_links.append(Link(_("登记新生儿"), birth_url, "plus", record_group))
 
     return [
         build_action_link(_("编辑档案"), "edit", "pencil-line", record_group, frequent=True),
@@ -321,9 +323,7 @@ def render_person_record(request: Request, person: Person, identity_number: str 
     }
 
     record = _build_record(person, context, template="people/person.html", dated=person)
-    links = []
-    if may_edit:
-        links = [*_list_record_action_links(person), *list_personal_details_links(person, details_context)]
+    links = _list_record_action_links(person) if may_edit else []
     if viewer.can(CONTACT_PERMISSION, person.place_path):
         links.append(Link(_("补记电话"), build_note_url(person, how="call"), "phone", _("档案")))
         if person.left_on is None:

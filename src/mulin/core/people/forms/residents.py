@@ -1,116 +1,30 @@
-"""Forms for residents' records, consents, delegations and data subject requests."""
+"""Forms for residents' departures, consents, delegations and data subject requests."""
 
 from __future__ import annotations
 
-from contextlib import suppress
 from typing import Any
 
 from django import forms
 from django.db.models import QuerySet
-from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
-from mulin.core import parsing
 from mulin.core.forms.act_day import ActDayField
-from mulin.core.forms.concurrent_edits import UnshownValuesMixin
-from mulin.core.forms.fields import DayField, PhoneField, TokenField, YearField, refusal_as_validation_error
+from mulin.core.forms.fields import DayField, TokenField
 from mulin.core.people.actions.data_requests import FIELDS, LONGEST, Correction
 from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES
-from mulin.core.people.forms import disambiguation
 from mulin.core.people.forms.person_field import PersonField
 from mulin.core.people.models import DataRequest, Person, Purpose
-from mulin.core.people.rules.choices import Arrival, Relation, Sex
-from mulin.core.people.rules.phone import mask_phone
+from mulin.core.people.rules.choices import Arrival
 from mulin.core.places.fields import DoorField
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
 from mulin.core.places.queries import is_community_alone, list_communities
-from mulin.core.refusals import Refusal
 
 
 def build_arrival_field() -> forms.ChoiceField:
     """Build the field that says why somebody is new on the roll."""
     choices = [("", _("补录（原已在此居住）")), *Arrival.choices]
     return forms.ChoiceField(label=_("登记原因"), choices=choices, required=False)
-
-
-class PersonForm(forms.Form):
-    """The base form for a person's name, address and birth year."""
-
-    name = forms.CharField(label=_("姓名"), max_length=120, widget=forms.TextInput(attrs={"autocomplete": "off"}))
-    community = forms.ModelChoiceField(label=_("社区或村"), queryset=Place.objects.none(), empty_label=_("请选择"))
-    door = DoorField(label=_("门牌"), required=False, help_text=_("例如 3-201（3 幢 201 室）；村民填 6组1号"))
-    birth_year = YearField(
-        label=_("出生年份"), required=False, help_text=_("用于区分同名居民"), min_value=0, max_value=9999
-    )
-
-    def __init__(self, *args: Any, communities: Any, **kwargs: Any) -> None:
-        """Offer `communities`: those in which the worker registers people."""
-        super().__init__(*args, **kwargs)
-        limit_place_choices(self.fields["community"], communities)
-
-
-class NewPersonForm(PersonForm):
-    """The form for a new resident; `person` picks an existing namesake, and `another` rejects them all.
-
-    `birth_year` also takes a whole date. `household` is asked only if the door leaves a choice.
-    """
-
-    birth_year = forms.CharField(  # type: ignore[assignment]
-        label=_("出生日期或年份"), required=False, max_length=40, help_text=_("例如 1944-03-08 或 1944")
-    )
-    sex = forms.ChoiceField(label=_("性别"), choices=[("", _("不详")), *Sex.choices], required=False)
-    relation = forms.ChoiceField(label=_("与户主关系"), choices=[("", _("不详")), *Relation.choices], required=False)
-    phone = PhoneField()
-    arrival = build_arrival_field()
-    arrived_on = ActDayField(label=_("迁入日期"))
-    household = forms.CharField(required=False, max_length=36, widget=forms.HiddenInput)
-    person = forms.CharField(required=False, max_length=disambiguation.LONGEST_ANSWER, widget=forms.HiddenInput)
-    another = forms.BooleanField(required=False, widget=forms.HiddenInput)
-    key = TokenField(required=False)
-
-    def clean_birth_year(self) -> int | None:
-        """Return the year of birth, and keep a whole date as `birth_date`."""
-        text = self.cleaned_data["birth_year"]
-        self.cleaned_data["birth_date"] = None
-        if not text:
-            return None
-
-        with refusal_as_validation_error():
-            year = parsing.parse_birth_year(text)
-        with suppress(Refusal):
-            birth_date = parsing.parse_typed_date(text)
-            self.cleaned_data["birth_date"] = birth_date if birth_date.year == year else None
-        return year
-
-    def clean(self) -> dict[str, Any]:
-        """Take a newborn's day of arrival from the birth date, and drop no day that was typed."""
-        data = self.cleaned_data
-        arrival = data.get("arrival")
-        if arrival == Arrival.BORN:
-            data["arrived_on"] = data.get("birth_date")
-            if not data["arrived_on"] and "birth_year" not in self.errors:
-                self.add_error("birth_year", _("登记出生，请填写完整的出生日期。"))
-        elif arrival == "" and data.get("arrived_on") not in {None, timezone.localdate()}:
-            self.add_error("arrival", _("已填写迁入日期，请选择“迁入”。"))
-        return data
-
-
-class EditPersonForm(UnshownValuesMixin, PersonForm):
-    """The form that edits a resident; the stored telephone number can be replaced but is not shown."""
-
-    phone = PhoneField(help_text=_("原号码不显示，需更换时再填写"))
-    no_phone = forms.BooleanField(label=_("删除电话号码"), required=False)
-    on = ActDayField(label=_("变动日期"))
-    based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
-
-    def __init__(self, *args: Any, stored_phone: str, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        # An edit form reports a conflict if a colleague changed a field while it was open. These two fields do not show
-        # the stored number, so `unshown_values` gives the value to compare and the masked text to quote in a conflict.
-        # `no_phone` is among them because ticking it would delete a number that the colleague has just entered.
-        stored_and_masked = (stored_phone, mask_phone(stored_phone))
-        self.unshown_values = {"phone": stored_and_masked, "no_phone": stored_and_masked}
 
 
 class DepartureForm(forms.Form):
