@@ -171,7 +171,7 @@ def test_one_form_adds_a_tag_with_a_ready_made_or_its_own_purpose(street):
 
     form.submit(name="车牌号", purpose="safety")
     assert "请选择“其他用途”" in form.send(purpose="safety", **proposal).text
-    form.submit(purpose="其他用途", **proposal)
+    assert "可由桂明月" in form.submit(purpose="其他用途", **proposal).text
 
     assert MarkKind.objects.get(approved_at=None).purpose == "安排探访"
     assert "车牌号" in open_form(street).text
