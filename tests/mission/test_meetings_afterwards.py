@@ -92,7 +92,9 @@ def test_a_councils_vote_keeps_its_checks_and_makes_a_resolution(small_site: Ins
     assert "应到 9 人，在场 6 人，其中回避 1 人，至少需 6 人" in form.text
     form = form.send(names=" ".join(MEMBERS[:7]))
     assert "6 人有表决权，但票数合计为 5 票" in form.text
+    stale_form = council.follow("补记")
     record = form.submit(**fill_row("vote", 1, abstain=1))
+    assert "本次填写的票数未保存" in stale_form.send(**vote).text
 
     assert "赞成 4 票，反对 1 票，弃权 1 票；通过需 4 票赞成，通过。" in record.text
     assert "车棚改造：表决通过“加两排插座”" in record.text

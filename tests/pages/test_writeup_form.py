@@ -80,3 +80,21 @@ def test_a_late_answer_about_the_day_does_not_replace_the_groups_members(live_se
     page.evaluate("releaseFirstAnswer()")
 
     expect(page.get_by_label("吕福生")).to_be_visible()
+
+
+@pytest.mark.browser
+def test_rows_for_more_opinions_are_added_in_place(live_server, windows) -> None:
+    street = NewStreet()
+    page = windows(live_server, "m", cookies=read_cookies(street.get_client("secretary")), width=390)
+    page.goto(f"{live_server.url}/desk/worklog/new/?category=talk")
+    page.locator("[name=title]").fill("车棚")
+    page.locator("[name=day]").fill(str(timezone.localdate() - timedelta(days=1)))
+
+    page.get_by_text("意见和答复").click()
+    page.get_by_role("group", name="意见和答复 1").get_by_label("意见").fill("太贵")
+    page.get_by_role("button", name="继续添加").first.click()
+    page.keyboard.type("贺敏")
+    page.get_by_role("group", name="意见和答复 2").get_by_label("意见").fill("太远")
+    page.get_by_role("button", name="保存记录").click()
+
+    expect(page.locator("main .lines").first.locator("li")).to_have_text(["有人：太贵", "贺敏：太远"])

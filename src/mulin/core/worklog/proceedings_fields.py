@@ -197,7 +197,9 @@ class ProceedingsFields:
             fields = self._build_vote_fields()
             fields["item"] = forms.IntegerField(disabled=True, widget=forms.HiddenInput)
             if draft_text:
-                fields["text"] = forms.CharField(disabled=True, widget=fields["text"].widget)
+                fields["text"] = forms.CharField(
+                    disabled=True, max_length=len(draft_text), widget=fields["text"].widget
+                )
             fields["text"].label = _("议题“%(title)s”的表决内容") % {"title": self.questions.agenda[order]}
             rows.append(self._add_row("vote", order, fields, {"text": draft_text, "item": order}))
 
@@ -243,6 +245,10 @@ class ProceedingsFields:
     def validate(self) -> None:
         """Add an error to each field that a begun row lacks."""
         self._validate_opinions()
+
+        unasked_names = self.form.data.keys() - self.form.fields.keys()
+        if any(name.startswith("vote-yes-") and self.form.data[name] for name in unasked_names):
+            self.form.add_error(None, _("该议题已有结果，本次填写的票数未保存，请到会议详情页核对。"))
 
         for row, values in self._iter_filled_rows(self.votes):
             self._require_columns(row, "text", "area", "area_all")
