@@ -6,6 +6,7 @@ from typing import Any
 from urllib.parse import urlencode
 
 import pytest
+from django.urls import reverse
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
@@ -15,7 +16,16 @@ from mulin.core.access.viewers import build_login_viewer
 from mulin.core.notifications.models import Notification
 from mulin.core.records.tasks import list_open_tasks
 from tests.browsing import Page
-from tests.mission.installation import ADMIN, RESIDENTS, SECRETARY, WORKER, Installation, build_csv, run_jobs
+from tests.mission.installation import (
+    ADMIN,
+    RESIDENTS,
+    SECRETARY,
+    THIRTY_PARTY_MEMBERS,
+    WORKER,
+    Installation,
+    build_csv,
+    run_jobs,
+)
 
 SUPERVISOR = "马凤仙"
 COLUMNS = ("helper", "day", "began", "hours", "recipient")
@@ -198,3 +208,47 @@ def test_one_form_confirms_several_visits_and_credits_their_hours(small_site: In
     act_on_all_rows(small_site.open("/desk/care/confirm/", SECRETARY), "confirm")
 
     assert list_credited_minutes() == [30, 30]
+
+
+def test_a_regular_volunteers_month_needs_no_audit(small_site: Installation) -> None:
+    open_sheet(small_site).press("保存", **type_rows(*(f"高立群,2026-11-{day},9:00,1" for day in range(11, 19))))
+
+    act_on_all_rows(small_site.open("/desk/hours/", SECRETARY), "approve")
+
+    assert list_credited_minutes() == [60] * 8
+
+
+def test_the_supervisor_calls_back_where_one_recorded_and_the_other_answered(small_site: Installation) -> None:
+    appoint_supervisor(small_site)
+    small_site.open("/desk/say/", WORKER).press("保存", door="1幢101", name="高立群", words="门口的路灯不亮了。")
+    report = small_site.open(reverse("voice:pile"), SECRETARY).open_first_row()
+    matter = report.follow("受理").press("受理", title="1幢路灯不亮", category="shared", ask="安和物业")
+    matter.follow("办结").press("办结", text="灯换好了", without_photo="on", told_by="负责人")
+    assert "可由马凤仙（居务监督员）办理。" in matter.open(matter.url).text
+
+    call = open_only_task(small_site, SUPERVISOR, "voice.judgement").follow("登记回访")
+    assert "可由马凤仙（居务监督员）办理。" in small_site.open(call.url, WORKER).text
+
+    call.press("保存回访", solved="yes", heard="yes", satisfied="5", how="phone")
+    assert "反映人确认已解决" in matter.open("/matters/").text
+
+
+def test_the_supervisor_counts_where_the_secretary_is_named(
+    small_site: Installation, time_machine: TimeMachineFixture
+) -> None:
+    appoint_supervisor(small_site)
+    form = small_site.open_branch().follow("补记")
+    point = {"note-0": "贺敏建议办一个食堂。", "report-0": "on"}
+    talk = form.submit(
+        category="talk", title="食堂恳谈会", day="2026-11-30", room="会议室", **form.choose(*RESIDENTS), **point
+    )
+    talk.follow("已转诉求，待受理").follow("受理").press("受理", title="办食堂", category="other", ask="安和物业")
+    council = talk.follow("召开后续会议").submit(starts_at="2026-12-09T14:00", posted_on="2026-12-01")
+
+    small_site.move_to(time_machine, "2026-12-10T09:00")
+    form = small_site.open(council.url, SECRETARY).follow("登记表决结果")
+    vote: dict[str, Any] = {"text": "推选桂明月筹备食堂", "mover": "贺敏", "seconder": "高立群", "yes": 30, "no": 0}
+    vote |= {"owner": "安和物业", "due": "2027-06-30", **form.choose(*THIRTY_PARTY_MEMBERS)}
+    assert "可由马凤仙（居务监督员）办理。" in form.send(**vote).text
+
+    assert "推选桂明月筹备食堂" in small_site.open(form.url, SUPERVISOR).submit(**vote).text

@@ -132,7 +132,7 @@ CASES = {
         "apps.timebank:who_may_act_on_a_card", Step(), before="freeze_or_thaw_account", then=situations.let_li_die
     ),
     "hours.objection": Case("apps.timebank:who_may_ask_for_and_give_help", Step()),
-    "hours.record": Case("apps.timebank:who_may_ask_for_and_give_help", Step()),
+    "hours.record": Case("apps.timebank:who_may_ask_for_and_give_help", Step(), before="record_help_given", days=1),
     "hours.report": Case("apps.timebank:who_may_decide_on_claims", Step("do=mark")),
     "hours.rules": Case(
         "apps.timebank:who_may_act_on_a_card",

@@ -18,6 +18,7 @@ from mulin.apps.care.models import Helper, Pair, Run, Visit
 from mulin.apps.care.queries.stand_ins import list_stand_in_candidates
 from mulin.apps.timebank.actions.accounts import get_account_balance
 from mulin.apps.timebank.actions.certificates import issue_hours_certificate
+from mulin.apps.timebank.actions.helping import confirm_help
 from mulin.apps.timebank.models import Help, Holder
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
@@ -102,11 +103,14 @@ def test_a_colleague_cannot_vouch_for_her_own_hours_under_any_record(street: New
     assert list_guest_names() == ["李娜", "李小娜"]
 
     client = street.open("/desk/hours/", "colleague").client
+    secretary = build_login_viewer(street.logins["secretary"], today=NOW.date())
     for help_record in Help.objects.all():
         url = f"/desk/hours/{help_record.uuid}/"
-        for step, other_role in (("confirm", "secretary"), ("approve", "office")):
-            assert Page(client, f"{url}?do={step}", {}).status == 422
-            street.open(f"{url}?do={step}", other_role).submit()
+        assert Page(client, f"{url}?do=confirm", {}).status == 422
+
+        confirm_help(row=help_record, by=secretary, now=timezone.now())
+        assert Page(client, f"{url}?do=approve", {}).status == 422
+        street.open(f"{url}?do=approve", "secretary").submit()
     assert list(Help.objects.values_list("state", "minutes")) == [("credited", 120)] * 2
 
     login = Login.objects.get(username="colleague")
@@ -248,9 +252,9 @@ def test_a_colleague_teaches_and_a_guest_earns_hours_for_a_shift(
     street.sign_everybody_out()
     street.open(f"{occasion.url}?do=roll", "worker").submit(rest="on", signed="on")
 
-    # The teacher's signature has confirmed the shift, so she cannot approve it too.
+    # The teacher's signature has confirmed the shift, and whoever took the attendance cannot approve it.
     help_record = Help.objects.get(helper__name="祝晓东", state="confirmed")
-    client = street.open("/desk/hours/", "colleague").client
+    client = street.open("/desk/hours/", "worker").client
     assert Page(client, f"/desk/hours/{help_record.uuid}/?do=approve", {}).status == 422
     assert confirm_and_approve(street, help_record).minutes == 60
 

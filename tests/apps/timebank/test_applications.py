@@ -47,6 +47,7 @@ from tests.apps.timebank.test_earning import (  # noqa: F401
     list_findings,
     world,
 )
+from tests.browsers import signed_in
 from tests.world import NOON, World, later
 
 pytestmark = pytest.mark.django_db
@@ -310,3 +311,18 @@ def test_hours_lapse_only_where_the_rules_say_so_and_a_second_person_agrees(
     assert get_balance(card.account) == 0
     assert compute_expired_minutes(card.account, much_later) == 0
     assert not list_findings()
+
+
+def test_ticked_applications_are_approved_together(world: World, card: Holder) -> None:  # noqa: F811
+    transfers.donate_minutes_to_public_pool(holder=card, minutes=60, by=world.worker, now=NOW, key="given")
+    uuids = [
+        applications.create_card_application(
+            person=person, kind="grant", minutes=30, words="独居", by=world.worker, now=NOW
+        ).uuid
+        for person in (world.li, world.wang)
+    ]
+
+    signed_in("gh-colleague", "worker", world.gh).post("/desk/hours/asked/", {"do": "agree", "id": uuids})
+
+    assert not Application.objects.filter(state="asked").exists()
+    assert get_balance(Holder.objects.get(person=world.wang).account) == 30

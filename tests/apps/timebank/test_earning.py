@@ -495,3 +495,8 @@ def test_batch_approval_reports_how_many_went_to_review(world: World, monkeypatc
 
     assert "2 条须由其他同事复核" in page
     assert "审核通过并入账" not in page
+
+    audit = {"do": "right", "row": batch}
+    assert colleague.post("/desk/hours/?state=held", audit).status_code == 422
+    signed_in("callback", "supervisor", world.gh).post("/desk/hours/?state=held", audit)
+    assert Help.objects.filter(state="credited").count() == 3

@@ -94,16 +94,24 @@ def _build_open_system_accounts_commands(at: int) -> list[Command]:
 
 
 def post_to_ledger(
-    commands: Sequence[Command], *, now: datetime, linked: Sequence[tuple[int, int]] = (), allow_late: bool = False
+    commands: Sequence[Command],
+    *,
+    now: datetime,
+    linked: Sequence[tuple[int, int]] = (),
+    allow_late: bool = False,
+    allow_burst: bool = False,
 ) -> list[Result]:
     """Post commands to the ledger, in the caller's transaction or a new one.
 
     `allow_late` lifts the limit on late approval, so that a correction or an objection does not cost the helper
-    the hours. `linked` lists ranges of commands that succeed or fail together.
+    the hours. `linked` lists ranges of commands that succeed or fail together. With `allow_burst`, many earnings of
+    one helper are not held for review, as a worker enters a month's sheet at once.
     """
     policies = list_ledger_policies()
     if allow_late:
         policies = tuple(replace(policy, late_days=EXTENDED_LATE_DAYS) for policy in policies)
+    if allow_burst:
+        policies = tuple(replace(policy, burst_count=0) for policy in policies)
 
     with transaction.atomic():
         store = open_ledger_store(policies)

@@ -63,10 +63,14 @@ def require_redemption_age(person: Person, at: datetime) -> None:
     require(age >= policy.redeem_age, describe_ledger_refusal("age", f"from={policy.redeem_age}"))
 
 
-def post_ledger_commands(commands: Sequence[Command], *, now: datetime, allow_late: bool = False) -> list[Result]:
+def post_ledger_commands(
+    commands: Sequence[Command], *, now: datetime, allow_late: bool = False, allow_burst: bool = False
+) -> list[Result]:
     """Post ledger commands, all or none; raise the ledger's refusal as a readable message."""
     whole_batch = (0, len(commands))  # a linked range of commands is posted or refused together
-    results = ledger_store.post_to_ledger(commands, now=now, linked=[whole_batch], allow_late=allow_late)
+    results = ledger_store.post_to_ledger(
+        commands, now=now, linked=[whole_batch], allow_late=allow_late, allow_burst=allow_burst
+    )
     for result in results:
         # "linked" only means that another command of the batch failed; report that one.
         if isinstance(result, Refused) and result.code != "linked":

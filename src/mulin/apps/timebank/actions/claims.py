@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import datetime, timedelta
+from itertools import groupby
 from uuid import UUID
 
 from django.db import transaction
@@ -212,6 +213,10 @@ def list_help_participants(help_session: Help) -> set[Person | str | None]:
     }
 
 
+def _is_helpers_own_record(help_session: Help) -> bool:
+    return help_session.helper is not None and help_session.recorder == str(help_session.helper.uuid)
+
+
 def is_barred_from_approving(help_session: Help, viewer: Viewer) -> bool:
     """Return whether the viewer must leave the approval of help, or the audit of held hours, to somebody else."""
     if help_session.state == State.HELD:
@@ -219,7 +224,7 @@ def is_barred_from_approving(help_session: Help, viewer: Viewer) -> bool:
 
     barred = {help_session.helper, help_session.served, help_session.recorder}
     # A worker issues residents' cards, so a helper's own record is no check on the worker who arranged the help.
-    if help_session.helper and help_session.recorder == str(help_session.helper.uuid):
+    if _is_helpers_own_record(help_session):
         barred |= {help_session.arranger, *help_session.earlier.split()}
     return is_viewer_among_participants(viewer, barred)
 
@@ -311,7 +316,12 @@ def approve_help(*, row: Help, by: Viewer, now: datetime, issue_new_hours: bool 
         row.minutes = compute_earned_minutes(row)
         accounts = _get_or_open_participant_accounts([row], by, now)
         command = _build_credit_command(row, by, now, accounts)
-        (result,) = post_ledger_commands([command], now=now, allow_late=_may_approve_help_after_deadline(row))
+        (result,) = post_ledger_commands(
+            [command],
+            now=now,
+            allow_late=_may_approve_help_after_deadline(row),
+            allow_burst=not _is_helpers_own_record(row),
+        )
         _apply_ledger_result(row, result, by, now)
         _set_helpers_homes([row])
         row.save()
@@ -366,8 +376,10 @@ def approve_help_batch(
 
         # `post_ledger_commands` posts all or none, and raises the refusal. Here one refusal must not stop the others,
         # so `post_to_ledger` is used, which returns a result for each command.
-        commands = [command for _session, command in pending_credits]
-        results = ledger_store.post_to_ledger(commands, now=now) if commands else []
+        results: list[Result] = []
+        for is_own_record, run in groupby(pending_credits, lambda credit: _is_helpers_own_record(credit[0])):
+            commands = [command for _session, command in run]
+            results += ledger_store.post_to_ledger(commands, now=now, allow_burst=not is_own_record)
 
         approved_sessions = []
         for (help_session, _command), result in zip(pending_credits, results, strict=True):

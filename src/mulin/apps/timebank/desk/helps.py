@@ -115,7 +115,7 @@ def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
         title = mark_late_entry(title, help_session.asked_at, help_session.ask_recorded_at)
         items.append(TimelineItem(drop_unknown_time(help_session.asked_at), title, icon="inbox"))
 
-    if help_session.planned_at:
+    if help_session.planned_at and not help_session.unbooked:
         items.append(
             TimelineItem(
                 help_session.planned_at,
