@@ -17,15 +17,22 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 
 from mulin.apps.care.actions.visits import confirm_or_deny_visit
+from mulin.apps.care.imports.import_types import HELPERS, HOMES
 from mulin.apps.care.models import Assessment, Helper, Pair, Visit
 from mulin.apps.care.queries.matching import compute_pairing_proposal
+from mulin.apps.care.table import export_helper_rows, export_household_rows
 from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.timebank.models import Help
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.gate import SYSTEM
+from mulin.core.imports.lists import import_list
 from mulin.core.refusals import Refusal
+from mulin.core.spreadsheet.fields import guess_column_mapping
+from mulin.core.spreadsheet.reading import read_spreadsheet
 from tests.browsing import Page
 from tests.new_street import NewStreet, finish_import, list_verify_findings, undo_import
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
+from tests.portal.full_export.archives import export_all
 
 
 def enter_pair(street: NewStreet, helper: str = "高立群", person: str = "钱美芳", **typed: Any) -> Page:
@@ -192,3 +199,22 @@ def test_page_of_a_pair_leads_to_entering_its_visits_afterwards(street: NewStree
     form.submit(**{"person-0": "钱美芳", "helper-0": "高立群", "day-0": "2026-12-02"})
 
     assert Visit.objects.get().pair == Pair.objects.get()
+
+
+def test_exports_give_no_date_that_nobody_entered(street: NewStreet) -> None:
+    form = street.open("/desk/care/?do=pairs", "worker")
+    form.submit(text="志愿者 老人 结对时间\n高立群 钱美芳 2021年3月\n贺敏 孙国平", agreed="on")
+    assert {helper.kind for helper in Helper.objects.all()} == {"volunteer"}
+
+    archive = export_all(street)
+    [name] = [name for name in archive.zip.namelist() if name.endswith("/结对.xlsx")]
+    starts = [value for row in archive.read_table(name) for heading, value in row.items() if "开始时间" in heading]
+    assert starts == ["2021-03", None]
+
+    for kind, rows in (
+        (HOMES, export_household_rows(Pair.objects.all())),
+        (HELPERS, export_helper_rows(Helper.objects.all())),
+    ):
+        sheet = read_spreadsheet("\n".join(",".join(str(cell or "") for cell in row) for row in rows).encode())
+        plan = import_list(kind, sheet, guess_column_mapping(kind.fields, sheet.head), by=SYSTEM, now=timezone.now())
+        assert (plan.same, plan.problems) == (2, [])

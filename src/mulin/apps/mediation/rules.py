@@ -86,6 +86,7 @@ class MediationState:
     outcome: str = ""
     moved_on: date = date.min  # the latest day on which a step happened
     last_party: int = 2  # the number of a removed party is not given again
+    last_draft: int = 0
     refused_by: int | None = None
     before_last_step: MediationState | None = field(default=None, compare=False, repr=False)  # if that can be undone
 
@@ -181,7 +182,7 @@ def _apply_agreement_drafted(state: MediationState, fact: Fact) -> MediationStat
     day = date.fromisoformat(fact["perform_by"])
     require(state.session_on, _("请先登记调解经过，再起草协议。"))
     require(state.session_on and day >= state.session_on, _("履行期限不能早于调解日期。"))
-    return replace(state, draft_number=state.draft_number + 1, perform_by=day)
+    return replace(state, draft_number=state.last_draft + 1, last_draft=state.last_draft + 1, perform_by=day)
 
 
 def _apply_agreement_signed(state: MediationState, fact: Fact) -> MediationState:
@@ -233,7 +234,7 @@ def apply_mediation_entry(state: MediationState, line: EntryData) -> MediationSt
         if state.before_last_step is None:
             raise Refusal(_("无法撤回：该操作已撤回，或已有后续操作。"))
         # A draft's number stands on its printed copies, so it is not given again.
-        return replace(state.before_last_step, draft_number=state.draft_number)
+        return replace(state.before_last_step, last_draft=state.last_draft)
 
     typed_on = to_local_date(line.at)
     day = read_day_fact(line.payload) or typed_on

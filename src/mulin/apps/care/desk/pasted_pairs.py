@@ -20,7 +20,7 @@ from mulin.core.gate import Viewer
 from mulin.core.imports import history
 from mulin.core.imports.lists import import_list, prepare_import_draft
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
-from mulin.core.refusals import require
+from mulin.core.refusals import Refusal, require
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
@@ -88,9 +88,11 @@ def build_pasted_pairs_action(request: Request) -> Action:
             kind=PAIRS.code, name=_("批量登记结对"), data=form.cleaned_data["text"].encode(), by=viewer, now=now
         )
         plan = import_list(PAIRS, draft.sheet, draft.mapped, by=viewer, now=now, source=source)
-        for problem in plan.problems:
-            form.add_error("text", _("第 %(line)s 行，%(column)s：%(what)s") % asdict(problem))
-        require(not plan.problems, _("尚未保存，请修改名单中的以下各行。"))
+        faults = [_("第 %(line)s 行，%(column)s：%(what)s") % asdict(problem) for problem in plan.problems]
+        if faults:
+            for fault in faults[:-1]:
+                form.add_error(None, fault)
+            raise Refusal(faults[-1])  # which also rolls back the import's record
         history.mark_import_done(source)
 
         counts = {"new": plan.new, "same": plan.same}

@@ -95,7 +95,7 @@ def read_kind_from_heading(draft: ImportDraft) -> None:
     """Take the helpers under a heading such as 党员姓名 for what it calls them, unless their row says otherwise."""
     heading = draft.sheet.head[draft.mapped["helper"]] if "helper" in draft.mapped else ""
     with override("zh-hans"):
-        kinds = [str(label) for label in Helper.Kind.labels if str(label) in heading]
+        kinds = [str(label) for label in Helper.Kind.labels if str(label) in heading.replace("志愿者", "义工")]
 
     for line in draft.sheet.lines:
         if len(kinds) == 1 and not draft.get_row_text(line, "kind"):

@@ -229,7 +229,6 @@ def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
 
     case_actions = {}
     for name, step in STEPS.items():
-        is_drafting = name == "agreement_drafted"
         initial = initials.get(name, default_initial)
         case_actions[name] = Action(
             step.label,
@@ -239,7 +238,7 @@ def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
             note=undo_note if name == "step_undone" else step.note,
             icon=step.icon,
             group=_("办理"),
-            edits=is_drafting,
+            edits=name in {"agreement_drafted", "party_corrected"},
         )
 
     return case_actions
