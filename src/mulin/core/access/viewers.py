@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Callable, Sequence
 from datetime import date
-from functools import lru_cache, partial
+from functools import cache, lru_cache, partial
 from http import HTTPStatus
 from operator import attrgetter
 from typing import NamedTuple
@@ -29,6 +29,14 @@ from mulin.core.places.queries import get_community_path, is_community_alone, ma
 
 RECEIPTS_SESSION_KEY = "slips"  # session key: numbers whose secret was shown in this visit
 
+_RECORDS_OF_A_LOGIN = ("person", "person__merged_into", "resident", "resident__merged_into")
+_VIEWER_COLUMNS = (
+    "uuid",
+    "display_name",
+    "group__uuid",
+    *(f"{record}__{column}" for record in _RECORDS_OF_A_LOGIN for column in ("uuid", "guest", "place_path")),
+)
+
 
 @lru_cache(1)
 def _get_current_roles_queryset(today: date) -> QuerySet[RoleGrant, tuple[str, str]]:
@@ -44,7 +52,7 @@ def build_login_viewer(
     `slips` are the numbers of the receipts whose secret was shown in this visit.
     """
     roles = list(_get_current_roles_queryset(today).filter(login=login)) if powers else []
-    return _build_viewer(login, roles, slips=slips, powers=powers)
+    return _build_viewer(login, _build_grants(roles), slips=slips, powers=powers)
 
 
 def _list_role_verbs(role: str) -> tuple[str, ...]:
@@ -71,7 +79,7 @@ def _build_grants(roles: Sequence[tuple[str, str]]) -> tuple[Grant, ...]:
 
 
 def _build_viewer(
-    login: Login, roles: Sequence[tuple[str, str]], *, slips: frozenset[str] = frozenset(), powers: bool = True
+    login: Login, grants: tuple[Grant, ...], *, slips: frozenset[str] = frozenset(), powers: bool = True
 ) -> Viewer:
     groups = set()
     if login.group and powers:
@@ -82,7 +90,7 @@ def _build_viewer(
         name=login.display_name,
         person=str(login.owner.uuid) if login.owner else "",
         groups=frozenset(groups),
-        grants=_build_grants(roles),
+        grants=grants,
         slips=slips,
         home=get_community_path(login.owner.place_path) if login.owner else "",
         guest=str(login.guest_record.uuid) if login.guest_record else "",
@@ -116,8 +124,10 @@ def load_staff(today: date) -> Staff:
         roles_by_login[login_uuid].append((code, path))
 
     logins = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True)
-    logins = logins.select_related("group", "person__merged_into", "resident__merged_into")
-    viewers = [_build_viewer(login, roles_by_login[login.uuid]) for login in logins]
+    logins = logins.select_related("group", *_RECORDS_OF_A_LOGIN).only(*_VIEWER_COLUMNS)
+
+    build_grants = cache(_build_grants)  # a community's workers hold the same roles
+    viewers = [_build_viewer(login, build_grants(tuple(roles_by_login[login.uuid]))) for login in logins]
     return Staff({viewer.ref: viewer for viewer in viewers}, roles)
 
 

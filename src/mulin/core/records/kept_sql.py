@@ -84,6 +84,10 @@ class ViewerStatements:
                 return None
             offsets_from_now[position] = moment - placeholder
 
+        if connection.vendor == "sqlite":
+            # SQLite plans a statement again whenever a bare parameter of LIKE is bound, in the hope of using an index.
+            sql = sql.replace(" LIKE %s ", " LIKE (%s || '') ")
+
         # Colleagues' statements mostly differ in their parameters alone, so they can share the text.
         return _KeptStatement(Statement(sys.intern(sql), params), offsets_from_now)
 

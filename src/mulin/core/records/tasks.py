@@ -64,8 +64,6 @@ class TaskType:
         The date or datetime column that says when the task reached the staff, where that can be later than `day`: the
         record was typed afterwards, or another step came first. The task's time starts on the latest of `day`, `since`
         and the day on which its feature was switched on.
-    binding
-        A law or a promise sets the due date, so it stands even if the feature was switched off meanwhile.
     text
         The column that tells the task from others of its type. It is shown without an entry in the access log, so it
         must hold nothing sensitive.
@@ -143,7 +141,6 @@ class TaskType:
     subject_url: Callable[[str, bool], str] | None = None
     suggestion: bool = False
     since: Column = ""
-    binding: bool = False
 
 
 @dataclass(frozen=True)
@@ -378,9 +375,6 @@ def _prepare_recused_keys(recusal: Recusal, statements: kept_sql.ViewerStatement
 def _start_task_when_visible(task: Task, switches: FeatureSwitches) -> Task:
     """Count a task's time from the day on which it could first be seen, if that is later than its own day."""
     kind = task.kind
-    if kind.binding:
-        return task
-
     visible_since = task.since
     owner = find_owning_feature(kind.name)
     if owner is not None and not is_always_listed_task(kind):
