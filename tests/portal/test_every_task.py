@@ -70,7 +70,7 @@ CASES = {
     "care.ask": Case("apps.care:who_may_manage_contacts_and_emergency_access", Step("back=")),
     "care.assess": Case("", Step(), then=pair_household_and_helper, days=365),
     "care.confirm": Case("apps.care:who_may_plan_record_and_confirm_visits", Step("so=yes")),
-    "care.danger": Case("apps.care:who_may_record_the_week_on_paper_and_absences", FOLLOW_UP),
+    "care.danger": Case("apps.care:who_may_record_the_week_on_paper_and_absences", Step("do=finish", result="went")),
     "care.emergency": Case("apps.care:who_may_manage_contacts_and_emergency_access", Step("do=review")),
     "care.follow_up": Case("apps.care:who_may_pair_and_part", FOLLOW_UP),
     "care.found": Case("apps.care:who_may_plan_record_and_confirm_visits", FOLLOW_UP),

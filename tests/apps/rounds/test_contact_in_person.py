@@ -31,7 +31,7 @@ REACHED_WITHOUT_VISIT: tuple[list[str], str] = ([], "无走访记录")
 def welfare(street: NewStreet) -> Page:
     mark_as_alone(HER)
     table = start_round(street, "welfare", HER)
-    open_stop_door(street, HER).press("无人")
+    open_stop_door(street, HER).press("未联系上")
     return table
 
 
@@ -138,7 +138,7 @@ def test_her_own_answers_end_the_alarm_until_they_are_taken_back(street: NewStre
     assert read_state(street) == MISSING
 
     door = open_stop_door(street, HER)
-    door.press("无人", **pick_answers(door, {"取暖": "正常"}))
+    door.press("未联系上", **pick_answers(door, {"取暖": "正常"}))
     assert read_state(street) == MISSING
 
     answer_door(open_stop_door(street, HER), ALL_WELL)
@@ -153,7 +153,7 @@ def test_she_is_missed_although_somebody_else_takes_her_quilt_at_the_same_knock(
     start_round(street, "welfare", HER)
     door = open_stop_door(street, HER)
 
-    door.press("无人", **pick_answers(door, {"领到": "已领取"}))
+    door.press("未联系上", **pick_answers(door, {"领到": "已领取"}))
 
     assert read_state(street) == MISSING
 

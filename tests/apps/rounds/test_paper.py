@@ -121,7 +121,7 @@ def test_the_table_counts_each_grid_and_each_state(street: NewStreet) -> None:
     table = start_round(street, "check", "高立群", "贺敏", "段建军", "程嘉敏", "陆文华")
     open_stop_door(street, "高立群").press("无变化")
     for name in ("段建军", "程嘉敏"):
-        open_stop_door(street, name).press("无人")
+        open_stop_door(street, name).press("未联系上")
 
     text = table.follow("网格").text
 

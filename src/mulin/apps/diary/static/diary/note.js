@@ -115,7 +115,7 @@
     const note = window.openNoteForm(form, () => { awaited = ""; clearTimeout(timer); timer = setTimeout(remember, 300); });
     if (isShell) fillShell(note);
 
-    const slot = [words.subject, form.elements.how.value, form.elements.private.checked].join("|");
+    const slot = [words.subject, form.elements.how.value, form.elements.alarm.value, form.elements.private.checked].join("|");
     const today = () => new Date(Date.now() - new Date().getTimezoneOffset() * 60000).toISOString().slice(0, 10);
     const remember = () => keepUnfinished(slot, !note.isBlank() && { ...note.read(), edited, day: today() }).catch(() => {});
     const entrance = note.read();
