@@ -12,6 +12,7 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
+from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.press.models import Article
 from mulin.apps.rounds.models import Round, Stop
 from mulin.apps.rounds.rules.kinds import TEMPLATES
@@ -26,6 +27,7 @@ from mulin.core.people.models.residence import Dwelling
 from mulin.core.places.actions import add_place
 from mulin.core.practices.actions import disable_optional_features
 from mulin.core.practices.requests import select_open_requests
+from mulin.core.records.search import index_search_text
 from mulin.core.web.menu import list_menu_entries
 from mulin.portal.search import page_names
 from tests.apps.rounds.running_tables import create_table, set_answer
@@ -143,6 +145,22 @@ def test_hidden_columns_deleted_rows_and_the_dead_are_not_found(street: NewStree
 
     record_departure(person=street.people["葛秀兰"], died=True, by=SYSTEM, now=timezone.now())
     assert find_lines(street, "3k528") == []
+
+
+@pytest.mark.both_databases
+def test_colleagues_find_only_the_shared_words_of_a_note(street: NewStreet) -> None:
+    street.open(reverse("diary:write"), "worker").submit(door="葛秀兰", result="seen", text="想换一根拐杖")
+    note = DiaryEntry.objects.get()
+    index_search_text("diary", note.pk, f"{note.text} 私下打算", marks=[note.author])
+
+    assert "想换一根拐杖" in find_lines(street, "拐杖", "colleague")[0]
+    assert Look.objects.get(field="diary").subject == street.people["葛秀兰"].uuid
+    assert NOTHING in search(street, "私下", "colleague").text
+    assert NOTHING in search(street, "拐杖", "stranger").text
+
+    DiaryEntry.objects.update(is_shared=False)
+    assert NOTHING in search(street, "拐杖", "colleague").text
+    assert "想换一根拐杖" in find_lines(street, "拐杖")[0]
 
 
 def test_a_death_is_recorded_and_taken_back_from_the_search(street: NewStreet) -> None:

@@ -45,6 +45,7 @@ from mulin.engines.text.tokens import normal
 from mulin.portal.public_pages import get_thread_link
 from mulin.portal.search.answers import Answer, answer_question
 from mulin.portal.search.hits import LONGEST_SEARCH, Search, SearchHit, SectionResults, StaffSearchSection
+from mulin.portal.search.notes import NOTES
 from mulin.portal.search.pages import FOR, LISTS, NEW_TABLES, PAGES, find_resident_chooser, list_new_table_hits
 from mulin.portal.search.query import SearchSource, search_all_sources
 from mulin.portal.search.question import Intent, Reading, parse_everyday_words
@@ -63,7 +64,7 @@ EXAMPLE_QUESTIONS = (_("居委会电话"), _("居委会几点上班"), _("物业
 RECORD_SECTIONS = frozenset(["meetings", "surveys", "contracts", "others", "clubs", "items"])
 PAGE_SECTIONS = (NEW_TABLES, PAGES, LISTS)
 RETRIED_SECTIONS = (NAMED_RESIDENTS, MATTERS, VOICES)
-SECTIONS = (HOMES, RESIDENTS, CONTACTS, TABLES, *PAGE_SECTIONS, MATTERS, VOICES)
+SECTIONS = (HOMES, RESIDENTS, CONTACTS, TABLES, *PAGE_SECTIONS, MATTERS, VOICES, NOTES)
 BOX_HEADER = "X-Search-Box"  # the top bar's script asks for the lines alone
 
 
