@@ -129,7 +129,10 @@ def test_nobody_finds_what_she_may_not_see(street: NewStreet) -> None:
         assert find_lines(street, words, "accountant") == [], words
 
     assert find_lines(street, "葛秀兰 去世", "accountant") == ["葛秀兰 3幢905"]
-    assert find_lines(street, "葛秀兰 去世", "stranger") == find_lines(street, "无此人 去世", "stranger")
+    assert find_lines(street, "葛秀兰 去世", "stranger") == [
+        "登记去世 先选择居民",
+        "新建登记表“葛秀兰 去世” 从空白开始，或导入现有表格",
+    ]
     assert Client().get("/search/", {"q": "葛秀兰"}, headers=BOX).content == b""
 
 
@@ -149,7 +152,7 @@ def test_hidden_columns_deleted_rows_and_the_dead_are_not_found(street: NewStree
 
 @pytest.mark.both_databases
 def test_colleagues_find_only_the_shared_words_of_a_note(street: NewStreet) -> None:
-    street.open(reverse("diary:write"), "worker").submit(door="葛秀兰", result="seen", text="想换一根拐杖")
+    street.open(reverse("diary:write"), "worker").submit(door="葛秀兰", text="想换一根拐杖")
     note = DiaryEntry.objects.get()
     index_search_text("diary", note.pk, f"{note.text} 私下打算", marks=[note.author])
 

@@ -56,7 +56,7 @@ MENU_NAMES = {
     "voice:rules": pgettext_lazy("other names", "办理时限、分工"),
     "mediation:cases": pgettext_lazy("other names", "调解协议、调解记录"),
     "people:list": pgettext_lazy(
-        "other names", "花名册、名册、名单、档案、居民名单、人口、住户、户籍、通讯录、导出名单"
+        "other names", "花名册、名册、导出、名单、档案、居民名单、人口、住户、户籍、通讯录、导出名单"
     ),
     "places:buildings": pgettext_lazy("other names", "小区、楼栋、单元、门牌、楼盘表"),
     "grids": pgettext_lazy("other names", "网格员、网格长、片区、包片"),
@@ -110,21 +110,25 @@ ACTIONS = (
         query={"kind": "notice", "title": "停气通知"},
         icon="megaphone",
     ),
-    Destination("press:new", _("写文章"), pgettext_lazy("other names", "文章、新闻、写信息、新闻稿、宣传、简报、投稿")),
+    Destination(
+        "press:new",
+        _("写文章"),
+        pgettext_lazy("other names", "文章、新闻、写信息、新闻稿、推文、公众号、宣传、简报、投稿"),
+    ),
     Destination(
         "people:add", _("新增居民"), pgettext_lazy("other names", "迁入、搬来、入住、新住户、建档"), icon="plus"
     ),
     Destination(
         "people:add",
         _("登记新生儿"),
-        pgettext_lazy("other names", "新生儿、出生、生孩子、宝宝"),
+        pgettext_lazy("other names", "新生儿、出生、生孩子、宝宝、添丁"),
         query={"arrival": "born"},
         icon="plus",
     ),
     Destination(
         "people:add",
         _("登记租户"),
-        pgettext_lazy("other names", "租客、租户、租房、流动人口、外来人口"),
+        pgettext_lazy("other names", "租客、租户、房客、租房、流动人口、外来人口"),
         query={"arrival": "moved_in", "use": "let"},
         icon="plus",
     ),
@@ -162,7 +166,9 @@ ACTIONS = (
         icon="calendar-days",
     ),
     Destination(
-        "worklog:new", _("补记会议或活动"), pgettext_lazy("other names", "会议记录、活动记录、三会一课、主题党日、党课")
+        "worklog:new",
+        _("补记会议或活动"),
+        pgettext_lazy("other names", "会议记录、活动记录、三会一课、支部大会、党员大会、主题党日、党课"),
     ),
     Destination(
         "reports:summary",
@@ -182,7 +188,7 @@ ACTIONS = (
     Destination(
         "access:away",
         _("请假代岗"),
-        pgettext_lazy("other names", "请假、调休、年假、休假、病假、出差、替班、代值班、交接"),
+        pgettext_lazy("other names", "请假、调休、年假、事假、休假、病假、出差、替班、代值班、交接"),
         icon="calendar-days",
         note=_("请假期间把待办交给同事"),
     ),
@@ -211,7 +217,7 @@ RESIDENT_ACTIONS = {
     "form": Destination(
         "sheets:for_person",
         _("填申请表"),
-        pgettext_lazy("other names", "津贴、补贴、高龄津贴、补贴申请、救助申请"),
+        pgettext_lazy("other names", "津贴、补贴、高龄津贴、补贴、申请低保、办残疾证申请、救助申请"),
         icon="file-text",
     ),
     "hours": Destination(
@@ -241,7 +247,8 @@ RESIDENT_ACTIONS = {
         "people:edit",
         _("编辑档案"),
         pgettext_lazy(
-            "other names", "手机号、号码、地址、改电话、换号码、改名、改地址、搬家、修改信息、身份证号、紧急联系人"
+            "other names",
+            "手机号、号码、地址、住址、改电话、换号码、改名、改地址、搬家、修改信息、身份证号、紧急联系人",
         ),
     ),
     "away": Destination(
@@ -261,13 +268,13 @@ TEMPLATE_NAMES = {
     "insurance": pgettext_lazy("other names", "医保、医疗保险、新农合、参保、缴费"),
     "pension": pgettext_lazy("other names", "认证、养老金、退休、生存认证、社保认证"),
     "errands": pgettext_lazy("other names", "代办、跑腿、帮办"),
-    "duty": pgettext_lazy("other names", "值班、排班、值守"),
+    "duty": pgettext_lazy("other names", "值班、排班、值守、夜班"),
     "seal": pgettext_lazy("other names", "用印、盖章、公章、印章"),
     "stock": pgettext_lazy("other names", "库存、仓库、领用"),
     "welfare": pgettext_lazy("other names", "寒潮、高温、台风、暴雨、防汛、降温"),
-    "inspection": pgettext_lazy("other names", "安全、燃气、消防、燃气检查、隐患、巡查"),
+    "inspection": pgettext_lazy("other names", "安全、燃气、消防、检查、燃气检查、隐患、巡查"),
     "check": pgettext_lazy("other names", "核对、人口普查、信息采集"),
-    "handout": pgettext_lazy("other names", "发放、米油、慰问、发东西、签收"),
+    "handout": pgettext_lazy("other names", "发放、米油、慰问、领取、发东西、签收"),
 }
 MARK_NAMES = {
     "alone": pgettext_lazy("other names", "独居老人、孤寡老人"),

@@ -58,8 +58,9 @@ def _build_words_or_phone_filter(words: str, *columns: str, by_phone_digits: boo
     alias to its queryset: the digits of the stored telephone, without spaces or hyphens.
     """
     # A query without Latin letters or digits cannot be a register number, so those columns are skipped,
-    # unless there are no others.
-    may_be_number = _LATIN_LETTER_OR_DIGIT.search(normalize_input(words)) is not None
+    # unless there are no others. Four digits end a telephone number or are a year, and would match many by chance.
+    text = normalize_input(words)
+    may_be_number = _LATIN_LETTER_OR_DIGIT.search(text) and not re.fullmatch("[0-9]{4}", text)
     useful_columns = [column for column in columns if may_be_number or column not in NUMBERS]
     has_words = index.build_column_search_filter(words, useful_columns or columns)
 

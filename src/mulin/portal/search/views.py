@@ -63,7 +63,6 @@ EXAMPLE_QUESTIONS = (_("居委会电话"), _("居委会几点上班"), _("物业
 # These sections hold past discussions and decisions, which do not say how to get something done.
 RECORD_SECTIONS = frozenset(["meetings", "surveys", "contracts", "others", "clubs", "items"])
 PAGE_SECTIONS = (NEW_TABLES, PAGES, LISTS)
-RETRIED_SECTIONS = (NAMED_RESIDENTS, MATTERS, VOICES)
 SECTIONS = (HOMES, RESIDENTS, CONTACTS, TABLES, *PAGE_SECTIONS, MATTERS, VOICES, NOTES)
 BOX_HEADER = "X-Search-Box"  # the top bar's script asks for the lines alone
 
@@ -182,8 +181,11 @@ def _search_with_retries(
     if _is_same_search(looser_words, words):
         return first_results, words
 
+    # A keyword may be a name, as in 王桂芳的电话; the pieces of a long word are none.
+    sections = (NAMED_RESIDENTS, MATTERS, VOICES) if question_keywords else (MATTERS, VOICES)
+
     # A question's bare keywords also occur in unrelated texts. Staff see every hit; other visitors only the likely.
-    retried_sections = [section for section in RETRIED_SECTIONS if request.viewer.can_somewhere(section.verb)]
+    retried_sections = [section for section in sections if request.viewer.can_somewhere(section.verb)]
     results = first_results + _search_all_sections(retried_sections, sources, request, looser_words)
     if question_keywords and not staff_sections:  # only staff have `staff_sections`
         results = _keep_hits_about_the_words(results)
