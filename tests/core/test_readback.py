@@ -22,6 +22,8 @@ from mulin.core.forms.fields import AmountField, AreaField, ClockField, MomentFi
 from mulin.core.places.fields import DoorField
 from tests.world import build_world
 
+pytestmark = pytest.mark.django_db  # a planned time is looked up in the calendar
+
 
 class AllFieldsForm(forms.Form):
     sum = AmountField(required=False)

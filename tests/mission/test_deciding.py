@@ -10,6 +10,7 @@ the boxes with these labels.
 from __future__ import annotations
 
 import pytest
+from django.urls import reverse
 from time_machine import TimeMachineFixture
 
 from tests.mission.installation import (
@@ -102,7 +103,10 @@ def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_
     public_url = matter.follow("预览公开页面").url
 
     # Forms 9 to 11: half a year later the members appraise the progress. `result-1` is the outcome of agenda item 1.
+    milestone_tasks = reverse("tasks", query={"kind": "voice.milestone"})
+    assert "完成立项" not in site.open(milestone_tasks, SECRETARY).text
     site.move_to(time_machine, "2027-07-01T09:00")
+    assert "完成立项" in site.open(milestone_tasks, SECRETARY).text
     appraisal = site.open(council.url, SECRETARY).follow("召开后续会议").submit(starts_at="2027-06-30T14:00")
     form = appraisal.follow("补记")
     record = form.submit(**form.choose(*members), **{"result-1": "立项已经完成。"})

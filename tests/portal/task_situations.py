@@ -9,6 +9,7 @@ for acting as the system. A `Sitting` is a meeting that has been called, and its
 from __future__ import annotations
 
 from datetime import timedelta
+from unittest.mock import patch
 from uuid import uuid4
 
 from mulin.apps.care.models import Helper
@@ -34,6 +35,8 @@ from mulin.apps.voice.actions import (
 from mulin.apps.voice.models import Dispatch, Matter
 from mulin.core import jobs
 from mulin.core.gate import SYSTEM
+from mulin.core.groups.actions import appoint_unless_terms_overlap
+from mulin.core.groups.queries import get_community_committee
 from mulin.core.jobs.models import Job, State
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.rules.tally import ChannelCount
@@ -247,6 +250,27 @@ def release_words(scene: Scene) -> None:
 def report_progress_with_a_name(scene: Scene) -> None:
     number = open_matter(scene)
     unit_actions.report_matter_progress(number=number, text="李志强家也看了", by=scene.world.unit, now=scene.now)
+
+
+def appoint_for_a_week(scene: Scene) -> None:
+    committee = get_community_committee(scene.world.gh.path)
+    term = {"starts_on": scene.now.date(), "ends_on": scene.now.date() + timedelta(days=7)}
+    appoint_unless_terms_overlap(group=committee, title="委员", holder_name="周平", by=SYSTEM, now=scene.now, **term)
+
+
+def plan_next_step(scene: Scene, number: str = "") -> None:
+    number = number or open_matter(scene)
+    due = scene.now.date() + timedelta(days=3)
+    unit_actions.set_next_milestone(number=number, text="立项", due=due, by=scene.world.unit, now=scene.now)
+
+
+def plan_under_resolution(scene: Scene) -> None:
+    number = open_matter(scene)
+    due = scene.now.date() + timedelta(days=30)
+    unit_actions.make_commitment(number=number, what="修路", due=due, by=scene.world.unit, now=scene.now)
+    # The founding story in tests/mission has a real resolution.
+    with patch.object(unit_actions, "has_only_resolved_commitments", return_value=True):
+        plan_next_step(scene, number)
 
 
 def plan_round(kind: str, scene: Scene) -> None:

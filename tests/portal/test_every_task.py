@@ -124,6 +124,7 @@ CASES = {
     "governance.demanded": Case(
         "apps.governance:who_may_demand_a_meeting", Step(), Step("call/", starts_at="2026-03-20T15:00")
     ),
+    "groups.term": Case("", Step("/end/"), then=situations.appoint_for_a_week),
     "grids.worker": Case("", Step(worker=choose_first), then=situations.add_grid_whose_worker_left),
     "hours.application": Case("apps.timebank:who_may_act_on_a_card", Step("do=agree")),
     "hours.approve": Case("apps.timebank:who_may_ask_for_and_give_help", Step()),
@@ -262,6 +263,7 @@ CASES = {
         Step("do=petition_served"),
     ),
     "voice.possible_danger": Case("", Step("do=yes"), then=situations.leave_danger_question_unanswered),
+    "voice.milestone": Case("", Step("do=report", text="已立项"), then=situations.plan_under_resolution, days=4),
     "voice.promise_due": Case("apps.voice:who_may_answer_a_matter", FINISH_MATTER, days=45),
     "voice.released_words": Case("", Step(text=""), then=situations.release_words),
     "voice.returned": Case("apps.voice:who_may_answer_a_matter", Step()),
@@ -270,6 +272,7 @@ CASES = {
     "voice.unheard": Case("", Step("do=heard"), then=situations.leave_recording),
     "voice.unit_accept": Case("apps.voice:who_may_answer_a_matter", Step("do=accept")),
     "voice.unit_deliver": Case("apps.voice:who_may_answer_a_matter", FINISH_MATTER),
+    "voice.unit_milestone": Case("", FINISH_MATTER, then=situations.plan_next_step, days=4),
     "voice.unit_promise": Case("apps.voice:who_may_answer_a_matter", Step("do=promise")),
     "voice.withheld_text": Case("", Step(), then=situations.report_progress_with_a_name),
     "voice.urged": Case("", Step("do=reply"), then=situations.remind_unit),

@@ -116,6 +116,21 @@ def add_months(day: date, months: int) -> date:
     return shifted_day
 
 
+def compute_yearly_repeat(day: date, today: date) -> date:
+    """Return the same weekday nearest to a day's anniversary, in the first later year in which that is still to come.
+
+    >>> compute_yearly_repeat(date(2026, 10, 17), today=date(2027, 9, 1))
+    datetime.date(2027, 10, 16)
+    """
+    years = 1
+    while True:
+        weeks = round((add_months(day, 12 * years) - day).days / 7)
+        repeat = day + timedelta(weeks=weeks)
+        if repeat > today:
+            return repeat
+        years += 1
+
+
 def shift_month(day: date, months: int) -> date:
     """Return the first day of the month that lies `months` after the month of a day.
 

@@ -16,7 +16,7 @@ from mulin.apps.sharing.actions import request_expiry
 from mulin.apps.surveys.actions import lifecycle as surveys
 from mulin.apps.timebank.actions import anchoring, claims
 from mulin.apps.timebank.actions import departures as help_departures
-from mulin.apps.voice.actions import alarms, danger_question, deadlines, verdicts
+from mulin.apps.voice.actions import alarms, danger_question, deadlines, holidays, verdicts
 from mulin.core.access import rate_limits
 from mulin.core.access.actions import seal_pending_access_log
 from mulin.core.dates import to_local_date
@@ -25,6 +25,7 @@ from mulin.core.imports import staging
 from mulin.core.jobs import queueing
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import arrangement_checks, delivery, receipts
+from mulin.core.people.actions.data_requests import postpone_data_requests_past_holidays
 from mulin.core.people.changes import departures
 from mulin.core.people.queries.identity_numbers import reencrypt_identity_numbers
 from mulin.core.records.days import record_missing_daily_checksums
@@ -68,6 +69,8 @@ def _apply_time_triggered_changes(now: datetime) -> None:
     participants.create_guests_for_name_only_sign_ups(now=now)
     verdicts.close_evaluation_windows(now=now)
     deadlines.resume_expired_pauses(now=now)
+    holidays.postpone_replies_past_holidays(now=now)
+    postpone_data_requests_past_holidays(now=now)
     deadlines.escalate_overdue_matters(now=now)
     pair_ending.end_pairs_of_departed_people(now=now)
     absence.end_expired_absences(now=now)

@@ -21,6 +21,7 @@ from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.fields import DayField, RoughDayField
 from mulin.core.groups import actions
 from mulin.core.groups.models import Group, Office
+from mulin.core.groups.tasks import list_expiring_offices
 from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.people.forms.person_field import PersonField, resolve_person_field
 from mulin.core.records.day_corrections import mark_late_entry
@@ -75,7 +76,9 @@ def _build_day_cell(day: date | None, typed_at: datetime | None) -> Cell:
     return Cell(day, note=mark_late_entry("", day, typed_at), value=day) if day else Cell()
 
 
-def _build_end_term_button_cell(office: Office, today: date) -> Cell:
+def _build_end_term_button_cell(office: Office, today: date, expiring_ids: set[int]) -> Cell:
+    if office.pk in expiring_ids:
+        return Cell(_("不再续任"), href=reverse("office-end", args=[office.uuid]), style="button")
     if office.ends_on and office.ends_on < today:
         return Cell()
     return Cell(_("结束任期"), href=reverse("office-end", args=[office.uuid]), style="button")
@@ -116,8 +119,10 @@ def list_organisation_office_holders(request: Request, group: UUID) -> HttpRespo
         icon="plus",
     )
     offices = gate.filter_visible(organisation.offices.all(), viewer, "list")
+    expiring_ids = set(list_expiring_offices(today).filter(group=organisation).values_list("pk", flat=True))
     listing = Listing(
         title=gettext_lazy("任职管理"),
+        subtitle=_("任期届满：连任或换人请“登记任职”，无人接任请选“不再续任”。") if expiring_ids else "",
         parent=Link(organisation.title, reverse("group", args=[group])),
         rows=offices.order_by(F("ends_on").desc(nulls_first=True), "pk"),
         filters=[SearchFilter(_("姓名或职务"), ["holder_name", "title"])],
@@ -135,7 +140,11 @@ def list_organisation_office_holders(request: Request, group: UUID) -> HttpRespo
                 lambda office: _build_day_cell(office.end, office.end_recorded_at),
                 sort="ends_on",
             ),
-            Column(gettext_lazy("操作"), lambda office: _build_end_term_button_cell(office, today), exported=False),
+            Column(
+                gettext_lazy("操作"),
+                lambda office: _build_end_term_button_cell(office, today, expiring_ids),
+                exported=False,
+            ),
             Column(gettext_lazy("更正"), _build_correct_dates_link_cell, exported=False),
         ],
         actions={"give": action},
@@ -183,10 +192,11 @@ def end_term_of_office(request: Request, office: UUID) -> HttpResponse:
     if is_mistaken:
         action = Action(_("删除任职"), lambda _form: actions.delete_mistaken_office(office=term, by=viewer, now=now))
     else:
+        is_expiring = list_expiring_offices(to_local_date(now)).filter(pk=term.pk).exists()
         action = Action(
             _("结束任期"),
             lambda form: actions.end_office_term(office=term, on=form.cleaned_data["on"], by=viewer, now=now),
-            partial(EndOfficeForm, initial={"on": to_local_date(now)}),
+            partial(EndOfficeForm, initial={"on": term.ends_on if is_expiring else to_local_date(now)}),
         )
 
     return serve_action(request, subject, add_dependency_check(request, action, term))

@@ -31,7 +31,7 @@ def _build_personal_data_request_form(request: Request) -> typeset.Form:
         title=_("个人信息申请表"),
         intro=[
             _("您可以申请查阅、更正或删除社区保存的本人信息。请带身份证件到服务窗口交表，或请社工上门收取。"),
-            _("我们会在十五天内答复您；如不同意，会说明理由。"),
+            _("我们会在十五天内答复您，节假日顺延；如不同意，会说明理由。"),
         ],
         fields=[
             typeset.Blank(_("您的姓名和住址"), lines=1),

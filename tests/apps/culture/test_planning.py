@@ -66,7 +66,7 @@ def test_an_activity_has_at_most_400_dates_numbered_in_order_of_time(world: Worl
     assert list(practice.occasions.order_by("starts_at").values_list("order", flat=True)) == list(range(1, 401))
 
 
-def test_weekly_dates_are_seven_days_apart() -> None:
+def test_weekly_dates_are_seven_days_apart(db: None) -> None:
     form = AddOccasionsForm.__new__(AddOccasionsForm)  # only the step from cleaned data to dates is tested
     cleaned_data = {
         "day": day("2027-03-02"),
@@ -75,6 +75,7 @@ def test_weekly_dates_are_seven_days_apart() -> None:
         "room": "",
         "spot": "二楼",
         "helpers": None,
+        "skips_holidays": False,
     }
     form.rooms = {}
     form.cleaned_data = cleaned_data | {"weeks": 3}

@@ -55,3 +55,8 @@ def test_a_grade_needs_over_half_of_those_present(fit, unfit, present, grade):
 @pytest.mark.parametrize(("signed", "missing"), [(0, 10), (9, 1), (10, 0), (11, 0)])
 def test_how_many_signatures_are_missing(signed, missing):
     assert rules.DemandSupport("adults", signed, total=100, needed=10).missing == missing
+
+
+def test_a_yearly_meeting_that_was_never_held_is_still_owed_in_january():
+    due = rules.compute_next_meeting_deadline(None, months=12, today=iso("2027-01-01"), since=iso("2026-03-01"))
+    assert due == iso("2026-12-31")

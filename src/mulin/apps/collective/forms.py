@@ -16,7 +16,15 @@ from mulin.apps.collective.models import Asset, Books, Payout
 from mulin.apps.collective.rules import rent
 from mulin.core.dates import add_months
 from mulin.core.forms.act_day import ActDayField
-from mulin.core.forms.fields import AmountField, AreaField, DayField, ParsedTextField, TokenField, WholeNumberField
+from mulin.core.forms.fields import (
+    AmountField,
+    AreaField,
+    DayField,
+    ParsedTextField,
+    PlannedDayField,
+    TokenField,
+    WholeNumberField,
+)
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import GroupKind
 from mulin.core.meetings.rules.shipped_procedures import SHIPPED
@@ -179,7 +187,7 @@ class PayoutPlanForm(TokenForm):
     fen = AmountField(label=_("可分配的收益"))
     reserve = AmountField(label=_("提取公积金"), required=False)
     welfare = AmountField(label=_("提取公益金"), required=False)
-    pay_on = DayField(label=_("计划发放日期"))
+    pay_on = PlannedDayField(label=_("计划发放日期"))
 
     def clean(self) -> dict[str, Any]:
         """Treat empty reserves as zero; infer the money's origin from the title if an older form omits it."""

@@ -26,7 +26,12 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.culture.actions.locking import CANCELLED
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
-from mulin.apps.culture.queries.activities import ACTIVE, build_count_subquery, list_understaffed_occasions
+from mulin.apps.culture.queries.activities import (
+    ACTIVE,
+    ENTERED_AFTERWARDS,
+    build_count_subquery,
+    list_understaffed_occasions,
+)
 from mulin.apps.culture.queries.attendance import list_unconfirmed_shifts
 from mulin.apps.culture.queries.cardless_review import list_sign_ups_needing_verification
 from mulin.apps.culture.rules import kinds
@@ -50,7 +55,7 @@ def _list_occasions_missing_attendance(viewer: Viewer, now: datetime) -> QuerySe
     needs_attendance = Q(activity__kind__in=kinds_with_attendance) | Q(has_helpers)
     return Occasion.objects.filter(
         _build_managed_activities_filter(viewer), needs_attendance, cancelled=False, rolled_at=None, ends_at__lte=now
-    )
+    ).exclude(ENTERED_AFTERWARDS)
 
 
 def _list_occasions_with_unconfirmed_shifts(viewer: Viewer, now: datetime) -> QuerySet[Occasion]:

@@ -71,12 +71,13 @@ def compute_period_end(day: date, months: int) -> date:
 
 
 def compute_next_meeting_deadline(last: date | None, months: int, today: date, *, since: date = date.min) -> date:
-    """Return the end of the period after the last meeting's, or of the current period if none is on record.
+    """Return the end of the period after the last meeting's, or of the first period if none is on record.
 
-    Periods that ended before `since`, when the practice was switched on, are ignored.
+    Periods that ended before `since`, when the practice was switched on, are ignored. Where that day is not known,
+    the first period is the current one.
     """
     if not last:
-        return compute_period_end(today, months)
+        return compute_period_end(today if since == date.min else min(since, today), months)
 
     next_period_start = compute_period_end(last, months) + timedelta(days=1)
     return compute_period_end(max(since, next_period_start), months)

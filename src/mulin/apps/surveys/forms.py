@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.surveys.models import CountingUnit
 from mulin.apps.surveys.rules import budget_results
-from mulin.core.forms.fields import DayField, IntegerInput, TokenForm, WholeNumberField
+from mulin.core.forms.fields import IntegerInput, PlannedDayField, TokenForm, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.parsing import amounts
 from mulin.core.places.form_mixins import PlaceChoicesMixin
@@ -73,8 +73,8 @@ class SurveyPlanForm(PlaceChoicesMixin, TokenForm):
     )
     youngest = WholeNumberField(label=_("年龄下限"), min_value=0, max_value=120, initial=18)
     oldest = WholeNumberField(label=_("年龄上限"), min_value=0, max_value=120, initial=120)
-    opens_on = DayField(label=_("开始日期"))
-    closes_on = DayField(label=_("截止日期"))
+    opens_on = PlannedDayField(label=_("开始日期"))
+    closes_on = PlannedDayField(label=_("截止日期"))
     counting = forms.ChoiceField(
         label=_("统计单位"), choices=CountingUnit.choices, initial=CountingUnit.HOUSEHOLD, widget=forms.RadioSelect
     )
@@ -85,7 +85,7 @@ class SurveyPlanForm(PlaceChoicesMixin, TokenForm):
 class ExtendDeadlineForm(forms.Form):
     """The form for a survey's later closing day."""
 
-    closes_on = DayField(label=_("新的截止日期"))
+    closes_on = PlannedDayField(label=_("新的截止日期"))
 
 
 def _show_field_for_question_kinds(kinds: str) -> dict[str, str]:

@@ -216,6 +216,14 @@ def register_deadline_tasks() -> None:
             **matter_options,
         ),
         tasks.TaskType(
+            name="voice.unit_milestone",
+            title=_("跟进计划节点"),
+            verb="",
+            rows=lambda viewer, now: _list_unit_matters_in_phase(Phase.PLANNED, viewer, now).filter(due_at__lte=now),
+            url=unit_url,
+            **matter_options,
+        ),
+        tasks.TaskType(
             name="voice.assist",
             title=_("协办并反馈"),
             verb="",

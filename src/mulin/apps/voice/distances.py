@@ -12,11 +12,11 @@ from collections.abc import Iterator
 from django.db.models import Exists, OuterRef, QuerySet
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.actions.intake import FIRST_RESPONSE_TIME
 from mulin.apps.voice.models import Evaluation, Round, Voice
 from mulin.apps.voice.queries import as_of
 from mulin.apps.voice.queries.past_places import select_place_at, select_round_place
 from mulin.apps.voice.queries.rates import JUDGED
+from mulin.apps.voice.rules.deadlines import FIRST_RESPONSE_TIME
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.people import participation
 from mulin.core.records import indicator_definitions

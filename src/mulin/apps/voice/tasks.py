@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
-from datetime import datetime, timedelta
+from dataclasses import replace
+from datetime import date, datetime, timedelta
 
-from django.db.models import Exists, F, OuterRef, Q, QuerySet, TextField, Value
-from django.db.models.functions import Cast, Concat
+from django.db.models import Exists, F, OuterRef, Q, QuerySet, Subquery, TextField, Value
+from django.db.models.functions import Cast, Coalesce, Concat
 from django.urls import reverse
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
@@ -15,6 +17,7 @@ from mulin.apps.voice.actions.reminders import STEER_PERMISSION
 from mulin.apps.voice.models import Commitment, Matter, VoiceLink
 from mulin.apps.voice.queries import reminders, task_bars, voices
 from mulin.apps.voice.rules.matter import JUDGING, LIVE
+from mulin.apps.voice.rules.state import IN_THE_PLAN, Phase
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind
@@ -23,6 +26,7 @@ from mulin.core.records.models import Entry
 
 MATTER_PLACE_LOOKUP = "matter__place_path"
 ENTRY_PLACE_LOOKUP = "thread__matter__place_path"
+_MILESTONE_DAY = re.compile(rf"{IN_THE_PLAN}(\d+)年(\d+)月(\d+)日前，")  # as `rules.matter` writes it
 RUNNING = Q(thread__matter__phase__in=[*LIVE])
 
 
@@ -34,6 +38,31 @@ def _list_open_commitments(viewer: Viewer) -> QuerySet[Commitment]:
 def _list_due_commitments(viewer: Viewer, now: datetime) -> QuerySet[Commitment]:
     commitments = _list_open_commitments(viewer).filter(task_bars.match_matters_not_left_to_office(viewer, "matter__"))
     return commitments.filter(due_on__lte=to_local_date(now), matter__paused_until=None)
+
+
+def _list_milestones_under_resolutions(viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
+    """Return the matters whose milestone is not their deadline, and so never makes them overdue."""
+    progress = Entry.objects.filter(thread=OuterRef("thread"), verb="progress").order_by("-seq")
+    matters = Matter.objects.filter(
+        viewer.build_scope_filter("matter.open"),
+        task_bars.match_matters_not_left_to_office(viewer),
+        phase=Phase.PROMISED,
+        milestone__startswith=IN_THE_PLAN,
+        paused_until=None,
+    )
+    return matters.annotate(reported_at=Coalesce(Subquery(progress.values("at")[:1]), "opened_at"))
+
+
+def _date_milestone_task(task: tasks.Task, today: date) -> tasks.Task | None:
+    """Keep a task whose milestone has come with no report since; until now it was dated by the last report."""
+    match = _MILESTONE_DAY.search(task.text)
+    if match is None:
+        return None
+
+    milestone_day = date(*map(int, match.groups()))
+    if not task.day < milestone_day <= today:
+        return None
+    return replace(task, day=milestone_day, due=milestone_day, text=task.text.replace(match[0], ""))
 
 
 def _list_extension_requests(viewer: Viewer, _now: datetime) -> QuerySet[Commitment]:
@@ -134,6 +163,18 @@ def register_tasks() -> None:
             url=_build_matter_url,
             covers=("voice.Commitment.due_on",),
             place=MATTER_PLACE_LOOKUP,
+        ),
+        tasks.TaskType(
+            name="voice.milestone",
+            title=_("跟进计划节点"),
+            verb="matter.open",
+            rows=_list_milestones_under_resolutions,
+            day="reported_at",
+            refine=_date_milestone_task,
+            text=Concat("title", Value(" · "), "milestone", output_field=TextField()),
+            whom="holder__name",
+            key="thread__number",
+            url=_build_matter_url,
         ),
         tasks.TaskType(
             name="voice.later_day",

@@ -15,11 +15,11 @@ from typing import Any
 
 from mulin.apps.voice import search
 from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_response_class_on_date
-from mulin.apps.voice.actions.intake import FIRST_RESPONSE_TIME
 from mulin.apps.voice.actions.projection import backfill_matter_rounds, build_matter_db_values
 from mulin.apps.voice.models import Channel, Matter, ResponseClass, Voice, VoiceKind, VoiceLink
 from mulin.apps.voice.rules import matter as rules
 from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
+from mulin.apps.voice.rules.deadlines import FIRST_RESPONSE_TIME
 from mulin.bench.voice.report_texts import generate_report_texts
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM

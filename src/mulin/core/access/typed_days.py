@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from datetime import datetime, timedelta
+from datetime import datetime
 from operator import attrgetter
 from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.dates import to_local_date
-from mulin.core.people.actions.data_requests import ANSWER_DAYS
+from mulin.core.people.actions.data_requests import compute_answer_day
 from mulin.core.people.models import DataRequest
 from mulin.core.records.day_corrections import CorrectableDate, CorrectableDateSource, register
 from mulin.core.records.writing import RegisterWriter, load_thread_entries
@@ -38,7 +38,7 @@ def _apply_date_correction(request: DataRequest, _was: Mapping[str, Any], _write
     is_in_order = request.answered_at is None or to_local_date(request.asked_at) <= to_local_date(request.answered_at)
     require(is_in_order, _("答复日期不能早于申请日期。"))
 
-    request.due_on = to_local_date(request.asked_at) + timedelta(days=ANSWER_DAYS)
+    request.due_on = compute_answer_day(request.asked_at)
     request.save(update_fields=["asked_at", "answered_at", "due_on"])
 
 

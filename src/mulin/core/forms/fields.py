@@ -14,6 +14,7 @@ from datetime import date, datetime, time
 from typing import Any
 
 from django import forms
+from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -22,6 +23,7 @@ from mulin.core.dates import UNKNOWN, format_iso_date, get_precision
 from mulin.core.forms.readback import ReadbackField
 from mulin.core.parsing import amounts, phones
 from mulin.core.parsing.days import parse_rough_date
+from mulin.core.records.calendar import describe_holidays
 from mulin.core.refusals import Refusal
 
 _MIDNIGHT = time(0)
@@ -146,6 +148,31 @@ class RoughDayField(DayField):
         return format_iso_date(value) if isinstance(value, date) else value
 
 
+def _describe_coming_holiday(day: date) -> str:
+    return describe_holidays([day]) if day >= timezone.localdate() else ""
+
+
+class PlannedDayField(DayField, ReadbackField):
+    """A field for a day on which something is to happen; a holiday is pointed out once, and then accepted.
+
+    A form in which further days follow from this one replaces `describe_day`.
+    """
+
+    def __init__(self, **kwargs: Any) -> None:
+        super().__init__(planned=True, **kwargs)
+        self.describe_day: Callable[[date], str] = _describe_coming_holiday
+
+    def clean(self, value: Any) -> Any:
+        """Return the cleaned day, once the user has been shown that it is a holiday."""
+        day = super().clean(value)
+        self.require_confirmation(value, day)
+        return day
+
+    def describe(self, text: str, value: date) -> str:
+        """Return what the user should know about the day, or ""."""
+        return self.describe_day(value)
+
+
 def read_sent_day(field: forms.BoundField) -> date | None:
     """Return the day in a `DayField` before its form is validated, or None if it is empty or cannot be read."""
     try:
@@ -205,6 +232,13 @@ class MomentField(PlannedDateMixin, _TimeReadbackField, forms.DateTimeField):
     def doubts_the_night(self) -> bool:
         """Whether to ask the user to confirm a time before dawn: only for a planned event, not a past one."""
         return self.planned
+
+    def describe(self, text: str, value: time | datetime) -> str:
+        """Return how the time was read and, for a planned event, that its day is a holiday."""
+        readings = [super().describe(text, value)]
+        if self.planned and isinstance(value, datetime):
+            readings.append(_describe_coming_holiday(value.date()))
+        return _("；").join(filter(None, readings))
 
 
 class ClockField(_TimeReadbackField, forms.TimeField):

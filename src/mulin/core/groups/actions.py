@@ -291,7 +291,7 @@ def appoint_to_office(
 
 
 def end_office_term(*, office: Office, by: Viewer, now: datetime, on: date | None = None) -> Office:
-    """End a person's term of office early, or end one that had no fixed end; by default today."""
+    """End a person's term of office early, or confirm that it ends on its last day; by default today."""
     require_permission_at(by, "places.edit", office.group.place_path)
     day = on or to_local_date(now)
     require_plausible_year(day)
@@ -299,7 +299,8 @@ def end_office_term(*, office: Office, by: Viewer, now: datetime, on: date | Non
         locked_office = Office.objects.select_for_update(of=("self",)).select_related("group").get(pk=office.pk)
         if day <= locked_office.starts_on:
             raise Refusal(_("任期结束日期须晚于开始日期。"))
-        if locked_office.ends_on is not None and locked_office.ends_on <= day:
+        confirms_expiry = locked_office.ends_on == day and locked_office.end_recorded_at is None
+        if locked_office.ends_on is not None and locked_office.ends_on <= day and not confirms_expiry:
             raise Refusal(_("该任期已结束。"))
 
         locked_office.ends_on = day

@@ -11,8 +11,9 @@ class GroupsConfig(AppConfig):
     verbose_name = "组织"
 
     def ready(self) -> None:
-        """Register the app's policies and resident facts."""
-        from mulin.core.groups import facts, policies
+        """Register the app's policies, resident facts and tasks."""
+        from mulin.core.groups import facts, policies, tasks
 
         policies.register_policies()
         facts.register_facts()
+        tasks.register_tasks()

@@ -18,6 +18,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.db import shared_cache
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.i18n.language import format_short_date
 from mulin.core.records.holidays import NOTICES
 from mulin.core.records.models import CalendarDay
 from mulin.core.records.workdays import WorkingCalendar
@@ -63,11 +64,13 @@ class EnteredDay:
 def load_working_calendar() -> WorkingCalendar:
     """Load the working calendar from the database, bypassing the cache."""
     days = {}
+    names = {}
     years = set()
-    for year, day, works in CalendarDay.objects.order_by("pk").values_list("year", "day", "works"):
+    for year, day, works, name in CalendarDay.objects.order_by("pk").values_list("year", "day", "works", "name"):
         days[day] = works
+        names[day] = name
         years.add(year)
-    return WorkingCalendar(days, frozenset(years))
+    return WorkingCalendar(days, frozenset(years), names)
 
 
 def get_cached_calendar() -> WorkingCalendar:
@@ -77,6 +80,17 @@ def get_cached_calendar() -> WorkingCalendar:
         calendar = load_working_calendar()
         cache.set(KEY, calendar, SECONDS)
     return calendar
+
+
+def describe_holidays(days: Iterable[date]) -> str:
+    """Name the holidays among some days, as in 2月6日放假（春节）; "" if there is none."""
+    calendar = get_cached_calendar()
+    descriptions = []
+    for day in sorted(set(filter(calendar.is_holiday, days))):
+        name = calendar.names.get(day)
+        template = _("%(day)s放假（%(name)s）") if name else _("%(day)s放假")
+        descriptions.append(template % {"day": format_short_date(day), "name": name and _(name)})
+    return _("；").join(descriptions)
 
 
 def list_years_without_holidays(today: date, chosen: date | None = None) -> list[int]:

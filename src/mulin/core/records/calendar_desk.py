@@ -170,7 +170,7 @@ def edit_working_calendar(request: Request) -> HttpResponse:
         save_calendar_days,
         partial(CalendarDaysForm, initial={"year": shown_year}),
         note=_(
-            "请按国务院办公厅的通知录入，本地假日须注明依据。已开始计时的办理时限不变。"
+            "请按国务院办公厅的通知录入，本地假日须注明依据。尚未到期的答复期限遇假日自动顺延。"
             "借用到期日如遇闭馆将自动顺延，系统会通知借用人。"
         ),
         button=_("保存"),

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from datetime import date, timedelta
+from datetime import date, datetime, timedelta
+
+from mulin.core.dates import to_deadline_day
 
 SATURDAY = 5
 ONE_DAY = timedelta(days=1)
@@ -19,6 +21,34 @@ class WorkingCalendar:
 
     days: Mapping[date, bool] = field(default_factory=dict)
     years: frozenset[int] = frozenset()
+    names: Mapping[date, str] = field(default_factory=dict, compare=False)
+
+    def is_holiday(self, day: date) -> bool:
+        """Return whether a day was declared a day off; an ordinary weekend was not."""
+        return self.days.get(day) is False
+
+    def postpone_day(self, day: date) -> date:
+        """Return the first working day after a holiday, and any other day as it is.
+
+        >>> WorkingCalendar({date(2027, 1, 1): False}).postpone_day(date(2027, 1, 1))
+        datetime.date(2027, 1, 4)
+        """
+        return self.add_working_days(day, 1) if self.is_holiday(day) else day
+
+    def postpone_deadline(self, deadline: datetime) -> datetime:
+        """Move a deadline that ends on a holiday to the same hour of the next working day."""
+        last_day = to_deadline_day(deadline)
+        return deadline + (self.postpone_day(last_day) - last_day)
+
+    def list_weekly_days(self, first: date, count: int, *, skips_holidays: bool) -> list[date]:
+        """Return `count` days a week apart; a skipped holiday makes the series a week longer."""
+        days: list[date] = []
+        day = first
+        while len(days) < count:
+            if not (skips_holidays and self.is_holiday(day)):
+                days.append(day)
+            day += timedelta(weeks=1)
+        return days
 
     def is_working_day(self, day: date) -> bool:
         """Return whether offices work on the day.

@@ -24,12 +24,17 @@ from mulin.core.people.models import Person
 from mulin.core.places.grids import GridMap, describe_grid_area, get_grid_title, sort_grids
 from mulin.core.places.models import Grid, GridPlace, Kind, Place
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path, list_path_prefixes
+from mulin.core.records.calendar import get_cached_calendar
 
 ANSWER_DEADLINE = timedelta(days=1)
 MEASURED_PERIOD = timedelta(days=90)
 DOORS_CACHE_KEY = "mulin.doors-by-community"
 DOORS_CACHE_SECONDS = 600
 ROLE_ORDER = list(Contact.Role.values)
+
+
+def _compute_promised_time(ask: Ask) -> datetime:
+    return get_cached_calendar().postpone_deadline(ask.asked_at + ANSWER_DEADLINE)
 
 
 def _select_contacts_serving_place(path: str) -> QuerySet[Contact]:
@@ -93,11 +98,11 @@ def list_nearest_contacts(path: str) -> list[Contact]:
 def list_contacts_with_deadlines(person: Person) -> list[tuple[Contact, datetime | None]]:
     """Return a resident's contacts, each with the deadline of an open request to that contact, if any."""
     asks = Ask.objects.filter(person=person, answered_at=None).select_related("contact")
-    deadline_by_contact = {ask.contact_id: ask.asked_at + ANSWER_DEADLINE for ask in asks}
+    deadline_by_contact = {ask.contact_id: _compute_promised_time(ask) for ask in asks}
 
     # A grid worker is listed as an unsaved contact, so there is no pk to look up. A request to one points to a stored
     # copy of that contact. On both of them `set_by` is "grid:<the grid's uuid>", so they are matched by that.
-    deadline_by_grid = {ask.contact.set_by: ask.asked_at + ANSWER_DEADLINE for ask in asks}
+    deadline_by_grid = {ask.contact.set_by: _compute_promised_time(ask) for ask in asks}
 
     contacts_with_deadlines = []
     for contact in list_nearest_contacts(person.place_path):

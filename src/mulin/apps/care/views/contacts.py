@@ -57,5 +57,7 @@ def request_contact(request: Request, uuid: UUID) -> HttpResponse:
     contact = queries.get_contact_or_404(uuid, person, viewer)
     with refusal_as_message(request, messages.WARNING):
         create_contact_request(contact=contact, person=person, by=viewer, now=timezone.now())
-        messages.success(request, _("已收到，%(name)s会在一天内联系您。") % {"name": contact.name})
+        messages.success(
+            request, _("已收到，%(name)s会在一天内联系您。节假日顺延，急事请直接打电话。") % {"name": contact.name}
+        )
     return redirect("care:mine")

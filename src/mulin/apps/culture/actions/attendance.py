@@ -17,6 +17,7 @@ from mulin.apps.culture.actions.participants import get_or_create_participant
 from mulin.apps.culture.models import Occasion, Presence, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import attendance
+from mulin.apps.culture.queries.activities import ENTERED_AFTERWARDS
 from mulin.core.dates import to_local_date
 from mulin.core.events import HelpConfirmed, HelpGiven, VisitDenied, publish_event
 from mulin.core.gate import Viewer
@@ -313,7 +314,7 @@ def issue_course_certificates(
                 raise Http404
 
         require(activity.traits.learning, _("只有课程和讲座可以开具学习证明。"))
-        unfinished_occasions = activity.occasions.filter(cancelled=False, rolled_at=None)
+        unfinished_occasions = activity.occasions.filter(cancelled=False, rolled_at=None).exclude(ENTERED_AFTERWARDS)
         require(not unfinished_occasions.exists(), _("还有课程未结束或点名册未录入，暂不能开具证明。"))
         occasions_by_person = attendance.list_attended_occasions(activity, person)
         require(occasions_by_person, _("点名册中没有到课记录，无法开具证明。"))

@@ -70,20 +70,27 @@ def serialize_occasion(occasion: Occasion) -> list[Any]:
     ]
 
 
-def _validate_occasion(activity: Activity, plan: OccasionPlan, now: datetime) -> None:
+def _is_under_way(plans: Sequence[OccasionPlan], now: datetime) -> bool:
+    """Return whether a series began before today and has a date still to come."""
+    has_begun = any(to_local_date(plan.starts) < to_local_date(now) for plan in plans)
+    return has_begun and any(plan.ends > now for plan in plans)
+
+
+def _validate_occasion(activity: Activity, plan: OccasionPlan, now: datetime, *, may_be_past: bool = False) -> None:
     day = to_local_date(plan.starts)
+    is_past = day < to_local_date(now)
     room = plan.room
 
     require(plan.starts < plan.ends, _("结束时间不能早于开始时间。"))
     require(plan.ends <= end_of_day(day), _("每个场次须在当天结束，跨天的请分成多场。"))
     require(
-        day >= to_local_date(now),
+        may_be_past or not is_past,
         _("%(day)s已过。已举办的活动请在“工作台账”中补记。") % {"day": format_short_date(day)},
     )
     require(plan.starts <= now + PLANNING_HORIZON, _("只能安排一年半以内的场次，请核对年份。"))
     require(room or collapse_whitespace(plan.spot), _("请选择场地或填写具体位置。"))
     require(0 <= plan.helpers <= MOST_HELPERS, _("每场最多招募 %(n)s 名志愿者。") % {"n": MOST_HELPERS})
-    if room:
+    if room and not is_past:
         is_available = room.starts_on <= day and (room.ends_on is None or day <= room.ends_on)
         require(is_available, _("%(room)s当天不可用，请更换场地。") % {"room": room.title})
         if room.capacity and activity.places and activity.places > room.capacity:
@@ -163,11 +170,13 @@ def create_activity_occasions(
     now = locked.writer.now
     last_order = first + len(when) - 1
     require(last_order <= MAX_OCCASIONS, _("每个活动最多安排 %(n)s 场，请另开一期。") % {"n": MAX_OCCASIONS})
+    is_entered_under_way = first == 1 and _is_under_way(when, now)
     for plan in when:
-        _validate_occasion(activity, plan, now)
+        _validate_occasion(activity, plan, now, may_be_past=is_entered_under_way)
 
     existing_occasions = list(activity.occasions.select_related("room")) if first > 1 else []
-    _require_rooms_free(activity, when, existing_occasions)
+    coming_plans = [plan for plan in when if to_local_date(plan.starts) >= to_local_date(now)]
+    _require_rooms_free(activity, coming_plans, existing_occasions)
 
     occasions = Occasion.objects.bulk_create(
         Occasion(

@@ -86,6 +86,12 @@ class PlaceSettings:
     words: str = ""  # the phrase that seeds the lottery
 
 
+def _set_seats_without_lottery(activity: Activity, seats: PlaceSettings) -> None:
+    require(not seats.closes_at, _("活动已经开始，不再抽签，请清空报名截止时间。"))
+    require(not seats.kept, _("活动已经开始，不再抽签，请清空预留名额。"))
+    activity.places = seats.places
+
+
 def _open_sign_up_period(
     activity: Activity, seats: PlaceSettings, plans: Sequence[OccasionPlan], now: datetime
 ) -> None:
@@ -100,6 +106,10 @@ def _open_sign_up_period(
         return
 
     first_start = min(plan.starts for plan in plans)
+    if to_local_date(first_start) < to_local_date(now):
+        _set_seats_without_lottery(activity, seats)
+        return
+
     # The default is 17:00 three days before the first date. If that is past or less than six hours away, it is two days
     # before, and failing that one day before. If that is too soon as well, there is no default (None).
     closes_at = seats.closes_at or sign_up_period.compute_default_sign_up_deadline(first_start, now)
@@ -186,7 +196,7 @@ def announce_activity(
             holder=group.name if group else "",
         )
         activity.leader = get_or_create_participant(leader, place.path, now, by) if leader else None
-        require_present(activity.leader, on=to_local_date(when[0].starts), by=by, as_guest=True)
+        require_present(activity.leader, on=to_local_date(max(when[0].starts, now)), by=by, as_guest=True)
         activity.save()
 
         closes = format_chain_timestamp(activity.closes_at) if activity.closes_at else ""

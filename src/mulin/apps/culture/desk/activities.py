@@ -7,6 +7,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from datetime import datetime
 from functools import partial
 from typing import Any, NamedTuple
@@ -21,8 +22,10 @@ from django.utils.translation import ngettext, pgettext_lazy
 
 from mulin.apps.culture import arrangements
 from mulin.apps.culture.actions import attendance, dates, lottery, planning, sign_up_deadline
+from mulin.apps.culture.actions.sign_ups import sign_up_parties
 from mulin.apps.culture.desk.activity_desk import ActivityDesk, build_activity_state_cell, list_activity_history
 from mulin.apps.culture.forms import planning as forms
+from mulin.apps.culture.forms.copying import CopyActivityForm
 from mulin.apps.culture.forms.step_form import ActivityActionForm
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
@@ -38,6 +41,8 @@ from mulin.core.groups.queries import list_groups_managed_by
 from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places.queries import list_communities
 from mulin.core.records import money
+from mulin.core.records.writing import write_to_register
+from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
@@ -187,9 +192,34 @@ def _build_initial_time_and_place(occasion: Occasion) -> dict[str, Any]:
     return initial
 
 
+def _announce_with_parts_and_pupils(form: forms.NewActivityForm, now: datetime) -> Activity:
+    by = form.viewer
+    pupils = form.list_pupils()
+    arguments = form.arguments()
+    with write_to_register(by=by, now=now):
+        activity = planning.announce_activity(by=by, now=now, **arguments)
+        is_replay = activity.parts.exists() or activity.sign_ups.exists()
+        if is_replay:
+            return activity
+
+        for part in form.list_part_arguments():
+            try:
+                planning.announce_activity(parent=activity, place=activity.place, by=by, now=now, **part)
+            except Refusal as refusal:
+                message = _("项目“%(title)s”无法复制，可取消勾选后另行添加：%(why)s")
+                raise Refusal(message % {"title": part["words"].title, "why": refusal}) from refusal
+        if pupils:
+            parties = [[pupil] for pupil in pupils]
+            sign_up_parties(number=activity.number, parties=parties, namesake=True, by=by, now=now)
+    return activity
+
+
 @declare_page_access(signed_in=True, post=True)
 def create_activity(request: Request) -> HttpResponse:
-    """Show and handle the form for a new activity; the query string may preset `kind`, `group` or `parent`."""
+    """Show and handle the form for a new activity; the query string may preset `kind`, `group` or `parent`.
+
+    With `copy`, the number of an earlier activity, the form is filled in from that one.
+    """
     viewer = request.viewer
     now = timezone.now()
     parent = None
@@ -208,17 +238,23 @@ def create_activity(request: Request) -> HttpResponse:
     elif not _may_create_activity(request):
         raise Http404
 
+    form_class: Callable[..., forms.NewActivityForm] = forms.NewActivityForm
+    if source_number := request.GET.get("copy", "").replace("\x00", ""):
+        source = activities.get_activity_or_404(source_number, viewer, now, "run")
+        form_class = partial(CopyActivityForm, source=source)
+        back = ActivityDesk(request, source).parent
+
     @transaction.atomic  # naming a colleague creates her record
     def save_new_activity(form: forms.NewActivityForm) -> str:
-        activity = planning.announce_activity(by=viewer, now=now, **form.arguments())
+        activity = _announce_with_parts_and_pupils(form, now)
         next_page = "group-post" if form.cleaned_data.get("then_post") else "culture:keep"
         return reverse(next_page, args=[(parent or activity).number])
 
     action = Action(
         _("新增项目") if parent else _("发布活动"),
         save_new_activity,
-        partial(forms.NewActivityForm, viewer=viewer, parent=parent, today=to_local_date(now), initial=initial),
-        note=_("除带队人姓名外，其余内容发布后均公开。"),
+        partial(form_class, viewer=viewer, parent=parent, today=to_local_date(now), initial=initial),
+        note=_("除带队人和学员姓名外，其余内容发布后均公开。"),
         success=_("已发布。请打印通知并张贴。"),
         fields="culture/new_fields.html",
     )
@@ -428,6 +464,8 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
     if activity.traits.has_parts:
         links.append(Link(_("新增项目"), reverse("culture:new", query={"parent": number}), "plus", _("活动安排")))
         links.append(Link(_("打印分工表"), desk.build_page_url("paper", "tasks"), "printer", print_group))
+    if not activity.parent_id and _may_create_activity(request):
+        links.append(Link(_("复制为新活动"), reverse("culture:new", query={"copy": number}), "plus", _("活动安排")))
     if details.outcome.came:
         links.append(Link(_("打印活动账目"), desk.build_page_url("notice", "account"), "printer", print_group))
     if summary_link := _find_summary_link(desk):

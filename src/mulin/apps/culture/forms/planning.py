@@ -10,17 +10,19 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import date, datetime, timedelta
+from datetime import date, datetime
 from typing import Any
 
 from django import forms
 from django.db.models import Q, QuerySet
+from django.utils import timezone
+from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
-from django.utils.translation import pgettext_lazy
 
 from mulin.apps.culture.actions.dates import MOST_HELPERS, OccasionPlan
+from mulin.apps.culture.actions.participants import Participant
 from mulin.apps.culture.actions.planning import MAX_TEXT_LENGTH, ActivityDescription, PlaceSettings
-from mulin.apps.culture.forms.step_form import ActivityActionForm, NameResolver
+from mulin.apps.culture.forms.step_form import ActivityActionForm, NameResolver, build_textarea_field
 from mulin.apps.culture.models import Activity
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.activities import ActivityDetails
@@ -29,7 +31,7 @@ from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.core.access.person_lookup import AnybodyField
 from mulin.core.dates import ZONE, to_local_date
 from mulin.core.forms.act_day import ActDayField
-from mulin.core.forms.fields import ClockField, DayField, MomentField, TokenField, WholeNumberField
+from mulin.core.forms.fields import ClockField, MomentField, PlannedDayField, TokenField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
@@ -39,9 +41,11 @@ from mulin.core.places.models import Facility, Place
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.queries import COMMUNITIES, get_community_path, is_community_alone
 from mulin.core.records import money_forms
+from mulin.core.records.calendar import describe_holidays, get_cached_calendar
 from mulin.core.refusals import require
 
 MOST_PLACES = 20_000
+MOST_WEEKS = 53
 ORGANISING = (
     GroupKind.ASSOCIATION,
     GroupKind.TEAM,
@@ -77,19 +81,55 @@ class _RoomChoiceForm(forms.Form):
 class _ScheduleForm(_RoomChoiceForm):
     """A base form for one date, or for the same hours in several consecutive weeks."""
 
-    day = DayField(label=_("日期"))
+    day = PlannedDayField(label=_("日期"))
     starts = ClockField(label=_("开始时间"))
     ends = ClockField(label=_("结束时间"))
-    weeks = WholeNumberField(label=_("每周一次，总次数"), required=False, min_value=1, max_value=53)
+    weeks = WholeNumberField(label=_("每周一次，总次数"), required=False, min_value=1, max_value=MOST_WEEKS)
+    skips_holidays = forms.BooleanField(label=_("每周一次的活动跳过节假日，总次数不变"), required=False)
     spot = forms.CharField(label=_("具体位置"), max_length=60, required=False, help_text=_("例如“东门”“3 号桌”"))
     helpers = WholeNumberField(label=_("每场志愿者人数"), required=False, min_value=0, max_value=MOST_HELPERS)
 
-    WHEN = ("day", "starts", "ends", "weeks", "room", "spot", "helpers")
+    WHEN = ("day", "starts", "ends", "weeks", "skips_holidays", "room", "spot", "helpers")
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        day_field: Any = self.fields["day"]
+        day_field.describe_day = self.describe_schedule
+
+    def _read_sent_value(self, name: str) -> Any:
+        """Return the value of a field that is cleaned after the day, or None if it is absent or wrong."""
+        if name in self.cleaned_data:
+            return self.cleaned_data[name]
+        try:
+            return self.fields[name].clean(self[name].data) if name in self.fields else None
+        except forms.ValidationError:
+            return None
+
+    def _list_weekly_days(self, first_day: date) -> list[date]:
+        count = self._read_sent_value("weeks") or 1
+        skips_holidays = count > 1 and self._read_sent_value("skips_holidays")
+        return get_cached_calendar().list_weekly_days(first_day, count, skips_holidays=skips_holidays)
+
+    def list_all_days(self, first_day: date) -> list[date]:
+        """Return every day that the form plans."""
+        return self._list_weekly_days(first_day)
+
+    def describe_schedule(self, first_day: date) -> str:
+        """Return what the user should know about the planned days before they are published, or ""."""
+        days = self.list_all_days(first_day)
+        holidays = describe_holidays(days)
+        if holidays and len(set(days)) > 1:
+            holidays = gettext("有场次遇到假日：%(holidays)s") % {"holidays": holidays}
+
+        weekly_days = self._list_weekly_days(first_day)
+        if len(weekly_days) > 1 and describe_holidays(weekly_days):
+            return gettext("%(holidays)s，可在下方勾选跳过") % {"holidays": holidays}
+        return holidays
 
     def list_planned_occasions(self) -> list[OccasionPlan]:
         """Return one planned activity date (occasion) for each week."""
         cleaned = self.cleaned_data
-        days = [cleaned["day"] + timedelta(weeks=week) for week in range(cleaned.get("weeks") or 1)]
+        days = self._list_weekly_days(cleaned["day"])
         return [
             OccasionPlan(
                 starts=datetime.combine(day, cleaned["starts"], ZONE),
@@ -158,13 +198,17 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
         help_text=_("事先公布，仅保留文字和数字。留空则使用“%(words)s”")
         % {"words": sign_up_period.DEFAULT_DRAW_PHRASE},
     )
+    pupils = build_textarea_field(
+        _("现有学员"), 8000, rows=5, help_text=_("已经开课的，日期填第一次课，在此粘贴学员名单，每行一人。姓名不公开。")
+    )
     then_post = forms.BooleanField(label=_("发布后发到群里"), required=False, initial=True)
 
     # "leader_is" is added by `resolve_leader` if the typed name is in doubt; it holds the resident who was chosen.
+    # Only a copy has "other_dates" and "programme".
     PARTS = (
         (_("基本信息"), ("kind", "title", "text", "place", "group", "leader", "leader_is")),
-        (_("时间和地点"), _ScheduleForm.WHEN),
-        (_("报名和名额（课程、邻里活动）"), ("places", "kept", "closes_at", "sentence")),
+        (_("时间和地点"), (*_ScheduleForm.WHEN, "other_dates", "programme")),
+        (_("报名和名额（课程、邻里活动）"), ("places", "kept", "closes_at", "sentence", "pupils")),
         (_("筹备和目标"), ("needs", "rain_plan", "hope", "hoped", "then_post")),
     )
 
@@ -185,6 +229,34 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
         self.set_room_choices(list(bookings.list_bookable_rooms(today)), home)
         if parent:
             del self.fields["then_post"]
+        if parent or not self.viewer_is_staff:
+            del self.fields["pupils"]
+
+    def describe_schedule(self, first_day: date) -> str:
+        """Also say that the series is taken to have begun, as its first day may be mistyped."""
+        days = self.list_all_days(first_day)
+        past_count = sum(day < timezone.localdate() for day in days)
+        remarks = [super().describe_schedule(first_day)]
+        if 0 < past_count < len(days):
+            remarks.append(gettext("已举办 %(n)s 次，无需补点名") % {"n": past_count})
+        return gettext("；").join(filter(None, remarks))
+
+    def list_pupils(self) -> list[Participant]:
+        """Return the people who already take part; the user is asked about doubtful names."""
+        if not self.cleaned_data.get("pupils"):
+            return []
+
+        require(kinds.KINDS[self.cleaned_data["kind"]].signs_up, _("此类活动无需报名。请清空现有学员，或更换类别。"))
+        pupils = NameResolver(self.viewer, None, runs=True).resolve_names(self, "pupils", strangers=False)
+        places = self.cleaned_data["places"]
+        require(
+            not places or len(pupils) <= places, _("现有学员 %(n)s 人，多于名额，请调整名额。") % {"n": len(pupils)}
+        )
+        return pupils
+
+    def list_part_arguments(self) -> list[dict[str, Any]]:
+        """Return the keyword arguments for announcing each part that comes with the activity."""
+        return []
 
     def _list_organising_groups(self, today: date) -> QuerySet[Group]:
         may_organise = Q(pk__in=list_groups_managed_by(self.viewer, today))
@@ -235,7 +307,15 @@ class NewActivityForm(_DescriptionForm, _ScheduleForm):
 
     def parts(self) -> list[tuple[Any, list[forms.BoundField]]]:
         """Return the bound fields grouped under their headings."""
-        return [(title, [self[name] for name in names if name in self.fields]) for title, names in self.PARTS]
+        listed_names = {name for _title, names in self.PARTS for name in names}
+        question_names = [field.name for field in self.visible_fields() if field.name not in listed_names]
+
+        parts = []
+        for title, names in self.PARTS:
+            # The questions about doubtful pupils stand below their list.
+            shown_names = [*names, *question_names] if "pupils" in names else names
+            parts.append((title, [self[name] for name in shown_names if name in self.fields]))
+        return parts
 
     def arguments(self) -> dict[str, Any]:
         """Return the keyword arguments for announcing the activity."""
@@ -323,6 +403,7 @@ class MoveOccasionForm(AddOccasionsForm):
         """Remove the weekly repetition and prefill the occasion's day."""
         super().adapt_fields()
         del self.fields["weeks"]
+        del self.fields["skips_holidays"]
         self.initial["day"] = to_local_date(self.occasion.starts_at) if self.occasion else None
 
     def build_action_arguments(self) -> dict[str, Any]:
@@ -359,7 +440,7 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
         widget=forms.RadioSelect,
         choices=[("move", _("改期或更换场地")), ("cancel", _("全部取消"))],
     )
-    to = DayField(label=_("新日期"), required=False)
+    to = PlannedDayField(label=_("新日期"), required=False)
     why = PublicTextField(label=_("原因（公开）"), max_length=120)
 
     def adapt_fields(self) -> None:

@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin.apps.culture.rules import formatting, kinds
+from mulin.core.dates import to_local_date
 from mulin.core.db.choices import CurrentChoices
 
 UNKNOWN_LENGTH = timedelta(seconds=1)  # of a date that was recorded afterwards without its end
@@ -103,6 +104,11 @@ class Occasion(models.Model):
             models.UniqueConstraint(fields=["activity", "order"], name="occasion_order"),
             models.CheckConstraint(condition=models.Q(ends_at__gt=models.F("starts_at")), name="occasion_has_length"),
         ]
+
+    @property
+    def was_entered_afterwards(self) -> bool:
+        """Return whether the date was already past when it was entered, so that nobody owes its attendance."""
+        return to_local_date(self.starts_at) < to_local_date(self.changed_at)
 
     @property
     def where(self) -> str:

@@ -10,7 +10,7 @@ from itertools import groupby
 from typing import NamedTuple
 
 from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet, Subquery
-from django.db.models.functions import Coalesce
+from django.db.models.functions import Coalesce, TruncDate
 
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.culture.rules import formatting, kinds
@@ -27,6 +27,7 @@ from mulin.core.records.queries import annotate_latest_register_hash
 
 State = SignUp.State
 ACTIVE = (State.ENTERED, State.IN, State.WAITING, State.OFFERED)
+ENTERED_AFTERWARDS = Q(starts_at__date__lt=TruncDate("changed_at"))  # as `Occasion.was_entered_afterwards`
 
 
 def build_occasions_filter(activity: Activity) -> Q:
@@ -73,7 +74,7 @@ class ProgrammeSlot(NamedTuple):
         roll call only if helpers signed up for it, to record which of them came.
         """
         needs_roll_call = self.activity.kind != "festival" or self.helpers_signed_up > 0
-        return needs_roll_call and not (self.row.cancelled or self.row.rolled_at)
+        return needs_roll_call and not (self.row.cancelled or self.row.rolled_at or self.row.was_entered_afterwards)
 
 
 class AttendanceTotals(NamedTuple):

@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.actions.paper_votes import PaperVote
 from mulin.apps.deliberation.forms.post_meeting import Choices, set_field_choices
-from mulin.core.forms.fields import AreaField, DayField, TokenForm, WholeNumberField
+from mulin.core.forms.fields import AreaField, PlannedDayField, TokenForm, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group
 from mulin.core.meetings.rules import ChannelCount, Procedure
@@ -44,7 +44,7 @@ class PaperVoteForm(TokenForm):
     area = AreaField(label=_("参与表决的面积（平方米）"))
     area_yes = AreaField(label=_("赞成的面积（平方米）"))
     owner = forms.ChoiceField(label=_("通过后的承办单位"), required=False)
-    due = DayField(label=_("办理时限"), required=False, planned=True)
+    due = PlannedDayField(label=_("办理时限"), required=False)
 
     def __init__(
         self,

@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.deliberation.actions.follow_ups import FollowUpPlan
 from mulin.apps.deliberation.models import Opinion
 from mulin.core.forms.act_day import ActDayField
-from mulin.core.forms.fields import AmountField, DayField, MomentField, TokenForm
+from mulin.core.forms.fields import AmountField, DayField, MomentField, PlannedDayField, TokenForm
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group
 from mulin.core.meetings.models import Attendance
@@ -53,7 +53,7 @@ class DutyForm(TokenForm):
     owner = forms.ModelChoiceField(
         label=_("承办单位"), queryset=Group.objects.none(), to_field_name="uuid", empty_label=_("请选择单位")
     )
-    due = DayField(label=_("办理时限"), planned=True, help_text=_("公示期满后才开始办理，请预留公示时间"))
+    due = PlannedDayField(label=_("办理时限"), help_text=_("公示期满后才开始办理，请预留公示时间"))
     budget = AmountField(label=_("预算（元）"), required=False, allow_zero=True, empty=0)
     matter = forms.ChoiceField(label=_("关联事项"), required=False)
 

@@ -9,7 +9,7 @@ from django import forms
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.rounds.actions.hand_outs import WAYS, HandOutTerms
-from mulin.core.forms.fields import DayField, TokenField
+from mulin.core.forms.fields import PlannedDayField, TokenField
 
 
 class HandOutForm(forms.Form):
@@ -18,7 +18,7 @@ class HandOutForm(forms.Form):
     key = TokenField()
     way = forms.ChoiceField(label=_("方式"), choices=[(way.value, way.label) for way in WAYS], widget=forms.RadioSelect)
     handler = forms.ChoiceField(label=_("经办人"), required=False)
-    due_on = DayField(label=_("截止日期"))
+    due_on = PlannedDayField(label=_("截止日期"))
 
     def __init__(self, *args: Any, handlers: Mapping[str, str], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

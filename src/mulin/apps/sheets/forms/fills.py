@@ -18,7 +18,7 @@ from mulin.apps.sheets.queries.single_forms import FOR_EACH
 from mulin.apps.sheets.rules.setup import LISTS, FormSetup, RowMode
 from mulin.apps.sheets.rules.titles import find_title_month
 from mulin.core.access.saved_lists import list_saved_resident_lists
-from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
+from mulin.core.forms.fields import DayField, PlannedDayField, TokenForm, WholeNumberField
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Condition, FactType, Selection
 from mulin.core.people.facts.criteria import parse_number_range
@@ -415,7 +415,7 @@ class CommunitiesField(forms.ModelMultipleChoiceField):  # type: ignore[type-arg
 class DeadlineForm(forms.Form):
     """A form for the date by which the communities must answer."""
 
-    due_on = DayField(label=gettext_lazy("截止日期"))
+    due_on = PlannedDayField(label=gettext_lazy("截止日期"))
 
 
 class SendToCommunitiesForm(TokenForm, DeadlineForm):

@@ -83,7 +83,9 @@ def require_valid_survey_plan(plan: SurveyPlan) -> None:
         raise Refusal(_("请选择统计单位。"))
 
 
-def create_survey(*, plan: SurveyPlan, by: Viewer, now: datetime, key: str = "") -> Survey:
+def create_survey(
+    *, plan: SurveyPlan, by: Viewer, now: datetime, key: str = "", questions_of: Survey | None = None
+) -> Survey:
     """Create a draft survey with a register number that is not public yet."""
     if not by.can(RUN_SURVEY_PERMISSION, plan.place.path):
         raise Http404
@@ -117,6 +119,7 @@ def create_survey(*, plan: SurveyPlan, by: Viewer, now: datetime, key: str = "")
             closes_on=plan.closes_on,
             named=plan.named,
             open_door=plan.open_door,
+            questions=questions_of.questions if questions_of else "[]",
             made_at=now,
         )
         writer.add_entry(thread, "survey_made", {})

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
+from typing import Any
 
 from django import forms
 from django.http import Http404
@@ -16,7 +17,9 @@ from mulin.apps.surveys.desk.record import build_survey_link
 from mulin.apps.surveys.forms import ExtendDeadlineForm, QuestionForm, SurveyPlanForm, TypoCorrectionForm
 from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries import surveys as survey_queries
+from mulin.core.dates import compute_yearly_repeat
 from mulin.core.places.models import Place
+from mulin.core.places.queries import list_permitted_places
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 
@@ -94,7 +97,30 @@ def _build_survey_settings_actions(request: Request, survey: Survey) -> dict[str
         plan = SurveyPlan(**{name: value for name, value in form.cleaned_data.items() if name != "key"})
         editing.update_survey_plan(number=number, plan=plan, by=by, now=timezone.now())
 
+    def create_copy(form: forms.Form) -> str:
+        values = dict(form.cleaned_data)
+        key = values.pop("key")
+        copy = lifecycle.create_survey(
+            plan=SurveyPlan(**values), questions_of=survey, by=by, now=timezone.now(), key=key
+        )
+        return build_survey_link(copy).href
+
+    def build_copy_form(*form_args: Any) -> SurveyPlanForm:
+        opens_on = compute_yearly_repeat(survey.opens_on, timezone.localdate())
+        days = {"opens_on": opens_on, "closes_on": opens_on + (survey.closes_on - survey.opens_on)}
+        places = list_permitted_places(by, lifecycle.RUN_SURVEY_PERMISSION)
+        return SurveyPlanForm(*form_args, places=places, initial=initial | days)
+
     return {
+        "copy": Action(
+            _("复制为新问卷"),
+            create_copy,
+            build_copy_form,
+            offered=not survey.yearly,
+            note=_("题目一并复制，保存后仍可修改。样本、答卷和结果不复制。"),
+            button=_("保存草稿"),
+            icon="plus",
+        ),
         "edit": Action(
             _("编辑问卷"),
             save_survey_settings,

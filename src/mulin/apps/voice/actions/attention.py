@@ -18,12 +18,13 @@ from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries.emergency_phones import DUTY
 from mulin.apps.voice.queries.urgency import TIME_TO_TAKE
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
+from mulin.apps.voice.rules.deadlines import FIRST_RESPONSE_TIME
 from mulin.apps.voice.rules.text_cleaning import is_recording_placeholder
 from mulin.core import gate
 from mulin.core.danger.reading import DangerSign, read_danger
 from mulin.core.danger.words import Danger
 from mulin.core.gate import Viewer
-from mulin.core.records.models import Attachment
+from mulin.core.records.models import Attachment, Thread
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
@@ -53,6 +54,10 @@ def open_danger(voice: Voice, kind: str, now: datetime, *, with_alarm: bool) -> 
     escalates_at = now + TIME_TO_TAKE if with_alarm else None
     columns = NO_OPEN_DANGER | NO_QUESTION | {"danger_since": now, "escalates_at": escalates_at}
     _update_voice(voice, danger=kind, **columns)
+
+    if voice.due_at and voice.due_at > now + FIRST_RESPONSE_TIME:  # a danger does not wait for a holiday to end
+        _update_voice(voice, due_at=now + FIRST_RESPONSE_TIME)
+        Thread.objects.filter(pk=voice.thread_id).update(due=voice.due_at)
     if with_alarm:
         queue_danger_alarm(voice, DUTY, now)
 

@@ -24,7 +24,6 @@ from mulin.apps.voice.models import Commitment, Matter, ResponseClass
 from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
-from mulin.apps.voice.rules.deadlines import TimeAllowance
 from mulin.apps.voice.rules.matter import LIVE, UNANSWERED, MatterState, Phase
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.core.dates import end_of_day, to_deadline_day, to_local_date
@@ -32,7 +31,7 @@ from mulin.core.events import MatterLate, publish_event
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
 from mulin.core.i18n.language import format_short_date
-from mulin.core.records.calendar import load_working_calendar
+from mulin.core.records.calendar import get_cached_calendar, load_working_calendar
 from mulin.core.records.workdays import WorkingCalendar
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
@@ -82,9 +81,13 @@ def _find_working_calendar(response_class: ResponseClass) -> WorkingCalendar | N
 
 
 def compute_response_deadline(row: ResponseClass, start: datetime) -> datetime:
-    """Return when the time allowed by a response class runs out, counted from `start`."""
-    allowance = TimeAllowance(row.hours, row.days, row.working_days)
-    return deadlines.add_time_allowance(start, allowance, _find_working_calendar(row) or deadlines.WEEKDAYS)
+    """Return when the time allowed by a response class runs out, counted from `start`.
+
+    A time in days never ends on a holiday. One in hours is for emergencies, which do not wait.
+    """
+    calendar = _find_working_calendar(row) or get_cached_calendar()
+    deadline = deadlines.add_time_allowance(start, row.allowance, calendar)
+    return deadline if row.hours else calendar.postpone_deadline(deadline)
 
 
 def compute_deadline_with_older_voice(locked: MatterTransaction, recorded_at: datetime) -> str:
@@ -116,9 +119,14 @@ def compute_dates_after_pause(state: MatterState, until: date, now: datetime) ->
     if state.own_due is None:
         return {}  # the clock is not running, so `apply_entry` will refuse the pause
 
-    calendar = _find_working_calendar(_get_response_class(state))
+    response_class = _get_response_class(state)
+    calendar = _find_working_calendar(response_class)
     extend_deadline = partial(deadlines.extend_deadline_for_pause, at=now, until=until, working=calendar)
-    dates: dict[str, Any] = {"due": extend_deadline(state.own_due).isoformat()}
+    due = extend_deadline(state.own_due)
+    if state.phase in UNANSWERED and not response_class.hours:
+        due = get_cached_calendar().postpone_deadline(due)
+
+    dates: dict[str, Any] = {"due": due.isoformat()}
     if state.open_commitments:
         dates["days"] = {
             commitment.id: to_deadline_day(extend_deadline(end_of_day(commitment.due))).isoformat()

@@ -32,6 +32,7 @@ from mulin.apps.voice.queries.corrections import list_sealed_correction_texts
 from mulin.apps.voice.queries.petitions import list_sealed_letter_texts
 from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, REPORT_RECORDING
+from mulin.apps.voice.rules.deadlines import FIRST_RESPONSE_TIME
 from mulin.apps.voice.rules.text_cleaning import (
     RECORDING_PLACEHOLDER,
     clean_limited_text,
@@ -51,12 +52,12 @@ from mulin.core.places.queries import find_community_of_path, get_community_path
 from mulin.core.records import idempotency
 from mulin.core.records import search as search_index
 from mulin.core.records.audio import ValidatedRecording
+from mulin.core.records.calendar import get_cached_calendar
 from mulin.core.records.models import Sealed
 from mulin.core.records.sealed_texts import erase_sealed_text, store_sealed_text
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
 
-FIRST_RESPONSE_TIME = timedelta(hours=24)  # a worker responds to a new voice within a day; local default
 MAX_VOICE_AGE = timedelta(days=365 * 60)  # catches a mistyped year
 # The lengths of `Voice.speaker_name` and `Voice.speaker_phone`
 _MAX_NAME_LENGTH = 120
@@ -162,8 +163,14 @@ def _clean_first_words(words: str, heard_at: datetime | None, now: datetime, *, 
     return clean_voice_text_and_time(words, heard_at, now)
 
 
+def compute_first_response_time(start: datetime, *, is_danger: bool = False) -> datetime:
+    """Return by when a report that waits from `start` is to be answered: on a holiday only if it is a danger."""
+    deadline = start + FIRST_RESPONSE_TIME
+    return deadline if is_danger else get_cached_calendar().postpone_deadline(deadline)
+
+
 def _compute_first_response_deadline(ticket_due_at: datetime | None, now: datetime) -> datetime:
-    response_due = now + FIRST_RESPONSE_TIME
+    response_due = compute_first_response_time(now)
     return min(response_due, ticket_due_at) if ticket_due_at else response_due
 
 

@@ -21,14 +21,13 @@ from mulin.apps.voice.actions.deadlines import (
     compute_response_deadline,
     get_matter_response_class,
 )
-from mulin.apps.voice.actions.intake import lock_voice
+from mulin.apps.voice.actions.intake import compute_first_response_time, lock_voice
 from mulin.apps.voice.actions.matter_creation import create_voice_links
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.voices import list_identical_voices
 from mulin.apps.voice.rules import act_times, deadlines
-from mulin.apps.voice.rules.deadlines import TimeAllowance
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, UNANSWERED
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -40,7 +39,6 @@ from mulin.core.refusals import Refusal
 
 SELF_LINK_REASON = "本人说是同一件事"
 MAX_IDENTICAL_VOICES = 2000  # letter-for-letter equal voices that one press joins
-_FIRST_RESPONSE_TIME = TimeAllowance(hours=24)  # a waiting voice is due this long after it was recorded
 
 
 def build_voice_link_payload(
@@ -282,7 +280,7 @@ def unlink_voice_from_matter(
             verdicts.recompute_outcome_after_leaving(locked)
 
         locked_voice.due_at = locked_voice.cap_at_hotline_deadline(
-            deadlines.add_time_allowance(locked_voice.recorded_at, _FIRST_RESPONSE_TIME)
+            compute_first_response_time(locked_voice.recorded_at, is_danger=bool(locked_voice.danger))
         )
         locked_voice.state = Voice.State.WAITING
         locked_voice.save(update_fields=["state", "due_at"])

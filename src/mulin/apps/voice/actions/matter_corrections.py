@@ -29,6 +29,7 @@ from mulin.apps.voice.queries.corrections import map_reports_to_units, may_corre
 from mulin.apps.voice.queries.timeline import describe_voice_entry
 from mulin.apps.voice.rules import corrections
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED, Corrected, Step
+from mulin.apps.voice.rules.deadlines import add_time_allowance
 from mulin.apps.voice.rules.state import (
     LIVE,
     MatterState,
@@ -167,8 +168,9 @@ def correct_matter_urgency(
 
         old_class = deadlines.get_matter_response_class(locked)
         new_class = deadlines.get_response_class_on_date(klass, to_local_date(now))
-        due_in_new_class = deadlines.compute_response_deadline(new_class, now)
-        due_in_old_class = deadlines.compute_response_deadline(old_class, now)
+        # One holiday can move both deadlines to the same day, so they are compared without holidays.
+        due_in_new_class = add_time_allowance(now, new_class.allowance)
+        due_in_old_class = add_time_allowance(now, old_class.allowance)
         is_raised = due_in_new_class < due_in_old_class
         if is_raised and locked.state.paused_until is not None:
             deadlines.resume_locked_matter_clock(locked, now)  # a more urgent class counts from now

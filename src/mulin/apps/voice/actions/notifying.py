@@ -62,6 +62,7 @@ SILENT_EVENT_TYPES = frozenset(
         "called",
         "late_told",
         "missed",
+        "holiday_skipped",
         "ticket_due_set",
         "split",
         "recategorised",

@@ -8,7 +8,7 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.closing_places import move_voice_to_closing_place
-from mulin.apps.voice.actions.intake import FIRST_RESPONSE_TIME
+from mulin.apps.voice.actions.intake import compute_first_response_time
 from mulin.apps.voice.actions.locking import (
     get_represented_speaker,
     lock_voice,
@@ -35,7 +35,7 @@ def return_voice_to_waiting(
         voice.thread, "back_to_waiting", {**payload, "was": voice.state}, on_behalf_of=on_behalf_of
     )
     voice.state = Voice.State.WAITING
-    voice.due_at = voice.cap_at_hotline_deadline(writer.now + FIRST_RESPONSE_TIME)
+    voice.due_at = voice.cap_at_hotline_deadline(compute_first_response_time(writer.now, is_danger=bool(voice.danger)))
     voice.save(update_fields=["state", "due_at"])
     writer.update_thread(voice.thread, state=Voice.State.WAITING, due=voice.due_at)
     move_voice_to_closing_place(writer, voice)

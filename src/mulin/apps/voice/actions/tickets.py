@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import intake, speakers
 from mulin.apps.voice.actions.confidential import unlink_confidential_caller
-from mulin.apps.voice.actions.intake import FIRST_RESPONSE_TIME, Speaker
+from mulin.apps.voice.actions.intake import Speaker, compute_first_response_time
 from mulin.apps.voice.actions.location import ProblemLocation
 from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
 from mulin.apps.voice.actions.transition import MatterTransaction
@@ -118,7 +118,7 @@ def _compute_own_response_deadline(writer: RegisterWriter, voice: Voice) -> date
             started_at = entry.at
         elif entry.verb == "unlinked_from":  # a voice that is taken out of a matter gets no new day
             started_at = voice.recorded_at
-    return started_at + FIRST_RESPONSE_TIME
+    return compute_first_response_time(started_at, is_danger=bool(voice.danger))
 
 
 def _save_voice_with_hotline_deadline(

@@ -21,7 +21,7 @@ from mulin.apps.voice.forms.intake import LinkVoiceForm
 from mulin.apps.voice.queries.categories import CategorySuggestion, get_current_category_names
 from mulin.apps.voice.queries.routes import UnitSuggestion
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
-from mulin.core.forms.fields import DayField, TokenForm
+from mulin.core.forms.fields import PlannedDayField, TokenForm
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Place
@@ -281,7 +281,7 @@ class EditMatterForm(forms.Form):
 class _DueForm(TokenForm):
     """A base form with a unit's due date; `rule` is help text on the dates it may set without approval."""
 
-    due = DayField(label=_("承诺办结日期"), planned=True)
+    due = PlannedDayField(label=_("承诺办结日期"))
 
     def __init__(self, *args: Any, rule: str, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -320,7 +320,7 @@ class _CommitmentChoiceForm(forms.Form):
 class RescheduleForm(_CommitmentChoiceForm, TokenForm):
     """A form for a commitment's new due date and the reason."""
 
-    due = DayField(label=_("新日期"), planned=True, help_text=_("日期提前可立即生效，推迟须经社区同意。"))
+    due = PlannedDayField(label=_("新日期"), help_text=_("日期提前可立即生效，推迟须经社区同意。"))
     text = PublicTextField(label=_("原因（公开）"), max_length=500)
 
 
@@ -328,7 +328,7 @@ class PlanForm(_DueForm):
     """A form for a planned matter's next milestone and its date."""
 
     text = PublicTextField(label=_("下一步安排（公开）"), max_length=300)
-    due = DayField(label=_("下一步期限"), planned=True)
+    due = PlannedDayField(label=_("下一步期限"))
     later = PublicTextField(
         label=_("后续节点（公开）"),
         required=False,
@@ -343,7 +343,7 @@ class PauseForm(forms.Form):
     """A form for the reason and end date of a pause in a matter's clock."""
 
     reason = forms.ChoiceField(label=_("理由"), choices=[*PAUSE_REASONS.items()])
-    until = DayField(label=_("挂起截止日期"), planned=True)
+    until = PlannedDayField(label=_("挂起截止日期"))
     text = PublicTextField(label=_("具体情况（公开）"), max_length=300, required=False)
 
 

@@ -7,6 +7,8 @@ from datetime import date
 
 from django.db import models
 
+from mulin.apps.voice.rules.deadlines import TimeAllowance
+
 FIRST_RULES = date(2000, 1, 1)  # the rules an installation starts with hold since then
 
 
@@ -38,6 +40,11 @@ class ResponseClass(models.Model):
 
     class Meta:
         constraints = [models.UniqueConstraint(fields=["code", "starts_on"], name="response_class_version")]
+
+    @property
+    def allowance(self) -> TimeAllowance:
+        """Return the time that the class allows."""
+        return TimeAllowance(self.hours, self.days, self.working_days)
 
 
 class RateRule(models.Model):

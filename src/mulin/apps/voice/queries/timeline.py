@@ -334,6 +334,10 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
         payload["text"],
     ),
     "unwatched": lambda payload: (_("%(who)s已结束督办") % {"who": _name_supervisor()}, payload["text"]),
+    "holiday_skipped": lambda payload: (
+        _("遇节假日，答复期限顺延至 %(due)s") % {"due": _format_iso_day(payload["due"])},
+        "",
+    ),
     "missed": lambda _payload: (_("有一项承诺已逾期，尚未办好"), ""),
     "progress": lambda payload: (_("反馈了进展"), payload["text"]),
     "delivered": lambda payload: (_("已办好，请反映人评价"), payload["text"]),
@@ -386,6 +390,7 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
 AUTOMATIC_ACTOR_LABELS: dict[str, Callable[[], str]] = {  # entries that no person decides
     **dict.fromkeys(("settled", "recounted", "reopened"), lambda: _("根据评价结果")),
     "late_told": lambda: _("系统提示"),
+    "holiday_skipped": lambda: _("系统提示"),
     "missed": lambda: _("系统提示"),
     "speakers_marked": lambda: _("系统统计"),
 }

@@ -14,6 +14,7 @@ from enum import StrEnum
 from mulin.core.dates import end_of_day, to_deadline_day, to_local_date
 from mulin.core.records.workdays import WorkingCalendar
 
+FIRST_RESPONSE_TIME = timedelta(hours=24)  # a worker responds to a new voice within a day; local default
 WEEKDAYS = WorkingCalendar()
 COMMUNITY = 1
 OFFICE = 2

@@ -409,6 +409,7 @@ _TRANSITIONS: dict[str, Callable[[Any, EntryData], MatterState]] = {
     "milestone": _apply_milestone_set,
     "paused": pausing.apply_clock_paused,
     "resumed": pausing.apply_clock_resumed,
+    "holiday_skipped": pausing.apply_holiday_skipped,
     "late_told": pausing.apply_overdue_escalated,
     tickets.TICKET_DUE_SET: tickets.apply_hotline_deadline_changed,
     "handover_proposed": handovers.apply_handover_proposed,

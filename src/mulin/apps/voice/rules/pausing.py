@@ -155,6 +155,13 @@ def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
     return replace(rescheduled, **NO_PAUSE, paused_days=state.paused_days - unused_days)
 
 
+def apply_holiday_skipped(state: MatterState, entry: EntryData) -> MatterState:
+    """Postpone a deadline because of a holiday, unless a corrected day has since given the matter another one."""
+    if state.due != end_of_day(parse_entry_date(entry.payload["was"])):
+        return state
+    return replace(state, due=end_of_day(parse_entry_date(entry.payload["due"])))
+
+
 def apply_overdue_escalated(state: MatterState, entry: EntryData) -> MatterState:
     """Record that an overdue matter was reported to the next level up."""
     # The entry names the deadline that was reported, since a corrected day may have moved it afterwards.

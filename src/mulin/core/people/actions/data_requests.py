@@ -38,6 +38,7 @@ from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import find_community_of_path, get_community_path
 from mulin.core.records import idempotency
 from mulin.core.records.act_days import build_day_fact, compute_act_moment
+from mulin.core.records.calendar import get_cached_calendar
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal
@@ -143,7 +144,7 @@ def create_data_request(
         community = find_community_of_path(person.place_path)
         street_code, *_lower_codes = person.place_path.split("/")
         place_code = community.code if community else street_code
-        due_on = to_local_date(asked_at) + timedelta(days=ANSWER_DAYS)
+        due_on = compute_answer_day(asked_at)
         thread = writer.open_thread(
             kind=KIND,
             place_code=place_code,
@@ -333,3 +334,16 @@ def grant_erasure_request(
         kept_count = sum(count for erasure in erasures for count, _reason in erasure.done.kept)
         writer.add_entry(current.thread, "rights.erased", {"gone": erased_count, "kept": kept_count})
     return erasures
+
+
+def compute_answer_day(asked_at: datetime) -> date:
+    """Return the day by which a resident's request about her data is to be answered."""
+    return get_cached_calendar().postpone_day(to_local_date(asked_at) + timedelta(days=ANSWER_DAYS))
+
+
+def postpone_data_requests_past_holidays(*, now: datetime) -> None:
+    """Move the open requests that are due on a holiday which was entered later. Runs every minute."""
+    calendar = get_cached_calendar()
+    running_requests = DataRequest.objects.filter(state=State.OPEN, due_on__gte=to_local_date(now))
+    for day in filter(calendar.is_holiday, set(running_requests.values_list("due_on", flat=True))):
+        running_requests.filter(due_on=day).update(due_on=calendar.postpone_day(day))

@@ -256,7 +256,7 @@ def _build_receipt_notice(request: Request, receipt: Receipt, location_notice: s
     """Tell the sender how to follow the request; advice on a danger comes before everything else."""
     receipt_url = request.build_absolute_uri(reverse("voice:slip_door"))
     message = _(
-        "已收到，编号 %(number)s，社区将在一天内查看。凭编号和查询码 %(secret)s，"
+        "已收到，编号 %(number)s，社区将在一天内查看，节假日顺延。凭编号和查询码 %(secret)s，"
         "可在 %(door)s 查询进度、评价、补充或撤回。"
     )
     message_values = {"number": receipt.voice.thread.number, "secret": receipt.secret, "door": receipt_url}

@@ -1,0 +1,69 @@
+"""Postponing the running deadlines for a first reply, once holidays have been entered.
+
+What has passed stays, as do a danger's deadline, a hotline's, and a day that somebody named.
+"""
+
+from __future__ import annotations
+
+from datetime import datetime
+
+from django.db.models import F
+
+from mulin.apps.voice.actions.transition import lock_matter
+from mulin.apps.voice.models import Matter, ResponseClass, Voice
+from mulin.apps.voice.queries.dispatches import match_urgent_matters
+from mulin.apps.voice.rules.deadlines import add_time_allowance
+from mulin.apps.voice.rules.matter import UNANSWERED
+from mulin.core.dates import end_of_day, to_deadline_day
+from mulin.core.gate import SYSTEM
+from mulin.core.records.calendar import get_cached_calendar
+from mulin.core.records.workdays import WorkingCalendar
+from mulin.core.records.writing import write_to_register
+
+
+def _postpone_waiting_voices(calendar: WorkingCalendar, now: datetime) -> None:
+    running_voices = Voice.objects.filter(state=Voice.State.WAITING, danger="", due_at__gt=now)
+    for voice in running_voices.select_related("thread").order_by("pk"):
+        due = voice.due_at and voice.cap_at_hotline_deadline(calendar.postpone_deadline(voice.due_at))
+        if due == voice.due_at:
+            continue
+
+        with write_to_register(by=SYSTEM, now=now) as writer:
+            # A worker may have answered it since it was read.
+            if running_voices.filter(pk=voice.pk, due_at=voice.due_at).update(due_at=due):
+                writer.update_thread(voice.thread, due=due)
+
+
+def _postpone_matter(number: str, old_due: datetime, due: datetime, now: datetime) -> None:
+    old_day = to_deadline_day(old_due)
+    with write_to_register(by=SYSTEM, now=now) as writer:
+        locked = lock_matter(writer, number)
+        if locked.state.phase in UNANSWERED and locked.state.own_due == end_of_day(old_day):
+            payload = {"was": old_day.isoformat(), "due": to_deadline_day(due).isoformat()}
+            locked.apply_entry("holiday_skipped", payload, on_behalf_of="")
+            locked.save_and_notify()
+
+
+def _postpone_unanswered_matters(calendar: WorkingCalendar, now: datetime) -> None:
+    classes_in_days = {(row.code, row.starts_on): row for row in ResponseClass.objects.filter(hours=0)}
+    matters = Matter.objects.filter(phase__in=[*UNANSWERED], paused_until=None, due_at__gt=now)
+    matters = matters.exclude(match_urgent_matters()).exclude(ticket_due_at=F("due_at")).order_by("pk")
+
+    columns = ("thread__number", "klass", "klass_from", "clock_start", "due_at")
+    for number, code, version, clock_start, old_due in matters.values_list(*columns):
+        response_class = classes_in_days.get((code, version))
+        if response_class is None or old_due is None:
+            continue
+
+        due = calendar.postpone_deadline(old_due)
+        if response_class.working_days:  # a holiday before the last day counts too
+            due = max(due, add_time_allowance(clock_start, response_class.allowance, calendar))
+        if due > old_due:
+            _postpone_matter(number, old_due, due, now)
+
+
+def postpone_replies_past_holidays(*, now: datetime) -> None:
+    """Move the running deadlines of unanswered reports and matters. Runs every minute; safe to repeat."""
+    calendar = get_cached_calendar()
+    _postpone_waiting_voices(calendar, now)
+    _postpone_unanswered_matters(calendar, now)
