@@ -49,7 +49,7 @@ GUIDE_PICTURES = {
     "resident-say": Picture("", "/say/", size=PHONE),
     "worker-todo": Picture("worker", "/desk/"),
     "worker-intake": Picture("worker", "/desk/say/"),
-    "worker-note": Picture("worker", "/desk/diary/note/", size=PHONE),
+    "worker-note": Picture("worker", "/desk/diary/write/", size=PHONE),
     "worker-matter": Picture("worker", "/desk/matters/?state=late", (FIRST_ROW,)),
     "worker-post": Picture("worker", "/desk/matters/?state=late", (FIRST_ROW, "main a[href^='/post/']:visible")),
     "worker-people": Picture("worker", "/desk/people/?age=80"),

@@ -48,7 +48,8 @@ def work_in_december(street: NewStreet) -> Page:
         answer_door(open_stop_door(street, name), ALL_WELL)
     enter_visit(street, person="高立群", day="2026-12-10")
     enter_visit(street, person="高立群", helper="贺敏", day="2026-12-11")
-    open_record(street, "高立群").follow("补记电话").submit(result="seen", on="2026-12-12")
+    released_url = f"/desk/people/{get_person('高立群').uuid}/past-call/"
+    street.get_client("worker").post(released_url, {"finding": "reached", "on": "2026-12-12", "key": "a" * 32})
     return table
 
 

@@ -87,7 +87,7 @@ def test_a_rows_contact_is_stated_by_its_button_and_can_be_taken_back(street: Ne
 
 def test_a_call_for_help_in_a_cell_is_urgent_and_does_not_find_her(street: NewStreet, welfare: Page) -> None:
     type_cell(welfare, HER, "heating", "需要帮助")
-    assert read_state(street) == (["未联系上", "急需帮助"], "无走访记录")
+    assert read_state(street) == (["急需帮助", "未联系上"], "无走访记录")
 
     type_cell(welfare, HER, "heating", "正常", was="需要帮助")
     assert read_state(street) == MISSING

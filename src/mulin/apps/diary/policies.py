@@ -17,7 +17,7 @@ def _build_shared_filter(viewer: Viewer) -> Q:
     is_about_own_resident = Exists(links.filter(viewer.build_scope_filter("voice.record", "person__place_path")))
     is_about_own_place = viewer.build_scope_filter("voice.record", "place__path") & ~Exists(links)
     names_confidential_caller = Exists(DiaryVoice.objects.filter(entry=OuterRef("pk"), voice__confidential=True))
-    return Q(is_shared=True) & (is_about_own_place | is_about_own_resident) & ~names_confidential_caller
+    return Q(is_about_own_place | is_about_own_resident, ~names_confidential_caller, is_shared=True)
 
 
 class DiaryPolicy:

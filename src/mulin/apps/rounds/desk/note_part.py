@@ -8,6 +8,7 @@ from operator import or_
 from uuid import uuid5
 
 from django import forms
+from django.db.models import Q
 from django.http import QueryDict
 from django.utils.translation import gettext as _
 
@@ -56,7 +57,7 @@ def _list_deciding_fields(form: AnswersForm, progress: StopProgress) -> Iterator
 
 
 def list_row_parts(person: Person, viewer: Viewer, data: QueryDict | None, **_signal: object) -> list[NotePart]:
-    open_stops = select_stops(viewer).filter(RUNNING, build_resident_filter(person), is_open=True)
+    open_stops = select_stops(viewer).filter(RUNNING, build_resident_filter(person), Q(is_open=True))
     stops = list(open_stops.select_related(*RELATED).order_by("pk"))
     progress = load_progress(stops)
 

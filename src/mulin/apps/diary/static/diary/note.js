@@ -117,7 +117,8 @@
 
     const slot = [words.subject, form.elements.how.value, form.elements.alarm.value, form.elements.private.checked].join("|");
     const today = () => new Date(Date.now() - new Date().getTimezoneOffset() * 60000).toISOString().slice(0, 10);
-    const remember = () => keepUnfinished(slot, !note.isBlank() && { ...note.read(), edited, day: today() }).catch(() => {});
+    // A result alone is not kept: it would stand preselected at the next visit.
+    const remember = () => keepUnfinished(slot, note.hasWords() && { ...note.read(), edited, day: today() }).catch(() => {});
     const entrance = note.read();
     entrance.entries = entrance.entries.filter(([name]) => ["community", "private", "back", ...(words.subject ? ["visit", "door", "how"] : [])].includes(name));
 
@@ -178,8 +179,9 @@
     const ownDraft = (await loadUnfinished())[slot];
     if (ownDraft && note.isBlank()) {
       const describeSubject = ({ entries }) => String(entries.filter(([name]) => name === "door" || (name === "visit" && entrance.names.length)));
-      if (!words.subject || describeSubject(ownDraft) === describeSubject(entrance)) resume(ownDraft);
-      else await keepUnfinished(store.uuid(), ownDraft).then(remember, () => {}); // begun here, but then turned to another door
+      const isSameVisit = ownDraft.day === today() && describeSubject(ownDraft) === describeSubject(entrance);
+      if (!words.subject || isSameVisit) resume(ownDraft);
+      else await keepUnfinished(store.uuid(), ownDraft).then(remember, () => {}); // the empty form lists it
     }
     form.addEventListener("submit", async (event) => {
       event.preventDefault();

@@ -16,9 +16,10 @@ window.openNoteForm = (form, onChange) => {
     entries: listEntries(), photos, recording,
     names: [...form.querySelectorAll("[name=visit]:checked")].map((box) => [box.value, box.parentNode.textContent.trim()]),
   });
+  const hasWords = () => Boolean(fields.text.value.trim() || photos.length || recording);
   function isBlank() {
     const hasAnswer = listEntries().some(([name]) => /^(row|alarm)-/.test(name));
-    return !fields.text.value.trim() && !photos.length && !recording && !fields.result.value && !hasAnswer;
+    return !hasWords() && !fields.result.value && !hasAnswer;
   }
   function complain(text) {
     find("error").textContent = text;
@@ -121,6 +122,7 @@ window.openNoteForm = (form, onChange) => {
     onChange();
   });
   form.addEventListener("input", ({ target }) => {
+    words.begun = "yes";
     // Those who were offered for a door go with it; she from whose page the note was opened stays.
     if (target.name === "door") for (const box of form.querySelectorAll("[name=visit]")) if (box.value !== words.subject) box.parentNode.remove();
     if (["door", "visit", "community"].includes(target.name)) forgetSubject();
@@ -140,5 +142,5 @@ window.openNoteForm = (form, onChange) => {
   });
   if (recorder.get()) form.dispatchEvent(new Event("recorded")); // given back by the server
 
-  return { read, fill, isBlank, findLack, complain, sendAsForm, waitForFiles: () => reading };
+  return { read, fill, hasWords, isBlank, findLack, complain, sendAsForm, waitForFiles: () => reading };
 };
