@@ -17,7 +17,7 @@ from typing import Any
 from django.utils import timezone
 
 from mulin import canon
-from mulin.apps.timebank.actions import applications, certificates, claims, helping
+from mulin.apps.timebank.actions import applications, certificates, claims, goods, helping
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Application, Clearing, Help, Proof
 from mulin.core.gate import SYSTEM, Grant, Viewer
@@ -116,6 +116,15 @@ def create_clearing() -> None:
         clearing.signatures.create(place=place)
 
 
+@world
+def create_goods() -> None:
+    community = Place.objects.get(path="BG/GH/")
+    prices = {"大米 5 公斤": 300, "毛巾": 30}
+    goods.offer_goods(
+        community=community, prices=prices, source="居民代表会议", by=_build_hours_keeper("a"), now=timezone.now()
+    )
+
+
 def name_team() -> Mapping[str, Any]:
     return {"uuid": Group.objects.get(key="GH:team").uuid}
 
@@ -146,6 +155,10 @@ page("timebank:plan", sign_in=as_worker, desk=True)
 page("timebank:report", sign_in=as_worker, desk=True)
 page("timebank:find", sign_in=as_worker, desk=True)
 page("timebank:account", name_wang, sign_in=as_worker, desk=True)
+page("timebank:account", name_wang, query="?do=goods", sign_in=as_worker, desk=True)
+page("timebank:find", query="?do=balances", sign_in=as_worker, desk=True)
+page("timebank:goods", sign_in=as_worker, desk=True)
+page("timebank:goods", query="?do=offer", sign_in=as_worker, desk=True)
 for what in ("donate", "gift", "writeoff", "close"):
     page(
         "timebank:use_desk",

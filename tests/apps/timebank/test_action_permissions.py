@@ -21,9 +21,11 @@ from mulin.apps.timebank.actions import (
     certificates,
     claims,
     corrections,
+    goods,
     helping,
     notices,
     objections,
+    opening_balances,
     past_help,
     redemptions,
     rule_sets,
@@ -33,7 +35,7 @@ from mulin.apps.timebank.actions import (
     volunteer_system,
 )
 from mulin.apps.timebank.desk import accounts as desk
-from mulin.apps.timebank.models import Help, Holder, Posting, Skill
+from mulin.apps.timebank.models import Goods, Help, Holder, Posting, Skill
 from mulin.core.people.models import Person
 from tests.actions.permission_lines import Step
 from tests.actions.scenarios import Scene, build_resident_viewer, who_may
@@ -293,3 +295,24 @@ def test_who_may_record_past_help(scene: Scene) -> None:
         service="activity", helpers=[helper], began=began, ended=ended, place_path=scene.world.gh.path
     )
     scene.do(past_help.record_past_help, past=past, by=scene.worker)
+
+
+@who_may(
+    {
+        opening_balances.enter_opening_balance: KEEPER,
+        goods.offer_goods: KEEPER,
+        goods.redeem_goods: "hours.keep but not helper",
+        goods.withdraw_goods: KEEPER,
+    }
+)
+def test_who_may_enter_balances_and_hand_out_goods(scene: Scene) -> None:
+    scene.party("helper", scene.world.li)
+    do = partial(scene.do, by=scene.worker)
+    earn_hours(scene)  # a card that is in use takes an old balance too
+    balance = do(opening_balances.enter_opening_balance, person=scene.world.li, minutes=600)
+    applications.approve_card_application(row=balance, by=scene.colleague, now=scene.now)
+
+    do(goods.offer_goods, community=scene.world.gh, prices={"大米": 720}, source="居民代表会议")
+    rice = Goods.objects.get()
+    do(goods.redeem_goods, holder=Holder.objects.get(), goods=rice, quantity=1, on=scene.now.date(), key="rice")
+    do(goods.withdraw_goods, row=rice)

@@ -9,7 +9,7 @@ STAFF are the worker and secretary of the resident's community, and the sub-dist
 worker and secretary of the other community, `town.there`.
 """
 
-from mulin.apps.timebank.models import Application, Help, Holder, Signature, Skill
+from mulin.apps.timebank.models import Application, Goods, Help, Holder, Signature, Skill
 from mulin.apps.timebank.queries import helps
 from tests.access.tables import access_table
 
@@ -86,3 +86,14 @@ def test_skill(town):
 )
 def test_signature_of_a_settlement(town):
     return {"for the community": town.make(Signature)}
+
+
+@access_table(
+    Goods,
+    """
+    visible: desk | may: hours.keep
+        any     STAFF
+    """,
+)
+def test_goods(town):
+    return {"of the community": town.make(Goods)}

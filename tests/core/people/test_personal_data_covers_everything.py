@@ -108,6 +108,7 @@ NOBODY = {
     "timebank.Posting": "numbers and references; her copy gives her lines with her card",
     "timebank.Head": "number and hash of the last row",
     "timebank.Clearing": "sums between communities; who drew them up is a reference",
+    "timebank.Goods": "a price list",
     "timebank.RuleSet": "public rules",
     "reports.Brief": "public words about things; quotations are read from the voices, which are covered",
     "reports.SummaryDownload": "figures without any typed text; who downloaded them is a reference",

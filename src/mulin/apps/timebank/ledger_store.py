@@ -11,6 +11,7 @@ from typing import Any
 from django.db import connection, transaction
 
 from mulin.apps.timebank.models import RuleSet
+from mulin.apps.timebank.rules.durations import MOST_HOURS
 from mulin.core.records import appendonly
 from mulin.engines import ledger
 from mulin.engines.ledger import Command, Policy, PostgresStore, Result, Settings, SqliteStore
@@ -112,6 +113,12 @@ def post_to_ledger(
         policies = tuple(replace(policy, late_days=EXTENDED_LATE_DAYS) for policy in policies)
     if allow_burst:
         policies = tuple(replace(policy, burst_count=0) for policy in policies)
+
+    # An old balance comes in as it is, whatever today's limits. Its approval checks that a person gets only one.
+    if all(command.kind == "carry" for command in commands):
+        policies = tuple(
+            replace(policy, carry_cap=MOST_HOURS * 60, carry_to_used=True, store_cap=None) for policy in policies
+        )
 
     with transaction.atomic():
         store = open_ledger_store(policies)

@@ -7,7 +7,7 @@ from typing import Any
 from django.db.models import Q, QuerySet
 
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
-from mulin.apps.timebank.models import Application, Help, Holder, Signature, Skill
+from mulin.apps.timebank.models import Application, Goods, Help, Holder, Signature, Skill
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
@@ -66,3 +66,4 @@ def register_policies() -> None:
     gate.register(Application, CardOwnerPolicy())
     gate.register(Holder, CardOwnerPolicy())
     gate.register(Signature, gate.PermissionPolicy(MANAGE_HOURS_PERMISSION, "place__path"))
+    gate.register(Goods, gate.PermissionPolicy(MANAGE_HOURS_PERMISSION, "place__path"))

@@ -7,6 +7,7 @@ from django.urls import path
 from mulin.apps.timebank.desk import (
     accounts,
     applications,
+    goods,
     help_list,
     helps,
     rules,
@@ -34,6 +35,7 @@ urlpatterns = [
     path("desk/hours/plan/", help_list.schedule_help_session, name="plan"),
     path("desk/hours/national/", volunteer_system.list_unreported_hours, name="report"),
     path("desk/hours/rules/", rules.manage_timebank_rule_sets, name="rules"),
+    path("desk/hours/goods/", goods.list_goods, name="goods"),
     path("desk/hours/teams/", teams.list_volunteer_teams, name="teams"),
     path("desk/hours/teams/<uuid:uuid>/", teams.list_team_members, name="team"),
     path("desk/hours/teams/<uuid:uuid>.pdf", teams.download_team_roster, name="team_pdf"),

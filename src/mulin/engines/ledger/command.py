@@ -87,7 +87,7 @@ class Command(NamedTuple):
     age : int or None
         Age in years of the one who redeems.
     reason : str
-        Coded reason, for reversals.
+        Coded reason: why a transfer is reversed, or what is redeemed.
     settings : Settings or None
         For `open` and `limits`.
 

@@ -67,6 +67,8 @@ class Policy:
         Balance below which a warning is given.
     carry_cap, issue_cap : int
         Most minutes carried over from an older record, or issued to a fund, at once; 0 forbids it.
+    carry_to_used : bool
+        Whether an account that already has rows may take a carried balance; the caller then prevents a second one.
 
     """
 
@@ -89,6 +91,7 @@ class Policy:
     soft_floor: int | None = None
     carry_cap: int = 0
     issue_cap: int = 0
+    carry_to_used: bool = False
 
 
 def in_force(policies: Iterable[Policy], at: int) -> Policy | None:

@@ -137,7 +137,7 @@ def _validate_rules_of_transfer_kind(command: Command, policy: Policy, src: Acco
         case "issue":
             refusal = _validate_minutes_within_cap(command.minutes, policy.issue_cap)
         case "carry":
-            if dst.seq != 1:  # the account has a row besides the one that opened it
+            if dst.seq != 1 and not policy.carry_to_used:  # the account has a row besides the one that opened it
                 refusal = Refused("not_new")
             else:
                 refusal = _validate_minutes_within_cap(command.minutes, policy.carry_cap)

@@ -220,7 +220,7 @@ STAYING = {
         sheets.Collection sheets.Fill sheets.Answer nearby.Study nearby.MapFile care.Run district.Offer
     """,
     "it is a proceeding or a publication of the community that began it": """
-        deliberation.Series election.Election
+        deliberation.Series election.Election timebank.Goods
         election.Box_places governance.Demand governance.Mandate governance.Review culture.Lesson
         press.Article press.Issue press.Method press.Permit
     """,

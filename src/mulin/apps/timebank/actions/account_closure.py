@@ -12,7 +12,7 @@ from django.utils.translation import ngettext
 
 from mulin.apps.timebank import ledger_store
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION, get_or_open_account, post_ledger_commands
-from mulin.apps.timebank.models import Account, Help, Holder
+from mulin.apps.timebank.models import Account, Application, Help, Holder
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
@@ -35,6 +35,11 @@ def _require_card_can_close(holder: Holder, card: Account) -> None:
     """Refuse a closed card, one with minutes on hold or unapproved help, and one whose debt exceeds its balance."""
     require(card.status != "closed", _("该卡已注销。"))
     require(not card.held_in and not card.held_out, _("该卡还有一笔记录待复核，复核后才能注销。"))
+
+    open_applications = Application.objects.filter(person=holder.person, state=Application.State.ASKED)
+    require(
+        not open_applications.filter(kind=Application.Kind.CARRY).exists(), _("该卡的原有余额待审核，请先处理再注销。")
+    )
 
     unapproved_helps = Help.objects.filter(state__in=[Help.State.GIVEN, Help.State.CONFIRMED])
     unapproved_count = unapproved_helps.filter(

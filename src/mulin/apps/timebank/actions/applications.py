@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import date, datetime
+from functools import partial
 
 from django.db import transaction
 from django.utils.translation import gettext as _
@@ -17,10 +18,12 @@ from mulin.apps.timebank.actions.accounts import (
     require_still_resident,
 )
 from mulin.apps.timebank.models import Application, Relation
+from mulin.apps.timebank.queries.cards import find_carried_minutes
 from mulin.apps.timebank.queries.statement import compute_expired_minutes
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
+from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import to_act_moment
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -33,7 +36,7 @@ from mulin.engines.ledger import Command
 Kind = Application.Kind
 State = Application.State
 # Entered by a worker, never by the cardholder alone.
-SETTLEMENT_KINDS = frozenset({Kind.WRITEOFF, Kind.LAPSE, Kind.CLOSE})
+SETTLEMENT_KINDS = frozenset({Kind.WRITEOFF, Kind.LAPSE, Kind.CLOSE, Kind.CARRY})
 MOST_OPEN = 5  # undecided applications per person
 
 
@@ -107,9 +110,17 @@ def _lock_application_for_decision(application: Application, by: Viewer) -> Appl
     applications = Application.objects.select_for_update(of=("self",)).select_related("person", "to")
     application = applications.get(pk=application.pk)
     gate.require_permission(by, MANAGE_HOURS_PERMISSION, application)
-    if application.state == State.ASKED and is_involved_in_application(application, by):
-        raise Refusal(_("该记录由您登记或与您有关，请交由其他同事处理。"))
     return application
+
+
+def _require_uninvolved_decider(application: Application, by: Viewer) -> None:
+    require_second_person(
+        by,
+        MANAGE_HOURS_PERMISSION,
+        application.place_path,
+        is_barred=partial(is_involved_in_application, application),
+        why=_("该记录由您登记或与您有关，请交由其他同事处理。"),
+    )
 
 
 def _build_transfer_command(application: Application, by: Viewer, now: datetime) -> Command:
@@ -119,6 +130,7 @@ def _build_transfer_command(application: Application, by: Viewer, now: datetime)
 
     - GRANT gives the card minutes from the public pool.
     - WRITEOFF forgives a debt: the card is issued new minutes, with which the ledger repays the debt at once.
+    - CARRY issues the balance of the holder's older card.
     - GIFT passes minutes to a relative's card.
     - LAPSE removes expired minutes from the card.
     """
@@ -133,6 +145,10 @@ def _build_transfer_command(application: Application, by: Viewer, now: datetime)
         if pool_minutes < application.minutes:
             raise Refusal(_("公益时间池余额不足，仅剩 %(left)s。") % {"left": format_minutes(pool_minutes)})
     elif application.kind == Kind.WRITEOFF:
+        source = ledger_store.ISSUE
+        destination = own_account
+    elif application.kind == Kind.CARRY:
+        require(not find_carried_minutes(application.person), _("原有余额已入账，不能重复转入。"))
         source = ledger_store.ISSUE
         destination = own_account
     elif application.kind == Kind.GIFT:
@@ -166,6 +182,7 @@ def approve_card_application(*, row: Application, by: Viewer, now: datetime) -> 
             return row
 
         require(row.state == State.ASKED, _("该申请已审核，结果为不通过。"))
+        _require_uninvolved_decider(row, by)
         _require_resident_unless_card_settlement(row.kind, row.person, row.to)
         if row.kind == Kind.CLOSE:
             account_closure.close_time_bank_card(
@@ -198,6 +215,8 @@ def decline_card_application(*, row: Application, why: str, by: Viewer, now: dat
             return row
 
         require(row.state == State.ASKED, _("该申请已审核通过。如有错误，请在储蓄卡明细中冲正。"))
+        if row.kind != Kind.CARRY:  # whoever mistyped an old balance may take it back
+            _require_uninvolved_decider(row, by)
         require(why.strip(), _("请填写原因，申请人可以看到。"))
         row.state = State.REFUSED
         row.why = collapse_whitespace(why)[:200]

@@ -74,13 +74,13 @@ def _build_confirmed_help(visit: HelpGiven, person_ids: dict[str, int], now: dat
         recorder=strip_ref_prefix(visit.recorder),
         confirmer=strip_ref_prefix(visit.confirmer),
         arranger=strip_ref_prefix(visit.arranger),
-        recorded_at=now if visit.unbooked else None,
+        recorded_at=now,
         unbooked=visit.unbooked,
         late_why=ENTERED_AFTERWARDS if visit.unbooked else "",
     )
 
 
-def _requeue_help(help_session: Help, visit: HelpGiven, person_ids: dict[str, int]) -> None:
+def _requeue_help(help_session: Help, visit: HelpGiven, person_ids: dict[str, int], now: datetime) -> None:
     """Set stored help back to CONFIRMED with the details that are now reported, without saving it."""
     help_session.remember_participants(help_session.recorder, help_session.confirmer)
     help_session.helper_id = person_ids[visit.helper]
@@ -90,13 +90,14 @@ def _requeue_help(help_session: Help, visit: HelpGiven, person_ids: dict[str, in
     help_session.ended = visit.ended
     help_session.recorder = strip_ref_prefix(visit.recorder)
     help_session.confirmer = strip_ref_prefix(visit.confirmer)
+    help_session.recorded_at = now
     help_session.state = State.CONFIRMED
     help_session.approver = ""
     help_session.why = ""
     help_session.decided_at = None
 
 
-def _reconfirm_stored_help(visits_by_uuid: dict[str, HelpGiven], person_ids: dict[str, int]) -> None:
+def _reconfirm_stored_help(visits_by_uuid: dict[str, HelpGiven], person_ids: dict[str, int], now: datetime) -> None:
     """Apply a new confirmation to help that is already stored.
 
     Help that is DROPPED or GIVEN (done, but unconfirmed) is queued for approval again. Help with an objection from its
@@ -112,7 +113,7 @@ def _reconfirm_stored_help(visits_by_uuid: dict[str, HelpGiven], person_ids: dic
             require_may_end_objection(help_session, Viewer(ref=visit.confirmer))
 
         if help_session.state in unconfirmed_states or help_session.state == State.REFUSED:
-            _requeue_help(help_session, visit, person_ids)
+            _requeue_help(help_session, visit, person_ids, now)
 
         help_session.objection = ""
         help_session.objection_words = ""
@@ -140,7 +141,7 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
 
     repeated_visits = {visit.help: visit for visit in visits if visit.help in stored_uuids}
     if repeated_visits:
-        _reconfirm_stored_help(repeated_visits, person_ids)
+        _reconfirm_stored_help(repeated_visits, person_ids, event.at)
 
     if event.approver and visits:
         _approve_as_confirmer(visits, get_viewer_by_ref(event.approver, today=to_local_date(event.at)), event.at)

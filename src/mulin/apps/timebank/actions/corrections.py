@@ -92,6 +92,7 @@ def _reopen_help_for_correction(help_session: Help, by: Viewer, now: datetime) -
     help_session.remember_participants(help_session.recorder)
     help_session.state = State.GIVEN
     help_session.recorder = get_actor_ledger_id(by)
+    help_session.recorded_at = now
     help_session.confirmer = ""
     help_session.approver = ""
     help_session.why = ""

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+import uuid
 from datetime import datetime
 
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, override
 
-from mulin.apps.timebank.models import Application, Help, Holder
+from mulin.apps.timebank.models import Application, Goods, Help, Holder
+from mulin.apps.timebank.rules.purchases import Purchase
+from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.i18n.language import format_short_date
@@ -132,6 +135,9 @@ def notify_help_called_off(
 
 def notify_application_decided(application: Application, now: datetime) -> None:
     """Tell an applicant the decision, and a receiving relative that the hours have arrived."""
+    if application.kind == Application.Kind.CARRY:  # the holder asked for nothing
+        return
+
     with override("zh-hans"):
         params = {
             "what": application.get_kind_display(),
@@ -161,3 +167,26 @@ def notify_card_replaced(holder: Holder, now: datetime) -> None:
 
     reference = private_notices.format_arrangement_reference("AX", holder.person.uuid)
     private_notices.queue_personal_notes([PersonalNote(holder.person, reference, text)], now=now)
+
+
+def _build_posting_reference(ledger_key: str) -> str:
+    return private_notices.format_arrangement_reference("AX", uuid.uuid5(uuid.NAMESPACE_OID, ledger_key))
+
+
+def notify_goods_redeemed(holder: Holder, goods: Goods, purchase: Purchase, ledger_key: str, worker: Viewer, now: datetime) -> None:
+    """Tell a card's holder what was charged, because one worker enters it alone."""
+    with override("zh-hans"):
+        text = _("您%(day)s兑换了%(name)s × %(n)s，已从卡内扣除 %(time)s。如有疑问请联系社区。") % {
+            "day": format_short_date(purchase.day),
+            "name": goods.name,
+            "n": purchase.quantity,
+            "time": format_minutes(goods.minutes * purchase.quantity),
+        }
+
+    note = PersonalNote(holder.person, _build_posting_reference(ledger_key), text)
+    private_notices.queue_personal_notes([note], by=worker, now=now, rung=True)  # told at the counter, so no call
+
+
+def withdraw_posting_notices(ledger_key: str, now: datetime) -> None:
+    """Withdraw the unsent notifications about a ledger row."""
+    private_notices.cancel_pending_private_notices([_build_posting_reference(ledger_key)], now=now)

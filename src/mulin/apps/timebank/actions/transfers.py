@@ -11,6 +11,7 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.timebank import ledger_store
+from mulin.apps.timebank.actions import notices
 from mulin.apps.timebank.actions.accounts import (
     MANAGE_HOURS_PERMISSION,
     post_ledger_commands,
@@ -21,8 +22,9 @@ from mulin.apps.timebank.actions.redemptions import redeem_hours, require_redemp
 from mulin.apps.timebank.models import Account, Holder, Posting
 from mulin.apps.timebank.queries.statement import REVERSIBLE_KINDS
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants
+from mulin.core.access.second_person import require_second_person
 from mulin.core.gate import Viewer
-from mulin.core.refusals import Refusal, require
+from mulin.core.refusals import require
 from mulin.engines.ledger import Command
 
 __all__ = ["donate_minutes_to_public_pool", "redeem_hours", "repay_time_bank_debt", "reverse_ledger_posting"]
@@ -55,7 +57,7 @@ def donate_minutes_to_public_pool(*, holder: Holder, minutes: int, by: Viewer, n
 
 
 def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: datetime) -> None:
-    """Reverse a mistaken gift, donation, use or grant with a new ledger row; the old row stays."""
+    """Reverse a mistaken gift, donation, purchase, grant or old balance with a new ledger row; the old row stays."""
     posting = Posting.objects.filter(
         Q(src=holder.account) | Q(dst=holder.account), pk=number, kind__in=REVERSIBLE_KINDS
     ).first()
@@ -63,10 +65,16 @@ def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: date
         raise Http404
 
     parties = Holder.objects.filter(account__in=[posting.src, posting.dst])
-    require_uninvolved_worker(by, *(party.person for party in parties))
+    people = [party.person for party in parties]
+    require_uninvolved_worker(by, *people)
     responsible_id = posting.approved_by or posting.made_by
-    if is_viewer_among_participants(by, {responsible_id}):
-        raise Refusal(_("该记录由您登记，请交由其他同事更正。"))
+    require_second_person(
+        by,
+        MANAGE_HOURS_PERMISSION,
+        holder.place_path,
+        is_barred=lambda viewer: is_viewer_among_participants(viewer, [responsible_id, *people]),
+        why=_("该记录由您登记，请交由其他同事更正。"),
+    )
 
     # The ledger accepts a reversal only with two different people on it. These are the person responsible for the
     # mistaken posting (`made_by`) and the actor, as the colleague who agrees to take it back (`approved_by`).
@@ -79,7 +87,9 @@ def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: date
         approved_by=get_actor_ledger_id(by),
         reason="correction",
     )
-    post_ledger_commands([reversal], now=now)
+    with transaction.atomic():
+        post_ledger_commands([reversal], now=now)
+        notices.withdraw_posting_notices(posting.key, now)
 
 
 def repay_time_bank_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:

@@ -19,7 +19,9 @@ from django.utils.translation import gettext_lazy, gettext_noop
 from mulin.apps.timebank import paper
 from mulin.apps.timebank.actions import accounts, applications, certificates, redemptions, transfers
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
+from mulin.apps.timebank.desk.goods import build_purchase_action
 from mulin.apps.timebank.desk.labels import CARD_STATES, CARD_USE_LABELS, build_state_label_cell, with_staff_labels
+from mulin.apps.timebank.desk.opening_balances import build_opening_balances_action
 from mulin.apps.timebank.forms.administration import CertificateYearForm
 from mulin.apps.timebank.forms.card_uses import CARD_USES, SELF_SERVICE_USES, CardUseForm, LostCardForm, ReversalForm
 from mulin.apps.timebank.models import Account, Application, Holder, Proof
@@ -74,8 +76,9 @@ ICONS = {
 }
 
 
-def _build_card_listing(viewer: Viewer, view: str, matching_people: list[Person]) -> Listing:
+def _build_card_listing(request: Request, view: str, matching_people: list[Person]) -> Listing:
     """Build the list of cards; `matching_people` are the residents that the caller found for the search text."""
+    viewer = request.viewer
     status = Account.objects.filter(pk=OuterRef("account")).values("status")
     cards_to_close = select_cards_to_close(viewer)
     cards = gate.filter_visible(
@@ -107,6 +110,7 @@ def _build_card_listing(viewer: Viewer, view: str, matching_people: list[Person]
             Column(_("状态"), lambda holder: build_state_label_cell(CARD_STATES, holder.status)),
             Column(_("开卡日期"), lambda holder: to_local_date(holder.opened_at), sort="opened_at"),
         ],
+        actions={"balances": build_opening_balances_action(request)},
         export=Export(
             lambda rows: Disclosure(
                 iter_column_uuids(rows, "person__uuid"), field="hours", purpose=gettext_noop("导出爱心储蓄卡的名单")
@@ -116,7 +120,7 @@ def _build_card_listing(viewer: Viewer, view: str, matching_people: list[Person]
     )
 
 
-@declare_page_access(verb=MANAGE_HOURS_PERMISSION)
+@declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def list_time_bank_cards(request: Request) -> HttpResponse:
     """List the time-bank cards; a search matching one resident redirects there, even if there is no card yet.
 
@@ -144,7 +148,7 @@ def list_time_bank_cards(request: Request) -> HttpResponse:
         "wrong": attempt.why,
         "several": [build_namesake_details(person) for person in candidates],
     }
-    listing = _build_card_listing(viewer, request.GET.get("view", ""), matching_people)
+    listing = _build_card_listing(request, request.GET.get("view", ""), matching_people)
     response = serve_list(request, listing, "timebank/find.html", context)
     if attempt.refusal:
         response.status_code = INVALID_FORM_STATUS
@@ -219,6 +223,7 @@ def _build_card_actions(request: Request, holder: Holder, account: Account) -> d
         )
 
     return {
+        "goods": build_purchase_action(request, holder, account),
         "certify": Action(
             _("开具时长证明"),
             issue_certificate,

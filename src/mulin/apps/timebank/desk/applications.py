@@ -64,7 +64,20 @@ def _build_bulk_approval_action(request: Request, ticked: list[Application]) -> 
                 applications.approve_card_application(row=application, by=request.viewer, now=timezone.now())
             require(not attempt.refusal, _("%(name)s：%(why)s") % {"name": application.person.name, "why": attempt.why})
 
-    return Action(_("批量审核通过"), approve_applications)
+    total = format_minutes(sum(application.minutes for application in ticked))
+    return Action(_("批量审核通过"), approve_applications, note=_("所选各项合计 %(time)s。") % {"time": total})
+
+
+def _build_bulk_decline_action(request: Request, ticked: list[Application]) -> Action:
+    @transaction.atomic
+    def decline_applications(form: DeclineApplicationForm) -> None:
+        why = form.cleaned_data["why"]
+        for application in ticked:
+            with catch_refusal() as attempt:
+                applications.decline_card_application(row=application, why=why, by=request.viewer, now=timezone.now())
+            require(not attempt.refusal, _("%(name)s：%(why)s") % {"name": application.person.name, "why": attempt.why})
+
+    return Action(_("批量退回"), decline_applications, with_staff_labels(DeclineApplicationForm))
 
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
@@ -116,7 +129,10 @@ def list_card_applications(request: Request) -> HttpResponse:
             Column(_("状态"), lambda application: build_state_label_cell(APPLICATION_STATES, application.state)),
         ],
         key="" if shows_decided else "uuid",
-        bulk={"agree": BulkAction(_("批量审核通过"), partial(_build_bulk_approval_action, request), icon="check")},
+        bulk={
+            "agree": BulkAction(_("批量审核通过"), partial(_build_bulk_approval_action, request), icon="check"),
+            "decline": BulkAction(_("批量退回"), partial(_build_bulk_decline_action, request), icon="circle-x"),
+        },
         export=Export(
             lambda rows: Disclosure(
                 iter_column_uuids(rows, "person__uuid"), field="hours", purpose=gettext_noop("导出卡上的申请")
@@ -161,6 +177,7 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
     application = gate.get_visible_or_404(Application.objects.select_related("person", "to"), viewer, "desk", uuid=uuid)
     is_involved = applications.is_involved_in_application(application, viewer)
     is_redemption = application.kind == Application.Kind.REDEEM
+    is_old_balance = application.kind == Application.Kind.CARRY
 
     def approve_application(_form: object) -> str:
         applications.approve_card_application(row=application, by=viewer, now=now)
@@ -196,14 +213,17 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
 
     offered = application.state == State.ASKED and not is_involved
     note = _("通过后转为待安排的服务，服务完成后才扣时长。") if is_redemption else _("通过后立即记账，并通知持卡人。")
+    if is_old_balance:
+        note = _("请对照原卡或原台账核对余额。")
+
     actions = {
         "agree": Action(_("审核通过"), approve_application, offered=offered, note=note, icon="check"),
         "decline": Action(
             _("审核不通过"),
             decline_application,
             with_staff_labels(DeclineApplicationForm),
-            offered=offered,
-            note=_("将通知持卡人并告知原因。"),
+            offered=offered or (is_old_balance and application.state == State.ASKED),
+            note="" if is_old_balance else _("将通知持卡人并告知原因。"),
             icon="circle-x",
         ),
     }

@@ -45,6 +45,7 @@ CARD_USE_LABELS: dict[str, Text] = {
     "writeoff": gettext_lazy("核销所欠时长"),
     "lapse": gettext_lazy("清理过期时长"),
     "close": gettext_lazy("注销储蓄卡"),
+    "carry": gettext_lazy("原有余额转入"),
 }
 LABELS: dict[str, Text] = {
     "day": gettext_lazy("服务日期"),

@@ -2,6 +2,7 @@
 
 from mulin.apps.timebank.models.applications import Application, Relation
 from mulin.apps.timebank.models.certificates import Proof
+from mulin.apps.timebank.models.goods import Goods
 from mulin.apps.timebank.models.helps import Help, Holder, LostCard, Service
 from mulin.apps.timebank.models.ledger import Account, Head, Posting
 from mulin.apps.timebank.models.rules import RuleSet
@@ -12,6 +13,7 @@ __all__ = [
     "Account",
     "Application",
     "Clearing",
+    "Goods",
     "Head",
     "Help",
     "Holder",

@@ -24,8 +24,8 @@ class Application(models.Model):
     """An application to change a time-bank card, entered by one person and decided by another.
 
     It asks for hours from the public pool, a gift to a relative, a service, a debt to be written off, expired
-    hours to be cleared, or the card to be closed. `uuid` is its key in the ledger. `entered_by` and
-    `decided_by` are references, so that nobody decides an application that they entered.
+    hours to be cleared, an old balance to be credited, or the card to be closed. `uuid` is its key in the ledger.
+    `entered_by` and `decided_by` are references, so that nobody decides an application that they entered.
     """
 
     class Kind(models.TextChoices):
@@ -37,6 +37,7 @@ class Application(models.Model):
         WRITEOFF = "writeoff", _("减免所欠时长")
         LAPSE = "lapse", _("清除过期时长")
         CLOSE = "close", _("注销储蓄卡")
+        CARRY = "carry", _("原有余额转入")
 
     class State(models.TextChoices):
         """The state of an application."""

@@ -104,7 +104,7 @@ class Help(models.Model):
     recorder = models.CharField(max_length=60, blank=True)
     confirmer = models.CharField(max_length=60, blank=True)
     approver = models.CharField(max_length=60, blank=True)
-    recorded_at = models.DateTimeField(null=True, blank=True)  # when its times were typed in the time bank, if known
+    recorded_at = models.DateTimeField(null=True, blank=True)  # when its times reached the time bank, if known
     decided_at = models.DateTimeField(null=True)
     minutes = models.PositiveIntegerField(default=0)
     # Why it was rejected, or the ledger's code for why it was held for review ("circle" or "burst").

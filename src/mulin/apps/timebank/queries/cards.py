@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from django.db.models import Q, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.timebank.models import Account, Holder, LostCard
+from mulin.apps.timebank.models import Account, Holder, LostCard, Posting
 from mulin.apps.timebank.rules.account_numbers import is_account_number
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -65,3 +65,13 @@ def get_relative_by_card(text: str) -> Person:
     if holder is None:
         raise Refusal(_("未找到该卡号，请核对。如亲属还没有卡，请到社区窗口办理。"))
     return holder.person
+
+
+def select_unreversed_postings(kind: str) -> QuerySet[Posting]:
+    return Posting.objects.filter(~Exists(Posting.objects.filter(reverses=OuterRef("number"))), kind=kind)
+
+
+def find_carried_minutes(person: Person) -> int | None:
+    """Return the old balance that was credited to a person, also under a record since merged into theirs."""
+    accounts = Holder.objects.filter(Q(person=person) | Q(person__merged_into=person)).values("account")
+    return select_unreversed_postings("carry").filter(dst__in=accounts).values_list("minutes", flat=True).first()

@@ -12,19 +12,21 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.timebank import ledger_store
-from mulin.apps.timebank.models import Account, Posting, Service
+from mulin.apps.timebank.models import Account, Goods, Posting, Service
+from mulin.apps.timebank.rules.purchases import parse_purchase
+from mulin.core.dates import to_act_moment
 from mulin.engines.ledger import in_force, lapsing
 
 EFFECTIVE_PHASES = ("posted", "settled")
 # What a worker may take back; help has its own correction.
-REVERSIBLE_KINDS = frozenset({"gift", "donate", "redeem", "grant"})
+REVERSIBLE_KINDS = frozenset({"gift", "donate", "redeem", "grant", "carry"})
 INCOMING_LABELS: dict[str, str | Promise] = {
     "earn": _("帮助邻居"),
     "exchange": _("帮助邻居"),
     "gift": _("亲属转入"),
     "join": _("从您的另一张卡转入"),
     "grant": _("公益时间池资助"),
-    "carry": _("历史记录转入"),
+    "carry": _("原有余额转入"),
     "reversal": _("更正退回"),
     "debt": _("更正垫付"),
     "receive": _("其他社区转入"),
@@ -110,11 +112,23 @@ def build_card_statement(account: int) -> CardStatement:
     if held_numbers:
         basis_by_number = dict(Posting.objects.filter(number__in=held_numbers).values_list("number", "basis"))
 
+    purchases = {posting.number: parse_purchase(posting.basis) for posting in postings if posting.kind == "redeem"}
+    bought_goods = Goods.objects.filter(uuid__in={purchase.goods for purchase in purchases.values() if purchase})
+    goods_names = dict(bought_goods.values_list("uuid", "name"))
+
     lines = []
     for posting in postings:
         is_incoming = posting.dst == account
         balance = posting.dst_after if is_incoming else posting.src_after
         minutes = posting.minutes if is_incoming else -posting.minutes
+
+        at = datetime.fromtimestamp(posting.at, UTC)
+        description = _describe_ledger_posting(posting, basis_by_number, is_incoming=is_incoming)
+        if purchase := purchases.get(posting.reverses or posting.number):
+            if not posting.reverses:
+                at = to_act_moment(purchase.day, at)
+                description = str(_("兑换物品"))
+            description += f" · {goods_names[purchase.goods]} × {purchase.quantity}"
 
         is_added_by_engine = "#" in posting.key  # a further row of a command, not the command's own
         is_reversed = posting.number in reversed_numbers
@@ -122,8 +136,8 @@ def build_card_statement(account: int) -> CardStatement:
         undo_number = posting.number if is_reversible else 0
         lines.append(
             StatementLine(
-                at=datetime.fromtimestamp(posting.at, UTC),
-                what=_describe_ledger_posting(posting, basis_by_number, is_incoming=is_incoming),
+                at=at,
+                what=description,
                 minutes=minutes,
                 balance=balance or 0,
                 reversible_number=undo_number,

@@ -24,6 +24,7 @@ from mulin.apps.timebank.forms.card_uses import CARD_USES, SELF_SERVICE_USES
 from mulin.apps.timebank.forms.helps import HelpRequestForm, HelpTimesForm, ObjectionForm
 from mulin.apps.timebank.models import Application, Help, Holder
 from mulin.apps.timebank.queries import helps
+from mulin.apps.timebank.queries.goods import select_goods
 from mulin.apps.timebank.queries.statement import build_card_statement
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -62,6 +63,7 @@ def show_own_card(request: Request) -> HttpResponse:
 
     shown_sessions = _select_help_shown_on_card(viewer, person, now)
     offered_uses = _list_offered_uses(person, holder)
+    own_applications = Application.objects.filter(person=person).exclude(kind=Application.Kind.CARRY)
     statement_lines = card.lines if card else ()
     sessions_with_roles = [
         (help_session, _get_helper_or_recipient_role(help_session, person)) for help_session in shown_sessions[:ROWS]
@@ -73,8 +75,9 @@ def show_own_card(request: Request) -> HttpResponse:
         "page": Paginator(statement_lines, ROWS).get_page(request.GET.get("page")),
         "helps": sessions_with_roles,
         "form": form,
-        "asked": Application.objects.filter(person=person).order_by("-pk")[:APPLICATIONS_SHOWN],
+        "asked": own_applications.order_by("-pk")[:APPLICATIONS_SHOWN],
         "moves": offered_uses,
+        "listed_goods": select_goods(person.place_path, since=to_local_date(now)),
     }
     return render(request, "timebank/mine.html", context, status=get_form_status_code(request))
 
