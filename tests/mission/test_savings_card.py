@@ -2,19 +2,24 @@
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, timedelta
 
 import pytest
+from django.test import Client
 from django.utils import timezone
 
+from mulin.apps.timebank.actions.rule_sets import adopt_time_bank_rule_pack
 from mulin.apps.timebank.models import Account, Application, Holder
 from mulin.apps.timebank.queries.totals import select_credited_postings
+from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
+from mulin.core.gate import SYSTEM
 from mulin.core.notifications.models import Notification
+from mulin.core.people.models import Person
 from mulin.core.records.tasks import list_open_tasks
 from tests.browsing import Page
-from tests.mission.installation import ADMIN, SECRETARY, WORKER, Installation, build_csv
+from tests.mission.installation import SECRETARY, WORKER, Installation, build_csv
 from tests.mission.test_departures import record_death
 from tests.mission.test_two_people import act_on_all_rows
 
@@ -37,6 +42,11 @@ def list_balances() -> list[int]:
 
 def open_card(site: Installation, user: str = WORKER) -> Page:
     return site.open("/desk/hours/card/?q=高立群", user)
+
+
+def open_own_card(name: str) -> Page:
+    issued = issue_neighbour_card(Person.objects.get(name=name), by=SYSTEM, now=timezone.now())
+    return Page(Client(), "/card/", {"number": issued.card.number, "pin": issued.pin}).open("/hours/mine/")
 
 
 def offer_rice(site: Installation, hours: str) -> Page:
@@ -80,7 +90,7 @@ def test_a_list_of_old_balances_comes_in_once_and_is_nobodys_service(small_site:
 
 def test_a_column_of_minutes_is_not_read_as_hours(small_site: Installation) -> None:
     shown = open_balances_form(small_site).press("读入文件", file=build_csv("姓名,余额（分钟）", "高立群,90"))
-    assert "未读入的列：余额" in shown.text
+    assert "合计 1 小时 30 分钟" in shown.submit().text
 
 
 def test_a_wrong_balance_is_taken_back_before_or_after_approval(small_site: Installation) -> None:
@@ -153,3 +163,18 @@ def test_goods_are_typed_late_after_a_new_price_a_withdrawal_and_a_death(small_s
     assert "已不在此居住，储蓄卡不能继续使用" in buy(small_site, "大米 · 2", on="2026-11-30").text
     buy(small_site, "大米 · 2", on="2026-11-28")
     assert list_balances() == [480]
+
+
+def test_local_rules_keep_an_old_balance_whole_and_set_the_age_for_goods(small_site: Installation) -> None:
+    adopted_at = timezone.now() - timedelta(days=7)
+    adopt_time_bank_rule_pack(pack="nanjing", starts_on=date(2026, 12, 1), by=SYSTEM, now=adopted_at)
+    enter_balance(small_site, "1600")  # a card there stores 1,500 hours
+    approve_balances(small_site)
+    offer_rice(small_site, "2")
+
+    Person.objects.filter(name="高立群").update(birth_year=1990)
+    assert "年满 60 岁方可兑换" in buy(small_site).text
+
+    Person.objects.filter(name="高立群").update(birth_year=1950)
+    buy(small_site)
+    assert list_balances() == [95880]

@@ -8,7 +8,14 @@ from mulin.core.refusals import Refusal
 
 @pytest.mark.parametrize(
     ("text", "minutes"),
-    [("１２.５", 750), ("1,200", 72000), ("3 小时 20 分钟", 200), ("45分钟", 45), ("十二个小时", 720), ("20000", 1200000)],
+    [
+        ("１２.５", 750),
+        ("1,200", 72000),
+        ("3 小时 20 分钟", 200),
+        ("45分钟", 45),
+        ("十二个小时", 720),
+        ("20000", 1200000),
+    ],
 )
 def test_a_duration_is_read(text: str, minutes: int) -> None:
     assert parse_duration(text) == minutes

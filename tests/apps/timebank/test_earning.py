@@ -335,6 +335,7 @@ def test_help_confirmed_elsewhere_waits_once_and_is_judged_by_the_ledger(world: 
     events.publish_event(event)
 
     help_session = Help.objects.get()
+    assert help_session.recorded_at == later(hours=5), "the approver's period starts with the confirmation"
     with pytest.raises(Refusal, match="其他同事"):
         claims.approve_help(row=help_session, by=world.worker, now=later(days=1))
 

@@ -36,6 +36,7 @@ class PaperColumn:
     choices: Sequence[str] = ()  # offered while typing; the form's own `clean` checks them
     repeats: bool = False
     max_length: int = 100
+    other_units: Sequence[str] = ()  # if a file's heading names one, it is written after each number below
 
 
 @dataclass(frozen=True)
@@ -57,6 +58,13 @@ class PaperRow:
             raise attempt.refusal
         if attempt.refusal:
             raise FieldRefusal(self.get_field_name(code), attempt.why)
+
+
+def _append_heading_unit(column: PaperColumn, heading: str, lines: Sequence[dict[str, str]]) -> None:
+    unit = next((unit for unit in column.other_units if unit in heading), "")
+    for line in lines:
+        if line[column.field.code][-1:].isdecimal():
+            line[column.field.code] += unit
 
 
 class PaperSheetForm(TokenForm):
@@ -121,6 +129,10 @@ class PaperSheetForm(TokenForm):
             faults = " ".join(cell.fault for cell in cells.values() if cell.fault)
             require(not faults, _("文件第 %(n)s 行：%(why)s") % {"n": line.number, "why": faults})
             lines.append({code: " ".join(cell.text.split()) for code, cell in cells.items()})
+
+        for column in self.columns:
+            if column.field.code in mapped:
+                _append_heading_unit(column, sheet.head[mapped[column.field.code]], lines)
         return lines
 
     def _build_rows(self, lines: Sequence[dict[str, str]]) -> list[PaperRow]:

@@ -156,7 +156,9 @@ STEPS = (
         _("安排服务"),
         "timebank:plan",
     ),
-    FirstStep(("timebank:goods",), _("社区议定可用时长兑换物品后，在此上架。"), _("上架物品"), "timebank:goods", "?do=offer"),
+    FirstStep(
+        ("timebank:goods",), _("社区议定可用时长兑换物品后，在此上架。"), _("上架物品"), "timebank:goods", "?do=offer"
+    ),
     FirstStep(("timebank:teams",), _("在此汇总各义工队的人数和服务时长。"), _("登记义工队"), "group-new"),
     FirstStep(
         ("voice:routes",), _("设置各类事项的承办单位，受理时自动推荐。"), _("新增分工"), "voice:routes", query="?do=add"

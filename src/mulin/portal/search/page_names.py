@@ -223,6 +223,9 @@ RESIDENT_ACTIONS = {
     "hours": Destination(
         "timebank:account", _("开具志愿服务证明"), pgettext_lazy("other names", "志愿证明、时长证明"), icon="file-text"
     ),
+    "goods": Destination(
+        "timebank:account", _("兑换物品"), pgettext_lazy("other names", "积分兑换、爱心超市"), icon="ticket"
+    ),
     "death": Destination(
         "people:left",
         _("登记去世"),

@@ -173,7 +173,9 @@ def _build_posting_reference(ledger_key: str) -> str:
     return private_notices.format_arrangement_reference("AX", uuid.uuid5(uuid.NAMESPACE_OID, ledger_key))
 
 
-def notify_goods_redeemed(holder: Holder, goods: Goods, purchase: Purchase, ledger_key: str, worker: Viewer, now: datetime) -> None:
+def notify_goods_redeemed(
+    holder: Holder, goods: Goods, purchase: Purchase, ledger_key: str, worker: Viewer, now: datetime
+) -> None:
     """Tell a card's holder what was charged, because one worker enters it alone."""
     with override("zh-hans"):
         text = _("您%(day)s兑换了%(name)s × %(n)s，已从卡内扣除 %(time)s。如有疑问请联系社区。") % {

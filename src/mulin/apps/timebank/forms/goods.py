@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.timebank.models import Goods
-from mulin.apps.timebank.rules.durations import parse_duration
+from mulin.apps.timebank.rules.durations import OTHER_UNITS, parse_duration
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import TokenField, WholeNumberField
@@ -34,7 +34,9 @@ class GoodsListForm(PaperSheetForm):
     )
 
     def __init__(self, *args: Any, communities: QuerySet[Place]) -> None:
-        super().__init__(*args, columns=[PaperColumn(_NAME, max_length=30), PaperColumn(_HOURS)])
+        super().__init__(
+            *args, columns=[PaperColumn(_NAME, max_length=30), PaperColumn(_HOURS, other_units=OTHER_UNITS)]
+        )
         limit_place_choices(self.fields["community"], communities)
         if len(communities) == 1:
             self.fields["community"].initial = communities[0]

@@ -7,7 +7,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.timebank.rules.durations import parse_duration
+from mulin.apps.timebank.rules.durations import OTHER_UNITS, parse_duration
 from mulin.core.access.participants import ParticipantQuestions
 from mulin.core.gate import Viewer
 from mulin.core.people.matching.name_lists import match_name_list
@@ -19,7 +19,9 @@ from mulin.core.workbench.paper_sheet import PaperColumn, PaperRow, PaperSheetFo
 _HOLDER = ImportField(
     "holder", gettext_lazy("持卡人"), ("姓名", "志愿者", "志愿者姓名", "义工", "义工姓名"), required=True
 )
-_HOURS = ImportField("hours", gettext_lazy("余额（小时）"), ("余额", "结余", "剩余时长", "结余时长"), required=True, alone=True)
+_HOURS = ImportField(
+    "hours", gettext_lazy("余额（小时）"), ("余额", "结余", "剩余时长", "结余时长"), required=True, alone=True
+)
 _DOOR = ImportField("door", gettext_lazy("门牌"), tuple(vocabulary.ADDRESS), numbered=True)
 
 
@@ -27,7 +29,11 @@ class OpeningBalancesForm(PaperSheetForm):
     """The form for old balances; once it is valid, `holders` and `minutes` hold each row's, by its number."""
 
     def __init__(self, *args: Any, viewer: Viewer) -> None:
-        columns = [PaperColumn(_HOLDER), PaperColumn(_HOURS), PaperColumn(_DOOR, example=_("选填"))]
+        columns = [
+            PaperColumn(_HOLDER),
+            PaperColumn(_HOURS, other_units=OTHER_UNITS),
+            PaperColumn(_DOOR, example=_("选填")),
+        ]
         super().__init__(*args, columns=columns)
         self.holders: dict[int, ParticipantQuestions] = {}
         self.minutes: dict[int, int] = {}

@@ -11,6 +11,7 @@ from mulin.core.parsing.numerals import parse_number
 from mulin.core.refusals import Refusal
 
 MOST_HOURS = 20_000
+OTHER_UNITS = ("分钟", "分", "元")  # minutes, points and money must not pass for hours
 _DURATION = re.compile(r"(?:(?P<hours>.+?) ?个?小时 ?)?(?:(?P<minutes>\d+) ?分钟)?")
 
 
