@@ -14,7 +14,7 @@ from mulin.apps.timebank.queries.totals import select_credited_postings
 from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
-from mulin.core.gate import SYSTEM
+from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
 from mulin.core.records.tasks import list_open_tasks
@@ -129,7 +129,7 @@ def test_listed_goods_are_paid_once_and_only_with_free_hours(small_site: Install
     form = open_card(small_site).follow("兑换物品")
     for _press in range(2):
         card = form.submit(**form.choose("大米"), quantity="2", on="2026-11-28")
-    assert "兑换物品 · 大米 × 2 −5 小时 余额 5 小时" in card.text
+    assert "兑换物品 · 大米（2 份） −5 小时 余额 5 小时" in card.text
     assert card.main.xpath(".//ol//time/text()")[0].replace(" ", "") == "11月28日"
     assert "大米 2 小时 30 分钟 2 桂花社区" in small_site.open("/desk/hours/goods/", WORKER).text
     assert describe_tasks() <= tasks_before
@@ -140,13 +140,14 @@ def test_listed_goods_are_paid_once_and_only_with_free_hours(small_site: Install
     assert list_balances() == [300]
 
     assert "可由桂明月" in card.follow("冲正").send().text
-    assert "更正退回 · 大米 × 2 +5 小时" in open_card(small_site, SECRETARY).follow("冲正").submit().text
+    assert "更正退回 · 大米（2 份） +5 小时" in open_card(small_site, SECRETARY).follow("冲正").submit().text
     assert list_balances() == [600]
     assert "大米 2 小时 30 分钟 0 桂花社区" in small_site.open("/desk/hours/goods/", WORKER).text
 
+    assert card.follow("打印大字账单").content.startswith(b"%PDF")
     own_page = open_own_card("高立群").text
     assert "请到社区窗口兑换。 大米 2 小时 30 分钟" in own_page
-    assert "兑换物品 · 大米 × 2 −5 小时" in own_page
+    assert "兑换物品 · 大米（2 份） −5 小时" in own_page
 
 
 def test_goods_are_typed_late_after_a_new_price_a_withdrawal_and_a_death(small_site: Installation) -> None:
@@ -166,15 +167,16 @@ def test_goods_are_typed_late_after_a_new_price_a_withdrawal_and_a_death(small_s
 
 
 def test_local_rules_keep_an_old_balance_whole_and_set_the_age_for_goods(small_site: Installation) -> None:
+    office = Viewer(ref="login:office", grants=(Grant("rules.set", ""),))
     adopted_at = timezone.now() - timedelta(days=7)
-    adopt_time_bank_rule_pack(pack="nanjing", starts_on=date(2026, 12, 1), by=SYSTEM, now=adopted_at)
+    adopt_time_bank_rule_pack(pack="nanjing", starts_on=date(2026, 12, 1), by=office, now=adopted_at)
     enter_balance(small_site, "1600")  # a card there stores 1,500 hours
     approve_balances(small_site)
     offer_rice(small_site, "2")
 
-    Person.objects.filter(name="高立群").update(birth_year=1990)
+    Person.objects.filter(name="高立群").update(birth_date=None, birth_year=1990)
     assert "年满 60 岁方可兑换" in buy(small_site).text
 
-    Person.objects.filter(name="高立群").update(birth_year=1950)
+    Person.objects.filter(name="高立群").update(birth_date=None, birth_year=1950)
     buy(small_site)
     assert list_balances() == [95880]

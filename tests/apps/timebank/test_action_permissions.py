@@ -52,6 +52,7 @@ UNCHECKED = {
     accounts.get_or_open_accounts: Step(claims.approve_help),
     accounts.get_or_open_account_atomically: Step(desk.show_card_account),
     helping.call_off_help: Step(helping.cancel_help),
+    notices.notify_goods_redeemed: Step(goods.redeem_goods),
     notices.notify_help_planned: Step(helping.schedule_help_session),
     notices.notify_help_called_off: Step(helping.cancel_help),
     notices.notify_help_parties: Step(helping.schedule_help_session),

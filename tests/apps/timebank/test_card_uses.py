@@ -146,7 +146,7 @@ def test_a_certificate_says_only_what_is_true_of_help_entered_afterwards(
 
     response = signed_in("gh-worker", "worker", world.gh).get(reverse("timebank:proof_pdf", args=[proof.uuid]))
 
-    assert response.text == "依据爱心储蓄卡账本计算，每次服务均经确认，并由第三人审核。"
+    assert response.text == "依据爱心储蓄卡账本计算，每次服务均经确认，并由记录人以外的人审核。"
 
 
 @pytest.mark.usefixtures("card")

@@ -95,4 +95,4 @@ def redeem_goods(*, holder: Holder, goods: Goods, quantity: int, on: date, by: V
 
         require(not Account.objects.get(pk=holder.account).owed, _("该卡尚欠时长，请先抵扣或核销，再兑换物品。"))
         require_redemptions_covered(holder)
-        notices.notify_goods_redeemed(holder, goods, purchase, key, by, now)
+        notices.notify_goods_redeemed(holder, goods, purchase, key, now, by=by)

@@ -174,7 +174,7 @@ def _build_posting_reference(ledger_key: str) -> str:
 
 
 def notify_goods_redeemed(
-    holder: Holder, goods: Goods, purchase: Purchase, ledger_key: str, worker: Viewer, now: datetime
+    holder: Holder, goods: Goods, purchase: Purchase, ledger_key: str, now: datetime, *, by: Viewer
 ) -> None:
     """Tell a card's holder what was charged, because one worker enters it alone."""
     with override("zh-hans"):
@@ -186,7 +186,7 @@ def notify_goods_redeemed(
         }
 
     note = PersonalNote(holder.person, _build_posting_reference(ledger_key), text)
-    private_notices.queue_personal_notes([note], by=worker, now=now, rung=True)  # told at the counter, so no call
+    private_notices.queue_personal_notes([note], by=by, now=now, rung=True)  # told at the counter, so no call
 
 
 def withdraw_posting_notices(ledger_key: str, now: datetime) -> None:

@@ -128,7 +128,10 @@ def build_card_statement(account: int) -> CardStatement:
             if not posting.reverses:
                 at = to_act_moment(purchase.day, at)
                 description = str(_("兑换物品"))
-            description += f" · {goods_names[purchase.goods]} × {purchase.quantity}"
+            description += " · " + _("%(name)s（%(n)s 份）") % {
+                "name": goods_names[purchase.goods],
+                "n": purchase.quantity,
+            }
 
         is_added_by_engine = "#" in posting.key  # a further row of a command, not the command's own
         is_reversed = posting.number in reversed_numbers
