@@ -29,16 +29,28 @@ class HoursField(ParsedTextField):
 
     def read(self, text: str) -> str:
         """Parse opening hours into the short form that is stored."""
-        hours = parse_opening_hours(text)
+        hours = parse_opening_hours(_propose_half_day_times(text))
         return hours.text if hours else ""
 
     def describe(self, text: str, value: str) -> str:
         """Return the hours as pages will word them, or nothing if they were typed that way."""
         description = describe_opening_hours(parse_opening_hours(value))
+        if _propose_half_day_times(text) != text:
+            return _("%(hours)s（未写钟点，如有出入请写明）") % {"hours": description}
+
         typed_tokens = _tokenize_opening_hours(text)
         if typed_tokens in (_tokenize_opening_hours(description), _tokenize_opening_hours(value)):
             return ""
         return description
+
+
+def _propose_half_day_times(text: str) -> str:
+    """Give usual times to hours that name none, such as 周二、四、六上午, for the user to confirm or change."""
+    if re.search(r"\d|点", text):
+        return text
+
+    times = {"上午": " 08:00-12:00", "下午": " 14:00-17:00"}
+    return re.sub(r"[上下]午(?=开放|[，,、；;。和]|\s*$|\s*周)", lambda half: times[half[0]], text)
 
 
 def _tokenize_opening_hours(hours: str) -> list[str]:

@@ -9,6 +9,7 @@ from __future__ import annotations
 from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
+from typing import Any
 from urllib.parse import urlencode
 from uuid import UUID
 
@@ -23,13 +24,13 @@ from mulin.apps.sharing.actions import boxes, lending
 from mulin.apps.sharing.desk.loan_list import build_loan_state_cell
 from mulin.apps.sharing.forms import CounterScanForm
 from mulin.apps.sharing.models import OPEN_STATES, Box, Copy, ItemKind, Loan, Station
-from mulin.apps.sharing.queries import loans, scanning, stations
+from mulin.apps.sharing.queries import loans, scanning, stations, titles
 from mulin.core.dates import to_local_date
 from mulin.core.forms.act_day import ActDayForm
 from mulin.core.i18n.language import format_short_date
 from mulin.core.parsing import parse_uuid
 from mulin.core.people.models import Person
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, catch_refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code
 from mulin.core.workbench import build_due_cell
@@ -73,7 +74,7 @@ class LendingCounter:
     earlier_day: date | None = None
 
     def handle_scan(self, text: str) -> None:
-        """Handle one scanned text, which may be a copy, a box, or a reader's card or name."""
+        """Handle one scanned text, which may be a copy, a box, a reader's card or name, or a title."""
         copies = scanning.find_copies_by_code(text, self.station)
         if len(copies) > 1:
             self.choices = copies
@@ -82,13 +83,43 @@ class LendingCounter:
         elif box := scanning.find_box_by_barcode(text):
             self.handle_box_scan(box)
         else:
-            # `identify_reader` raises a `Refusal` if it finds nobody, and `self.reader` then keeps its value.
-            # Digits alone may be a mistyped barcode, so the current reader stays in that case. Any other text is
-            # the next person's name or card, and nothing more may be lent to the previous reader.
-            is_next_person = not text.isdecimal()
-            if is_next_person:
-                self.reader = None
+            self._handle_reader_or_title(text)
+
+    def _handle_reader_or_title(self, text: str) -> None:
+        is_marked_title = text.startswith("《")
+        with catch_refusal() as identifying:
+            require(
+                not is_marked_title, _("本借用点没有%(title)s，请只输入书名中的几个字再试。") % {"title": text[:60]}
+            )
             self.reader = scanning.identify_reader(text, self.request.viewer)
+        if not identifying.refusal:
+            return
+
+        if copies := titles.find_copies_by_title(text, self.station, lent_first=self.reader is None):
+            self._handle_title(text, copies)
+            return
+
+        # Digits alone may be a mistyped barcode, so the current reader stays. Other text may be the next person's name
+        # or card, and nothing more may be lent to the previous reader.
+        if not text.isdecimal() and not is_marked_title:
+            self.reader = None
+        if is_marked_title or text.isascii():
+            raise identifying.refusal
+        raise Refusal(_("本借用点没有这个名称的图书或物品。%(why)s") % {"why": identifying.why})
+
+    def _handle_title(self, text: str, copies: list[Any]) -> None:
+        """Lend the only free copy with this whole title, or let the keeper choose.
+
+        A return is always chosen: unlike a barcode, a title does not show that the lent copy is on the counter.
+        """
+        free_copies = [copy for copy in copies if titles.has_title(copy, text) and not copy.out]
+        if self.reader and len(free_copies) == 1:
+            self.lend_or_return(free_copies[0])
+            return
+
+        self.choices = copies[: titles.MOST_CHOICES]
+        if len(copies) > titles.MOST_CHOICES:
+            messages.info(self.request, _("只列出前 %(n)s 件，请输入更完整的名称。") % {"n": titles.MOST_CHOICES})
 
     def lend_or_return(self, copy: Copy, *, override: bool = False) -> None:
         """Lend a copy to the current reader, or return it if there is no reader.
@@ -195,6 +226,10 @@ class LendingCounter:
         elif not scans:
             self.reader = None
 
+        line = " ".join(scans)
+        if len(scans) > 1 and scans[0].isalpha() and titles.find_copies_by_title(line, self.station):
+            scans = [line]  # the words of an English title
+
         for position, text in enumerate(scans):
             remaining_scans = scans[position + 1 :]
             unhandled_message = _("以下条码尚未处理，请重新扫描：%(rest)s") % {"rest": " ".join(remaining_scans)[:200]}
@@ -286,7 +321,9 @@ def show_lending_counter(request: Request) -> HttpResponse:
         "counter": counter,
         "action": f"{request.path}?{counter.build_query_string()}",
         # The code is always empty, or the next scan would be added to the last.
-        "form": CounterScanForm(initial={"on": request.POST.get("on", counter.earlier_day)}),
+        "form": CounterScanForm(
+            label=_("卡号、条码、姓名或书名"), initial={"on": request.POST.get("on", counter.earlier_day)}
+        ),
         "wrong": errors,
         "hers": reader_rows,
         "look": parse_uuid(request.GET.get("look", "")),
