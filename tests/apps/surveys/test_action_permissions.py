@@ -14,10 +14,11 @@ from dataclasses import replace
 from datetime import timedelta
 from functools import partial
 
-from mulin.apps.surveys.actions import answers, editing, lifecycle, population, sampling, yearly
+from mulin.apps.surveys.actions import answers, batches, editing, lifecycle, population, sampling, yearly
 from mulin.apps.surveys.models import SurveyWords
 from mulin.apps.voice.actions.intake import ANONYMOUS
 from mulin.core.questions import Question
+from mulin.core.workbench.paper_sheet import PaperRow
 from tests.actions.scenarios import Scene, who_may
 
 RUNNER = "survey.run"
@@ -50,6 +51,8 @@ def build_plan(s: Scene) -> lifecycle.SurveyPlan:
         sampling.record_visit_outcome: RECORDER,
         answers.record_survey_answer: RECORDER,  # at the counter; on the web the invitation's code is the permission
         answers.convert_comment_to_voice: RECORDER,
+        batches.record_answer_batch: RECORDER,
+        batches.withdraw_answer_batch: "survey.run or typist and voice.record",
         lifecycle.close_survey: RUNNER,
         lifecycle.reopen_survey: RUNNER,
         lifecycle.finalize_survey_closing: RUNNER,
@@ -80,6 +83,11 @@ def test_who_may_act_on_a_survey(s: Scene) -> None:
     for _more in range(9):  # fewer than ten answers are never published
         _invitation, code = sampling.issue_walk_in_survey_code(number=number, place=s.world.gh, by=s.worker)
         answers.record_survey_answer(number=number, code=code, filled=filled_form, door="web", **s.system)
+
+    paper = batches.PaperAnswer(PaperRow(1, {}), "", replace(filled_form, community=s.world.gh))
+    batch = do(batches.record_answer_batch, papers=[paper], by=s.worker)
+    s.party("typist", s.worker)
+    do(batches.withdraw_answer_batch, stack=batch.answers[0].stack, by=s.worker)
 
     comment = SurveyWords.objects.earliest("pk")
     convert_comment = partial(s.do, answers.convert_comment_to_voice, pk=comment.pk, speaker=ANONYMOUS)

@@ -94,8 +94,8 @@ def test_a_worker_is_offered_nothing_that_only_its_leader_may_do(world: World, o
     url = f"/desk/survey/{survey.thread.number}/"
     worker = signed_in("gh-worker", "worker", world.gh)
 
-    assert "?do=" not in read_main_markup(worker.get(url).text)
-    for action in ("close", "extend", "add"):
+    assert set(re.findall(r"\?do=(\w+)", read_main_markup(worker.get(url).text))) == {"sheet"}
+    for action in ("close", "finish", "extend", "add"):
         assert worker.get(f"{url}?do={action}").status_code == 404, action
 
 

@@ -17,6 +17,7 @@ from mulin.apps.surveys.rules import agreement
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.voice.forms.fields import NameField, WordsField
 from mulin.core.forms.fields import TokenForm
+from mulin.core.places.models import Place
 from mulin.core.questions import (
     AGREE,
     MULTI_SELECT_KINDS,
@@ -149,11 +150,25 @@ def _build_question_fields(
     return {question.key: field}
 
 
+def add_community_field(form: forms.Form, communities: Sequence[Place]) -> None:
+    """Ask a worker of several communities where the questionnaires without a code come from."""
+    if len(communities) > 1:
+        choices = [("", gettext("请选择")), *((place.path, place.title) for place in communities)]
+        form.fields["community"] = forms.ChoiceField(label=_("无问卷码答卷所属社区"), choices=choices, required=False)
+
+
+def get_chosen_community(form: forms.Form, communities: Sequence[Place]) -> Place | None:
+    """Return the answer to `add_community_field`, or the worker's only community."""
+    if len(communities) == 1:
+        return communities[0]
+    return next((place for place in communities if place.path == form.cleaned_data.get("community")), None)
+
+
 class AnswerForm(TokenForm):
     """The form with a survey's questions.
 
     `typed` is for staff who enter paper forms by keyboard alone. `coded` asks for the code on a household's invitation;
-    without it, the respondent chooses one of `communities`.
+    without it, the respondent chooses one of `communities`. Staff may leave the code empty.
     """
 
     def __init__(
@@ -163,13 +178,14 @@ class AnswerForm(TokenForm):
         questions: Sequence[Question],
         typed: bool = False,
         coded: bool = True,
-        communities: Any = None,
+        communities: Any = (),
         **kwargs: Any,
     ) -> None:
         super().__init__(*args, **kwargs)
         self.survey = survey
         self.questions = questions
         self.typed = typed
+        self.communities = communities
         self.groups = rules.list_age_groups(survey.youngest, survey.oldest)
         if coded:
             self._add_code_field()
@@ -180,6 +196,7 @@ class AnswerForm(TokenForm):
 
         if typed:
             self._add_channel_field()
+            add_community_field(self, communities)
         self._add_age_field()
         if coded and survey.counting == CountingUnit.PERSON:
             self._add_household_size_field()
@@ -195,16 +212,19 @@ class AnswerForm(TokenForm):
             if self.data.get("instead"):  # the checkbox was shown and has been ticked
                 self.add_replace_checkbox()
             question_keys = [question.key for question in questions]
-            self.order_fields(["door", "code", "instead", "name", "age", "adults", *question_keys])
+            self.order_fields(["door", "community", "code", "instead", "name", "age", "adults", *question_keys])
 
     def _add_code_field(self) -> None:
         attrs: dict[str, str | bool] = {"autocomplete": "off", "autocapitalize": "characters"}
+        help_text = _("纸上的八位字符，不区分大小写。每户一个，限用一次")
         if self.typed:
+            help_text = _("没有的留空，答卷另行统计")
             attrs["autofocus"] = True
         self.fields["code"] = forms.CharField(
             label=_("问卷码"),
             max_length=20,
-            help_text=_("纸上的八位字符，不区分大小写。每户一个，限用一次"),
+            required=not self.typed,
+            help_text=help_text,
             widget=forms.TextInput(attrs=attrs),
         )
 
@@ -246,7 +266,7 @@ class AnswerForm(TokenForm):
     def add_replace_checkbox(self) -> None:
         """Add the checkbox with which a respondent replaces the answer given earlier under the same code."""
         self.fields["instead"] = forms.BooleanField(label=_("本人要求修改：替换原答卷"), required=False)
-        self.order_fields(["door", "code", "instead"])
+        self.order_fields(["door", "community", "code", "instead"])
 
     def clean(self) -> dict[str, Any]:
         """Parse each answer according to its question, reporting errors on the answer's own field."""
@@ -289,6 +309,6 @@ class AnswerForm(TokenForm):
             words={key: values[key] for key in text_keys},
             name=values.get("name", ""),
             adults=values.get("adults", 1),
-            community=values.get("community"),
+            community=get_chosen_community(self, self.communities) if self.typed else values.get("community"),
             reply=values.get("reply", False),
         )

@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.surveys.models import CountingUnit
 from mulin.apps.surveys.rules import budget_results
+from mulin.apps.surveys.rules.written_questions import parse_written_questions
 from mulin.core.forms.fields import IntegerInput, PlannedDayField, TokenForm, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.parsing import amounts
@@ -37,7 +38,8 @@ from mulin.core.questions import (
     format_condition_options,
     parse_question_answer,
 )
-from mulin.core.refusals import require
+from mulin.core.refusals import Refusal, require
+from mulin.core.workbench.pasting import LONGEST, PasteField
 
 SQUARE_METRES = "m²"
 # A unit of area at the end of a line, with the full stop or semicolon that may follow it.
@@ -80,6 +82,29 @@ class SurveyPlanForm(PlaceChoicesMixin, TokenForm):
     )
     named = forms.BooleanField(label=_("实名作答（不勾选则为匿名）"), required=False)
     open_door = forms.BooleanField(label=_("允许样本外居民在网上作答（另行统计，不计入正式结果）"), required=False)
+
+
+class NewSurveyForm(SurveyPlanForm):
+    """The form for a new survey, which takes its questions as one text."""
+
+    field_order = ("title", "purpose", "questions")
+    questions = PasteField(
+        label=_("题目"),
+        required=False,
+        max_length=LONGEST,
+        widget=forms.Textarea(attrs={"rows": 8, "placeholder": _("1. 您最需要什么？（多选） A.食堂 B.活动室")}),
+        help_text=_(
+            "可整份粘贴。题目以 1. 2. 开头，选项用字母或每行一个，没有选项的为开放题。"
+            "其他题型在题后注明（多选）（排序）（评分）（数字）"
+        ),
+    )
+
+    def clean_questions(self) -> list[Question]:
+        """Parse the questions, which the draft then shows as they were understood."""
+        try:
+            return parse_written_questions(self.cleaned_data["questions"])
+        except Refusal as refusal:
+            raise forms.ValidationError(str(refusal)) from refusal
 
 
 class ExtendDeadlineForm(forms.Form):

@@ -13,10 +13,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.forms.fields import TokenForm
-from mulin.core.refusals import FieldRefusal, Unconfirmed, catch_refusal, require
+from mulin.core.refusals import FieldRefusal, Refusal, Unconfirmed, catch_refusal, require
 from mulin.core.spreadsheet import MOST_BYTES, read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping, list_unmapped_headings
 from mulin.core.spreadsheet.import_field import ImportField
+from mulin.core.spreadsheet.table import BadTable
 from mulin.core.workbench.pasting import PasteField
 
 FIELDS_TEMPLATE = "workbench/paper_sheet.html"
@@ -71,9 +72,11 @@ class PaperSheetForm(TokenForm):
     """A table of text fields. A subclass reads `rows` in `clean`, and may add fields of its own.
 
     A file is never saved unseen. It fills the table below what is typed, and the form comes back unbound.
+    A subclass that `checks_file` is validated at once instead, and must itself ask before it saves.
     """
 
     is_wide = True
+    checks_file = False
     file = forms.FileField(
         label=gettext_lazy("从表格文件读入"),
         required=False,
@@ -87,13 +90,19 @@ class PaperSheetForm(TokenForm):
         lines = self._read_typed_lines(data or {})
 
         upload = files.get("file") if files else None
-        if upload:
-            with catch_refusal() as reading:
-                lines += self._read_file(upload, room=self.max_rows - len(lines))
-            if reading.refusal:
-                self.notices = [reading.why]
-
         is_saving = data is not None and not upload and "extend" not in data
+        if upload:
+            try:
+                lines += self._read_file(upload, room=self.max_rows - len(lines))
+                is_saving = self.checks_file
+            except (Refusal, BadTable) as error:
+                self.notices = [str(error)]
+
+        if upload and is_saving:
+            cells = {f"{code}-{number}": text for number, line in enumerate(lines, 1) for code, text in line.items()}
+            data = dict(data.items()) | cells
+            lines = self._read_typed_lines(data)
+
         super().__init__(data if is_saving else None, initial=dict(data.items()) if data and not is_saving else None)
         self.rows = self._build_rows(lines) if is_saving else []
 
@@ -172,6 +181,10 @@ class PaperSheetForm(TokenForm):
             "rows": self.max_rows,
             "columns": len(self.columns),
         }
+
+    @property
+    def has_repeating_column(self) -> bool:
+        return any(column.repeats for column in self.columns)
 
     @property
     def other_fields(self) -> list[forms.BoundField]:

@@ -78,9 +78,9 @@ def _require_accepting_answers(survey: Survey, door: str, now: datetime) -> None
         raise Refusal(_("本问卷已结束，谢谢您。如有其他意见，可以通过“有事找社区”告诉我们。"))
 
 
-def _clean_answers(survey: Survey, filled: FilledForm) -> tuple[Values, dict[str, str]]:
+def _clean_answers(survey: Survey, filled: FilledForm, *, needs_age: bool) -> tuple[Values, dict[str, str]]:
     """Validate a completed form and return only the answers to questions that were actually shown."""
-    if filled.age not in rules.list_age_groups(survey.youngest, survey.oldest):
+    if (needs_age or filled.age) and filled.age not in rules.list_age_groups(survey.youngest, survey.oldest):
         raise Refusal(_("请选择作答人的年龄。"))
     if not 1 <= filled.adults <= MOST_ADULTS:
         raise Refusal(_("家庭人数请填 1 至 %(n)s。") % {"n": MOST_ADULTS})
@@ -130,6 +130,15 @@ def _require_community_for_open_answer(survey: Survey, filled: FilledForm) -> st
     return path
 
 
+def _require_community_for_uncoded_entry(survey: Survey, filled: FilledForm, by: Viewer) -> str:
+    path = filled.community.path if filled.community else ""
+    if not path.startswith(survey.place_path):
+        raise Refusal(_("没有问卷码的答卷，请选择所属社区。"))
+    if not by.can(RECORD_PERMISSION, path):
+        raise Http404
+    return path
+
+
 def record_survey_answer(
     *,
     number: str,
@@ -153,10 +162,13 @@ def record_survey_answer(
     - The first was given by a proxy, and the second is the respondent's own.
     - A worker enters the second with `instead`, because the respondent asked for a change.
 
+    A worker may enter a questionnaire without a code, which counts outside the sample.
+
     `stack` identifies the pile of paper forms that is being typed in. `key` is the form's token; a repeated token
     returns the first result.
     """
     is_entered_by_staff = door in STAFF_CHANNELS
+    is_uncoded_entry = is_entered_by_staff and not code.strip()
     with transaction.atomic():
         earlier_uuid = idempotency.claim_form_token(key, now=now)
         if earlier_uuid is not None:  # the token has been used; "" means that its first use stored no result
@@ -168,11 +180,13 @@ def record_survey_answer(
             raise Http404
 
         _require_accepting_answers(survey, door, now)
-        values, words = _clean_answers(survey, filled)
+        values, words = _clean_answers(survey, filled, needs_age=not is_uncoded_entry)
 
         invitation = None
         if door == SurveyAnswer.Door.OPEN:  # a volunteer who was not drawn, and so has no code
             path = _require_community_for_open_answer(survey, filled)
+        elif is_uncoded_entry:
+            path = _require_community_for_uncoded_entry(survey, filled, by)
         else:
             invitation = _lock_invitation(survey, code)
             path = invitation.place_path

@@ -7,6 +7,7 @@ without one, because nobody has been asked anything yet.
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime
 from typing import Any
@@ -27,11 +28,12 @@ from mulin.core.questions import BUDGET, Question, require_valid_question
 from mulin.core.records import idempotency, undo_window
 from mulin.core.records.locking import lock_row
 from mulin.core.records.writing import RegisterWriter, write_to_register
-from mulin.core.refusals import Refusal, require
+from mulin.core.refusals import CONFIRMATION_PREFIX, Refusal, Unconfirmed, require
 
 RUN_SURVEY_PERMISSION = "survey.run"
 KIND = "survey"
 MAX_SURVEY_DAYS = 366
+_PAST_SURVEY = f"{CONFIRMATION_PREFIX}past-survey"
 
 
 @dataclass(frozen=True)
@@ -84,7 +86,7 @@ def require_valid_survey_plan(plan: SurveyPlan) -> None:
 
 
 def create_survey(
-    *, plan: SurveyPlan, by: Viewer, now: datetime, key: str = "", questions_of: Survey | None = None
+    *, plan: SurveyPlan, by: Viewer, now: datetime, key: str = "", questions: Sequence[Question] = ()
 ) -> Survey:
     """Create a draft survey with a register number that is not public yet."""
     if not by.can(RUN_SURVEY_PERMISSION, plan.place.path):
@@ -119,9 +121,9 @@ def create_survey(
             closes_on=plan.closes_on,
             named=plan.named,
             open_door=plan.open_door,
-            questions=questions_of.questions if questions_of else "[]",
             made_at=now,
         )
+        save_survey_questions(survey, list(questions))
         writer.add_entry(thread, "survey_made", {})
         idempotency.store_form_token_result(key, thread.number)
 
@@ -183,8 +185,10 @@ def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
                 _("问卷含预算分配题，只统计样本户，请先抽样。如需调查所有住户，请在“抽样”中选择“调查全部住户”。")
             )
 
-        if survey.closes_on < to_local_date(now):
-            raise Refusal(_("截止日期已过，请先修改日期。"))
+        if survey.closes_on < to_local_date(now) and _PAST_SURVEY not in by.confirmations:
+            raise Unconfirmed(
+                _("截止日期已过，开始后只能补录纸质问卷。如仍需居民作答，请先修改日期。"), (_PAST_SURVEY,)
+            )
 
         survey.state = Survey.State.OPEN
         survey.opened_at = now

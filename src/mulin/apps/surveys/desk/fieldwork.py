@@ -21,13 +21,13 @@ from mulin.apps.surveys.desk.record import OUTCOMES, build_survey_link, get_staf
 from mulin.apps.surveys.models import Invitation, Survey
 from mulin.apps.surveys.paper import render_questionnaires_pdf
 from mulin.apps.surveys.queries import sampling_frame
+from mulin.apps.surveys.queries.surveys import list_fieldwork_communities
 from mulin.apps.surveys.table import build_sample_export_rows
 from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import WholeNumberField
-from mulin.core.gate import Viewer
 from mulin.core.places.list_filters import build_door_search, build_place_filter
 from mulin.core.places.models import Place
-from mulin.core.places.queries import get_community_title, list_communities
+from mulin.core.places.queries import get_community_title
 from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
@@ -86,12 +86,6 @@ class ExtraCopiesForm(PrintSizeForm):
         self.fields["place"].widget = forms.Select(choices=[(place.path, place.title) for place in places])
 
 
-def _list_handout_communities(viewer: Viewer, survey: Survey) -> list[Place]:
-    """Return the communities in which the worker may hand out a questionnaire."""
-    in_scope = viewer.build_scope_filter("voice.record", "path")
-    return list(list_communities().filter(in_scope, path__startswith=survey.place_path))
-
-
 def _print_questionnaires(
     request: Request, survey: Survey, invitations: Sequence[Invitation], form: forms.Form
 ) -> HttpResponse:
@@ -136,7 +130,7 @@ def list_sampled_households(request: Request, number: str) -> HttpResponse:
     viewer = request.viewer
     survey = get_staff_survey_or_404(request, number)
     invitations = sampling_frame.list_sample_invitations(viewer, survey)
-    places = _list_handout_communities(viewer, survey)
+    places = list_fieldwork_communities(viewer, survey)
     is_open = survey.state == Survey.State.OPEN
     if request.method == "POST" and not get_requested_action(request):  # the outcome buttons name no action
         return _record_visit(request, invitations)
@@ -203,7 +197,7 @@ def print_survey_forms(request: Request, number: str) -> HttpResponse:
         return redirect(subject.url)
 
     invitations = sampling_frame.list_sample_invitations(viewer, survey).exclude(outcome=ANSWERED)
-    places = _list_handout_communities(viewer, survey)
+    places = list_fieldwork_communities(viewer, survey)
 
     def print_batch(form: forms.Form) -> HttpResponse:
         batch = Paginator(invitations, PRINT_BATCH_SIZE).get_page(form.cleaned_data["page"])

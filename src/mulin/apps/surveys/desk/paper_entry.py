@@ -65,6 +65,8 @@ def _report_saved_answer(request: Request, number: str, answer: SurveyAnswer | N
         message = _("已保存。留言已登记为诉求，编号 %(number)s；点击编号可打印回执。") % {"number": voice_number}
 
     messages.success(request, message, extra_tags=f"draft-survey-stack-{number}")
+    if answer and not answer.invitation_id:
+        messages.info(request, _("本份没有问卷码，计入样本外答卷。"))
     if voice_number:
         warn_of_new_danger(request, voice_number)
     elif warning := survey_queries.describe_danger_in_answer(answer):
@@ -102,6 +104,7 @@ def enter_paper_questionnaires(request: Request, number: str, stack: uuid.UUID) 
         survey=survey,
         questions=survey_queries.list_localized_questions(survey),
         typed=True,  # the variant of the form for entry by keyboard alone
+        communities=survey_queries.list_fieldwork_communities(viewer, survey),
         initial=initial,
     )
 

@@ -6,6 +6,7 @@ from functools import partial
 from typing import Any
 
 from django import forms
+from django.db import transaction
 from django.http import Http404
 from django.urls import reverse
 from django.utils import timezone
@@ -101,7 +102,11 @@ def _build_survey_settings_actions(request: Request, survey: Survey) -> dict[str
         values = dict(form.cleaned_data)
         key = values.pop("key")
         copy = lifecycle.create_survey(
-            plan=SurveyPlan(**values), questions_of=survey, by=by, now=timezone.now(), key=key
+            plan=SurveyPlan(**values),
+            questions=survey_queries.list_survey_questions(survey),
+            by=by,
+            now=timezone.now(),
+            key=key,
         )
         return build_survey_link(copy).href
 
@@ -150,6 +155,11 @@ def build_survey_actions(request: Request, survey: Survey) -> dict[str, Action]:
     is_closed = survey.state == Survey.State.CLOSED
     can_reopen = bool(survey_queries.find_reopen_deadline(survey, now))
 
+    @transaction.atomic
+    def close_and_publish(_form: object) -> None:
+        lifecycle.close_survey(number=number, by=by, now=now)
+        lifecycle.publish_survey_results(number=number, by=by, now=now)
+
     def finalize_closing(_form: object) -> str:
         lifecycle.finalize_survey_closing(number=number, by=by, now=now)
         return reverse("surveys:preview", args=[number])
@@ -163,6 +173,7 @@ def build_survey_actions(request: Request, survey: Survey) -> dict[str, Action]:
             offered=survey.state == Survey.State.DRAFT and bool(survey_queries.list_survey_questions(survey)),
             note=_("开始后问卷对外公开，不能撤回；题目不能再改，只能更正错别字。"),
             success=_("调查已开始。"),
+            frequent=True,
             icon="send",
         ),
         "close": Action(
@@ -175,6 +186,16 @@ def build_survey_actions(request: Request, survey: Survey) -> dict[str, Action]:
             button=_("放弃结果并结束回收") if too_few else _("确认结束回收"),
             intro="surveys/too_few.html",
             icon="circle-check",
+        ),
+        "finish": Action(
+            _("结束并公布结果"),
+            close_and_publish,
+            offered=survey.state == Survey.State.OPEN and not too_few,
+            note=_("问卷码立即作废，结果对所有人公开，不能撤回。如需先看结果，请使用“结束回收”。"),
+            paper=_("各社区的纸质问卷"),
+            success=_("已公布。"),
+            intro="surveys/too_few.html",
+            icon="send",
         ),
         "back": Action(
             _("撤销，继续回收"),

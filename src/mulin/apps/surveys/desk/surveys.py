@@ -17,11 +17,12 @@ from django.utils.translation import gettext_lazy, ngettext, pgettext_lazy
 from mulin import canon
 from mulin.apps.surveys.actions import lifecycle, yearly
 from mulin.apps.surveys.actions.lifecycle import RUN_SURVEY_PERMISSION, SurveyPlan
+from mulin.apps.surveys.desk.batches import build_batch_actions
 from mulin.apps.surveys.desk.paper_entry import find_recent_questionnaire_batch
 from mulin.apps.surveys.desk.record import OUTCOMES, STATES, TITLE, build_survey_link, get_staff_survey_or_404
 from mulin.apps.surveys.desk.survey_actions import build_survey_actions
 from mulin.apps.surveys.entry_text import ENTRY_TEXTS, describe_survey_entry
-from mulin.apps.surveys.forms import SurveyPlanForm, describe_survey_questions
+from mulin.apps.surveys.forms import NewSurveyForm, describe_survey_questions
 from mulin.apps.surveys.models import CountingUnit, Survey
 from mulin.apps.surveys.queries import sampling_frame
 from mulin.apps.surveys.queries import surveys as survey_queries
@@ -61,10 +62,13 @@ ACTIONS_WITHOUT_FIELDS = ("open", "close", "back", "final", "publish", "remove",
 
 
 def _build_survey_list_actions(viewer: Viewer) -> dict[str, Action]:
-    def create_draft_survey(form: SurveyPlanForm) -> str:
+    def create_draft_survey(form: NewSurveyForm) -> str:
         values = dict(form.cleaned_data)
         key = values.pop("key")
-        survey = lifecycle.create_survey(plan=SurveyPlan(**values), by=viewer, now=timezone.now(), key=key)
+        questions = values.pop("questions")
+        survey = lifecycle.create_survey(
+            plan=SurveyPlan(**values), questions=questions, by=viewer, now=timezone.now(), key=key
+        )
         return build_survey_link(survey).href
 
     def prepare_yearly_survey(_form: object) -> str:
@@ -90,11 +94,11 @@ def _build_survey_list_actions(viewer: Viewer) -> dict[str, Action]:
             _("新增问卷"),
             create_draft_survey,
             partial(
-                SurveyPlanForm,
+                NewSurveyForm,
                 places=list_permitted_places(viewer, RUN_SURVEY_PERMISSION),
                 initial={"opens_on": to_local_date(timezone.now())},
             ),
-            note=_("先保存为草稿，居民不可见。下一步添加题目。"),
+            note=_("先保存为草稿，居民不可见。开始调查前可以核对、增删题目。"),
             button=_("保存草稿"),
             icon="plus",
         )
@@ -172,7 +176,7 @@ class _Step(NamedTuple):
 
 
 def _list_progress_steps(survey: Survey, question_count: int) -> list[tuple[str, str, str]]:
-    """Return a survey's progress steps with their status; sampling is omitted if it closed without a sample."""
+    """Return a survey's progress steps with their status; sampling is omitted if it runs without a sample."""
     has_begun = survey.state != Survey.State.DRAFT
     household_count = sum(survey.frame_counts.values())  # those drawn from; 0 until the sample is drawn
     is_over = survey.state in {Survey.State.CLOSED, Survey.State.PUBLISHED}
@@ -182,7 +186,7 @@ def _list_progress_steps(survey: Survey, question_count: int) -> list[tuple[str,
         questions_note = ngettext("%(n)d 道题", "%(n)d 道题", question_count) % {"n": question_count}
     steps = [_Step(_("设计题目"), questions_note, is_done=bool(question_count))]
 
-    if household_count or not is_over:
+    if household_count or not has_begun or (survey.seed and not is_over):
         announcement_note = format_short_date(survey.seed_on) if survey.seed_on else ""
         drawing_note = _("从 %(n)s 户中抽取") % {"n": household_count} if household_count else ""
         steps += [
@@ -311,6 +315,7 @@ def show_survey_record(request: Request, number: str) -> HttpResponse:
     actions = build_survey_actions(request, survey) if runs_survey else {}
     links = _build_survey_links(survey, runs=runs_survey)
     next_step = _choose_next_step(survey, actions, links)
+    actions = build_batch_actions(request, survey) | actions
     return serve_record(
         request, _build_survey_staff_page(request, survey), actions, next_step=next_step, links=links.values()
     )

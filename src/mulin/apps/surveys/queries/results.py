@@ -333,6 +333,9 @@ def describe_survey_methodology(results: dict[str, Any]) -> list[str]:
     """Explain in a few plain sentences how a survey was sampled and weighted."""
     has_sample = bool(results["n"])
     sentences = _describe_sample(results) if has_sample else [_("本调查未抽样，答卷均为自愿填写，不代表全体居民。")]
+    if not has_sample and results.get("asked"):
+        sentences = [_("样本户均未凭问卷码作答。以下答卷按自愿填写统计，不代表全体居民。")]
+
     sentences.append(_("为保护隐私，不足 %(k)s 人的数据不予显示。") % {"k": MIN_CELL_SIZE})
     if has_sample and results["sources"]:
         sentences.append(_("加权依据：%(sources)s") % {"sources": _("；").join(results["sources"])})

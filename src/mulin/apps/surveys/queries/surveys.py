@@ -26,6 +26,8 @@ from mulin.apps.surveys.rules.results import CountedAnswer, PopulationTotals
 from mulin.apps.voice.queries.emergency_phones import describe_unreported_danger
 from mulin.core import gate
 from mulin.core.gate import Viewer
+from mulin.core.places.models import Place
+from mulin.core.places.queries import list_permitted_communities
 from mulin.core.questions import TEXT, Question, parse_stored_question
 from mulin.core.records import undo_window
 from mulin.core.refusals import Refusal
@@ -283,3 +285,16 @@ def list_readable_comments(viewer: Viewer, survey: Survey) -> QuerySet[SurveyWor
         .select_related("answer")
         .order_by("pk")
     )
+
+
+def list_fieldwork_communities(viewer: Viewer, survey: Survey) -> list[Place]:
+    """Return the communities in which a worker may hand out and enter questionnaires."""
+    return list(list_permitted_communities(viewer, "voice.record").filter(path__startswith=survey.place_path))
+
+
+def list_withdrawable_answers(viewer: Viewer, survey: Survey) -> QuerySet[SurveyAnswer]:
+    """Return the answers in the viewer's own batches, or in all batches for those who run the survey."""
+    answers = survey.answers.filter(stack__isnull=False)
+    if viewer.can("survey.run", survey.place_path):
+        return answers
+    return answers.filter(viewer.build_scope_filter("voice.record"), by=viewer.ref)
