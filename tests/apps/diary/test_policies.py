@@ -62,3 +62,19 @@ def test_who_reads_a_diary_entry(town):
         "the secretary's": town.make(DiaryEntry, author=town.ref("secretary"), received_at=handed_at - HOUR),
         "without an author": town.make(DiaryEntry, author=""),
     }
+
+
+@access_table(
+    DiaryEntry,
+    """
+    visible: shared read | may: read
+        any other               worker secretary office
+    visible: list print | may: list own
+        any other               worker
+    """,
+)
+def test_who_reads_a_shared_note(town):
+    note = {"author": town.ref("worker"), "place": town.resident.place, "is_shared": True}
+    about_resident = town.make(DiaryEntry, **note)
+    about_resident.people.add(town.resident)
+    return {"about a resident": about_resident, "about a place": town.make(DiaryEntry, **note)}

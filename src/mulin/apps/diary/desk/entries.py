@@ -21,7 +21,6 @@ from django.utils.translation import gettext_noop, pgettext
 
 from mulin.apps.diary.desk.quick_notes import serve_note
 from mulin.apps.diary.models import DiaryEntry, DiaryThing, Way
-from mulin.apps.diary.policies import SHARED
 from mulin.apps.diary.queries import entries as queries
 from mulin.apps.diary.queries.volumes import list_diary_volumes
 from mulin.core import gate
@@ -29,6 +28,7 @@ from mulin.core.dates import drop_unknown_time, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.people.access_log import log_person_access
+from mulin.core.practices.state import get_feature_switches
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Cell,
@@ -52,7 +52,7 @@ _PENDING_TONE = "gold"
 
 def log_reading(entries: Sequence[DiaryEntry], viewer: Viewer) -> Sequence[DiaryEntry]:
     """Log for their residents that colleagues' notes are read, and return the notes."""
-    uuids = {person.uuid for entry in entries for person in entry.people.all()}
+    uuids = {person.uuid for entry in entries if entry.author != viewer.ref for person in entry.people.all()}
     log_person_access(uuids, field="diary", purpose=gettext_noop("了解走访情况"), viewer=viewer, now=timezone.now())
     return entries
 
@@ -109,7 +109,7 @@ def _list_diary_tabs(open_count: int) -> list[ListTab]:
     return [
         ListTab(_("全部日记"), reverse("diary:diary")),
         ListTab(_("待跟进"), reverse("diary:due"), open_count),
-        ListTab(_("同事的记录"), reverse("diary:shared")),
+        ListTab(_("我和同事的记录"), reverse("diary:shared")),
         ListTab(_("日记交接"), reverse("diary:handover")),
     ]
 
@@ -148,15 +148,16 @@ def list_diary_entries(request: Request) -> HttpResponse:
 
 @declare_page_access(verb="voice.record")
 def list_shared_notes(request: Request) -> HttpResponse:
-    """List the notes that colleagues share, also those that are on no resident's record."""
+    """List the viewer's notes and those that colleagues share, also where the diary is switched off."""
     viewer = request.viewer
-    notes = gate.filter_visible(DiaryEntry.objects.exclude(author=viewer.ref), viewer, SHARED)
+    notes = gate.filter_visible(DiaryEntry.objects.filter(Q(author=viewer.ref) | Q(is_shared=True)), viewer, "read")
+    has_diary = get_feature_switches().is_enabled_for("diary:diary", viewer)
     *columns, _own_plans = build_diary_list_columns(timezone.localdate())
     listing = Listing(
-        title=_("同事的记录"),
+        title=_("我和同事的记录"),
         rows=notes.select_related("place").prefetch_related("people").order_by("-heard_at", "-pk"),
         prepare=partial(log_reading, viewer=viewer),
-        views=_list_diary_tabs(queries.select_open_diary_items(viewer).count()),
+        views=_list_diary_tabs(queries.select_open_diary_items(viewer).count()) if has_diary else [],
         filters=[
             SearchFilter(
                 _("搜索"), apply=lambda rows, words: rows.filter(Q(text__icontains=words) | Q(door__icontains=words))

@@ -47,6 +47,7 @@ from mulin.core.places.address import parse_address
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
+from mulin.core.practices.state import get_feature_switches
 from mulin.core.records import audio
 from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.refusals import require
@@ -287,10 +288,14 @@ def show_diary_entry(request: Request, uuid: UUID, what: str = "") -> HttpRespon
         }
 
     heard_on = format_short_date(to_local_date(entry.heard_at), to_local_date(now))
+    parent = Link(_("民情日记"), reverse("diary:diary"))
+    if entry.is_shared or not get_feature_switches().is_enabled_for("diary:diary", viewer):
+        parent = Link(_("我和同事的记录"), reverse("diary:shared"))
+
     record = Record(
         title=f"{heard_on} {entry.door or entry.place.title}",
         url=reverse("diary:entry", args=[uuid]),
-        parent=Link(_("民情日记"), reverse("diary:diary")),
+        parent=parent,
         template="diary/entry.html",
         facts="diary/entry_words.html",
         dated=entry,

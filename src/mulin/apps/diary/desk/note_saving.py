@@ -27,6 +27,7 @@ from mulin.core.people.changes.contacts import Finding
 from mulin.core.people.models import Person
 from mulin.core.people.note_parts import SentNote, note_sent
 from mulin.core.people.rules.presence import require_present
+from mulin.core.places.queries import find_successor_on
 from mulin.core.records import idempotency
 from mulin.core.refusals import FieldRefusal, require
 
@@ -58,7 +59,9 @@ def _build_input(form: NoteForm, now: datetime) -> DiaryInput:
         community=data["community"],
         door=data["door"],
         heard_at=to_act_moment(data["on"], saved_at) if form["on"].data else saved_at,
-        written_at=data["written_at"] or data["heard_at"] or now,
+        written_at=data["written_at"]
+        or (data["heard_at"] if data["keep_as"] else None)
+        or now,  # as 随手记 once sent it
         replaces=data["after"],
         follow_on=data["follow_on"] or (next_day if data["remind"] else None),
         settled=Resolution(data["way"], whom=data["whom"], due_on=data["due_on"]) if data["way"] else None,
@@ -76,7 +79,7 @@ def _add_people(note: DiaryInput, form: NoteForm, by: Viewer) -> tuple[DiaryInpu
     ticked_people = list_ticked_people(keys, by, day)
     require(ticked_people or not any(map(parse_uuid, keys)), _("所选居民的档案已转出或删除，请取消勾选后再保存。"))
 
-    subject = read_typed_subject(note.door, note.community.path, day, by)
+    subject = read_typed_subject(note.door, find_successor_on(note.community, day).path, day, by)
     named_people = resolve_named_people(form, subject)
     people = list(dict.fromkeys([*ticked_people, *named_people]))
     if note.visit_result:  # who has only moved away can still be rung
