@@ -117,6 +117,7 @@ def test_a_hit_says_what_matched(street: NewStreet) -> None:
     ]
     assert find_lines(street, "1380") == find_lines(street, "0003") == []
     assert find_lines(street, "周建平") == ["周建平 房东 3幢905"]
+    assert find_lines(street, "葛秀兰 车牌")[0] == "葛秀兰 3幢905 备注 车牌江A·3K528"
     assert find_lines(street, "青石") == ["葛秀兰 3幢905 户籍地址 青石镇"]
     assert find_lines(street, "3-905") == ["3幢905 出租 · 1 人", "葛秀兰 3幢905"]
     assert "13900000426" in search(street, "葛玲").press("拨打").text.replace(" ", "")
@@ -230,3 +231,12 @@ def test_a_worker_asks_for_a_feature_and_the_secretary_answers(street: NewStreet
     enabled = search(street, "吵架", "secretary").follow("启用").submit()
     assert read_lines(enabled.main) == ["登记纠纷 也可搜“吵架”"]
     assert not select_open_requests()
+
+
+def test_words_that_name_no_page_get_the_nearest_that_the_viewer_may_open(street: NewStreet) -> None:
+    titles = {"请两天假": "请假代岗", "水停了": "发布停水通知", "谁需要照护": "结对帮扶", "电梯坏了": "登记诉求"}
+    for words, title in titles.items():
+        assert find_lines(street, words)[0].startswith(title), words
+
+    assert "发布停水通知" not in search(street, "水停了", "accountant").text
+    assert "您可能要找" not in search(street, "停水").text

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import math
 import re
+from collections import Counter
 from collections.abc import Sequence
 from enum import IntEnum
 from typing import NamedTuple
@@ -10,6 +12,10 @@ from typing import NamedTuple
 from mulin.engines.text.tokens import normal
 
 LONGEST_SENTENCE = 3  # times the length of the name in it; a longer one is about something else
+MOST_PAGES_OF_A_PIECE = 8  # a piece that more pages have, such as 登记, tells nothing
+STEM_LENGTH = 5  # letters
+DESCRIPTION_WEIGHT = 0.5
+_HAN = "[\u4e00-\u9fff]"
 
 
 class Fit(IntEnum):
@@ -75,3 +81,48 @@ def remove_name(words: str, names: Sequence[str]) -> str:
 
     other_words = [word for word in text.split() if len(word) == 1 or not any(_contains(key, word) for key in keys)]
     return " ".join(other_words) if other_words != text.split() else ""
+
+
+def _cut_into_pieces(text: str) -> set[str]:
+    """Return every two neighbouring Chinese characters, and the beginnings of the longer Latin words."""
+    stems = [word[:STEM_LENGTH] for word in re.findall("[a-z]{4,}", text)]
+    return {*re.findall(f"(?=({_HAN}{_HAN}))", text), *stems}
+
+
+def _weigh_pieces(text: str, names: Sequence[str], description: str) -> dict[str, float]:
+    """Return the pieces of a text that a page has, each with a weight of at most 1."""
+    joined_names = " ".join(names).lower()
+    weights: dict[str, float] = {}
+    for piece in _cut_into_pieces(text):
+        if _contains(joined_names, piece):
+            weights[piece] = 1
+        elif _contains(description.lower(), piece):
+            weights[piece] = DESCRIPTION_WEIGHT
+
+    # Speech pulls a word apart or turns it round: 请两天假, 水停了.
+    characters = set(re.findall(_HAN, text))
+    for name in names:
+        piece = "".join(dict.fromkeys(character for character in name if character in characters))
+        if len(piece) > 1 and 2 * len(piece) > len(name):
+            weights[piece] = max(weights.get(piece, 0), len(piece) / len(name))
+    return weights
+
+
+def rank_nearest_pages(words: str, pages: Sequence[tuple[Sequence[str], str]]) -> list[int]:
+    """Return the positions of the pages, given as names and description, that share rare pieces with the words.
+
+    >>> pages = [(["请假"], ""), (["借还"], "出借图书和工具"), (["月报"], "")]
+    >>> [rank_nearest_pages(words, pages) for words in ("请两天假", "工具坏了", "报名")]
+    [[0], [1], []]
+    """
+    text = normal(words)
+    weights_by_page = [_weigh_pieces(text, names, description) for names, description in pages]
+    page_counts = Counter(piece for weights in weights_by_page for piece in weights)
+
+    scores = {}
+    for position, weights in enumerate(weights_by_page):
+        if any(page_counts[piece] <= MOST_PAGES_OF_A_PIECE for piece in weights):
+            scores[position] = math.fsum(
+                weight * math.log(len(pages) / page_counts[piece]) for piece, weight in weights.items()
+            )
+    return sorted(scores, key=lambda position: -scores[position])

@@ -39,10 +39,12 @@ from mulin.engines.text.excerpts import ExcerptPart
 from mulin.portal.navigation import HEADINGS, get_page_access_rule, is_menu_entry_permitted
 from mulin.portal.search import page_names
 from mulin.portal.search.hits import HitButton, Search, SearchHit, StaffSearchSection
-from mulin.portal.search.name_matching import Fit, NameMatch, match_names, remove_name
+from mulin.portal.search.name_matching import Fit, NameMatch, match_names, rank_nearest_pages, remove_name
 from mulin.portal.search.page_names import RESIDENT_ACTIONS, Destination
+from mulin.portal.search.question import Intent, parse_everyday_words
 
 FOR = "for"  # the parameter with the action for which a resident is being chosen
+MOST_NEAREST_PAGES = 3
 ANYBODY = UUID(int=0)
 DUTY_PHONE = Destination("home", gettext_lazy("值班电话"), icon="phone")
 
@@ -139,7 +141,7 @@ def _find_pages(search: Search, most: int) -> list[PageMatch]:
     return _match_destinations(search, destinations)
 
 
-def _find_lists(search: Search, _most: int) -> list[PageMatch]:
+def _list_resident_lists(search: Search) -> list[Destination]:
     this_year = {"from": search.today.replace(month=1, day=1).isoformat(), "to": search.today.isoformat()}
     lists = [
         Destination("people:list", kind.title, page_names.MARK_NAMES.get(code, ""), query={"mark": code})
@@ -147,10 +149,14 @@ def _find_lists(search: Search, _most: int) -> list[PageMatch]:
         if kind.is_flag
     ]
     lists += [page_names.OLDEST_RESIDENTS, replace(page_names.DEATHS, query={**page_names.DEATHS.query, **this_year})]
-    return _match_destinations(search, [replace(page, icon="users-round", note=_("居民档案")) for page in lists])
+    return [replace(page, icon="users-round", note=_("居民档案")) for page in lists]
 
 
-def _find_templates(search: Search, _most: int) -> list[PageMatch]:
+def _find_lists(search: Search, _most: int) -> list[PageMatch]:
+    return _match_destinations(search, _list_resident_lists(search))
+
+
+def _list_templates(search: Search) -> list[Destination]:
     build_destination = partial(Destination, "rounds:new", icon="plus")
     templates = [
         build_destination(saved.title, args=(Round.Kind.TABLE.value,), query={TEMPLATE: str(saved.uuid)})
@@ -161,11 +167,45 @@ def _find_templates(search: Search, _most: int) -> list[PageMatch]:
             names = page_names.TEMPLATE_NAMES.get(slug, "")
             purpose = translate_wording(template.purpose)
             templates.append(build_destination(template.name, names, args=(str(slug),), note=purpose))
+    return templates
 
-    return [
-        PageMatch(replace(page, title=_("使用模板：%(name)s") % {"name": page.title}), name_match)
-        for page, name_match, _person in _match_destinations(search, templates)
-    ]
+
+def _label_as_template(page: Destination) -> Destination:
+    return replace(page, title=_("使用模板：%(name)s") % {"name": page.title})
+
+
+def _find_templates(search: Search, _most: int) -> list[PageMatch]:
+    matches = _match_destinations(search, _list_templates(search))
+    return [PageMatch(_label_as_template(match.destination), match.name_match) for match in matches]
+
+
+def _describe_menu_page(page: Destination) -> str:
+    """Return what a feature is for, for its main pages; one that is always on is too broad to describe any."""
+    is_main_page = page.url_name in page_names.MENU_NAMES
+    feature = find_owning_feature(page.url_name)
+    return f"{feature.title} {feature.purpose}" if is_main_page and feature and not feature.always else ""
+
+
+def _find_nearest_pages(search: Search, _most: int) -> list[PageMatch]:
+    """Find the pages that the words resemble without naming them."""
+    viewer = search.viewer
+    menu_pages = list(_list_menu_destinations(viewer))
+    templates = _list_templates(search) if viewer.can_somewhere(ROUND_PERMISSION) else []
+    other_pages = [*page_names.ACTIONS, *RESIDENT_ACTIONS.values(), *_list_resident_lists(search), *templates]
+
+    pages = menu_pages + other_pages
+    names = _list_names(pages)
+    descriptions = [*map(_describe_menu_page, menu_pages), *(str(page.note) for page in other_pages)]
+    positions = rank_nearest_pages(search.words, list(zip(names, descriptions, strict=True)))
+    if Intent.TROUBLE in parse_everyday_words(search.words).intents:  # she typed what a resident complains of
+        positions = [position for position, page in enumerate(pages) if page.url_name == "voice:intake"] + positions
+
+    matches = []
+    for position in dict.fromkeys(positions):
+        page = pages[position]
+        if _may_open(viewer, page):
+            matches.append(PageMatch(_label_as_template(page) if page in templates else page))
+    return matches[:MOST_NEAREST_PAGES]
 
 
 def list_meant_template_titles(search: Search) -> list[str]:
@@ -287,3 +327,4 @@ def list_new_table_hits(search: Search) -> list[SearchHit]:
 PAGES = StaffSearchSection("pages", pgettext_lazy("search", "办理"), "", _find_pages, _show_pages)
 LISTS = StaffSearchSection("lists", pgettext_lazy("search", "名单"), "people.read", _find_lists, _show_pages)
 NEW_TABLES = StaffSearchSection("templates", gettext_lazy("新建登记表"), ROUND_PERMISSION, _find_templates, _show_pages)
+NEAREST_PAGES = StaffSearchSection("nearest", gettext_lazy("您可能要找"), "", _find_nearest_pages, _show_pages)

@@ -82,6 +82,10 @@ def _find_marks(search: Search, codes: Collection[str]) -> QuerySet[Mark]:
     is_phone = Q(kind__in=[kind.code for kind in kinds if kind.type == MarkKind.Type.PHONE])
 
     has_words = is_text & build_words_or_code_filter(search.words, ["value"])
+    name, _space, other_words = normal(search.words).partition(" ")
+    if len(other_words) > 1:  # as in 葛秀兰 车牌
+        has_words |= is_text & Q(person__name=name) & build_words_or_code_filter(other_words, ["value"])
+
     has_number = (is_text | is_phone) & _build_phone_filter(search, "value")
     return _select_marks(search).filter(has_words | has_number).select_related("person__place").order_by("-pk")
 

@@ -46,7 +46,15 @@ from mulin.portal.public_pages import get_thread_link
 from mulin.portal.search.answers import Answer, answer_question
 from mulin.portal.search.hits import LONGEST_SEARCH, Search, SearchHit, SectionResults, StaffSearchSection
 from mulin.portal.search.notes import NOTES
-from mulin.portal.search.pages import FOR, LISTS, NEW_TABLES, PAGES, find_resident_chooser, list_new_table_hits
+from mulin.portal.search.pages import (
+    FOR,
+    LISTS,
+    NEAREST_PAGES,
+    NEW_TABLES,
+    PAGES,
+    find_resident_chooser,
+    list_new_table_hits,
+)
 from mulin.portal.search.query import SearchSource, search_all_sources
 from mulin.portal.search.question import Intent, Reading, parse_everyday_words
 from mulin.portal.search.requests import MATTERS, VOICES
@@ -157,7 +165,7 @@ def _loosen_search_words(words: str, keywords: Sequence[str]) -> str:
 
 def _has_sure_hit(all_results: Sequence[SectionResults]) -> bool:
     """Return whether more was found than pages whose names merely stand among the words."""
-    page_codes = {section.code for section in PAGE_SECTIONS}
+    page_codes = {section.code for section in (*PAGE_SECTIONS, NEAREST_PAGES)}
     return any(results.code not in page_codes or results.hits[0].is_named for results in all_results)
 
 
@@ -300,13 +308,24 @@ def _arrange_staff_results(all_results: list[SectionResults], words: str) -> lis
     return sorted(arranged_results, key=rank_section, reverse=True)
 
 
+def _add_nearest_pages(all_results: list[SectionResults], search: Search) -> list[SectionResults]:
+    """Add the nearest pages below what the words found as typed, unless they found a page, a person or a name."""
+    typed_results = [results for results in all_results if results.words == search.words]
+    answering_codes = {section.code for section in (RESIDENTS, CONTACTS, *PAGE_SECTIONS)}
+    if any(results.code in answering_codes or results.hits[0].is_named for results in all_results):
+        return all_results
+
+    nearest_pages = NEAREST_PAGES.run(search, start=0, count=RESULTS_PER_SECTION)
+    return [*typed_results, nearest_pages, *all_results[len(typed_results) :]] if nearest_pages.hits else all_results
+
+
 def _render_staff_results(request: Request, search: Search, context: dict[str, Any]) -> HttpResponse:
     """Render the staff's page or, for the top bar's box, its lines alone."""
     all_results = context["shown"]
-    if not context["chosen"]:
-        all_results = _arrange_staff_results(all_results, search.words)
+    if search.words and not context["chosen"]:
+        all_results = _add_nearest_pages(_arrange_staff_results(all_results, search.words), search)
     retried_codes = [results.code for results in all_results if results.words != search.words]
-    if context["none"]:
+    if context["none"] and not all_results:
         all_results = [SectionResults("none", _("没有找到相关的居民、记录或功能"), list_new_table_hits(search))]
     elif all_results and not context["chosen"] and not _has_sure_hit(all_results):
         table_hits = list_new_table_hits(search)
@@ -317,7 +336,9 @@ def _render_staff_results(request: Request, search: Search, context: dict[str, A
         return render(request, "portal/search.html", context)
 
     # The directory's cards are too large for the box, so each is a line that leads to the page.
-    cards = context["answer"].cards if context["answer"] else []
+    answer = context["answer"]
+    is_needless_referral = answer and answer.is_referral and all_results  # it would refer staff to themselves
+    cards = answer.cards if answer and not is_needless_referral else []
     if hits := [SearchHit(request.get_full_path(), search.highlight(card.heading), icon="info") for card in cards]:
         named_count = sum(results.hits[0].is_named for results in all_results)
         all_results.insert(named_count, SectionResults("answers", _("居民常见问题"), hits))
