@@ -198,6 +198,10 @@ class NewPersonForm(ResidentForm):
         has_other_door = self.is_bound and self.data.get("door") != self.initial.get("door")
         self.dwelling = None if has_other_door else dwelling
 
+        if self.initial.get("arrival") == Arrival.BORN:
+            self.fields["birth_year"].label = _("出生日期")
+            self.fields["birth_year"].help_text = _("请填写完整日期；已填身份证号的可不填")
+
         choices: list[Any] = []
         if self.dwelling is None:
             choices = [("", _("随该门牌现有住户")), (OWN_HOUSEHOLD, _("单独一户"))]
