@@ -97,7 +97,6 @@ CASES = {
     "culture.account": Case("apps.culture:an_association", Step(), days=320, before="suspend_or_close_association"),
     "culture.check": Case("apps.culture:checking_sign_ups_made_without_a_card", Step()),
     "culture.filing": Case("apps.culture:an_association", Step()),
-    "culture.helpers": Case("apps.culture:the_roll", Step(who="李志强")),
     "culture.hours": Case("apps.culture:the_roll", Step()),
     "culture.mend": Case(
         "apps.culture:a_lesson", Step("do=send"), before="publish_lesson", then=situations.return_lesson

@@ -6,6 +6,7 @@ from dataclasses import replace
 from datetime import date, timedelta
 
 import pytest
+from django.urls import reverse
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
@@ -13,6 +14,7 @@ from mulin.apps.rounds.models import Round
 from mulin.apps.timebank.models import Help
 from mulin.apps.voice.actions.intake import record_voice
 from mulin.core.access import actions as access
+from mulin.core.access.actions.tasks import assign_tasks
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.models.residence import RecordReview
@@ -127,3 +129,35 @@ def test_the_secretary_comes_before_an_administrator_who_holds_her_role_too(stre
 def test_just_after_midnight_it_is_still_evening(street: NewStreet, time_machine: TimeMachineFixture) -> None:
     time_machine.move_to(NOW.replace(day=29, hour=0, minute=6))
     assert "晚上好，王芳" in street.open("/desk/", "worker").text
+
+
+def test_assigning_restarts_only_the_time_that_mulin_set(street: NewStreet) -> None:
+    worker = get_viewer(street, "worker")
+    secretary = get_viewer(street, "secretary")
+    open_reviews(street, "left_alone", "吕福生")
+    mark_as_alone("贺敏")
+    create_table(due_on=NOW.date(), way="call")
+    later = NOW + timedelta(days=10)
+    review, row = list_task_items(worker, later)
+
+    assign_tasks(tokens=[review.token], assignee=secretary.ref, by=secretary, now=later)
+    assert list_task_items(worker, later)[0].task.due == date(2026, 12, 1)
+
+    assign_tasks(tokens=[review.token, row.token], assignee=worker.ref, by=secretary, now=later)
+    assert [(item.token, item.task.due) for item in list_task_items(worker, later)] == [
+        (row.token, date(2026, 12, 28)),
+        (review.token, date(2027, 1, 10)),
+    ]
+
+    legal_task = replace(review.task, kind=replace(review.task.kind, keeps_due=True))
+    assert tasks.restart_assigned_task(legal_task, later.date()).due == date(2026, 12, 1)
+
+
+@pytest.mark.both_databases
+def test_a_reminder_shows_its_words_and_its_person_to_its_writer_alone(street: NewStreet) -> None:
+    note = street.open(reverse("diary:write"), "worker")
+    note.submit(door="吕福生", text="把申请表带给他", remind="on", follow_on="2026-12-28")
+
+    page = street.open("/desk/", "worker")
+    assert "我的提醒：把申请表带给他 吕福生" in page.text
+    assert "申请表" not in street.open("/desk/?view=all").text

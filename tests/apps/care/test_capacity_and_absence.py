@@ -6,7 +6,7 @@ She is visited every 7 days, and the first visit is due on 9 March. A helper has
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, timedelta
 
 import pytest
 from django.http import Http404
@@ -90,6 +90,13 @@ def test_two_who_parted_are_not_proposed_again(world: World, pair: Pair, side: s
     pairing.answer_proposed_pair(pair=new_pair, side=side, yes=False, by=world.worker, now=NOON)
     proposed_pairs = propose_pairs(world)
     assert not proposed_pairs
+
+
+def test_an_absence_that_is_told_late_needs_a_stand_in_from_today(world: World, pair: Pair) -> None:
+    first_on = NOON.date() - timedelta(days=9)
+    absence.record_helper_absence(helper=pair.helper, first_on=first_on, last_on=LAST, by=world.worker, now=NOON)
+
+    assert [task.due for task in list_tasks_of_kind(world.worker, "care.stand_in")] == [NOON.date()]
 
 
 def test_a_month_away_with_a_stand_in(world: World, pair: Pair) -> None:

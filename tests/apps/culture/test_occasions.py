@@ -56,7 +56,7 @@ def test_helper_on_the_attendance_list_is_credited_two_hours(world):
     teacher, pupil, stranger = add_neighbours(world.door, 3)
     course = Class(world.gh, by=world.worker, helpers=1, leader=teacher)
 
-    assert list_task_kinds(world.worker, at_day_hour(1)) == ["culture.helpers"]
+    assert list_task_kinds(world.worker, at_day_hour(1)) == []
 
     course.sign_up(pupil)
     sign_ups.sign_up_helpers(order=1, people=[world.li], **course.build_arguments(by=build_card_viewer(world.li)))

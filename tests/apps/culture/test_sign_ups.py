@@ -347,13 +347,11 @@ def test_a_helper_may_go_from_one_shift_straight_to_the_next(world: World) -> No
         assert list_sign_up_states(third) == [state]
 
 
-def test_missing_helpers_are_a_task_from_three_days_before_until_the_end(world: World) -> None:
+def test_helpers_are_missing_until_the_end(world: World) -> None:
     announce_on_dates(world, build_occasion_plan("2027-03-10 09:00", helpers=1), kind="stall")
 
-    assert list_task_due_days(world, "culture.helpers", "2027-03-07 09:00") == []
-    assert list_task_due_days(world, "culture.helpers", "2027-03-07 09:01") == ["2027-03-10"]
-    assert list_task_due_days(world, "culture.helpers", "2027-03-10 10:59") == ["2027-03-10"]
-    assert list_task_due_days(world, "culture.helpers", "2027-03-10 11:00") == []
+    assert activities.list_understaffed_occasions(moment("2027-03-10 10:59")).exists()
+    assert not activities.list_understaffed_occasions(moment("2027-03-10 11:00")).exists()
 
 
 def test_a_roll_is_taken_from_the_start_and_is_due_three_days_after_the_end(world: World) -> None:

@@ -67,6 +67,11 @@ def _label_task_with_helper(task: tasks.Task, _today: date) -> tasks.Task:
     return replace(task, text=_("帮扶人%(name)s") % {"name": task.text})
 
 
+def _refine_stand_in_task(task: tasks.Task, today: date) -> tasks.Task:
+    """Make the task due today at the earliest: an absence may be told late, and nobody can stand in for past days."""
+    return replace(_label_task_with_helper(task, today), due=max(task.due, today))
+
+
 def _label_follow_up_task(task: tasks.Task, _today: date) -> tasks.Task:
     """Replace a follow-up's kind by its label; the kind is empty where only one side is left to be told."""
     label = FollowUp.Kind(task.text).label if task.text else ENDED_WITH_DEPARTURE_TITLE
@@ -212,7 +217,7 @@ def register_tasks() -> None:
             ),
             day="helper__away_from",
             text=HELPER_NAME_COLUMN,
-            refine=_label_task_with_helper,
+            refine=_refine_stand_in_task,
             key="uuid",
             url=_make_detail_url_builder("stand_in"),
             by="run__made_by",
@@ -314,6 +319,7 @@ def register_tasks() -> None:
             lambda viewer, _now: contacts.select_open_contact_requests(viewer),
             day="asked_at",
             due=_make_deadline_function(days=1),
+            keeps_due=True,
             text="contact__name",
             key="uuid",
             url=_make_list_url_builder("asks"),

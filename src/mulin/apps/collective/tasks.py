@@ -159,6 +159,7 @@ def register_tasks() -> None:
             rows=_list_books_due_for_posting,
             day="next_on",
             due=lambda last: last + timedelta(days=law.POSTING_DAYS),
+            keeps_due=True,
             text="group__name",
             covers=("collective.Books.next_on",),
         ),

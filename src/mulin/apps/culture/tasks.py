@@ -30,7 +30,6 @@ from mulin.apps.culture.queries.activities import (
     ACTIVE,
     ENTERED_AFTERWARDS,
     build_count_subquery,
-    list_understaffed_occasions,
 )
 from mulin.apps.culture.queries.attendance import list_unconfirmed_shifts
 from mulin.apps.culture.queries.cardless_review import list_sign_ups_needing_verification
@@ -150,17 +149,6 @@ def register_tasks() -> None:
             day="ends_at",
             due=lambda day: day + A_WEEK,
             since="rolled_at",
-            **occasion_options,  # type: ignore[arg-type]
-        ),
-        tasks.TaskType(
-            name="culture.helpers",
-            title=_("招募志愿者"),
-            rows=lambda viewer, now: list_understaffed_occasions(now).filter(
-                _build_managed_activities_filter(viewer), starts_at__lt=now + SOON
-            ),
-            url=_make_action_url_builder("help"),
-            day="starts_at",
-            suggestion=True,
             **occasion_options,  # type: ignore[arg-type]
         ),
         tasks.TaskType(

@@ -193,6 +193,7 @@ def _build_meeting_task_types() -> list[TaskType]:
             day="thread__changed_at",
             due=_add_one_week,
             url=_make_task_url_builder("meetings:keep", "confirm"),
+            suggestion=True,
             **common_options,
         ),
         TaskType(

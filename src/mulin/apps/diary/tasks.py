@@ -5,7 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from uuid import UUID
 
-from django.db.models import CharField, QuerySet, Value
+from django.db.models import CharField, OuterRef, QuerySet, Subquery, Value
 from django.db.models.functions import Coalesce, Left, NullIf
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
@@ -24,7 +24,9 @@ def _select_due_tracked_diary_issues(viewer: Viewer, now: datetime) -> QuerySet[
 
 
 def _select_due_follow_ups(viewer: Viewer, now: datetime) -> QuerySet[DiaryEntry]:
-    return select_open_follow_ups(viewer).filter(follow_on__lte=to_local_date(now))
+    people = DiaryEntry.people.through.objects.filter(diaryentry=OuterRef("pk")).order_by("pk")
+    entries = select_open_follow_ups(viewer).filter(follow_on__lte=to_local_date(now))
+    return entries.alias(person_uuid=Subquery(people.values("person__uuid")[:1]))
 
 
 def _build_entry_url(key: str) -> str:
@@ -71,6 +73,7 @@ def register_tasks() -> None:
             url=_build_entry_url,
             whose="viewer",
             place="place__path",
+            person="person_uuid",
             covers=("diary.DiaryEntry.follow_on",),
         ),
     )

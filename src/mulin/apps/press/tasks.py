@@ -140,6 +140,7 @@ def register_tasks() -> None:
             url=lambda key: reverse("press:issue_act", args=[UUID(key), "sample"]),
             day="printed_at",
             due=lambda day: day + SAMPLE_COPY_DEADLINE,
+            keeps_due=True,
         ),
         tasks.TaskType(
             name="press.permit",
@@ -151,6 +152,7 @@ def register_tasks() -> None:
             key="uuid",
             url=lambda _key: reverse("press:permits"),
             due=lambda day: day - RENEWAL_LEAD_TIME,
+            keeps_due=True,
             covers=("press.Permit.ends_on",),
             place="place__path",
         ),

@@ -77,5 +77,6 @@ def register_tasks() -> None:
             key="target__uuid",
             url=_make_station_url_builder("boxes", "?view=coming"),
             place="target__place_path",
+            suggestion=True,
         ),
     )

@@ -181,6 +181,7 @@ def register_tasks() -> None:
             by="arranger",
             covers=("timebank.Help.planned_until",),
             since=Coalesce("recorded_at", "planned_at"),
+            keeps_due=True,
         ),
         TaskType(
             "hours.approve",
@@ -195,6 +196,7 @@ def register_tasks() -> None:
             pile_url=_make_queue_url_builder("desk"),
             by="arranger",
             since="recorded_at",
+            keeps_due=True,
         ),
         TaskType(
             "hours.application",

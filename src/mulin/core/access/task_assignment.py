@@ -60,6 +60,7 @@ class Assignee:
     is_news: bool = False  # it was assigned to the viewer, who has not acknowledged that yet
     supervised: bool = False  # the assignee works at a lower level than the viewer, who may assign them tasks
     ref: str = field(default="", compare=False)
+    assigned_on: date | None = field(default=None, compare=False)  # the day on which somebody else assigned it
 
     @property
     def is_mine(self) -> bool:
@@ -95,6 +96,7 @@ class _Claim(NamedTuple):
     ref: str
     assigned_by: str
     acknowledged: bool
+    day: date
 
 
 def compute_task_hash(task: Task) -> str:
@@ -128,10 +130,10 @@ def _normalize_login_ref(ref: str) -> str:
 def _load_claims(tasks: Sequence[Task]) -> dict[str, _Claim]:
     """Return the claim on each task that has one, by task hash."""
     claims = TakenTask.objects.filter(mark__in=[compute_task_hash(task) for task in tasks])
-    rows = claims.values_list("mark", "login__uuid", "assigned_by__display_name", "acknowledged")
+    rows = claims.values_list("mark", "login__uuid", "assigned_by__display_name", "acknowledged", "at")
     return {
-        task_hash: _Claim(f"login:{login_uuid}", assigner_name or "", acknowledged)
-        for task_hash, login_uuid, assigner_name, acknowledged in rows
+        task_hash: _Claim(f"login:{login_uuid}", assigner_name or "", acknowledged, to_local_date(at))
+        for task_hash, login_uuid, assigner_name, acknowledged, at in rows
     }
 
 
@@ -288,7 +290,10 @@ def _describe_claimant(
     assigned_by = claim.assigned_by if claim else ""  # "" if she took the task herself
     is_unacknowledged = bool(claim and assigned_by and not claim.acknowledged)
     is_news = chose_viewer and is_unacknowledged and not candidate.absent_ref
-    return replace(assignee, taken=True, is_viewer=chose_viewer, assigned_by=assigned_by, is_news=is_news)
+    assigned_on = claim.day if claim and assigned_by else None
+    return replace(
+        assignee, taken=True, is_viewer=chose_viewer, assigned_by=assigned_by, assigned_on=assigned_on, is_news=is_news
+    )
 
 
 def _describe_default_assignee(assignee: Assignee, ground: _Ground, *, chose_viewer: bool, had_owner: bool) -> Assignee:

@@ -20,7 +20,7 @@ from datetime import UTC, date, datetime, timedelta
 from functools import cache, partial
 from typing import Any, Literal, NamedTuple
 
-from django.db.models import Expression, F, QuerySet, TextField, Value
+from django.db.models import Expression, F, QuerySet, Subquery, TextField, Value
 from django.db.models.functions import Cast
 from django.db.models.query import EmptyQuerySet
 from django.utils.functional import Promise
@@ -32,7 +32,7 @@ from mulin.core.practices.state import FeatureSwitches, get_feature_switches
 from mulin.core.records import kept_sql
 from mulin.core.registry import DeprecatedList, Registry
 
-Column = str | Expression
+Column = str | Expression | Subquery
 _TEXT_COLUMNS = ("text", "key", "by", "place", "whom", "person", "since")
 
 
@@ -64,6 +64,9 @@ class TaskType:
         The date or datetime column that says when the task reached the staff, where that can be later than `day`: the
         record was typed afterwards, or another step came first. The task's time starts on the latest of `day`, `since`
         and the day on which its feature was switched on.
+    keeps_due
+        A law or a promise sets the time that `due` adds. Otherwise that time starts again when an overdue task is
+        assigned to a colleague.
     text
         The column that tells the task from others of its type. It is shown without an entry in the access log, so it
         must hold nothing sensitive.
@@ -141,6 +144,7 @@ class TaskType:
     subject_url: Callable[[str, bool], str] | None = None
     suggestion: bool = False
     since: Column = ""
+    keeps_due: bool = False
 
 
 @dataclass(frozen=True)
@@ -263,19 +267,29 @@ def _list_tasks_of_types(task_types: list[TaskType], viewer: Viewer, now: dateti
             if refined:
                 tasks.append(_start_task_when_visible(refined, switches))
 
-    def get_task_sort_key(task: Task) -> tuple[object, ...]:
-        is_appointment_today = task.at is not None and task.due == today
-        return (
-            not task.kind.urgent,  # False sorts first
-            not is_appointment_today,
-            task.due,
-            task.at or now,
-            task.kind.name,
-            task.ends or now,
-            task.key,
-        )
+    return sorted(tasks, key=lambda task: get_task_sort_key(task, today, now))
 
-    return sorted(tasks, key=get_task_sort_key)
+
+def get_task_sort_key(task: Task, today: date, now: datetime) -> tuple[object, ...]:
+    """Return the key that puts urgent tasks first, then today's appointments, then the others by date."""
+    is_appointment_today = task.at is not None and task.due == today
+    return (
+        not task.kind.urgent,  # False sorts first
+        not is_appointment_today,
+        task.due,
+        task.at or now,
+        task.kind.name,
+        task.ends or now,
+        task.key,
+    )
+
+
+def restart_assigned_task(task: Task, assigned_on: date) -> Task:
+    """Give a task that was assigned when overdue its time again, if only Mulin had set that time."""
+    kind = task.kind
+    if kind.due is None or kind.keeps_due or kind.urgent or assigned_on <= task.due:
+        return task
+    return replace(task, due=max(kind.due(assigned_on), assigned_on), ends=None)
 
 
 class _QueryName(NamedTuple):

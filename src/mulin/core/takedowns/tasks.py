@@ -34,6 +34,7 @@ def register_tasks() -> None:
             place="thread__place_path",
             url=lambda number: reverse("takedown", args=[number]),
             due=lambda day: day + TIME_TO_REVIEW,
+            keeps_due=True,
             icon="eye-off",
         )
     )

@@ -217,6 +217,11 @@ def list_task_items(viewer: Viewer, now: datetime, *, suggested: Collection[str]
     assignees = task_assignment.find_task_assignees(tasks, viewer, today, now)
     items = [TaskItem(task, assignees[task_assignment.compute_task_hash(task)], now, today) for task in tasks]
 
+    for item in items:
+        if item.hand.assigned_on:
+            item.task = records_tasks.restart_assigned_task(item.task, item.hand.assigned_on)
+    items.sort(key=lambda item: records_tasks.get_task_sort_key(item.task, today, now))
+
     parts = [item for item in items if item.task.kind.subject_url]
     shared_subjects = {item.pile_name for item in parts if item.is_mine}
     for item in parts:
