@@ -151,8 +151,10 @@ class ContactRequestPolicy(_CarePolicy):
 def match_emergencies_in_review_scope(viewer: Viewer) -> Q:
     """Return the condition for the looks that a viewer reviews: all as a secretary, the secretary's as a worker."""
     path = "person__place_path"
-    as_colleague = viewer.build_scope_filter(CARE_PERMISSION, path) & Q(match_secretarys_step("opened_by", path))
-    return Q() if viewer.can(TRUST, "") else viewer.build_scope_filter(TRUST, path) | as_colleague
+    as_colleague = viewer.build_scope_filter(CARE_PERMISSION, path, "below") & Q(
+        match_secretarys_step("opened_by", path)
+    )
+    return Q() if viewer.can(TRUST, "") else viewer.build_scope_filter(TRUST, path, "below") | as_colleague
 
 
 class EmergencyPolicy:

@@ -157,7 +157,7 @@ def _select_expiring_assessments(viewer: Viewer, now: datetime) -> QuerySet[Asse
 
 
 def _select_visit_pauses_to_review(viewer: Viewer, now: datetime) -> QuerySet[Assessment]:
-    scope_filter = viewer.build_scope_filter(CARE_PERMISSION, RESIDENT_COLUMNS["place"])
+    scope_filter = viewer.build_scope_filter(CARE_PERMISSION, RESIDENT_COLUMNS["place"], "below")
     return due.select_paused_assessments().filter(
         scope_filter, person__left_on=None, paused_until__lte=to_local_date(now)
     )

@@ -14,7 +14,7 @@ from collections.abc import Container, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from enum import Enum, auto
-from functools import cache
+from functools import cache, lru_cache
 from itertools import islice
 from typing import NamedTuple
 
@@ -101,17 +101,18 @@ class _Claim(NamedTuple):
 
 def compute_task_hash(task: Task) -> str:
     """Return the hash that identifies a task; its key may identify a person, so only the hash is stored."""
-    return _hash_task_key(task.kind, task.key)
+    return _hash_task_key(task.kind.name, task.key)
 
 
-def _hash_task_key(kind: TaskType, key: str) -> str:
-    return hashlib.sha256(f"{kind.name} {key}".encode()).hexdigest()
+@lru_cache(10_000)  # one page asks for each task's hash many times
+def _hash_task_key(type_name: str, key: str) -> str:
+    return hashlib.sha256(f"{type_name} {key}".encode()).hexdigest()
 
 
 def find_claimed_keys(kind: TaskType, keys: Iterable[str]) -> set[str]:
     """Return the keys of those of a type's tasks that somebody has claimed or was assigned."""
     claimed_hashes = set(TakenTask.objects.values_list("mark", flat=True))
-    return {key for key in keys if _hash_task_key(kind, key) in claimed_hashes}
+    return {key for key in keys if _hash_task_key(kind.name, key) in claimed_hashes}
 
 
 def _get_task_thread_number(task: Task) -> str:

@@ -181,7 +181,7 @@ class RecordReviewPolicy:
 
     def visible(self, rows: QuerySet[RecordReview], viewer: Viewer, purpose: str) -> QuerySet[RecordReview]:
         """Filter reviews to those of residents whose records and marks the viewer keeps."""
-        editable = viewer.build_scope_filter("people.edit", "person__place_path")
+        editable = viewer.build_scope_filter("people.edit", "person__place_path", "below")
         return rows.filter(editable, viewer.build_scope_filter(SENSITIVE, "person__place_path"))
 
     def may(self, viewer: Viewer, verb: str, row: RecordReview) -> bool:

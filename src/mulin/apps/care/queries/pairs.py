@@ -39,7 +39,7 @@ RUNNING = (Visit.State.PLANNED, Visit.State.BEGUN)
 
 def select_managed_pairs(viewer: Viewer) -> QuerySet[Pair]:
     """Return the pairs in the places where the viewer is a care worker."""
-    return Pair.objects.filter(viewer.build_scope_filter(CARE_PERMISSION, "person__place_path"))
+    return Pair.objects.filter(viewer.build_scope_filter(CARE_PERMISSION, "person__place_path", "below"))
 
 
 @dataclass(frozen=True)
@@ -110,7 +110,7 @@ def select_unpaired_assessments(viewer: Viewer) -> QuerySet[Assessment]:
     """Return the assessments of residents who need a helper and have none, highest risk first."""
     open_pairs = Pair.objects.filter(person=OuterRef("person"), state__in=OPEN)
     assessments = Assessment.objects.filter(
-        viewer.build_scope_filter(CARE_PERMISSION, "person__place_path"), ended_at=None, person__left_on=None
+        viewer.build_scope_filter(CARE_PERMISSION, "person__place_path", "below"), ended_at=None, person__left_on=None
     )
     return (
         assessments.exclude(Exists(open_pairs)).select_related("person__place").order_by("-risk", "assessed_on", "pk")

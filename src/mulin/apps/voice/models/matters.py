@@ -69,6 +69,9 @@ class Matter(models.Model):
             models.Index(fields=["phase", "outcome", "place_path"], name="matter_settled"),  # counts of what grows
             models.Index(fields=["closed_at"], name="matter_closed"),
             models.Index(fields=["handover"], condition=~models.Q(handover=""), name="matter_handover"),
+            models.Index(
+                fields=["withheld_since"], condition=models.Q(withheld_since__isnull=False), name="matter_withheld"
+            ),
             models.Index(fields=["place_path", "phase", "outcome", "round", "due_at"], name="matter_standing"),
         ]
 

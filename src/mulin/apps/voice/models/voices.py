@@ -159,6 +159,17 @@ class Voice(models.Model):
             models.Index(fields=["place_path", "-recorded_at"]),
             models.Index(fields=["recorded_by", "recorded_at"], name="voice_line"),  # the counter's line of today
             models.Index(fields=["heard_at", "channel", "place_path"], name="voice_month"),  # what a month heard
+            # 待办 asks for these few rows on every visit. SQLite takes only a partial index for "is not null".
+            *(
+                models.Index(fields=[column], condition=models.Q((f"{column}__isnull", False)), name=f"voice_{column}")
+                for column in ("danger_since", "unheard_since", "added_since")
+            ),
+            models.Index(fields=["state"], condition=models.Q(words_review="waiting"), name="voice_words_to_review"),
+            models.Index(
+                fields=["danger_asked_at"],
+                condition=models.Q(danger_question="unanswered"),
+                name="voice_possible_danger",
+            ),
         ]
 
     def __str__(self) -> str:
