@@ -161,3 +161,13 @@ def test_a_reminder_shows_its_words_and_its_person_to_its_writer_alone(street: N
     page = street.open("/desk/", "worker")
     assert "我的提醒：把申请表带给他 吕福生" in page.text
     assert "申请表" not in street.open("/desk/?view=all").text
+
+
+def test_a_meeting_that_is_entered_after_its_day_is_one_task_for_today(street: NewStreet) -> None:
+    form = street.open("/desk/meetings/new/").submit(way="居民听证会", title="车棚改造")
+    form.submit(starts_at="2026-10-30T14:00", room="会议室", entitled=9)
+
+    (task,) = tasks.list_open_tasks(
+        get_viewer(street, "secretary"), now=NOW, only=("meetings.prepare", "meetings.hold")
+    )
+    assert (task.kind.name, task.due, task.at) == ("meetings.hold", date(2026, 12, 28), None)

@@ -204,7 +204,7 @@ def test_an_urgent_row_leads_to_the_helper_and_to_the_result(world: World) -> No
     assert "李志强" in contacts_page.get_element_by_id("contacts").text_content()
 
     assert result_link.text == "登记结果"
-    assert "保存结果" in colleague.get(result_link.get("href")).text
+    assert "联系上本人" in colleague.get(result_link.get("href"), follow=True).text
 
 
 def test_a_caller_reads_no_name_and_no_door_of_a_visit_to_confirm(world: World) -> None:

@@ -141,6 +141,7 @@ def _build_meeting_task_types() -> list[TaskType]:
     organiser_url = _make_task_url_builder("meetings:keep")
     has_unanswered_opinions = Exists(Opinion.objects.filter(meeting=OuterRef("pk"), answer=""))
     has_motions_without_resolution = Exists(_list_motions_without_resolution().filter(meeting=OuterRef("pk")))
+    was_entered_ahead = Q(starts_at__gte=F("thread__opened_at"))
     closings = Entry.objects.filter(thread=OuterRef("thread"), verb="closed").order_by("-seq")
     closing_typed_at = Subquery(closings.values("at")[:1])
     # The thread's due moment is the midnight after the last day.
@@ -162,7 +163,9 @@ def _build_meeting_task_types() -> list[TaskType]:
         TaskType(
             "meetings.prepare",
             _("会前准备"),
-            rows=_build_meeting_organiser_task_query(Meeting, Q(state=State.NOTICED, prepare_by__isnull=False)),
+            rows=_build_meeting_organiser_task_query(
+                Meeting, Q(state=State.NOTICED, prepare_by__isnull=False), was_entered_ahead
+            ),
             day="prepare_by",
             url=organiser_url,
             covers=("meetings.Meeting.prepare_by",),
@@ -175,6 +178,7 @@ def _build_meeting_task_types() -> list[TaskType]:
             day="starts_at",
             url=organiser_url,
             timed=True,
+            since="thread__opened_at",
             covers=("meetings.Meeting.starts_at",),
             **common_options,
         ),

@@ -397,7 +397,7 @@ def _start_task_when_visible(task: Task, switches: FeatureSwitches) -> Task:
         return task
 
     due = kind.due(visible_since) if kind.due else visible_since
-    return replace(task, due=max(task.due, due, visible_since), ends=None)
+    return replace(task, due=max(task.due, due, visible_since), at=None, ends=None)
 
 
 def load_tasks_of_type(kind: TaskType, viewer: Viewer, now: datetime) -> Iterator[Task]:
