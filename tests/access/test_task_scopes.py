@@ -12,7 +12,8 @@ from tests.world import NOON
 
 PLACE = "BG/ZZ/"
 UNIT = "0123456789abcdef0123456789abcdef"
-LOGIN = "login:someone"
+LOGIN_UUID = "fedcba9876543210fedcba9876543210"
+LOGIN = f"login:{LOGIN_UUID}"
 ALL_VERBS = {verb for role in ROLES.values() for verb in role.verbs}
 VIEWER = Viewer(
     ref=LOGIN,
@@ -22,6 +23,7 @@ VIEWER = Viewer(
 NARROWED_BY = {
     "meetings.attend": UNIT,
     "resolutions.announced": UNIT,
+    "steps.handed": LOGIN_UUID,
     "voice.assist": UNIT,
     "voice.diary_follow": LOGIN,
     "voice.diary_watched": LOGIN,

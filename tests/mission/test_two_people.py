@@ -11,13 +11,12 @@ from django.utils import timezone
 from time_machine import TimeMachineFixture
 
 from mulin.apps.timebank.models import Help, Holder
-from mulin.core.access.models import Login
-from mulin.core.access.viewers import build_login_viewer
+from mulin.core.gate import SYSTEM
 from mulin.core.notifications.models import Notification
-from mulin.core.records.tasks import list_open_tasks
+from mulin.core.people.actions import record_departure
+from mulin.core.people.models import Person
 from tests.browsing import Page
 from tests.mission.installation import (
-    ADMIN,
     RESIDENTS,
     SECRETARY,
     THIRTY_PARTY_MEMBERS,
@@ -26,8 +25,8 @@ from tests.mission.installation import (
     build_csv,
     run_jobs,
 )
+from tests.mission.second_people import SUPERVISOR, appoint_supervisor, hand_over, open_only_task
 
-SUPERVISOR = "马凤仙"
 COLUMNS = ("helper", "day", "began", "hours", "recipient")
 
 
@@ -48,21 +47,8 @@ def act_on_all_rows(listing: Page, action: str, **typed: Any) -> Page:
     return listing.open("?" + urlencode([("do", action), *ticks])).submit(**typed)
 
 
-def open_only_task(site: Installation, user: str, type_name: str) -> Page:
-    viewer = build_login_viewer(Login.objects.get(username=user), today=timezone.localdate())
-    (task,) = list_open_tasks(viewer, now=timezone.now(), only=type_name)
-    return site.open(task.url, user)
-
-
 def list_credited_minutes() -> list[int]:
     return list(Help.objects.filter(state="credited").order_by("pk").values_list("minutes", flat=True))
-
-
-def appoint_supervisor(site: Installation) -> None:
-    form = site.open("/desk/setup/staff/", ADMIN)
-    form.press("检查", lines=f"{SUPERVISOR} 居务监督员").press("保存")
-    account = site.open("/desk/logins/", ADMIN).follow(SUPERVISOR)
-    account.follow("关联居民档案").submit(resident=SUPERVISOR)
 
 
 @pytest.mark.main_path("timebank")
@@ -94,6 +80,10 @@ def test_who_typed_a_sheet_cannot_credit_it_but_can_take_it_back(small_site: Ins
 
     act_on_all_rows(listing, "refuse", why="日期录错")
     assert list(Help.objects.values_list("state", flat=True)) == ["refused", "refused"]
+    assert not Notification.objects.filter(text__contains="日期录错").exists()
+
+    assert "已登记 2 条" in open_sheet(small_site).press("保存", **rows).text
+    assert "高立群在该时段已有服务记录" in open_sheet(small_site).send(**rows).text
 
 
 def test_a_file_is_shown_first_and_a_faulty_sheet_saves_nothing(small_site: Installation) -> None:
@@ -135,14 +125,16 @@ def test_what_both_had_a_hand_in_goes_to_the_supervisor(
     assert "目前无人可以办理。请管理员周敏为未经手此事的人授予“居务监督员”角色。" in disputed.text
 
     appoint_supervisor(small_site)
-    assert "可由马凤仙（居务监督员）办理。" in record.open(record.url).text
+    assert "可通过“交给他人办理”交给马凤仙。" in record.open(record.url).text
 
     small_site.move_to(time_machine, "2026-12-02T09:30")
     small_site.move_to(time_machine, "2026-12-03T09:30")
     texts = Notification.objects.filter(person__name=SUPERVISOR).values_list("text", flat=True)
     assert list(texts) == ["有 1 件事需要您以居务监督员的身份办理，请登录工作台查看待办。"]
 
-    open_only_task(small_site, SUPERVISOR, "hours.objection").submit(counts="no", answer="当天没有上门")
+    step = open_only_task(small_site, SUPERVISOR, "steps.handed")
+    assert step.open("?do=people").status == 404
+    step.follow("处理异议").submit(counts="no", answer="当天没有上门")
     assert list_credited_minutes() == []
 
 
@@ -203,7 +195,7 @@ def test_one_form_confirms_several_visits_and_credits_their_hours(small_site: In
             "outcome": "都好",
         }
         cells |= {f"{column}-{index}": value for column, value in line.items()}
-    small_site.open("/desk/care/visits/", WORKER).follow("补记走访").submit(**cells)
+    small_site.open("/desk/care/visits/", WORKER).follow("补记帮扶走访").submit(**cells)
 
     act_on_all_rows(small_site.open("/desk/care/confirm/", SECRETARY), "confirm")
 
@@ -218,16 +210,21 @@ def test_a_regular_volunteers_month_needs_no_audit(small_site: Installation) -> 
     assert list_credited_minutes() == [60] * 8
 
 
-def test_the_supervisor_calls_back_where_one_recorded_and_the_other_answered(small_site: Installation) -> None:
+def test_the_supervisor_calls_back_where_one_recorded_and_the_other_answered(
+    small_site: Installation, time_machine: TimeMachineFixture
+) -> None:
     appoint_supervisor(small_site)
     small_site.open("/desk/say/", WORKER).press("保存", door="1幢101", name="高立群", words="门口的路灯不亮了。")
     report = small_site.open(reverse("voice:pile"), SECRETARY).open_first_row()
     matter = report.follow("受理").press("受理", title="1幢路灯不亮", category="shared", ask="安和物业")
     matter.follow("办结").press("办结", text="灯换好了", without_photo="on", told_by="负责人")
-    assert "可由马凤仙（居务监督员）办理。" in matter.open(matter.url).text
+    assert "可通过“交给他人办理”交给马凤仙。" in matter.open(matter.url).text
 
-    call = open_only_task(small_site, SUPERVISOR, "voice.judgement").follow("登记回访")
-    assert "可由马凤仙（居务监督员）办理。" in small_site.open(call.url, WORKER).text
+    small_site.move_to(time_machine, "2026-12-02T09:30")
+    call = open_only_task(small_site, SUPERVISOR, "steps.handed")
+    assert "13800000000" in call.submit(call.url.replace("judge", "phone")).text.replace(" ", "")
+    hand_over(small_site.open(call.url, WORKER), SUPERVISOR)
+    assert "可通过“交给他人办理”交给马凤仙。" in small_site.open(call.url, WORKER).text
 
     call.press("保存回访", solved="yes", heard="yes", satisfied="5", how="phone")
     assert "反映人确认已解决" in matter.open("/matters/").text
@@ -249,6 +246,30 @@ def test_the_supervisor_counts_where_the_secretary_is_named(
     form = small_site.open(council.url, SECRETARY).follow("登记表决结果")
     vote: dict[str, Any] = {"text": "推选桂明月筹备食堂", "mover": "贺敏", "seconder": "高立群", "yes": 30, "no": 0}
     vote |= {"owner": "安和物业", "due": "2027-06-30", **form.choose(*THIRTY_PARTY_MEMBERS)}
-    assert "可由马凤仙（居务监督员）办理。" in form.send(**vote).text
+    assert "可通过“交给他人办理”交给王芳。" in form.send(**vote).text
 
-    assert "推选桂明月筹备食堂" in small_site.open(form.url, SUPERVISOR).submit(**vote).text
+    hand_over(form.open(council.url), SUPERVISOR)
+    step = open_only_task(small_site, SUPERVISOR, "steps.handed")
+    for url in ("roll/", "room/", "cancel/", talk.url):
+        assert step.open(url).status == 404
+
+    step.follow("登记表决结果").submit(**vote)
+    assert "推选桂明月筹备食堂" in form.open(council.url).text
+
+    hand_over(form.open(council.url), WORKER)
+    assert small_site.open(council.url, WORKER).open("room/").status == 200
+
+
+def test_hours_given_before_a_death_or_move_count(small_site: Installation, time_machine: TimeMachineFixture) -> None:
+    for name, died in (("高立群", True), ("贺敏", False)):
+        record_departure(person=Person.objects.get(name=name), died=died, by=SYSTEM, now=timezone.now())
+    small_site.move_to(time_machine, "2026-12-04T08:00")
+
+    rows = type_rows("段建军,2026-11-28,9:00,1", "贺敏,,,2", "高立群,2026-12-03,,3")
+    refused = open_sheet(small_site).send(**rows)
+    assert "去世" in refused.text
+    assert not Help.objects.exists()
+
+    refused.submit(**{"day-3": ""})
+    report = act_on_all_rows(small_site.open("/desk/hours/", SECRETARY), "approve")
+    assert list_credited_minutes() == [60, 120, 180], report.text

@@ -12,6 +12,8 @@ from datetime import timedelta
 from unittest.mock import patch
 from uuid import uuid4
 
+from django.urls import reverse
+
 from mulin.apps.care.models import Helper
 from mulin.apps.collective.actions import assets, books
 from mulin.apps.collective.models import Asset, Books, Contract
@@ -34,6 +36,8 @@ from mulin.apps.voice.actions import (
 )
 from mulin.apps.voice.models import Dispatch, Matter
 from mulin.core import jobs
+from mulin.core.access.handed_steps import store_handed_step
+from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_unless_terms_overlap
 from mulin.core.groups.queries import get_community_committee
@@ -49,6 +53,7 @@ from mulin.core.people.actions.marks import add_resident_mark
 from mulin.core.people.models import Person
 from mulin.core.people.models.residence import RecordReview
 from mulin.core.records import archive_disposal, money
+from mulin.core.records.models import Appraisal
 from mulin.core.takedowns.actions import request_text_review
 from tests.actions.scenarios import Scene, build_resident_viewer
 from tests.apps.care.test_action_permissions import pair_household_and_helper
@@ -315,3 +320,12 @@ def enter_permit(scene: Scene) -> None:
 
 def doubt_living_alone(scene: Scene) -> None:
     RecordReview.objects.create(person=scene.world.wang, reason=RecordReview.Reason.NOT_ALONE, opened_at=scene.now)
+
+
+def hand_over_disposal_list(scene: Scene) -> None:
+    giver = Login.objects.get(uuid=scene.clerk.ref.removeprefix("login:"))
+    taker = Login.objects.get(uuid=scene.worker.ref.removeprefix("login:"))
+    appraisal = Appraisal.objects.create(
+        kind="voice.words", until=scene.now, asked_by=scene.clerk.ref, days=1, listed="[]", size=0
+    )
+    store_handed_step(reverse("archives-list", args=[appraisal.uuid]), taker, giver, scene.now)

@@ -237,6 +237,7 @@ CASES = {
     "sheets.answer": Case("apps.sheets:who_may_act_on_a_collection", Step(), Step("do=submit")),
     "sheets.join": Case("apps.sheets:who_may_act_on_a_collection", Step("do=close")),
     "takedown.review": Case("", Step("do=reviewed"), then=situations.ask_for_text_review),
+    "steps.handed": Case("", Step("do=refuse"), then=situations.hand_over_disposal_list),
     "upkeep.channel": Case("", then=situations.let_sms_run_out_of_money, ends_by="the next message that goes out"),
     "upkeep.night": Case("", then=situations.fail_the_backup, ends_by="the next run of the job that succeeds"),
     "voice.assign": Case("apps.voice:who_may_open_link_and_merge_matters", Step()),

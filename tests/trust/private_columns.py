@@ -59,6 +59,7 @@ OPEN = {
     "access.SavedView.name": "a label of filters, shown only to the worker who gave it",
     "access.SavedView.query": "choices and days; a search for residents is not kept",
     "access.TakenTask.mark": "a hash",
+    "access.TakenTask.page": "the address of a staff page",
     "access.Look.purpose": "the database lets nobody change a look",
     "care.Assessment.needs": "codes",
     "care.Assessment.tips": "codes",

@@ -232,6 +232,7 @@ def show_archive_disposal_list(request: Request, uuid: UUID) -> HttpResponse:
         url=request.path,
         parent=Link(TITLE, f"{reverse('archives')}?view=lists"),
         template="portal/archives_list.html",
+        may_hand_over=appraisal.agreed is None and is_author,
         facts="portal/archives_listed.html",
         default_post=default_post,
         context=lambda: {

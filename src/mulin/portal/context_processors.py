@@ -189,7 +189,8 @@ def build_layout_context(request: HttpRequest) -> dict[str, Any]:
     street = get_site_contact()
     language = get_language()
     phone = _choose_duty_phone(request, viewer, street)
-    staff_menu: Any = SimpleLazyObject(lambda: build_staff_menu(viewer, request.path))
+    menu_viewer = getattr(request, "menu_viewer", viewer)  # without a permission that is lent for this page only
+    staff_menu: Any = SimpleLazyObject(lambda: build_staff_menu(menu_viewer, request.path))
 
     def render_lazily(template: str, list_links: Callable[[], Iterable[NavLink | MenuSection]]) -> Any:
         return SimpleLazyObject(

@@ -168,6 +168,7 @@ MIDDLEWARE = [
     "django.contrib.auth.middleware.AuthenticationMiddleware",
     "mulin.core.access.viewers.ViewerMiddleware",
     "mulin.apps.voice.views.receipt_session.ReceiptMiddleware",
+    "mulin.portal.handing_over.HandedStepMiddleware",
     "mulin.core.access.export_log.ExportLogMiddleware",
     "django.contrib.messages.middleware.MessageMiddleware",
 ]

@@ -28,6 +28,7 @@ from mulin.apps.collective.actions import books, contracts, rent_payments, resol
 from mulin.apps.collective.models import Asset, Contract, Statement
 from mulin.apps.collective.rules import rent
 from mulin.apps.deliberation import actions as floor
+from mulin.core.access.models import Login
 from mulin.core.dates import add_months
 from mulin.core.groups.actions import dissolve_group
 from mulin.core.meetings import actions as meetings
@@ -38,7 +39,10 @@ from mulin.core.records import checks, money
 from mulin.core.refusals import Refusal
 from tests.apps.collective.village import PAPER, as_system, build_named_file, day, sign_village_contract
 from tests.apps.governance.meeting_setup import Sitting, appoint_member
+from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.core.street_setup import make_viewer
+from tests.mission.second_people import hand_over
 from tests.open_tasks import list_tasks_starting_with
 from tests.world import build_jpeg
 
@@ -397,3 +401,17 @@ def test_no_meeting_is_called_for_a_dissolved_collective(village):
     resolutions.put_expiring_contracts_on_agenda(now=timezone.now())
 
     assert not AgendaItem.objects.exists()
+
+
+def test_the_keeper_hands_her_own_rent_to_a_worker(village, keeper):
+    lease = village.record_earlier_lease("Z02", starts_on=day(ago=5), months=12, counts_from=day(ago=5))
+    worker = signed_in("fang", "worker", village.place)
+    Login.objects.filter(username="gh-colleague").update(display_name=lease.tenant)
+    Login.objects.filter(username="fang").update(display_name="方小雨")
+    url = f"/contracts/{lease.thread.number}/"
+    assert "交给他人办理" in Page(keeper, f"{url}?do=rent").send().text
+
+    hand_over(Page(keeper, url), "方小雨")
+    Page(worker, f"{url}?do=rent").submit()
+
+    assert lease.thread.money.count() == 1

@@ -30,6 +30,7 @@ from mulin.core.people import certificates
 from mulin.core.places import bookings
 from mulin.core.publications import news
 from mulin.core.records import checks, figures
+from mulin.core.records.tasks import list_open_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.culture.activity_setup import Class, add_neighbours, at_day_hour, build_card_viewer, get_or_create_room
 from tests.browsers import signed_in
@@ -321,3 +322,21 @@ def test_a_stall_outside_its_festivals_hours_needs_the_room_and_its_changes_reac
     dates.cancel_activity_occasion(order=1, why="摊主病了", **stall.build_arguments())
 
     assert "摊主病了" in Notification.objects.get(person=world.li).text
+
+
+@pytest.mark.both_databases
+@pytest.mark.parametrize("uses_card", [True, False], ids=["leader's card", "leader's signature"])
+def test_one_worker_cannot_credit_a_shift_in_the_leaders_name(world, uses_card):
+    course = Class(world.gh, by=world.worker, helpers=1, leader=world.wang)
+    sign_ups.sign_up_helpers(order=1, people=[world.li], **course.build_arguments())
+    if uses_card:
+        as_leader = course.build_arguments(days=4, by=build_card_viewer(world.wang))
+        attendance.record_attendance(order=1, came=[world.li], **as_leader)
+        attendance.confirm_helper_shifts(order=1, **course.build_arguments(days=4))
+    else:
+        course.record_attendance([world.li], signed=True)
+
+    with pytest.raises(Refusal, match="其他同事"):
+        claims.approve_help(row=Help.objects.get(), by=world.worker, now=at_day_hour(5))
+    assert not list_open_tasks(world.worker, now=at_day_hour(5), only="hours.approve")
+    assert claims.approve_help(row=Help.objects.get(), by=world.colleague, now=at_day_hour(5)).state == "credited"

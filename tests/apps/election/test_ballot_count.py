@@ -275,7 +275,7 @@ def test_candidates_and_their_households_cannot_run_the_election(hall, world):
             scheduling.post_election_notices(kind="day", on=hall.today, where="墙上", **hall.how | {"by": viewer})
 
     # `hall` acts as the clerk, who would be barred by becoming a candidate. Somebody else has to record that.
-    with pytest.raises(Refusal, match="请由街道办登记"):
+    with pytest.raises(Refusal, match=r"不能登记您本人.*办理"):
         hall.nominate(world.clerk.name)
 
 

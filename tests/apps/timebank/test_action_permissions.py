@@ -262,7 +262,7 @@ def test_who_may_act_on_a_card(scene: Scene) -> None:
         settlements.create_settlement: "hours.keep at street",
         settlements.discard_settlement: "hours.keep at street",
         settlements.sign_settlement: "hours.keep but not drawer or other keeper",
-        settlements.post_settlement_to_ledger: "hours.keep at street but not drawer or keeper or other keeper",
+        settlements.post_settlement_to_ledger: "hours.keep at street but not keeper or other keeper",
     }
 )
 def test_who_may_settle_between_communities(scene: Scene) -> None:

@@ -260,7 +260,7 @@ def test_communities_settle_what_they_gave_each_other(world: World, card: Holder
         settlements.create_settlement(by=world.worker, now=NOW)
 
     settlement = settlements.create_settlement(by=world.clerk, now=NOW)
-    with pytest.raises(Refusal, match="其他同事"):
+    with pytest.raises(Refusal, match="尚未签字"):
         settlements.post_settlement_to_ledger(row=settlement, by=world.clerk, now=NOW)
 
     settlements.sign_settlement(row=settlement, path=world.gh.path, by=world.worker, now=NOW)

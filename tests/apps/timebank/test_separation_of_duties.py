@@ -138,11 +138,11 @@ def test_each_community_signs_its_own_line(world: World) -> None:
     with pytest.raises(Refusal, match="银杏里社区尚未签字"):
         settlements.post_settlement_to_ledger(row=settlement, by=second_clerk, now=NOW)
 
-    # Once both have signed, somebody who neither signed nor drew it posts it.
+    # Once both have signed, somebody who did not sign posts it.
     settlements.sign_settlement(row=settlement, path=world.yx.path, by=world.stranger, now=NOW)
-    for viewer in (signer, drawer):
-        with pytest.raises(Refusal, match="其他同事"):
-            settlements.post_settlement_to_ledger(row=settlement, by=viewer, now=NOW)
-    posted_settlement = settlements.post_settlement_to_ledger(row=settlement, by=second_clerk, now=NOW)
+    with pytest.raises(Refusal, match="其他同事"):
+        settlements.post_settlement_to_ledger(row=settlement, by=signer, now=NOW)
+    assert len(list_tasks_of_kind(drawer, "hours.clearing")) == 1
+    posted_settlement = settlements.post_settlement_to_ledger(row=settlement, by=drawer, now=NOW)
     assert posted_settlement.agreed_at
     assert not list_findings()

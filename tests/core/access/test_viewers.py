@@ -20,12 +20,12 @@ VERBS_OF_ROLES = """
                         worker  secretary  office  callback  deputy  steward  election  accountant  supervisor
     voice.record          x        x         x        .        .       .         .          .           .
     voice.read            x        x         x        .        .       .         .          .           .
-    voice.judge           x        x         x        x        .       .         .          .           x
+    voice.judge           x        x         x        x        .       .         .          .           .
     matter.open           x        x         x        .        .       .         .          .           .
     matter.steer          .        .         x        .        .       .         .          .           .
     survey.run            .        x         x        .        .       .         .          .           .
     brief.write           .        .         x        .        x       .         .          .           .
-    people.read           x        x         x        .        .       x         x          x           x
+    people.read           x        x         x        .        .       x         x          x           .
     people.edit           x        x         x        .        .       .         .          .           .
     people.sensitive      x        x         x        .        .       .         .          .           .
     marks.approve         .        x         x        .        .       .         .          .           .
@@ -33,17 +33,17 @@ VERBS_OF_ROLES = """
     data.export           .        x         x        .        .       .         .          .           .
     places.edit           .        x         x        .        .       x         .          .           .
     map.edit              x        x         x        .        .       .         .          .           .
-    meeting.call          .        x         x        .        .       .         .          .           x
+    meeting.call          .        x         x        .        .       .         .          .           .
     election.run          .        x         x        .        .       .         x          .           .
     election.oversee      .        .         x        .        .       .         .          .           .
     collective.keep       .        x         x        .        .       .         .          x           .
     care.work             x        x         x        .        .       .         .          .           .
-    care.confirm          x        x         x        x        .       .         .          .           x
+    care.confirm          x        x         x        x        .       .         .          .           .
     care.trust            .        x         x        .        .       .         .          .           .
     task.assign           .        x         x        .        .       .         .          .           .
     card.issue            x        x         x        .        .       .         .          .           .
-    hours.keep            x        x         x        .        .       .         .          .           x
-    activity.run          x        x         x        .        .       .         .          .           x
+    hours.keep            x        x         x        .        .       .         .          .           .
+    activity.run          x        x         x        .        .       .         .          .           .
     association.file      .        .         x        .        .       .         .          .           .
     things.lend           x        x         x        .        .       .         .          .           .
     press.write           x        x         x        .        .       .         .          .           .
@@ -53,6 +53,7 @@ VERBS_OF_ROLES = """
     office.see            .        .         x        .        .       .         .          .           .
     rules.set             .        .         x        .        .       x         .          .           .
     system.run            .        .         .        .        .       x         .          .           .
+    step.take             .        .         .        .        .       .         .          .           x
 """
 
 

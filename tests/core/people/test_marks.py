@@ -189,7 +189,7 @@ def test_own_mark_is_hidden_while_the_person_lives_in_another_community(roll, wo
 
 def test_nobody_approves_her_own_proposal(world):
     kind = propose_resident_mark_kind(place=world.gh, by=world.clerk, now=NOON, **EMPTY_NEST)
-    with pytest.raises(Refusal, match="其他社区书记"):
+    with pytest.raises(Refusal, match="不能审核自己"):
         approve_resident_mark_kind(kind=kind, by=world.clerk, now=NOON)
 
 

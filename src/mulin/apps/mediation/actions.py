@@ -18,6 +18,7 @@ from mulin.apps.mediation.notices import build_party_addressees, delete_notices_
 from mulin.apps.mediation.policies import WORKER_PERMISSION
 from mulin.core import gate
 from mulin.core.access.past_places import locate_place_on
+from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings import actions as meetings
@@ -154,8 +155,12 @@ class _CaseTransaction(FoldedTransaction[rules.MediationState]):
         parties.create(order=order, person=person, name=name)
 
         # Checked after adding: the new party may be the worker, a namesake or a member of the worker's household.
-        require(
-            gate.has_permission(self.writer.by, "work", self.case), _("涉及本人或家庭成员的纠纷，请由其他同事办理。")
+        require_second_person(
+            self.writer.by,
+            WORKER_PERMISSION,
+            self.case.place.path,
+            is_barred=lambda viewer: not gate.has_permission(viewer, "work", self.case),
+            why=_("涉及本人或家庭成员的纠纷，请由其他同事办理。"),
         )
 
     def appoint_mediator(self, mediator: str) -> None:

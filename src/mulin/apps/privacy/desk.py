@@ -228,6 +228,7 @@ def show_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
         url=request.path,
         parent=Link(TITLE, reverse("data_protection:desk")),
         template="privacy/sheet.html",
+        may_hand_over=sheet.approved is None and is_involved,
         facts="privacy/sheet_facts.html",
         dated=sheet,
         context=lambda: {

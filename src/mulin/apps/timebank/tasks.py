@@ -84,7 +84,7 @@ def _select_help_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
         arranged |= Q(earlier__contains=ref)
 
     is_helpers_record = Q(Exact(strip_hyphens(F("recorder")), strip_hyphens(F("helper__uuid"))), helper__isnull=False)
-    may_not_approve = Q(state=State.CONFIRMED) & arranged & is_helpers_record
+    may_not_approve = Q(state=State.CONFIRMED) & arranged & (is_helpers_record | ~helps.match_staffs_record())
     may_not_audit = Q(state=State.HELD) & (arranged | Q(confirmer__in=refs) | Q(approver__in=refs))
     return unapproved_sessions.exclude(Q(recorder__in=refs) | _match_own_help(viewer) | may_not_approve | may_not_audit)
 
@@ -116,11 +116,12 @@ def _select_open_settlements(viewer: Viewer, _now: datetime) -> QuerySet[Clearin
 
     refs = _list_viewer_actor_ids(viewer)
     viewer_signatures = Signature.objects.filter(clearing=OuterRef("pk"), signed_by__in=refs)
-    # Whoever drew a settlement up or signed one side of it may neither sign another side nor post it.
+    # Whoever signed one side may neither sign another nor post it. Whoever drew it up waits for the signatures.
     settlements = Clearing.objects.filter(
         Exists(unsigned_lines) | Exists(managed_street), ~Exists(viewer_signatures), agreed_at=None
     )
-    return settlements.exclude(drawn_by__in=refs)
+    missing_signatures = Signature.objects.filter(clearing=OuterRef("pk"), signed_at=None)
+    return settlements.exclude(Exists(missing_signatures), drawn_by__in=refs)
 
 
 def _select_oldest_unreported_help(viewer: Viewer, now: datetime) -> QuerySet[Help]:

@@ -20,6 +20,7 @@ class AccessConfig(AppConfig):
             colleagues,
             entry_text,
             grid_workers,
+            handed_steps,
             models,
             policies,
             profile,
@@ -36,6 +37,7 @@ class AccessConfig(AppConfig):
         policies.register_policies()
         profile.register_profile_section()
         grid_workers.register_tasks()
+        handed_steps.register_tasks()
         retention.register_retention()
 
         appendonly.register_append_only_model(models.Look, gone=models.LookTombstone)

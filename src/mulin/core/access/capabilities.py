@@ -8,6 +8,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 ASSIGN = "task.assign"
+SUPERVISE = "step.take"
 SUPERVISOR = "supervisor"  # the role of a resident who takes the steps from which the staff must stand aside
 PERMISSIONS: dict[str, str | Promise] = {
     "voice.record": _("登记诉求和随手记"),
@@ -41,6 +42,7 @@ PERMISSIONS: dict[str, str | Promise] = {
     "press.publish": _("审核、发布稿件"),
     "access.manage": _("开通和停用账号"),
     "task.assign": _("指派待办、安排代岗"),
+    "step.take": _("代办回避事项"),
     "community.see": _("查看社区概览和月报"),
     "office.see": _("查看街道整体情况"),
     "rules.set": _("设置时限、分工和工作日"),
@@ -81,11 +83,7 @@ ROLES: dict[str, Role] = {
         Role("accountant", _("集体会计"), ("collective.keep", "people.read")),
         Role("election", _("选举委员会"), ("election.run", "people.read")),
         Role("callback", _("回访员"), ("voice.judge", "care.confirm")),
-        Role(
-            SUPERVISOR,
-            _("居务监督员"),
-            ("voice.judge", "care.confirm", "hours.keep", "activity.run", "meeting.call", "people.read"),
-        ),
+        Role(SUPERVISOR, _("居务监督员"), (SUPERVISE,)),
         Role(
             "secretary",
             _("社区书记"),

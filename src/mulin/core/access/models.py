@@ -219,6 +219,7 @@ class TakenTask(models.Model):
     at = models.DateTimeField()
     assigned_by = models.ForeignKey(Login, on_delete=models.SET_NULL, null=True, blank=True, related_name="+")
     acknowledged = models.BooleanField(default=False, db_default=False)  # the assignee has seen the notice
+    page = models.CharField(max_length=200, blank=True, default="", db_default="")  # see `handed_steps`
 
 
 class Absence(models.Model):

@@ -1,4 +1,4 @@
-"""Who takes a step that checks another: a colleague, else the resident supervisor, else the office."""
+"""Who takes a step that checks another: a colleague, the office, or somebody to whom it is handed."""
 
 from __future__ import annotations
 
@@ -14,8 +14,9 @@ from django.utils.translation import gettext as _
 
 from mulin.core.access.absences import load_absences
 from mulin.core.access.capabilities import ROLES, SUPERVISOR, Role
+from mulin.core.access.handed_steps import can_be_handed_over, list_takers
 from mulin.core.access.models import RoleGrant
-from mulin.core.access.viewers import HeldRole, Staff, load_staff
+from mulin.core.access.viewers import HeldRole, Staff, list_role_verbs, load_staff
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
 from mulin.core.refusals import Refusal
@@ -25,7 +26,7 @@ class _Holder(NamedTuple):
     """Somebody who holds a permission, and the role that gives it."""
 
     viewer: Viewer
-    role: Role
+    role: Role | None  # None: she has it only if the step is handed to her
 
 
 def strip_hyphens(column: F) -> Replace:
@@ -54,21 +55,25 @@ def _list_holders(staff: Staff, permission: str, path: str) -> list[_Holder]:
         is_away = absences.find_colleague_at_work(role.ref) != role.ref
         return is_away, -len(role.path), -len(ROLES[role.code].verbs)
 
-    roles = [role for role in staff.roles if permission in ROLES[role.code].verbs]
+    roles = [role for role in staff.roles if permission in list_role_verbs(role.code)]
     if path:
         roles = [role for role in roles if path.startswith(role.path)]
-    return [_Holder(staff.viewers[role.ref], ROLES[role.code]) for role in sorted(roles, key=rank_role)]
+    holders = [_Holder(staff.viewers[role.ref], ROLES[role.code]) for role in sorted(roles, key=rank_role)]
+    takers = [_Holder(taker.with_grant(permission, path), None) for taker in list_takers(staff, permission, path)]
+    return holders + takers
 
 
 def _choose_role_to_grant(permission: str) -> Role:
-    if permission in ROLES[SUPERVISOR].verbs:
+    if can_be_handed_over(permission) and permission != "marks.approve":
         return ROLES[SUPERVISOR]
     return min((role for role in ROLES.values() if permission in role.verbs), key=lambda role: len(role.verbs))
 
 
 def _describe_holder(holder: _Holder | None, staff: Staff, permission: str) -> str:
-    if holder:
+    if holder and holder.role:
         return _("可由%(name)s（%(role)s）办理。") % {"name": holder.viewer.name, "role": holder.role.name}
+    if holder:
+        return _("可通过“交给他人办理”交给%(name)s。") % {"name": holder.viewer.name}
 
     administrators = (staff.viewers[role.ref].name for role in staff.roles if role.code == "steward")
     message = _("目前无人可以办理。请管理员%(name)s为未经手此事的人授予“%(role)s”角色。")

@@ -55,7 +55,8 @@ def build_login_viewer(
     return _build_viewer(login, _build_grants(roles), slips=slips, powers=powers)
 
 
-def _list_role_verbs(role: str) -> tuple[str, ...]:
+def list_role_verbs(role: str) -> tuple[str, ...]:
+    """Return a role's permissions on this installation."""
     if role == "secretary" and is_community_alone():  # one community runs the installation by itself
         return (*ROLES[role].verbs, *SECRETARY_ALONE)
     return ROLES[role].verbs
@@ -73,7 +74,7 @@ def _build_grants(roles: Sequence[tuple[str, str]]) -> tuple[Grant, ...]:
         Grant(verb, path, is_former=get_community_path(path) in merged_into)
         for role, path in dict.fromkeys([*roles, *inherited_roles])
         if role in ROLES
-        for verb in _list_role_verbs(role)
+        for verb in list_role_verbs(role)
     ]
     return tuple(sorted(grants, key=attrgetter("is_former")))
 

@@ -11,6 +11,7 @@ from django.contrib import messages
 from django.db.models import Model
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.core.practices.state import get_feature_switches
@@ -25,6 +26,7 @@ from mulin.core.workbench.action_pages import (
     serve_action,
 )
 from mulin.core.workbench.day_pages import CORRECT, CORRECT_DAY, build_date_correction_action
+from mulin.core.workbench.handing_over import find_step_side
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -37,6 +39,7 @@ class Record(ActionSubject):
     # to correct those dates, and shows earlier corrections.
     dated: Model | None = None
     group_post: str = ""  # the number of a public thread, for the button 发到群里
+    may_hand_over: bool = False  # offers 交给他人办理 on a page of `handed_steps.STEPS`
 
 
 @dataclass(frozen=True)
@@ -109,6 +112,14 @@ def serve_record(
             # of dates (`CORRECT_DAY`), so the menu does not list both.
             has_correction_page = CORRECT in actions
             actions = {**actions, CORRECT_DAY: replace(date_action, in_menu=not has_correction_page)}
+
+    if side := find_step_side(request):
+        actions = side.adjust_actions(actions, may_hand_over=record.may_hand_over)
+        links = [link for link in links if side.may_follow(link.href)]
+        if isinstance(next_step, Link) and not side.may_follow(next_step.href):
+            next_step = ""
+        if record.parent and not side.may_follow(record.parent.href):
+            record = replace(record, parent=Link(_("待办"), reverse("desk")), group_post="")
 
     is_posted = request.method == "POST"
     if not name and not is_posted:

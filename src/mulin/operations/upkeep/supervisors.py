@@ -1,53 +1,84 @@
-"""Telling a resident supervisor that a step waits for her, as she does not sign in every day."""
+"""Passing to a resident supervisor what no staff member may do, and telling her, as she seldom signs in."""
 
 from __future__ import annotations
 
 from datetime import datetime
+from urllib.parse import urlsplit
 
 from django.db import transaction
+from django.urls import reverse
 
+from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
+from mulin.core.access import handed_steps
 from mulin.core.access.capabilities import SUPERVISOR
-from mulin.core.access.models import Login, RoleGrant
-from mulin.core.access.task_assignment import compute_task_hash, find_task_assignees
-from mulin.core.access.viewers import build_login_viewer
+from mulin.core.access.models import Login, RoleGrant, TakenTask
+from mulin.core.access.viewers import build_login_viewer, load_staff
 from mulin.core.dates import ZONE, to_local_date
+from mulin.core.gate import Viewer
 from mulin.core.notifications.private_notices import PersonalNote, format_arrangement_reference, queue_personal_notes
-from mulin.core.people.models import Person
 from mulin.core.records import idempotency, tasks
 
 _FIRST_HOUR = 9
-_TASK_HASH_LENGTH = 24
+_TASK_TYPES = ("hours.objection", "hours.approve", "hours.application", "voice.judgement")
 
 
-def _notify_supervisor(login: Login, person: Person, now: datetime) -> None:
+def _list_task_pages(task: tasks.Task, viewer: Viewer) -> list[str]:
+    if task.kind.name != "voice.judgement":
+        return [urlsplit(task.url).path]
+
+    voices = list_voices_awaiting_evaluation(viewer).filter(
+        links__matter__thread__number=task.key, links__undone_at=None
+    )
+    return [reverse("voice:judge_desk", args=[number]) for number in voices.values_list("thread__number", flat=True)]
+
+
+def _find_stranded_pages(grant: RoleGrant, now: datetime) -> set[str]:
+    """Return the pages of the tasks that the supervisor could take and that are on nobody's list."""
     today = to_local_date(now)
-    viewer = build_login_viewer(login, today=today)
-    open_tasks = tasks.list_open_tasks(viewer, now=now, suggestions=False)
-    assignees = find_task_assignees(open_tasks, viewer, today, now)
-    own_hashes = [
-        task_hash for task_hash in map(compute_task_hash, open_tasks) if assignees[task_hash].ref == viewer.ref
-    ]
+    viewer = build_login_viewer(grant.login, today=today)
+    viewer = viewer.with_grant("hours.keep", grant.place.path).with_grant("voice.judge", grant.place.path)
+    open_tasks = tasks.list_open_tasks(viewer, now=now, only=_TASK_TYPES)
 
-    tokens = [f"supervisor:{login.pk}:{task_hash[:_TASK_HASH_LENGTH]}" for task_hash in own_hashes]
+    pairs = [(colleague, task) for colleague in load_staff(today).viewers.values() for task in open_tasks]
+    listed_keys = {task.key for _colleague, task in tasks.find_listed_tasks(pairs, now=now)}
+    return {page for task in open_tasks if task.key not in listed_keys for page in _list_task_pages(task, viewer)}
+
+
+def _pass_stranded_steps(grants: list[RoleGrant], login: Login, now: datetime) -> None:
+    pages = {page for grant in grants if grant.login == login for page in _find_stranded_pages(grant, now)}
+    TakenTask.objects.filter(login=login, assigned_by=None).exclude(page__in=["", *pages]).delete()
+
+    handed_pages = handed_steps.select_handed_steps(now).filter(login__is_active=True).values_list("page", flat=True)
+    for page in sorted(pages.difference(handed_pages)):
+        handed_steps.store_handed_step(page, login, None, now)
+
+
+def _notify_of_new_steps(login: Login, now: datetime) -> None:
+    if login.owner is None:
+        return
+
+    steps = handed_steps.select_handed_steps(now).filter(login=login)
+    tokens = [f"supervisor:{login.pk}:{step.pk}:{to_local_date(step.at)}" for step in steps]
     new_tokens = [token for token in tokens if idempotency.claim_form_token(token, now=now) is None]
     if new_tokens:
         text = f"有 {len(tokens)} 件事需要您以居务监督员的身份办理，请登录工作台查看待办。"
-        queue_personal_notes([PersonalNote(person, format_arrangement_reference("JD", login.uuid), text)], now=now)
+        queue_personal_notes([PersonalNote(login.owner, format_arrangement_reference("JD", login.uuid), text)], now=now)
 
 
 def notify_supervisors(now: datetime) -> None:
-    """Once each morning, notify every supervisor who has a new task and whose account is linked to her record."""
+    """Once each morning, pass the stranded steps on, and notify each supervisor who has a new one."""
     if now.astimezone(ZONE).hour < _FIRST_HOUR:
         return
 
     today = to_local_date(now)
-    grants = RoleGrant.objects.current(today).filter(role=SUPERVISOR, login__is_active=True)
-    for grant in grants.select_related("login__resident"):
-        person = grant.login.owner
+    current_grants = RoleGrant.objects.current(today).filter(role=SUPERVISOR, login__is_active=True)
+    grants = list(current_grants.select_related("login__resident", "place").order_by("pk"))
+    for grant in grants:
         token = f"supervisor:{grant.login_id}:{today}"
-        if person is None or idempotency.is_form_token_used(token):
+        if idempotency.is_form_token_used(token):
             continue
 
         with transaction.atomic():
             idempotency.claim_form_token(token, now=now)
-            _notify_supervisor(grant.login, person, now)
+            _pass_stranded_steps(grants, grant.login, now)
+            _notify_of_new_steps(grant.login, now)

@@ -465,13 +465,18 @@ def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, no
         locked.save_with_entry(contract, verb, was=old_end.isoformat(), ends_on=on.isoformat(), why=why)
 
 
-def require_actor_not_tenant(contract: Contract, by: Viewer) -> None:
-    """Refuse an actor whose name is that of the contract's tenant or of the board member behind the tenant."""
+def is_tenant(contract: Contract, viewer: Viewer) -> bool:
+    """Return whether the viewer's name is that of the contract's tenant or of the board member behind the tenant."""
     tenant_names = {build_name_key(contract.tenant), build_name_key(contract.insider)} - {""}
+    return build_name_key(viewer.name) in tenant_names
+
+
+def require_actor_not_tenant(contract: Contract, by: Viewer) -> None:
+    """Refuse the contract's tenant, and say who can act instead."""
     require_second_person(
         by,
         "collective.keep",
         contract.place_path,
-        is_barred=lambda viewer: build_name_key(viewer.name) in tenant_names,
+        is_barred=lambda viewer: is_tenant(contract, viewer),
         why=_("您是该合同的承租方，须由其他工作人员登记。"),
     )

@@ -11,6 +11,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.collective import board, board_text, queries
+from mulin.apps.collective.actions.contracts import is_tenant
 from mulin.apps.collective.desk import components
 from mulin.apps.collective.desk.contracts import (
     build_contract_actions,
@@ -161,6 +162,7 @@ def show_contract(request: Request, number: str) -> HttpResponse:
         url=request.path,
         parent=components.build_account_books_tab_link(contract.books, "contracts"),
         template="collective/contract_record.html",
+        may_hand_over=is_tenant(contract, by),
         facts="collective/contract_facts.html",
         dated=contract,
         context=lambda: context | {"history": components.build_books_timeline(contract.thread)},

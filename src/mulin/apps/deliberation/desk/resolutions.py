@@ -279,6 +279,7 @@ def manage_resolution(request: Request, number: str, what: str = "") -> HttpResp
         number=number,
         parent=Link(TITLE, reverse("deliberation:resolutions_desk")),
         template="deliberation/resolution_record.html",
+        may_hand_over="answer" in offered_actions,
         facts="deliberation/resolution_facts.html",
         context=partial(_build_resolution_context, page, next_step),
         default_post=what,

@@ -18,11 +18,12 @@ from mulin.apps.election.actions.election_transaction import (
 from mulin.apps.election.actions.voters import describe_voter_ineligibility
 from mulin.apps.election.life_events import format_replacement_task_key
 from mulin.apps.election.models import Candidate, Pledge
-from mulin.apps.election.policies import STAND_IN_ADVICE, list_household_candidacies
+from mulin.apps.election.policies import RUN_PERMISSION, list_household_candidacies
 from mulin.apps.election.queries.election_file import WRITE_IN_PREFIX, compute_candidate_digest
 from mulin.apps.election.rules import ballot_marks, preparation, rules_text
 from mulin.apps.election.rules.defaults import ElectionRules
 from mulin.core import gate
+from mulin.core.access.second_person import require_second_person
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings.actions.scheduling import clean_long_text, clean_required_line
 from mulin.core.people.life_events import fill_vacancy
@@ -132,8 +133,13 @@ def _enforce_candidate_conflict_rules(locked: ElectionTransaction, candidate: Ca
 
     # The "run" permission is denied to an election's candidates and their households. The actor had it when the
     # transaction began, so it is checked again now that the new candidate is saved.
-    message = _("不能登记您本人或家庭成员为候选人，请由街道办登记。登记后，您须回避本次选举的工作。")
-    require(by.ref == SYSTEM.ref or gate.has_permission(by, "run", election), f"{message} {STAND_IN_ADVICE}")
+    require_second_person(
+        by,
+        RUN_PERMISSION,
+        election.place.path,
+        is_barred=lambda viewer: viewer.ref != SYSTEM.ref and not gate.has_permission(viewer, "run", election),
+        why=_("不能登记您本人或家庭成员为候选人。由他人登记后，您须回避本次选举的工作。"),
+    )
 
 
 def _refuse_indistinct_namesake(locked: ElectionTransaction, person: Person | None, name: str, note: str) -> None:

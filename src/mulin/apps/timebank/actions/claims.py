@@ -24,6 +24,7 @@ from mulin.apps.timebank.actions.corrections import correct_help_people, correct
 from mulin.apps.timebank.actions.helping import confirm_help, lock_help_session, require_no_objection
 from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.models.helps import ENTERED_AFTERWARDS
+from mulin.apps.timebank.queries.helps import match_staffs_record
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants, strip_ref_prefix
 from mulin.apps.timebank.rules.refusal_text import describe_ledger_refusal
 from mulin.core import gate
@@ -223,11 +224,14 @@ def is_barred_from_approving(help_session: Help, viewer: Viewer) -> bool:
     if help_session.state == State.HELD:
         return is_viewer_among_participants(viewer, list_help_participants(help_session) | {help_session.approver})
 
-    barred = {help_session.helper, help_session.served, help_session.recorder}
-    # A worker issues residents' cards, so a helper's own record is no check on the worker who arranged the help.
-    if _is_helpers_own_record(help_session):
-        barred |= {help_session.arranger, *help_session.earlier.split()}
-    return is_viewer_among_participants(viewer, barred)
+    if is_viewer_among_participants(viewer, {help_session.helper, help_session.served, help_session.recorder}):
+        return True
+    if not is_viewer_among_participants(viewer, {help_session.arranger, *help_session.earlier.split()}):
+        return False
+
+    # A worker issues residents' cards, so a record made with one is no check on the worker who arranged the help.
+    staffs_records = Help.objects.filter(match_staffs_record(), pk=help_session.pk)
+    return _is_helpers_own_record(help_session) or not staffs_records.exists()
 
 
 def _require_uninvolved_approver(help_session: Help, by: Viewer) -> None:
@@ -437,12 +441,17 @@ def reject_help(*, row: Help, reason: str, by: Viewer, now: datetime) -> Help:
             row.state in {State.GIVEN, State.CONFIRMED}, _("该记录已审核通过。如有错误，请使用“更正时间”或“更正人员”。")
         )
 
+        # The helper never heard of hours that are taken back by whoever typed them.
+        is_taken_back = row.unbooked and row.state == State.GIVEN and is_viewer_among_participants(by, {row.recorder})
+        is_news = not is_taken_back or bool(row.earlier)
+
         row.state = State.REFUSED
         row.why = reason.strip()[:_LONGEST_REASON]
         row.approver = get_actor_ledger_id(by)
         row.decided_at = now
         row.save(update_fields=["state", "why", "approver", "decided_at"])
-        notices.notify_help_parties(row, notices.REFUSED, now, why=row.why)
+        if is_news:
+            notices.notify_help_parties(row, notices.REFUSED, now, why=row.why)
 
     return row
 

@@ -1,4 +1,4 @@
-"""Settlements of hours between communities: drawn up by one worker, signed by each community, posted by another."""
+"""Settlements of hours between communities: drawn up and posted by the office, and signed by each community."""
 
 from __future__ import annotations
 
@@ -95,7 +95,7 @@ def sign_settlement(*, row: Clearing, path: str, by: Viewer, now: datetime, obje
     return signature
 
 
-def _build_settlement_commands(settlement: Clearing, approver: str, now: datetime) -> list[Command]:
+def _build_settlement_commands(settlement: Clearing, signer: str, approver: str, now: datetime) -> list[Command]:
     """Build a transfer for each community of a settlement, after opening its account if it has none.
 
     A community's account is of the kind `partner`; its balance is what has been settled with the community so far.
@@ -107,7 +107,7 @@ def _build_settlement_commands(settlement: Clearing, approver: str, now: datetim
     accounts_by_owner = dict(Account.objects.filter(kind="partner").values_list("owner", "id"))
     minutes_by_path = community_balances.parse_settlement_lines(settlement)
     timestamp = ledger_store.to_ledger_timestamp(now)
-    build_command = partial(Command, at=timestamp, made_by=settlement.drawn_by, approved_by=approver)
+    build_command = partial(Command, at=timestamp, made_by=signer, approved_by=approver)
 
     for index, (path, minutes) in enumerate(sorted(minutes_by_path.items())):
         owner = f"place:{path}"
@@ -135,8 +135,6 @@ def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Cl
         row = Clearing.objects.select_for_update().get(pk=row.pk)
         if row.agreed_at is not None:
             return row
-        if is_viewer_among_participants(by, {row.drawn_by}):
-            raise Refusal(_("该结算单由您生成，请交由其他同事核对。"))
 
         signatures = list(row.signatures.select_related("place").order_by("place__path"))
         unsigned_places = _("、").join(signature.place.title for signature in signatures if signature.signed_at is None)
@@ -146,7 +144,9 @@ def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Cl
             _("您已代表社区签字，请交由其他同事结清。"),
         )
 
-        commands = _build_settlement_commands(row, get_actor_ledger_id(by), now)
+        # The communities have checked the figures, so the ledger's two people are a signer and whoever posts.
+        signer = signatures[0].signed_by if signatures else row.drawn_by
+        commands = _build_settlement_commands(row, signer, get_actor_ledger_id(by), now)
         post_ledger_commands(commands, now=now)
         row.agreed_by = get_actor_ledger_id(by)
         row.agreed_at = now

@@ -205,6 +205,7 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
         url=request.path,
         parent=Link(_("申请审核"), list_url),
         template="timebank/application.html",
+        may_hand_over=application.state == State.ASKED and is_involved,
         facts="timebank/application_facts.html",
         dated=application,
         default_post="decline" if "why" in request.POST else "agree",

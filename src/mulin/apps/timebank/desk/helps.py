@@ -406,6 +406,7 @@ def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
         url=request.path,
         parent=build_timebank_link(),
         template="timebank/help.html",
+        may_hand_over=_is_barred_from_next_step(help_session, viewer),
         facts="timebank/help_facts.html",
         dated=help_session,
         context=partial(_build_help_record_page_context, help_session, viewer),

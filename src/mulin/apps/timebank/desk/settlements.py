@@ -214,7 +214,7 @@ def _build_settlement_actions(
 
     if settlements.may_manage_whole_time_bank(viewer):
         is_signed_by_all = all(signature.signed_at for signature in signatures)
-        participants = {settlement.drawn_by, *(signature.signed_by for signature in signatures)}
+        participants = {signature.signed_by for signature in signatures}
         actions["agree"] = Action(
             _("结清"),
             lambda _form: settlements.post_settlement_to_ledger(**action_kwargs),

@@ -46,7 +46,8 @@ def _clean_recused_staff(voice: Voice, refs: Iterable[str], now: datetime) -> st
     recused = set(refs)
     handlers = queries.list_staff_with_permission(voice, queries.HANDLE_PERMISSION, to_local_date(now))
     # At least one member of the office must remain to handle the petition.
-    require(not handlers or handlers.keys() - recused, _("街道办人员不能全部回避，否则无人办理。请转上一级信访部门。"))
+    message = _("办理人员（%(names)s）不能全部回避，否则无人办理。请转上一级信访部门。")
+    require(not handlers or handlers.keys() - recused, message % {"names": _("、").join(handlers.values())})
     return " ".join(sorted(recused))
 
 

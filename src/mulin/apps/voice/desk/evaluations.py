@@ -38,6 +38,7 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import Action, ActionSubject, serve_action
 from mulin.core.workbench.action_pages import get_requested_action
 from mulin.core.workbench.day_pages import CORRECT_DAY, build_date_correction_action
+from mulin.core.workbench.handing_over import HAND_OVER, find_step_side
 
 BACK_TO_NEXT = "next"  # as `back`: the worker rings one speaker after the other
 
@@ -79,6 +80,15 @@ def _serve_call_day_correction(request: Request, voice: Voice) -> HttpResponse:
     return serve_action(request, subject, action, CORRECT_DAY)
 
 
+def _serve_hand_over(request: Request, number: str) -> HttpResponse:
+    side = find_step_side(request)
+    if side is None:
+        raise Http404
+
+    action = side.adjust_actions({}, may_hand_over=True)[HAND_OVER]
+    return serve_action(request, ActionSubject(title=_("回访"), url=request.path, number=number), action, HAND_OVER)
+
+
 @declare_page_access(verb="voice.judge", post=True)
 def record_follow_up_call(request: Request, number: str) -> HttpResponse:
     """Record a speaker's evaluation or a failed call.
@@ -93,6 +103,8 @@ def record_follow_up_call(request: Request, number: str) -> HttpResponse:
     gate.require_permission(viewer, "voice.judge", voice)
     if get_requested_action(request) == CORRECT_DAY:
         return _serve_call_day_correction(request, voice)
+    if get_requested_action(request) == HAND_OVER:
+        return _serve_hand_over(request, number)
 
     now = timezone.now()
     # The page has two forms: one for a call that gave no evaluation ("rung"), and one for the evaluation.
@@ -174,6 +186,7 @@ def _build_follow_up_context(
     return {
         "own": speaker_page,  # the voice and its matter, as on the speaker's own page
         "has_departed": find_departed_speaker(voice) is not None,
+        "list_url": reverse("desk" if hasattr(request, "menu_viewer") else "voice:calls"),  # a handed call has no list
         "barred": has_conflict_of_interest,
         "caller": partial(describe_caller, matter, [voice]) if matter else "",
         "asks": asks_for_evaluation,

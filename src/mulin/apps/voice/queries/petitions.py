@@ -15,6 +15,7 @@ from mulin.apps.voice.rules.tickets import TICKET_REPLY_SAVED
 from mulin.core import gate
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import RoleGrant
+from mulin.core.access.viewers import list_role_verbs
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.places.queries import list_path_prefixes
@@ -35,7 +36,7 @@ def get_petition_time_limits(day: date) -> rules.PetitionLimits:
 
 def list_staff_with_permission(voice: Voice, verb: str, today: date) -> dict[str, str]:
     """Return the names, by reference, of the staff who hold a permission at a voice's place."""
-    roles = [code for code, role in ROLES.items() if verb in role.verbs]
+    roles = [code for code in ROLES if verb in list_role_verbs(code)]
     grants = RoleGrant.objects.current(today).filter(
         role__in=roles, login__is_active=True, place__path__in=list_path_prefixes(voice.place_path)
     )

@@ -141,7 +141,7 @@ def approve_resident_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> 
     require_permission_at(by, APPROVE, kind.place_path)
     with transaction.atomic():
         current = _lock_resident_mark_kind(kind)
-        require(current.proposed_by != by.ref, _("不能审核自己提交的标签，请由其他社区书记或街道办审核。"))
+        require(current.proposed_by != by.ref, _("不能审核自己提交的标签。"))
         if not current.approved_by:
             current.approved_at = current.approved_at or now
             current.approved_by = by.ref

@@ -74,7 +74,7 @@ class NewTagForm(forms.Form):
         label=gettext_lazy("其他用途"),
         max_length=200,
         required=False,
-        help_text=gettext_lazy("须同时填写法律依据，经其他社区书记或街道办审核后方可使用"),
+        help_text=gettext_lazy("须同时填写法律依据，经他人审核后方可使用"),
     )
     ground = forms.CharField(
         label=gettext_lazy("法律依据"), max_length=200, required=False, help_text=gettext_lazy("法律或文件名称及条款")
@@ -285,6 +285,7 @@ def show_resident_mark_kind(request: Request, uuid: UUID) -> HttpResponse:
         url=request.path,
         parent=Link(_("标签设置"), reverse("people:mark_kinds")),
         template="people/mark_kind.html",
+        may_hand_over=kind.proposed_by == viewer.ref and not (kind.approved_at or kind.retired_at),
         facts="people/mark_kind_facts.html",
         context=build_context,
     )

@@ -36,12 +36,19 @@
 
   body.addEventListener("keydown", (event) => {
     const belongsToInputMethod = event.isComposing || event.keyCode === 229;
-    if (event.key !== "Enter" || belongsToInputMethod) return;
+    const steps = { Enter: event.shiftKey ? -1 : 1 };
+    // In a cell with choices, the arrows move through those.
+    if (!event.target.list) Object.assign(steps, { ArrowUp: -1, ArrowDown: 1 });
+    if (!steps[event.key] || belongsToInputMethod) return;
 
     event.preventDefault();
     const [row, column] = locateInput(event.target);
-    const nextRow = event.shiftKey ? row - 1 : row + 1;
-    if (nextRow >= 0 && nextRow < mostRows) reachInput(nextRow, column).focus();
+    const nextRow = row + steps[event.key];
+    if (nextRow < 0 || nextRow >= mostRows) return;
+
+    const input = reachInput(nextRow, column);
+    input.focus();
+    input.select();
   });
 
   body.addEventListener("paste", (event) => {

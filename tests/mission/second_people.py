@@ -1,0 +1,34 @@
+"""Steps shared by the stories about who checks whom."""
+
+from __future__ import annotations
+
+from django.utils import timezone
+
+from mulin.core.access.models import Login
+from mulin.core.access.viewers import build_login_viewer
+from mulin.core.records.tasks import list_open_tasks
+from tests.browsing import Page
+from tests.mission.installation import (
+    ADMIN,
+    Installation,
+)
+
+SUPERVISOR = "马凤仙"
+
+
+def open_only_task(site: Installation, user: str, type_name: str) -> Page:
+    viewer = build_login_viewer(Login.objects.get(username=user), today=timezone.localdate())
+    (task,) = list_open_tasks(viewer, now=timezone.now(), only=type_name)
+    return site.open(task.url, user)
+
+
+def appoint_supervisor(site: Installation) -> None:
+    form = site.open("/desk/setup/staff/", ADMIN)
+    form.press("检查", lines=f"{SUPERVISOR} 居务监督员").press("保存")
+    account = site.open("/desk/logins/", ADMIN).follow(SUPERVISOR)
+    account.follow("关联居民档案").submit(resident=SUPERVISOR)
+
+
+def hand_over(record: Page, taker: str) -> Page:
+    form = record.open("?do=hand_over")
+    return form.submit(**form.choose(taker))
