@@ -39,6 +39,9 @@ def test_a_supervisor_browses_nothing(small_site: Installation) -> None:
         assert small_site.open(f"/desk/{name}/", SECRETARY).status == 200
         assert small_site.open(f"/desk/{name}/", SUPERVISOR).status == 404
 
+    assert "高立群" in small_site.open("/search/?q=高立", SECRETARY).text
+    assert "高立群" not in small_site.open("/search/?q=高立", SUPERVISOR).text
+
 
 @pytest.mark.both_databases
 def test_the_worker_approves_one_privacy_form_and_no_other(lone_site: Installation) -> None:
@@ -86,7 +89,7 @@ def test_a_step_ends_when_taken_back_given_back_lapsed_or_its_giver_left(
 def test_the_secretary_decides_on_the_administrators_list_of_archives(lone_site: Installation) -> None:
     author = f"login:{Login.objects.get(username=ADMIN).uuid}"
     appraisal = Appraisal.objects.create(
-        kind="voice.words", until=timezone.now(), asked_by=author, days=1, listed="[]", size=0
+        kind="voice.words", until=timezone.now(), asked_by=author, days=1, listed="{}", size=0
     )
     hand_over(lone_site.open(reverse("archives-list", args=[appraisal.uuid]), ADMIN), SECRETARY)
 

@@ -326,6 +326,6 @@ def hand_over_disposal_list(scene: Scene) -> None:
     giver = Login.objects.get(uuid=scene.clerk.ref.removeprefix("login:"))
     taker = Login.objects.get(uuid=scene.worker.ref.removeprefix("login:"))
     appraisal = Appraisal.objects.create(
-        kind="voice.words", until=scene.now, asked_by=scene.clerk.ref, days=1, listed="[]", size=0
+        kind="voice.words", until=scene.now, asked_by=scene.clerk.ref, days=1, listed="{}", size=0
     )
     store_handed_step(reverse("archives-list", args=[appraisal.uuid]), taker, giver, scene.now)

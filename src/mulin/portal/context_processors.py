@@ -222,6 +222,7 @@ def build_layout_context(request: HttpRequest) -> dict[str, Any]:
         "hotline": HOTLINE,
         "filings": list_website_licence_numbers(),
         "viewer": viewer,
+        "is_handed_step": menu_viewer is not viewer,
         "session_ends": find_session_end,
         "idle_seconds": get_idle_seconds,
         "here": request.get_full_path(),

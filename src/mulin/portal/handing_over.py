@@ -143,6 +143,8 @@ class _Taker:
         return {name: action for name, action in actions.items() if name in self.step.actions} | {_HAND_BACK: hand_back}
 
     def may_follow(self, url: str) -> bool:
+        if not url.startswith("/"):  # within the page
+            return True
         if _find_record_page(url) != self.handed.page:
             return may_open_url(url, self.viewer)
         return self.covers(url, parse_qs(urlsplit(url).query).get(PARAMETER, [""])[0])

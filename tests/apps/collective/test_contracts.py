@@ -404,10 +404,12 @@ def test_no_meeting_is_called_for_a_dissolved_collective(village):
 
 
 def test_the_keeper_hands_her_own_rent_to_a_worker(village, keeper):
-    lease = village.record_earlier_lease("Z02", starts_on=day(ago=5), months=12, counts_from=day(ago=5))
-    worker = signed_in("fang", "worker", village.place)
+    lease = village.record_earlier_lease(
+        "Z02", starts_on=add_months(day(ago=5), -12), months=12, counts_from=day(ago=60)
+    )
+    worker = signed_in("gh-worker", "worker", village.place)
     Login.objects.filter(username="gh-colleague").update(display_name=lease.tenant)
-    Login.objects.filter(username="fang").update(display_name="方小雨")
+    Login.objects.filter(username="gh-worker").update(display_name="方小雨")
     url = f"/contracts/{lease.thread.number}/"
     assert "交给他人办理" in Page(keeper, f"{url}?do=rent").send().text
 

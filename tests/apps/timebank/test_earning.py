@@ -499,5 +499,5 @@ def test_batch_approval_reports_how_many_went_to_review(world: World, monkeypatc
 
     audit = {"do": "right", "row": batch}
     assert colleague.post("/desk/hours/?state=held", audit).status_code == 422
-    signed_in("callback", "supervisor", world.gh).post("/desk/hours/?state=held", audit)
+    signed_in("callback", "worker", world.gh).post("/desk/hours/?state=held", audit)
     assert Help.objects.filter(state="credited").count() == 3

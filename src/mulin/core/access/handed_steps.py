@@ -47,7 +47,7 @@ STEPS = {
         "meeting.call",
         ("vote", "ratings"),
         views=("deliberation:count", "governance:rate"),
-        roll_views=("deliberation:room", "deliberation:room_who", "deliberation:room_act"),
+        roll_views=("deliberation:room", "deliberation:room_who", "deliberation:room_act", "deliberation:wrong_seat"),
         has_several_forms=True,
     ),
     "deliberation:resolution_desk": Step(_("答复异议"), "meeting.call", ("answer",), has_several_forms=True),

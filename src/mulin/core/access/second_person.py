@@ -63,13 +63,13 @@ def _list_holders(staff: Staff, permission: str, path: str) -> list[_Holder]:
     return holders + takers
 
 
-def _choose_role_to_grant(permission: str) -> Role:
-    if can_be_handed_over(permission) and permission != "marks.approve":
+def _choose_role_to_grant(permission: str, *, hands_over: bool) -> Role:
+    if hands_over and can_be_handed_over(permission) and permission != "marks.approve":
         return ROLES[SUPERVISOR]
     return min((role for role in ROLES.values() if permission in role.verbs), key=lambda role: len(role.verbs))
 
 
-def _describe_holder(holder: _Holder | None, staff: Staff, permission: str) -> str:
+def _describe_holder(holder: _Holder | None, staff: Staff, permission: str, *, hands_over: bool = True) -> str:
     if holder and holder.role:
         return _("可由%(name)s（%(role)s）办理。") % {"name": holder.viewer.name, "role": holder.role.name}
     if holder:
@@ -77,14 +77,21 @@ def _describe_holder(holder: _Holder | None, staff: Staff, permission: str) -> s
 
     administrators = (staff.viewers[role.ref].name for role in staff.roles if role.code == "steward")
     message = _("目前无人可以办理。请管理员%(name)s为未经手此事的人授予“%(role)s”角色。")
-    return message % {"name": next(administrators, ""), "role": _choose_role_to_grant(permission).name}
+    role = _choose_role_to_grant(permission, hands_over=hands_over)
+    return message % {"name": next(administrators, ""), "role": role.name}
 
 
-def describe_second_person(permission: str, path: str, is_barred: Callable[[Viewer], object]) -> str:
-    """Return a sentence that names who can take a step, or says how to appoint somebody."""
+def describe_second_person(
+    permission: str, path: str, is_barred: Callable[[Viewer], object], *, hands_over: bool = True
+) -> str:
+    """Return a sentence that names who can take a step, or says how to appoint somebody.
+
+    `hands_over` is false for a step that cannot be handed over, though others of its permission can.
+    """
     staff = load_staff(timezone.localdate())
-    free_holders = (holder for holder in _list_holders(staff, permission, path) if not is_barred(holder.viewer))
-    return _describe_holder(next(free_holders, None), staff, permission)
+    holders = [holder for holder in _list_holders(staff, permission, path) if holder.role or hands_over]
+    free_holders = (holder for holder in holders if not is_barred(holder.viewer))
+    return _describe_holder(next(free_holders, None), staff, permission, hands_over=hands_over)
 
 
 def describe_task_taker(type_name: str, key: str | UUID, path: str = "") -> str:
@@ -104,8 +111,8 @@ def describe_task_taker(type_name: str, key: str | UUID, path: str = "") -> str:
 
 
 def require_second_person(
-    by: Viewer, permission: str, path: str, *, is_barred: Callable[[Viewer], object], why: str
+    by: Viewer, permission: str, path: str, *, is_barred: Callable[[Viewer], object], why: str, hands_over: bool = True
 ) -> None:
     """Refuse an actor who must stand aside, and say who can act instead."""
     if is_barred(by):
-        raise Refusal(f"{why} {describe_second_person(permission, path, is_barred)}")
+        raise Refusal(f"{why} {describe_second_person(permission, path, is_barred, hands_over=hands_over)}")

@@ -74,6 +74,7 @@ def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: date
         holder.place_path,
         is_barred=lambda viewer: is_viewer_among_participants(viewer, [responsible_id, *people]),
         why=_("该记录由您登记，请交由其他同事更正。"),
+        hands_over=False,
     )
 
     # The ledger accepts a reversal only with two different people on it. These are the person responsible for the
