@@ -9,10 +9,15 @@ from typing import Any
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.utils import timezone
 from time_machine import TimeMachineFixture
 
+from mulin.apps.election.actions.branch_assembly import log_members_assembly
+from mulin.apps.election.actions.election_transaction import election_transaction
 from mulin.apps.election.models import Election
+from mulin.core.gate import SYSTEM
 from mulin.core.records.models import Entry
+from mulin.core.worklog.models import Writeup
 from tests.browsing import Page
 from tests.mission.installation import ADMIN, PASSER_BY, SECRETARY, WORKER, Browser, Installation
 from tests.world import build_jpeg
@@ -111,6 +116,14 @@ def test_the_secretary_is_recommended_and_elected_in_fourteen_forms(
     assert "桂明月 书记 2026年12月20日 — 2031年12月19日" in branch.text
     assembly = branch.follow("1 / 1").open_first_row()
     assert "有选举权的党员29人，发出选票26张，收回26张" in assembly.text
+
+    # The assembly is logged once, whether the worker or the election comes second.
+    form = site.open("/desk/worklog/new/", SECRETARY)
+    typed = {"title": "选支委", "day": "2026-12-20", "group": "桂花社区党支部", **form.choose("党员大会")}
+    assert "已有相似记录" in form.send(category="party_meeting", **typed).text
+    with election_transaction(Election.objects.get().thread.number, by=SYSTEM, now=timezone.now()) as locked:
+        log_members_assembly(locked, locked.state.votes[-1])
+    assert Writeup.objects.count() == 1
 
 
 def test_the_opening_form_keeps_the_checks_of_its_steps(small_site: Installation) -> None:

@@ -53,6 +53,7 @@ def test_a_festival_is_held_and_says_what_came_of_it(site: Installation, time_ma
     festival = hold_activity(site, time_machine, "睦邻节", "桂花睦邻节")
     record = festival.follow("填写活动总结").submit(outcome="两幢楼的邻居认识了。", agreed="明年再办。")
     assert "两幢楼的邻居认识了。 议定事项 明年再办。" in record.text
+    assert festival.open("?do=report").url == f"{record.url}?do=edit"
     festival = festival.open(festival.url)
 
     assert "到场人次 41" in festival.text

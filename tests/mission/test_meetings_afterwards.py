@@ -5,9 +5,11 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
+from django.urls import reverse
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
+from mulin.apps.press.models import Article
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
 from mulin.core.meetings.actions import answer_invitation, invite_to_meeting
@@ -132,6 +134,26 @@ def test_a_council_that_was_never_called_is_one_form(small_site: Installation) -
     assert paper.startswith("桂花社区居民议事会记录")
     assert f"{FIRST}（反对）：太贵。\n答复（部分采纳）：先装一排。" in paper
     assert f"通过需 4 票赞成，通过。{THIRD}回避。" in paper
+
+    record.follow("写成报道").submit()
+    draft = Article.objects.get().words
+    assert all(text in draft for text in ("有人（反对）：太贵。", "答复（部分采纳）：先装一排。", "赞成 4 票"))
+    assert not any(name in draft for name in MEMBERS)
+
+
+def test_the_first_number_leads_to_a_record_that_was_restored_and_retyped(small_site: Installation) -> None:
+    record = small_site.open("/desk/worklog/new/", WORKER).submit(category="talk", title="车棚", day="2026-11-30")
+    first_number = Meeting.objects.get().thread.number
+    colleagues_form = small_site.open(record.url, SECRETARY).follow("编辑")
+
+    restored = record.follow("删除").submit().follow("恢复已删除的记录").submit()
+    assert "多装插座" in colleagues_form.send(agreed="多装插座").text
+    activity = restored.follow("编辑").submit(category="activity")
+
+    assert record.open(record.url).url == activity.url
+    search_url = reverse("search", query={"q": first_number})
+    assert record.open(search_url).url == activity.url
+    assert "车棚" not in small_site.open(search_url, PASSER_BY).text
 
 
 def test_an_invitee_loses_her_remark_with_the_date_and_is_ticked_as_present(small_site: Installation) -> None:

@@ -158,7 +158,7 @@ def _list_speeches(meeting: Meeting) -> list[str]:
     timed_lines = [(at, opinion.describe()) for at, opinion in _list_opinions(meeting)]
     for rows, suffix in rows_and_suffixes:
         for at, name, text in rows:
-            if text:
+            if at and text:
                 speaker = name or "有人"
                 timed_lines.append((at, f"{speaker}：{text}{suffix}"))
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from functools import partial
 from typing import Any, cast
 
@@ -21,6 +22,7 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 from mulin.core.worklog import queries, sources
+from mulin.core.worklog.proceedings import Proceedings
 from mulin.core.worklog.sources import Event
 
 
@@ -45,6 +47,19 @@ class EventReportForm(TokenForm):
             del self.fields["photos"]
 
 
+def _list_proceedings_paragraphs(proceedings: Proceedings, attendee_names: list[str]) -> list[str]:
+    """Return the answered opinions, the votes and the ratings of a write-up, without names."""
+    opinions = [replace(opinion, speaker="") for opinion in proceedings.opinions if opinion.answer]
+    texts = [
+        *(opinion.describe() for opinion in opinions),
+        *(replace(vote, recused="").describe() for vote in proceedings.votes),
+        *(totals.describe() for totals in proceedings.ratings),
+    ]
+    names = [*attendee_names, *(opinion.speaker for opinion in proceedings.opinions if opinion.speaker)]
+    unnamed_text = remove_personal_details("\n".join(texts), names=names)
+    return [line for line in unnamed_text.splitlines() if line]
+
+
 def _list_draft_paragraphs(event: Event) -> list[str]:
     """Return the draft's text. A point that became a report, or that has personal details, stays private."""
     names = [attendee.name for attendee in queries.load_event_details(event).attendees]
@@ -53,7 +68,8 @@ def _list_draft_paragraphs(event: Event) -> list[str]:
         points += event.writeup.agreed.splitlines()
 
     unnamed_points = [point for point in points if point and not find_personal_details(point, names=names)]
-    return [remove_personal_details(queries.compose_group_post(event)), *unnamed_points]
+    opening = remove_personal_details(queries.compose_group_post(event))
+    return [opening, *unnamed_points, *_list_proceedings_paragraphs(event.proceedings, names)]
 
 
 def _create_draft(request: Request, event: Event, form: EventReportForm) -> str:

@@ -162,7 +162,7 @@ def _withdraw_event(event: Event, writer: RegisterWriter) -> None:
     _announce_service_hours(event.thread, event.order, facts_without_attendees, writer)
 
 
-def _move_writeup(writeup: Writeup, thread: Thread, order: int) -> list[str]:
+def _move_writeup(writeup: Writeup, thread: Thread, order: int, writer: RegisterWriter) -> list[str]:
     """Give a withdrawn event's write-up and files to the event that replaces it; return the files' hashes."""
     moved_files = list(deleted.list_writeup_files(writeup))
     for file in moved_files:
@@ -171,6 +171,7 @@ def _move_writeup(writeup: Writeup, thread: Thread, order: int) -> list[str]:
         file.role = format_file_role(kind, order)
         file.save(update_fields=["thread", "role"])
 
+    writer.update_thread(writeup.thread, continues_in=thread.number)
     writeup.thread = thread
     writeup.order = order
     writeup.save(update_fields=["thread", "order"])
@@ -186,7 +187,7 @@ def _save_event(event: Event | None, facts: EventFacts, writer: RegisterWriter) 
     if event:
         _withdraw_event(event, writer)
     thread, order = get_source_for_category(facts.category).save(None, facts, writer.by, writer.now)
-    moved_files = _move_writeup(event.writeup, thread, order) if event and event.writeup else []
+    moved_files = _move_writeup(event.writeup, thread, order, writer) if event and event.writeup else []
     return thread, order, moved_files
 
 
@@ -288,7 +289,7 @@ def restore_deleted_event(*, number: str, by: Viewer, now: datetime) -> str:
         facts = replace(facts, meeting_kind=_get_procedure(parse_proceedings(writeup.proceedings), facts).kind)
         thread, order = get_source_for_category(facts.category).save(None, facts, by, now)
 
-        moved_files = _move_writeup(writeup, thread, order)
+        moved_files = _move_writeup(writeup, thread, order, writer)
         writeup.deleted_facts = ""
         writeup.deleted_at = None
         _save_writeup(writeup, "", writer, moved_files)

@@ -161,7 +161,10 @@ class ProceedingsFields:
         return fields
 
     def _add_opinions(self) -> Section:
-        hint = _("意见和答复保存后公开，不显示发言人。") if self.publishes_opinions else ""
+        hint = _("仅记入台账。保存后可用“写成报道”向居民公开已答复的意见，不显示发言人。")
+        if self.publishes_opinions:
+            hint = _("意见和答复保存后公开，不显示发言人。")
+
         # A stored row is named by its uuid, so that an answer stays with its opinion if a colleague removes another.
         rows = [
             self._add_row("opinion", opinion.uuid, self._build_opinion_fields(), asdict(opinion))

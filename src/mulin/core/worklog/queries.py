@@ -81,6 +81,16 @@ def get_event_or_404(key: str, viewer: Viewer) -> Event:
     return events[0]
 
 
+def find_unannounced_event(number: str, viewer: Viewer) -> Event | None:
+    """Return the event that was entered afterwards under a number, also if it has got a new one since."""
+    thread = Thread.objects.filter(number=number, public=False).first()
+    if thread is None:
+        return None
+    if thread.continues_in:
+        return find_unannounced_event(thread.continues_in, viewer)
+    return next(iter(list_events(EventQuery(viewer=viewer, numbers=[number]))), None)
+
+
 def load_event_details(event: Event) -> EventDetails:
     """Return an event's attendees and what else its own app has recorded, with the write-up's proceedings."""
     details = get_event_source(event).load_details(event)
@@ -182,7 +192,10 @@ def list_absentees(event: Event, details: EventDetails, members: Sequence[Member
 
 
 def _is_likely_same_event(event: Event, facts: EventFacts) -> bool:
-    """Return whether an event has the same title, or on the same day a similar title or the same time and category."""
+    """Return whether an event has the same title, or on the same day a similar title or the same time and category.
+
+    A branch's assembly of that day is asked about under any title, as its election writes one up by itself.
+    """
     event_title = build_name_key(event.title)
     new_title = build_name_key(facts.title)
     if event_title == new_title:
@@ -193,7 +206,11 @@ def _is_likely_same_event(event: Event, facts: EventFacts) -> bool:
     has_known_time = event.clock is not None
     is_same_slot = has_known_time and event.starts_at == facts.starts_at and event.category == facts.category
     contains_other = event_title in new_title or new_title in event_title
-    if is_same_slot or contains_other:
+    are_both_party_meetings = event.category == facts.category == Category.PARTY_MEETING
+    may_be_that_assembly = (
+        are_both_party_meetings and event.group == facts.group and PartyForm.ASSEMBLY in event.counts_as
+    )
+    if is_same_slot or contains_other or may_be_that_assembly:
         return True
     return SequenceMatcher(None, event_title, new_title).ratio() >= SIMILAR_TITLE_RATIO
 

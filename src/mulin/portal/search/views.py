@@ -40,6 +40,7 @@ from mulin.core.places.queries import (
 from mulin.core.records.models import Thread
 from mulin.core.records.numbering import BadNumber, parse_register_number
 from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.worklog.queries import find_unannounced_event
 from mulin.engines.text.query_parsing import broaden_search_question, parse_search_question
 from mulin.engines.text.tokens import normal
 from mulin.portal.public_pages import get_thread_link
@@ -88,6 +89,8 @@ def _find_url_for_register_number(words: str, viewer: Viewer, *, is_staff: bool)
         return reverse("voice:voice_desk", args=[number])
     if is_staff and gate.filter_visible(Survey.objects.filter(thread__number=number), viewer, "desk").exists():
         return reverse("surveys:desk", args=[number])
+    if is_staff and (event := find_unannounced_event(number, viewer)):
+        return event.url
 
     thread = Thread.objects.filter(number=number).first()
     return get_thread_link(thread) if thread else ""

@@ -15,6 +15,7 @@ from typing import Any, NamedTuple
 from django.db import transaction
 from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.http import Http404, HttpResponse
+from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
@@ -469,6 +470,8 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
     if details.outcome.came:
         links.append(Link(_("打印活动账目"), desk.build_page_url("notice", "account"), "printer", print_group))
     if summary_link := _find_summary_link(desk):
+        if request.method == "GET" and request.GET.get("do") == "report":
+            return redirect(summary_link.href)
         links.append(summary_link)
     links.append(Link(_("预览公开页面"), desk.build_page_url("activity"), "eye", print_group))
 

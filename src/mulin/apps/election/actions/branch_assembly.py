@@ -11,7 +11,7 @@ from mulin.core.worklog.sources import EventFacts, EventQuery
 
 
 def log_members_assembly(locked: ElectionTransaction, vote: Vote) -> None:
-    """Write up the meeting at which a branch voted, unless the log has its assembly of that day already."""
+    """Write up the meeting at which a branch voted, unless its assembly of that day is logged or called already."""
     election = locked.row
     day = locked.state.day
     now = locked.writer.now
@@ -19,7 +19,9 @@ def log_members_assembly(locked: ElectionTransaction, vote: Vote) -> None:
     recorder = locked.writer.by.with_grant(PERMISSION, election.place.path)
     recorder = recorder.with_grant("meeting.call", election.place.path)
 
-    events = list_events(EventQuery(viewer=recorder, first_day=day, last_day=day, group=election.group))
+    events = list_events(
+        EventQuery(viewer=recorder, first_day=day, last_day=day, group=election.group, unfinished=True)
+    )
     if any(PartyForm.ASSEMBLY in event.counts_as for event in events):
         return
 

@@ -13,6 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.actions import scheduling
+from mulin.apps.election.actions.election_transaction import Step
 from mulin.apps.election.forms.joined import FormPart
 from mulin.apps.election.forms.scheduling import NoticeForm
 from mulin.apps.election.forms.step_form import StepForm
@@ -65,7 +66,7 @@ class ElectionDesk:
         def run_joined_steps(step_form: StepForm) -> str:
             arguments = step_form.build_action_arguments()
             key = arguments.pop("key")
-            steps = [
+            steps: list[Step] = [
                 *step_form.list_part_steps(preceding=True),
                 partial(step, **arguments),
                 *step_form.list_part_steps(),

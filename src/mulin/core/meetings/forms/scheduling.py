@@ -91,7 +91,8 @@ class ProcedureChoiceForm(TokenForm):
         """List only the usual kinds and the chosen one, with a link to the rest; any kind is still accepted."""
         field = self.fields["way"]
         shown_codes = (*USUAL_PROCEDURES, self["way"].value())
-        field.widget.choices = [choice for choice in flatten_choices(field.widget.choices) if choice[0] in shown_codes]
+        all_choices: list[tuple[str, str]] = list(flatten_choices(field.widget.choices))
+        field.widget.choices = [(code, label) for code, label in all_choices if code in shown_codes]
         self["way"].help_text = format_html('<a class="link" href="?all=1">{}</a>', gettext("显示全部会议类别"))
 
     def clean(self) -> dict[str, Any]:

@@ -5,8 +5,9 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from django.http import HttpResponse
-from django.shortcuts import render
+from django.contrib import messages
+from django.http import Http404, HttpResponse
+from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -109,7 +110,17 @@ def _list_event_links(event: Event) -> list[Link]:
 def show_event(request: Request, number: str, order: int) -> HttpResponse:
     """Show an event with its write-up and files; one that is only planned so far shows the form that finishes it."""
     viewer = request.viewer
-    event = queries.get_event_or_404(f"{number}/{order}", viewer)
+    try:
+        event = queries.get_event_or_404(f"{number}/{order}", viewer)
+    except Http404:
+        successor = queries.find_unannounced_event(number, viewer)
+        if successor is None or successor.thread.number == number:
+            raise
+        messages.info(request, _("该记录的编号已改为 %(number)s。") % {"number": successor.thread.number})
+        # 307 sends a form on, so that nothing typed under the old number is lost.
+        url = request.get_full_path().replace(request.path, successor.url, 1)
+        return redirect(url, preserve_request=True)
+
     parent = Link(TITLE, _build_month_url(event))
     action_name = get_requested_action(request)
 
