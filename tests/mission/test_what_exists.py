@@ -3,23 +3,28 @@
 from __future__ import annotations
 
 from datetime import date, timedelta
+from importlib import import_module
 from io import BytesIO
 
+from django.apps import apps
 from django.urls import reverse
 from django.utils import timezone
 from openpyxl import load_workbook
 from time_machine import TimeMachineFixture
 
 from mulin.apps.care.actions.pairing import answer_proposed_pair
+from mulin.apps.care.distances import _measure_visits_on_time
 from mulin.apps.care.models import Assessment, Helper, Pair
 from mulin.apps.culture.models import Association
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
+from mulin.core.groups.models import Office
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import record_departure, undo_departure
 from mulin.core.people.models import Consent
-from mulin.core.records.models import Sealed
+from mulin.core.records.indicator_definitions import MonthRange
+from mulin.core.records.models import Entry, Sealed
 from mulin.core.records.tasks import Task
 from tests.browsing import Page
 from tests.mission.installation import FORTY_RESIDENTS, SECRETARY, WORKER, Installation, build_csv
@@ -51,11 +56,74 @@ def test_twelve_old_pairs_take_one_form_and_make_no_task(
     assert not Notification.objects.exists()
     assert list_chores() == []
 
-    time_machine.shift(timedelta(days=1))
-    assert list_chores() == []
+    for days_later in (7, 60):
+        time_machine.shift(timedelta(days=days_later))
+        assert list_chores() == []
 
-    time_machine.shift(timedelta(days=60))
-    assert {task.kind.name for task in list_chores()} == {"care.visit"}
+    Assessment.objects.filter(person__name=FORTY_RESIDENTS[20]).update(risk=3, expires_on=date(2027, 12, 1))
+    assert [task.kind.name for task in list_chores()] == ["care.visit"]
+
+
+def test_an_old_pair_is_not_late_for_the_visits_before_it_was_entered(small_site: Installation) -> None:
+    paste_pairs(small_site, "高立群 钱美芳 2021年3月", every="30")
+
+    def measure_until(last_day: date) -> list[int | None]:
+        month = MonthRange(last_day.replace(day=1), last_day)
+        return [observation.good for observation in _measure_visits_on_time(month)]
+
+    assert measure_until(date(2026, 11, 30)) == []
+    assert measure_until(date(2027, 1, 31)) == [0]
+
+
+def test_the_upgrade_clears_only_the_days_that_nobody_gave(small_site: Installation) -> None:
+    paste_pairs(small_site, "高立群 钱美芳", "贺敏 孙国平 2019-05-06")
+    Pair.objects.update(start_precision="")
+    Helper.objects.update(trained_until=date(2026, 12, 1))
+    Assessment.objects.update(needs="company", expires_on=date(2026, 12, 31))
+    Helper.objects.filter(person__name="贺敏").update(trained_until=date(2027, 6, 1))
+    Assessment.objects.filter(person__name="孙国平").update(recorded_at=timezone.now())
+
+    import_module("mulin.apps.care.migrations.0025_rough_dates").forget_invented_days(apps, None)
+
+    columns = ("start_precision", "helper__trained_until", "person__assessments__expires_on")
+    assert list(Pair.objects.order_by("pk").values_list(*columns)) == [
+        ("unknown", None, None),
+        ("", date(2027, 6, 1), date(2026, 12, 31)),
+    ]
+
+
+def test_clubs_and_offices_are_entered_in_a_table(small_site: Installation) -> None:
+    file = build_csv(
+        "社团名称,负责人,活动内容,类别,领域,成立时间",
+        "合唱团,贺敏,唱歌,文化类,邻里互助,",
+        "巡逻队,高立群,找段建军报名,治安,,2021年3月",
+    )
+    form = small_site.open("/desk/associations/", SECRETARY).follow("批量录入社团").send(file=file).send()
+    assert "含居民姓名“段建军”" in form.text
+    form = form.send(**{"purpose-2": "巡逻"})
+    assert "请填写以下之一：文化类、志愿类、管理类" in form.text
+    assert not Association.objects.exists()
+
+    clubs = form.submit(**{"kind-2": "志愿类"})
+    assert "成立日期：2021年3月" in clubs.follow("巡逻队").text
+    clubs.follow("巡逻队").follow("更正日期").submit(association_begun_0="不详")
+    assert not Entry.objects.filter(payload__contains="1900-01").exists()
+
+    offices = clubs.open(reverse("offices", args=[Association.objects.get(group__name="合唱团").group.uuid]))
+    cells = {
+        "who-1": "段建军",
+        "title-1": "指挥",
+        "starts_on-1": "2021-03-05",
+        "who-2": "林晓舟",
+        "ends_on-2": "2028年",
+    }
+    question = offices.follow("批量登记任职").send(**cells)
+    offices = question.submit(**question.choose("林晓舟（不在册）"))
+    assert "段建军 指挥 在任 2021" in offices.text
+    assert "林晓舟 指挥 在任 不详 2028年" in offices.text
+
+    mistaken = offices.open(reverse("office-end", args=[Office.objects.get(holder_name="段建军").uuid]))
+    assert "段建军" not in mistaken.follow("删除误登记的任职").submit().text
 
 
 def test_a_typed_list_names_its_faults_and_asks_about_strangers(small_site: Installation) -> None:

@@ -93,6 +93,7 @@ def number_arguments_for(key: str) -> Callable[[], Mapping[str, Any]]:
 page("culture:associations")
 page("culture:association", number_arguments_for("filed"))
 page("culture:associations_desk", sign_in=as_office, desk=True)
+page("culture:associations_desk", query="?do=sheet", sign_in=as_worker, desk=True)
 page("culture:association_keep", number_arguments_for("filed"), sign_in=as_worker, desk=True)
 # A sample is named by its URL name and its query, so "?idea", which the view ignores, tells it from the one above.
 page("culture:association_keep", number_arguments_for("unfiled"), query="?idea", sign_in=as_office, desk=True)

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-from datetime import date
+from datetime import date, timedelta
 
 import pytest
+from django.db.models import F
 from django.test import Client
 from django.utils import timezone
 
@@ -47,7 +48,8 @@ def test_an_office_is_given_once_ended_and_given_again(town: world.World, secret
     office = Office.objects.get(person=person)
     end_url = f"/desk/offices/{office.uuid}/end/"
 
-    # "mistaken" deletes an office, but not one that began before today, as this one did. That can only be ended.
+    # "mistaken" deletes an office, but not one that began and was entered before today. That can only be ended.
+    Office.objects.filter(pk=office.pk).update(recorded_at=F("recorded_at") - timedelta(days=1))
     response = secretary.post(end_url, {"mistaken": "1"})
     assert "只能结束" in response.text
 

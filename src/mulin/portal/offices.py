@@ -40,6 +40,7 @@ from mulin.core.workbench import (
 )
 from mulin.core.workbench.action_pages import get_requested_action
 from mulin.core.workbench.day_pages import CORRECT_DAY, build_date_correction_action
+from mulin.portal.office_sheet import build_office_sheet_action
 
 PAGE_SIZE = 20
 
@@ -147,7 +148,7 @@ def list_organisation_office_holders(request: Request, group: UUID) -> HttpRespo
             ),
             Column(gettext_lazy("更正"), _build_correct_dates_link_cell, exported=False),
         ],
-        actions={"give": action},
+        actions={"give": action, "sheet": build_office_sheet_action(organisation, viewer)},
         primary="give",
         default_post="give",
         export=Export(NOBODY),

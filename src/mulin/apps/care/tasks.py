@@ -33,6 +33,7 @@ from mulin.apps.care.models.follow_ups import ENDED_WITH_DEPARTURE_TITLE
 from mulin.apps.care.models.pairing import ENTERED
 from mulin.apps.care.policies import CARE_PERMISSION, CONFIRM
 from mulin.apps.care.queries import contacts, due, pairs, stand_ins, weekly_visits
+from mulin.apps.care.rules.codes import RISKS
 from mulin.apps.care.rules.participants import get_actor_uuid
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -140,11 +141,15 @@ def _build_visit_typed_at_expression() -> Subquery:
 
 
 def _select_pairs_to_plan(viewer: Viewer, now: datetime) -> QuerySet[Pair]:
-    """Return the pairs that need a visit planned; an entered one keeps its own rhythm for its first interval."""
+    """Return the pairs that need a visit planned; an entered one keeps its own rhythm until a visit is recorded.
+
+    That does not hold for a resident who was assessed as being at risk.
+    """
     today = to_local_date(now)
     has_visits = Exists(Visit.objects.filter(pair=OuterRef("pk")))
-    is_newly_entered = ENTERED & Q(~has_visits, next_due__gt=today)
-    return weekly_visits.select_pairs_needing_visit_planned(viewer, today).exclude(is_newly_entered)
+    is_at_risk = Exists(Assessment.objects.filter(person=OuterRef("person"), ended_at=None, risk__gt=min(RISKS)))
+    keeps_own_rhythm = ENTERED & Q(~has_visits) & (Q(next_due__gt=today) | Q(~is_at_risk))
+    return weekly_visits.select_pairs_needing_visit_planned(viewer, today).exclude(keeps_own_rhythm)
 
 
 def _select_expiring_assessments(viewer: Viewer, now: datetime) -> QuerySet[Assessment]:

@@ -19,11 +19,12 @@ from mulin.apps.culture.models import Association, YearAccount
 from mulin.apps.culture.queries.associations import AnnualFigures, build_annual_account_due_filter
 from mulin.apps.culture.rules import associations
 from mulin.core import gate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import get_precision, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import list_groups_managed_by, may_manage_group
+from mulin.core.i18n.language import format_short_date
 from mulin.core.records import checks, entry_text, tasks
-from mulin.core.records.day_corrections import describe_late_entry
+from mulin.core.records.day_corrections import describe_late_entry, parse_iso_date_or_datetime
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import EntryData, group_entries_by_thread
 from mulin.core.refusals import Refusal
@@ -67,8 +68,13 @@ def _describe_annual_account(fact: dict[str, Any]) -> tuple[str, str]:
     return _("社团已公示 %(year)s 年度账目") % fact, detail
 
 
+def _find_rough_day(fact: dict[str, Any]) -> date | None:
+    day = parse_iso_date_or_datetime(fact["on"]) if "on" in fact else None
+    return day if get_precision(day) else None
+
+
 ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
-    "association_begun": lambda fact: (_("已录入社团") if fact.get("precision") else _("社团开始筹备"), ""),
+    "association_begun": lambda fact: (_("已录入社团") if _find_rough_day(fact) else _("社团开始筹备"), ""),
     "association_changed": lambda _fact: (_("社团已变更名称或类别"), ""),
     "association_applied": lambda _fact: (_("社团已申请备案"), ""),
     "association_returned": lambda _fact: (_("社团备案申请已退回"), ""),
@@ -84,8 +90,9 @@ ENTRY_TEXTS: dict[str, Callable[[dict[str, Any]], tuple[str, str]]] = {
 
 def describe_association_day(line: EntryData) -> str:
     """Return the day of a step if it differs from the day of typing; a rough one is that of the founding."""
-    day_text = describe_late_entry(line)
-    return _("成立日期：%(day)s") % {"day": day_text} if day_text and line.payload.get("precision") else day_text
+    if rough_day := _find_rough_day(line.payload):
+        return _("成立日期：%(day)s") % {"day": format_short_date(rough_day)}
+    return describe_late_entry(line)
 
 
 def _describe_association_entry(line: EntryData) -> tuple[str, str]:

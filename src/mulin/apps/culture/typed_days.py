@@ -14,11 +14,17 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.culture.actions.associations import FILE, RUN, end_terms_by_last_day, require_steps_in_order
 from mulin.apps.culture.models import Association
 from mulin.core import gate
-from mulin.core.dates import UNKNOWN_DAY, get_precision, to_act_moment, to_local_date, with_precision
+from mulin.core.dates import UNKNOWN_DAY, get_precision, to_act_moment, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import may_manage_group
-from mulin.core.records.day_corrections import CorrectableDate, CorrectableDateSource, list_entry_dates, register
+from mulin.core.records.day_corrections import (
+    CorrectableDate,
+    CorrectableDateSource,
+    list_entry_dates,
+    parse_iso_date_or_datetime,
+    register,
+)
 from mulin.core.records.writing import RegisterWriter, load_thread_entries
 from mulin.core.refusals import require
 
@@ -40,19 +46,14 @@ def _may_correct_days(association: Association, by: Viewer) -> bool:
 
 
 def _list_association_days(association: Association) -> Iterator[CorrectableDate]:
-    entries = load_thread_entries(association.thread)
-    for day in list_entry_dates(entries, DAYS):
-        if day.name == "association_begun_0":
-            value = with_precision(day.value, entries[0].payload.get("precision", ""))
-            yield replace(day, value=value, may_be_rough=True, derive=lambda new: {"precision": get_precision(new)})
-        else:
-            yield day
+    for day in list_entry_dates(load_thread_entries(association.thread), DAYS):
+        yield replace(day, may_be_rough=day.name == "association_begun_0")
 
 
 def _move_founding(association: Association, old_day: date, day: date, writer: RegisterWriter) -> None:
     """Move an association's beginning, with the offices and memberships that began then."""
     founding_entry = writer.list_thread_entries(association.thread)[0]
-    precision = founding_entry.payload.get("precision", "")
+    precision = get_precision(day)
     writer.update_thread(
         association.thread, opened_at=founding_entry.at if precision else to_act_moment(day, writer.now)
     )
@@ -96,7 +97,7 @@ def _apply_date_correction(association: Association, was: Mapping[str, Any], wri
     require(not holds_office, _("您在该社团任职，请交由其他同事办理。"))
 
     days_by_verb = {
-        entry.verb: date.fromisoformat(entry.payload["on"])
+        entry.verb: parse_iso_date_or_datetime(entry.payload["on"])
         for entry in writer.list_thread_entries(association.thread)
         if entry.verb in DAYS and "on" in entry.payload
     }

@@ -352,13 +352,13 @@ def appoint_unless_terms_overlap(
 
 
 def can_delete_office(office: Office, today: date) -> bool:
-    """Return whether a term has not begun before today, or was entered today without its exact first day."""
+    """Return whether a term has not begun before today, or was entered today."""
     is_entered_today = to_optional_local_date(office.recorded_at) == today
-    return office.starts_on >= today or (is_entered_today and bool(office.start_precision))
+    return office.starts_on >= today or is_entered_today
 
 
 def delete_mistaken_office(*, office: Office, by: Viewer, now: datetime) -> None:
-    """Delete a term of office entered by mistake; one begun before today or referred to can only be ended."""
+    """Delete a mistaken term of office; one that stood before today or is referred to can only be ended."""
     require_permission_at(by, "places.edit", office.group.place_path)
     with transaction.atomic():
         is_referenced = any(

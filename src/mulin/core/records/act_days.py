@@ -8,7 +8,7 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.core.dates import to_act_moment, to_local_date
+from mulin.core.dates import UNKNOWN_DAY, format_iso_date, to_act_moment, to_local_date
 from mulin.core.i18n.language import format_short_date
 from mulin.core.refusals import require
 
@@ -18,6 +18,8 @@ def require_day_since(day: date | None, since: datetime, now: datetime) -> None:
     today = to_local_date(now)
     first_day = min(to_local_date(since), today)
     message = _("日期须在 %(first)s 至今天之间。") % {"first": format_short_date(first_day)}
+    if first_day <= UNKNOWN_DAY:
+        message = _("日期不能晚于今天。") if day and day > today else _("日期过早，请核对年份。")
     require(day is None or first_day <= day <= today, message)
 
 
@@ -29,7 +31,7 @@ def compute_act_moment(day: date | None, *, since: datetime, now: datetime) -> d
 
 def build_day_fact(day: date | None, now: datetime) -> dict[str, str]:
     """Return the part of an entry's payload that names the day of its act; by default today."""
-    return {"on": (day or to_local_date(now)).isoformat()}
+    return {"on": format_iso_date(day or to_local_date(now))}
 
 
 def read_day_fact(payload: Mapping[str, Any]) -> date | None:

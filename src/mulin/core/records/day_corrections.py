@@ -21,7 +21,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
 from mulin import canon
-from mulin.core.dates import format_iso_date, get_precision, to_local_date, with_precision
+from mulin.core.dates import format_iso_date, get_precision, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.i18n.language import format_short_date
 from mulin.core.parsing.days import parse_rough_date
@@ -156,7 +156,7 @@ def describe_late_entry(line: EntryData) -> str:
     if not isinstance(fact, str):
         return ""
 
-    happened = with_precision(parse_iso_date_or_datetime(fact), line.payload.get("precision", ""))
+    happened = parse_iso_date_or_datetime(fact)
     day = to_local_date(happened) if isinstance(happened, datetime) else happened
     return mark_late_entry(format_short_date(day), day, line.at) if day < to_local_date(line.at) else ""
 
@@ -208,7 +208,7 @@ def write_date_correction_entry(writer: RegisterWriter, thread: Thread, day: Cor
     if day.entry:
         verb, nth, fact = day.entry
         derived: Mapping[str, str] = day.derive(value) if day.derive else {}
-        facts |= {"verb": verb, "nth": nth, "set": {fact: value.isoformat(), **derived}}
+        facts |= {"verb": verb, "nth": nth, "set": {fact: facts["now"], **derived}}
     writer.add_entry(thread, DAY_CORRECTED, facts)
 
 

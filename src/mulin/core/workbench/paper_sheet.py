@@ -137,7 +137,7 @@ class PaperSheetForm(TokenForm):
             cells = {field.code: field.normalize_cell(line.cells[mapped[field.code]]) for field in mapped_fields}
             faults = " ".join(cell.fault for cell in cells.values() if cell.fault)
             require(not faults, _("文件第 %(n)s 行：%(why)s") % {"n": line.number, "why": faults})
-            lines.append({code: " ".join(cell.text.split()) for code, cell in cells.items()})
+            lines.append({code: " ".join(cell.rough_date_text.split()) for code, cell in cells.items()})
 
         for column in self.columns:
             if column.field.code in mapped:

@@ -65,7 +65,9 @@ def lift_ban(*, ban: Ban, was_mistaken: bool, by: Viewer, now: datetime) -> list
     with write_to_register(by=by, now=now) as writer:
         lock_row_or_404(Ban, pk=ban.pk).delete()
         # The resident may have moved to another community since.
-        thread = Thread.objects.get(kind=KIND, entries__verb="kept_apart", entries__payload__contains=ban.reason.uuid)
+        thread = Thread.objects.get(
+            kind=KIND, entries__verb="kept_apart", entries__payload__contains=str(ban.reason.uuid)
+        )
         writer.add_entry(thread, "ban_lifted", {})
         redact_sealed_texts([(thread, ban.reason)], by=by, now=now)
 

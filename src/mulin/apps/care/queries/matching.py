@@ -134,7 +134,7 @@ def _count_kept_pairs(assessments: Iterable[Assessment], consenting_ids: set[int
 
 
 def select_helpers_by_experience() -> QuerySet[Helper]:
-    """Return the helpers who came in with a pair and without a day of training; they count as trained."""
+    """Return the helpers who came in with a pair and without a day of training; plans may use them."""
     return Helper.objects.filter(trained_until=None, pk__in=Pair.objects.filter(ENTERED).values("helper"))
 
 

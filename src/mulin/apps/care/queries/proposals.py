@@ -51,7 +51,7 @@ OBSTACLE_LABELS: dict[str, str | Promise] = {
     "banned": gettext_lazy("已设置回避"),
 }
 REFUSED: dict[str, str | Promise] = {
-    "untrained": gettext_lazy("培训已过期的帮扶人"),
+    "untrained": gettext_lazy("未登记培训或培训已过期的帮扶人"),
     "no_capacity": gettext_lazy("户数已满的帮扶人"),
 }
 GONE = gettext_lazy("（已删除）")

@@ -37,7 +37,8 @@ from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
-from mulin.core.records.act_days import build_day_fact, read_day_fact, require_day_since
+from mulin.core.records.act_days import build_day_fact, require_day_since
+from mulin.core.records.day_corrections import parse_iso_date_or_datetime
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.writing import RegisterWriter, write_to_register
 from mulin.core.refusals import Changed, Refusal, require
@@ -81,7 +82,8 @@ def require_steps_in_order(writer: RegisterWriter, association: Association) -> 
     """Refuse a suspension, resumption or dissolution that is dated before the step that it follows."""
     previous_at = association.thread.opened_at
     for entry in writer.list_thread_entries(association.thread):
-        day = read_day_fact(entry.payload) if entry.verb in {*_FIRST_STEPS, *_ORDERED_STEPS} else None
+        is_dated_step = entry.verb in {*_FIRST_STEPS, *_ORDERED_STEPS} and "on" in entry.payload
+        day = parse_iso_date_or_datetime(entry.payload["on"]) if is_dated_step else None
         if entry.verb in _ORDERED_STEPS:
             require_day_since(day, previous_at, writer.now)
         if day:
@@ -192,11 +194,10 @@ def found_association(
 
         association = Association.objects.create(thread=thread, group=group, **_clean_profile_fields(about))
         facts = {"kind": association.kind, "field": association.field, **build_day_fact(on, now)}
-        if precision := get_precision(day):
-            facts["precision"] = precision
         writer.add_entry(thread, "association_begun", facts)
 
         # Those who lead and belong to an association of many years need not be its founders.
+        precision = get_precision(day)
         joined_on = None if precision else on
         require_present(leader, on=joined_on or to_local_date(now), by=by)
         require_present(*members, on=joined_on or to_local_date(now), by=by, as_guest=True)
@@ -275,7 +276,8 @@ def _appoint_leader(
     for office in leader_offices:
         require_day_since(day if on else None, start_of_day(office.starts_on), now)
         # A term cannot end on the day it starts, and a leader who is entered and replaced today was a slip.
-        if office.starts_on == day or (day == today and groups.can_delete_office(office, today)):
+        is_slip = day == today and office.start_precision and groups.can_delete_office(office, today)
+        if office.starts_on == day or is_slip:
             groups.delete_mistaken_office(office=office, by=SYSTEM, now=now)
         else:
             groups.end_office_term(office=office, on=day, by=SYSTEM, now=now)

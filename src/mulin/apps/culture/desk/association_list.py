@@ -13,6 +13,7 @@ from django.utils.translation import pgettext_lazy
 from mulin.apps.culture.actions import associations as actions
 from mulin.apps.culture.actions.associations import FILE, RUN
 from mulin.apps.culture.desk.activity_desk import DOING, DONE, ENDED, WAITING
+from mulin.apps.culture.desk.association_sheet import build_association_sheet_action
 from mulin.apps.culture.forms import associations as association_forms
 from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
@@ -93,7 +94,8 @@ def _build_list_actions(by: Viewer) -> dict[str, Action]:
             partial(association_forms.FoundAssociationForm, places=list_permitted_places(by, RUN)),
             note=_("社团资料将立即公开。成员达到规定人数后可申请备案。"),
             icon="plus",
-        )
+        ),
+        "sheet": build_association_sheet_action(by),
     }
 
     if by.can_somewhere(FILE):
