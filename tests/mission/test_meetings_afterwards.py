@@ -135,10 +135,12 @@ def test_a_council_that_was_never_called_is_one_form(small_site: Installation) -
     assert f"{FIRST}（反对）：太贵。\n答复（部分采纳）：先装一排。" in paper
     assert f"通过需 4 票赞成，通过。{THIRD}回避。" in paper
 
-    record.follow("写成报道").submit()
-    draft = Article.objects.get().words
-    assert all(text in draft for text in ("有人（反对）：太贵。", "答复（部分采纳）：先装一排。", "赞成 4 票"))
-    assert not any(name in draft for name in MEMBERS)
+    draft = record.follow("写成报道").submit()
+    draft.follow("提交审核").submit()
+    small_site.open(draft.url, SECRETARY).follow("审核发布").submit()
+    article = small_site.open(reverse("search", query={"q": Article.objects.get().thread.number}), PASSER_BY)
+    assert all(text in article.text for text in ("有人（反对）：太贵。", "答复（部分采纳）：先装一排。", "赞成 4 票"))
+    assert not any(name in article.text for name in MEMBERS)
 
 
 def test_the_first_number_leads_to_a_record_that_was_restored_and_retyped(small_site: Installation) -> None:

@@ -169,7 +169,9 @@ def _build_votes_table(report: count.VoteReport) -> Table:
     ]
     if has_several_piles:
         columns.append(Column(_("各桌赞成"), share=6, align="center"))
-    columns.append(Column(_("结果"), share=widths["result"]))
+    has_outcomes = any(row.outcome_text for post in report.posts for row in post.rows)  # a recommendation has none
+    if has_outcomes:
+        columns.append(Column(_("结果"), share=widths["result"]))
 
     name_with_note = _("%(name)s（%(note)s）")
     rows = []
@@ -179,7 +181,7 @@ def _build_votes_table(report: count.VoteReport) -> Table:
             cells = [post.title, name, *map(str, (row.line.yes, row.line.no, row.line.blank, row.line.void))]
             if has_several_piles:
                 cells.append(" + ".join(str(pile.yes) for pile in row.piles))
-            rows.append([*cells, row.outcome_text])
+            rows.append([*cells, row.outcome_text] if has_outcomes else cells)
 
     return Table(columns, rows)
 
