@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import date
 from typing import Any
 
 import pytest
@@ -10,6 +11,8 @@ from django.utils import timezone
 from time_machine import TimeMachineFixture
 
 from mulin.apps.press.models import Article
+from mulin.core.access.models import Login
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
 from mulin.core.meetings.actions import answer_invitation, invite_to_meeting
@@ -17,6 +20,7 @@ from mulin.core.meetings.models import Meeting
 from tests.browsing import Page
 from tests.mission.installation import FORTY_RESIDENTS, PASSER_BY, SECRETARY, WORKER, Installation
 from tests.new_street import read_word_text
+from tests.open_tasks import list_tasks_starting_with
 
 MEMBERS = FORTY_RESIDENTS[:9]
 FIRST, SECOND, THIRD = MEMBERS[:3]
@@ -141,6 +145,20 @@ def test_a_council_that_was_never_called_is_one_form(small_site: Installation) -
     article = small_site.open(reverse("search", query={"q": Article.objects.get().thread.number}), PASSER_BY)
     assert all(text in article.text for text in ("有人（反对）：太贵。", "答复（部分采纳）：先装一排。", "赞成 4 票"))
     assert not any(name in article.text for name in MEMBERS)
+
+
+def test_an_uncalled_hearings_opinion_is_a_task_until_it_is_answered(small_site: Installation) -> None:
+    form = small_site.open("/desk/worklog/new/", WORKER)
+    opinion = fill_row("opinion", 0, text="太贵。")
+    form.submit(category="talk", procedure="hearing", title="停车", day="2026-10-10", **opinion)
+    viewer = build_login_viewer(Login.objects.get(username=SECRETARY), today=timezone.localdate())
+
+    (task,) = list_tasks_starting_with("meetings.", viewer, now=timezone.now())
+    assert task.due == date(2026, 12, 8)
+
+    form = small_site.open(task.url, SECRETARY)
+    form.submit(**fill_row("opinion", find_opinion(form, "太贵。"), answer="adopted", reason="减半。"))
+    assert list_tasks_starting_with("meetings.", viewer, now=timezone.now()) == []
 
 
 def test_the_first_number_leads_to_a_record_that_was_restored_and_retyped(small_site: Installation) -> None:

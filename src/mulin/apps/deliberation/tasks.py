@@ -39,6 +39,7 @@ from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 from mulin.core.records import tasks
 from mulin.core.records.models import Entry
 from mulin.core.records.tasks import Task, TaskType
+from mulin.core.worklog.queries import select_writeups_awaiting_answers
 
 MANAGE_PERMISSION = "meeting.call"
 DAY = timedelta(days=1)
@@ -48,13 +49,13 @@ ResolutionState = Resolution.State
 
 
 def _build_meeting_organiser_task_query(
-    model: type[Any], *conditions: Q | Exists
+    model: type[Any], *conditions: Q | Exists, purpose: str = "list"
 ) -> Callable[[Viewer, datetime], QuerySet[Any]]:
     """Return a task query for the rows that meet the conditions in places where the viewer runs meetings."""
 
     def list_rows_in_organiser_scope(viewer: Viewer, _now: datetime) -> QuerySet[Any]:
         rows = model.objects.filter(viewer.build_scope_filter(MANAGE_PERMISSION), *conditions)
-        return gate.filter_visible(rows, viewer, "list")
+        return gate.filter_visible(rows, viewer, purpose)
 
     return list_rows_in_organiser_scope
 
@@ -140,6 +141,8 @@ def _build_meeting_task_types() -> list[TaskType]:
     common_options["pile_url"] = lambda: reverse("meetings:desk")
     organiser_url = _make_task_url_builder("meetings:keep")
     has_unanswered_opinions = Exists(Opinion.objects.filter(meeting=OuterRef("pk"), answer=""))
+    unanswered_writeups = select_writeups_awaiting_answers().filter(thread=OuterRef("thread"))
+    is_unanswered_hearing = Q(Exists(unanswered_writeups), kind=Meeting.Kind.HEARING, thread__public=False)
     has_motions_without_resolution = Exists(_list_motions_without_resolution().filter(meeting=OuterRef("pk")))
     was_entered_ahead = Q(starts_at__gte=F("thread__opened_at"))
     closings = Entry.objects.filter(thread=OuterRef("thread"), verb="closed").order_by("-seq")
@@ -203,11 +206,13 @@ def _build_meeting_task_types() -> list[TaskType]:
         TaskType(
             "meetings.opinions",
             _("答复意见"),
-            rows=_build_meeting_organiser_task_query(Meeting, has_unanswered_opinions),
+            rows=_build_meeting_organiser_task_query(
+                Meeting, Q(has_unanswered_opinions) | is_unanswered_hearing, purpose="desk"
+            ),
             day="starts_at",
             due=_add_one_week,
             url=_make_task_url_builder("deliberation:opinions"),
-            since=closing_typed_at,
+            since=Coalesce(closing_typed_at, Subquery(unanswered_writeups.values("recorded_at")[:1])),
             **common_options,
         ),
         TaskType(

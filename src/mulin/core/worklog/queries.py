@@ -104,6 +104,11 @@ def load_event_details(event: Event) -> EventDetails:
     )
 
 
+def select_writeups_awaiting_answers() -> QuerySet[Writeup]:
+    """Return the write-ups that keep an unanswered opinion. Typed words cannot match, as JSON escapes their quotes."""
+    return Writeup.objects.filter(proceedings__contains='"answer": ""', deleted_at=None)
+
+
 def list_rating_totals(thread: Thread) -> list[str]:
     """Return a sentence on each subject whose ratings were written up as totals."""
     texts = Writeup.objects.filter(thread=thread).values_list("proceedings", flat=True)

@@ -6,6 +6,8 @@ from functools import partial
 
 from django.db.models import F, QuerySet
 from django.http import HttpResponse
+from django.shortcuts import redirect
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 
@@ -62,6 +64,9 @@ def _build_opinion_cell(opinion: Opinion) -> Cell:
 def list_opinions(request: Request, number: str) -> HttpResponse:
     """List a hearing's opinions, unanswered ones first."""
     meeting = get_managed_meeting_or_404(request, number)
+    if not meeting.thread.public:  # it was never called in Mulin, so its write-up keeps the opinions
+        return redirect(reverse("worklog:event", kwargs={"number": number, "order": 0}, query={"do": "edit"}))
+
     opinions = gate.filter_visible(Opinion.objects.filter(meeting=meeting), request.viewer, "read")
     rows = opinions.select_related("text", "seat")
     titles = dict(meeting.agenda.values_list("order", "title"))
