@@ -117,6 +117,20 @@ def test_a_survey_is_copied_as_a_draft_with_its_questions(small_site: Installati
     assert (copy.state, copy.opens_on, copy.closes_on) == ("draft", date(2027, 11, 30), date(2027, 12, 31))
 
 
+def test_a_meeting_and_a_promise_on_a_holiday_are_pointed_out(small_site: Installation) -> None:
+    form = small_site.open("/desk/meetings/new/", SECRETARY).submit(way="居民听证会", title="停车听证会")
+    warning = form.send(starts_at="2027-01-01T14:00", room="会议室")
+    assert "1月1日放假（元旦）" in warning.text
+    assert "新增议题" in warning.submit().text
+
+    matter = accept_report(small_site)
+    page = small_site.open(reverse("voice:matter_desk", args=[matter.thread.number]), WORKER)
+    warning = page.open("?do=promise").send(text="更换灯泡", due="2027-01-02", told_by="负责人")
+    assert "1月2日放假（元旦）" in warning.text
+    warning.submit()
+    assert read_due_day(matter) == "2027-01-02"
+
+
 def test_only_a_danger_is_due_on_a_holiday(small_site: Installation, time_machine: TimeMachineFixture) -> None:
     small_site.move_to(time_machine, "2027-02-04T10:00")
 
@@ -126,7 +140,10 @@ def test_only_a_danger_is_due_on_a_holiday(small_site: Installation, time_machin
     assert compute_answer_day(datetime.fromisoformat("2026-12-17T10:00+08:00")) == date(2027, 1, 4)
 
 
-@pytest.mark.parametrize(("allowance", "due"), [({"days": 7}, "12月9日"), ({"days": 0, "working_days": 5}, "12月10日")])
+@pytest.mark.parametrize(
+    ("allowance", "due"),
+    [({"days": 7}, "12月9日"), ({"days": 0, "working_days": 5}, "12月10日"), ({"days": 0, "hours": 24}, "12月3日")],
+)
 def test_running_deadlines_follow_holidays_entered_later(
     small_site: Installation, time_machine: TimeMachineFixture, allowance: dict[str, int], due: str
 ) -> None:

@@ -15,7 +15,7 @@ from mulin.apps.timebank.models import Help, Service
 from mulin.core.access.person_lookup import AnybodyField
 from mulin.core.dates import ZONE
 from mulin.core.forms.act_day import ActDayField
-from mulin.core.forms.fields import ClockField, DayField, TokenField
+from mulin.core.forms.fields import ClockField, DayField, PlannedDayField, TokenField
 from mulin.core.people.forms.person_field import PersonField
 
 
@@ -131,6 +131,7 @@ class PlanHelpForm(HelpTimesForm):
     """A form for scheduling a session of help in advance."""
 
     key = TokenField()
+    day = PlannedDayField(label=_("日期"))
     helper = AnybodyField(
         label=_("志愿者"), day="day", help_text=_("姓名或爱心储蓄卡卡号；如有同名，请加上门牌，如：李秀英 3-201")
     )

@@ -12,9 +12,10 @@ from django.db.models import F
 from mulin.apps.voice.actions.transition import lock_matter
 from mulin.apps.voice.models import Matter, ResponseClass, Voice
 from mulin.apps.voice.queries.dispatches import match_urgent_matters
+from mulin.apps.voice.queries.urgency import EMERGENCY_CLASSES
 from mulin.apps.voice.rules.deadlines import add_time_allowance
 from mulin.apps.voice.rules.matter import UNANSWERED
-from mulin.core.dates import end_of_day, to_deadline_day
+from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.records.calendar import get_cached_calendar
 from mulin.core.records.workdays import WorkingCalendar
@@ -35,28 +36,33 @@ def _postpone_waiting_voices(calendar: WorkingCalendar, now: datetime) -> None:
 
 
 def _postpone_matter(number: str, old_due: datetime, due: datetime, now: datetime) -> None:
-    old_day = to_deadline_day(old_due)
     with write_to_register(by=SYSTEM, now=now) as writer:
         locked = lock_matter(writer, number)
-        if locked.state.phase in UNANSWERED and locked.state.own_due == end_of_day(old_day):
-            payload = {"was": old_day.isoformat(), "due": to_deadline_day(due).isoformat()}
+        if locked.state.phase in UNANSWERED and locked.state.own_due == old_due:
+            payload = {"was": to_deadline_day(old_due).isoformat(), "due": to_deadline_day(due).isoformat()}
             locked.apply_entry("holiday_skipped", payload, on_behalf_of="")
             locked.save_and_notify()
 
 
+def _has_holiday_between(calendar: WorkingCalendar, start: datetime, due: datetime) -> bool:
+    first_day = to_local_date(start)
+    last_day = to_deadline_day(due)
+    return any(first_day < day <= last_day for day in filter(calendar.is_holiday, calendar.days))
+
+
 def _postpone_unanswered_matters(calendar: WorkingCalendar, now: datetime) -> None:
-    classes_in_days = {(row.code, row.starts_on): row for row in ResponseClass.objects.filter(hours=0)}
+    classes = {(row.code, row.starts_on): row for row in ResponseClass.objects.exclude(code__in=EMERGENCY_CLASSES)}
     matters = Matter.objects.filter(phase__in=[*UNANSWERED], paused_until=None, due_at__gt=now)
     matters = matters.exclude(match_urgent_matters()).exclude(ticket_due_at=F("due_at")).order_by("pk")
 
     columns = ("thread__number", "klass", "klass_from", "clock_start", "due_at")
     for number, code, version, clock_start, old_due in matters.values_list(*columns):
-        response_class = classes_in_days.get((code, version))
+        response_class = classes.get((code, version))
         if response_class is None or old_due is None:
             continue
 
         due = calendar.postpone_deadline(old_due)
-        if response_class.working_days:  # a holiday before the last day counts too
+        if response_class.working_days and _has_holiday_between(calendar, clock_start, old_due):
             due = max(due, add_time_allowance(clock_start, response_class.allowance, calendar))
         if due > old_due:
             _postpone_matter(number, old_due, due, now)

@@ -12,7 +12,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.act_times import DONE_AT, get_act_day, get_act_time, require_not_before
 from mulin.apps.voice.rules.state import ANSWERING, LIVE, MatterState, parse_entry_date, parse_entry_datetime
-from mulin.core.dates import end_of_day
+from mulin.core.dates import end_of_day, to_deadline_day
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
 
@@ -157,9 +157,10 @@ def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
 
 def apply_holiday_skipped(state: MatterState, entry: EntryData) -> MatterState:
     """Postpone a deadline because of a holiday, unless a corrected day has since given the matter another one."""
-    if state.due != end_of_day(parse_entry_date(entry.payload["was"])):
+    old_day = parse_entry_date(entry.payload["was"])
+    if state.due is None or to_deadline_day(state.due) != old_day:
         return state
-    return replace(state, due=end_of_day(parse_entry_date(entry.payload["due"])))
+    return replace(state, due=state.due + (parse_entry_date(entry.payload["due"]) - old_day))
 
 
 def apply_overdue_escalated(state: MatterState, entry: EntryData) -> MatterState:
