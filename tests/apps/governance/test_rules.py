@@ -57,6 +57,15 @@ def test_how_many_signatures_are_missing(signed, missing):
     assert rules.DemandSupport("adults", signed, total=100, needed=10).missing == missing
 
 
-def test_a_yearly_meeting_that_was_never_held_is_still_owed_in_january():
-    due = rules.compute_next_meeting_deadline(None, months=12, today=iso("2027-01-01"), since=iso("2026-03-01"))
-    assert due == iso("2026-12-31")
+@pytest.mark.parametrize(
+    ("since", "staffed_on", "due"),
+    [
+        ("2026-03-01", "2025-01-01", "2026-12-31"),
+        ("0001-01-01", "2025-03-01", "2026-12-31"),  # the practice was always on
+        ("0001-01-01", "2025-12-31", "2027-12-31"),
+        ("2025-03-01", "2027-01-01", "2027-12-31"),  # the community joined later
+    ],
+)
+def test_a_yearly_meeting_that_was_never_held_stays_owed(since, staffed_on, due):
+    days = {"today": iso("2027-01-01"), "since": iso(since), "staffed_on": iso(staffed_on)}
+    assert rules.compute_next_meeting_deadline(None, months=12, **days) == iso(due)

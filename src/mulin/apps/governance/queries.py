@@ -10,6 +10,7 @@ from django.db.models import OuterRef, Q, QuerySet, Subquery
 
 from mulin.apps.governance import rules
 from mulin.apps.governance.models import Demand
+from mulin.core.access.models import RoleGrant
 from mulin.core.dates import to_local_date
 from mulin.core.groups.models import GroupKind
 from mulin.core.groups.office_holders import ServingMember, list_serving_members
@@ -105,6 +106,11 @@ def build_last_meeting_subquery(body: str) -> Subquery:
     )
 
 
+def build_first_staffed_day_subquery() -> Subquery:
+    """Return a subquery for the day on which somebody first had a role at a place."""
+    return Subquery(RoleGrant.objects.filter(place=OuterRef("pk")).order_by("starts_on").values("starts_on")[:1])
+
+
 def find_meetings_under_way(place: Place) -> dict[str, str]:
     """Return the number of a place's oldest meeting that is planned or sitting, for each procedure's code."""
     meetings = Meeting.objects.filter(place=place).exclude(state__in=[*HELD_STATES, Meeting.State.CANCELLED])
@@ -134,7 +140,7 @@ def list_regular_meetings(places: QuerySet[Place], today: date) -> Iterator[tupl
     switches = get_feature_switches()
 
     last_meeting_by_body = {body: build_last_meeting_subquery(body) for body in rules.REGULAR}
-    for place in places.annotate(**last_meeting_by_body):
+    for place in places.annotate(staffed_on=build_first_staffed_day_subquery(), **last_meeting_by_body):
         regular_meetings = []
         for body in rules.REGULAR:
             code = rules.PROCEDURES[body][place.kind]
@@ -143,7 +149,9 @@ def list_regular_meetings(places: QuerySet[Place], today: date) -> Iterator[tupl
             if procedure.every_months:
                 last_day = to_local_date(last_starts_at) if last_starts_at else None
                 since = switches.get_enabled_since("governance", place.path)
-                due_on = rules.compute_next_meeting_deadline(last_day, procedure.every_months, today, since=since)
+                due_on = rules.compute_next_meeting_deadline(
+                    last_day, procedure.every_months, today, since=since, staffed_on=place.staffed_on
+                )
                 regular_meetings.append(RegularMeeting(procedure, last_day, due_on))
 
         yield place, regular_meetings

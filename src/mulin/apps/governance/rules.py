@@ -70,14 +70,19 @@ def compute_period_end(day: date, months: int) -> date:
     return last_day_of_month(shift_month(day, months_left))
 
 
-def compute_next_meeting_deadline(last: date | None, months: int, today: date, *, since: date = date.min) -> date:
+def compute_next_meeting_deadline(
+    last: date | None, months: int, today: date, *, since: date = date.min, staffed_on: date | None = None
+) -> date:
     """Return the end of the period after the last meeting's, or of the first period if none is on record.
 
-    Periods that ended before `since`, when the practice was switched on, are ignored. Where that day is not known,
-    the first period is the current one.
+    Periods that ended before `since`, when the practice was switched on, are ignored. The first period is not
+    before `staffed_on`, when the community got its first worker in Mulin; without one it is the current period.
     """
     if not last:
-        return compute_period_end(today if since == date.min else min(since, today), months)
+        first_day = max(since, staffed_on or today)
+        if since == date.min:  # nobody chose to record these meetings here, so nothing is owed for the first year
+            first_day += timedelta(days=366)
+        return compute_period_end(min(first_day, today), months)
 
     next_period_start = compute_period_end(last, months) + timedelta(days=1)
     return compute_period_end(max(since, next_period_start), months)

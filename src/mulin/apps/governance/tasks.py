@@ -9,7 +9,7 @@ task for each community. Then the to-do list passes that task, and no other data
 the raw task carries the hook's inputs in two of its fields:
 
 - `due` is the day of the last meeting, or `NEVER`.
-- `key` is "<sub-district's months>,<community's months>:<place code>", such as "6,3:<place code>".
+- `key` is "<sub-district's months>,<community's months>:<first day with staff>:<place code>".
 """
 
 from __future__ import annotations
@@ -73,7 +73,9 @@ def _build_meeting_interval_key(today: date) -> Concat:
     community_versions = LocalFigures.objects.filter(is_in_force, place=OuterRef("pk"))
     subdistrict_months = _build_meeting_interval_subquery(subdistrict_versions, column="facts")
     community_months = _build_meeting_interval_subquery(community_versions, column="figures")
-    return Concat(subdistrict_months, Value(","), community_months, Value(":"), "code", output_field=TextField())
+    intervals = (subdistrict_months, Value(","), community_months)
+    staffed_on = Cast(queries.build_first_staffed_day_subquery(), TextField())
+    return Concat(*intervals, Value(":"), staffed_on, Value(":"), "code", output_field=TextField())
 
 
 def _build_meeting_interval_subquery(versions: QuerySet[Any], column: str) -> Subquery:
@@ -88,29 +90,33 @@ class _MeetingSchedule(NamedTuple):
     place_code: str
     months: int  # between meetings, or 0 if there is no such rule
     last_meeting_day: date | None
+    staffed_on: date | None
 
 
 def _unpack_raw_task(raw_task: tasks.Task) -> _MeetingSchedule:
     """Return the schedule that the query packed into a raw task.
 
-    For example, the key "6,3:<place code>" says that the sub-district requires a meeting every 6 months and the
+    For example, a key that begins "6,3:" says that the sub-district requires a meeting every 6 months and the
     community every 3. An interval that is not set is empty. Where both are set, the stricter one applies, here 3.
     """
-    intervals, _colon, place_code = raw_task.key.partition(":")
+    intervals, staffed_text, place_code = raw_task.key.split(":")
+    staffed_on = date.fromisoformat(staffed_text) if staffed_text else None
     months = min((int(interval) for interval in intervals.split(",") if interval), default=0)
     has_never_met = raw_task.due == NEVER.date()
-    return _MeetingSchedule(place_code, months, last_meeting_day=None if has_never_met else raw_task.due)
+    return _MeetingSchedule(place_code, months, None if has_never_met else raw_task.due, staffed_on)
 
 
 def _compute_regular_meeting_task_deadline(raw_task: tasks.Task, today: date) -> tasks.Task | None:
     """Return the task to show for a raw task, or None if no meeting is due in this period (the `refine` hook)."""
-    place_code, months, last_meeting_day = _unpack_raw_task(raw_task)
+    place_code, months, last_meeting_day, staffed_on = _unpack_raw_task(raw_task)
     if not months:
         return None
 
     # No meeting is owed for a period that ended before the community switched this feature on.
     enabled_since = get_feature_switches().get_enabled_since("governance", raw_task.place)
-    deadline = rules.compute_next_meeting_deadline(last_meeting_day, months, today, since=enabled_since)
+    deadline = rules.compute_next_meeting_deadline(
+        last_meeting_day, months, today, since=enabled_since, staffed_on=staffed_on
+    )
     if deadline > rules.compute_period_end(today, months):
         return None
     return replace(raw_task, key=place_code, due=deadline)
