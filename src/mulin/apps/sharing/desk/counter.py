@@ -284,6 +284,15 @@ def _submit_scans(request: Request, counter: LendingCounter) -> list[str]:
     return errors
 
 
+def _build_scan_form(request: Request, counter: LendingCounter) -> CounterScanForm:
+    """Build the form with an empty code, or the next scan would be added to the last."""
+    initial = {"on": request.POST.get("on", counter.earlier_day)}
+    form = CounterScanForm(label=_("卡号、条码、姓名或书名"), initial=initial)
+    if len(counter.choices) > titles.CHOICES_ON_ONE_SCREEN:  # the focus would scroll past the best matches
+        form.fields["code"].widget.attrs["autofocus"] = False
+    return form
+
+
 @declare_page_access(signed_in=True, post=True)
 def show_lending_counter(request: Request) -> HttpResponse:
     """Show the lending counter, where one field takes cards, names, copies and boxes, and what is pending."""
@@ -320,10 +329,7 @@ def show_lending_counter(request: Request) -> HttpResponse:
         "others": [other for other in managed_stations if other != station],
         "counter": counter,
         "action": f"{request.path}?{counter.build_query_string()}",
-        # The code is always empty, or the next scan would be added to the last.
-        "form": CounterScanForm(
-            label=_("卡号、条码、姓名或书名"), initial={"on": request.POST.get("on", counter.earlier_day)}
-        ),
+        "form": _build_scan_form(request, counter),
         "wrong": errors,
         "hers": reader_rows,
         "look": parse_uuid(request.GET.get("look", "")),

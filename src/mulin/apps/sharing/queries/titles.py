@@ -12,6 +12,7 @@ from mulin.apps.sharing.models import Copy, Loan, Station
 from mulin.apps.sharing.queries.scanning import is_out
 
 MOST_CHOICES = 30
+CHOICES_ON_ONE_SCREEN = 6
 _MOST_WORDS = 20
 
 
