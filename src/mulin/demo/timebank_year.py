@@ -7,6 +7,7 @@ from contextlib import suppress
 from datetime import datetime, timedelta
 
 from mulin.apps.timebank.actions import applications, claims, helping, settlements, transfers, volunteer_system
+from mulin.apps.timebank.actions.goods import offer_goods
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Application, Help, Holder
 from mulin.apps.timebank.queries import community_balances
@@ -248,6 +249,19 @@ class TimebankSeeder:
         self.apply_for_hour(self.helpers[0], "redeem", "想请社区安排一次理发。", now, service="hair")
         self.stage.action_count += 2  # the donation and the grant's approval
 
+    def seed_goods(self) -> Timeline:
+        """Seed the goods that the community hands out for saved hours."""
+        now = start_of_day(get_demo_date(self.stage.today, YEAR - 20)) + 10 * HOUR
+        yield now
+        offer_goods(
+            community=self.stage.places.communities[self.community],
+            prices={"抽纸一提": 60, "洗衣液一瓶": 120, "大米五斤": 180},
+            source="居民代表会议决定",
+            by=self.get_staff_member(_WORKER),
+            now=now,
+        )
+        self.stage.action_count += 1
+
     def seed_request_and_offer(self) -> Timeline:
         """Seed one request for help and one offer of help, both made yesterday."""
         now = start_of_day(self.stage.today) - 8 * HOUR
@@ -385,3 +399,4 @@ def seed_timebank(stage: DemoContext) -> Iterator[Timeline]:
         yield seed_volunteer_team(stage, seeder, list(helpers.values()))
         if community == "GH":
             yield seeder.seed_forged_claim()
+            yield seeder.seed_goods()
