@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from time_machine import TimeMachineFixture
 
 from mulin.apps.surveys.models import Invitation, SurveyAnswer
 from mulin.apps.surveys.queries.surveys import get_invitation_code
@@ -24,7 +25,9 @@ def upload(site: Installation, survey: Page, *lines: str) -> Page:
 
 
 @pytest.mark.main_path("surveys")
-def test_a_survey_of_thirty_sheets_is_published_in_five_forms(small_site: Installation) -> None:
+def test_a_survey_of_thirty_sheets_is_published_in_five_forms(
+    small_site: Installation, time_machine: TimeMachineFixture
+) -> None:
     survey = write_survey(small_site).follow("开始调查").submit()
     table = upload(small_site, survey, HEADINGS, *THIRTY)
     assert "共 30 份，其中 30 份没有问卷码" in table.text
@@ -33,12 +36,32 @@ def test_a_survey_of_thirty_sheets_is_published_in_five_forms(small_site: Instal
 
     table.press("保存")
     survey.open(survey.url).follow("结束并公布结果").submit()
+    small_site.move_to(time_machine, "2026-12-01T09:15")
 
     results = small_site.open(survey.url.removeprefix("/desk"), PASSER_BY).text
     assert "共 30 份，均为自愿填写，不代表全体居民，因此不计算误差" in results
     assert "食堂 60%" in results
     assert "下午 40%" in results
     assert len(small_site.sent_forms) == 5
+
+
+def test_a_publication_is_taken_back_for_forgotten_sheets(
+    small_site: Installation, time_machine: TimeMachineFixture
+) -> None:
+    survey = write_survey(small_site).follow("开始调查").submit()
+    upload(small_site, survey, HEADINGS, *[",A,,"] * 17).press("保存")
+    closed = survey.open("?do=finish").submit()
+    assert "结果自动公布" in closed.text
+    closed.press("撤销，继续回收")
+
+    saved = upload(small_site, survey, HEADINGS, *[",B,,"] * 3).press("保存")
+    assert "食堂（17 份）、活动室（3 份）" in saved.text
+    assert "（3 份）" not in survey.open("?do=close").submit().text  # the secretary typed none
+
+    small_site.move_to(time_machine, "2026-12-01T09:15")
+    preview = small_site.open(survey.url, SECRETARY).follow("预览结果")
+    assert "多数答卷选择：食堂。" in preview.text
+    assert "以下选项不予显示：活动室" in preview.text
 
 
 def test_a_file_that_comes_again_adds_only_its_new_rows_and_a_batch_is_taken_back(small_site: Installation) -> None:

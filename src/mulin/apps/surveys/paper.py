@@ -201,8 +201,12 @@ def _build_results_poster_content(survey: Survey) -> list[typeset.Block]:
         note_parts = [_("本题 %(n)s 份作答") % {"n": question.n} if question.n else _("作答人数过少，不予显示。")]
         if question.note:
             note_parts.append(question.note)
+        if question.majority_note:
+            note_parts.append(question.majority_note)
         if question.suppressed_labels:
-            note_parts.append(_("以下选项因选择人数过少不予显示：%(few)s") % {"few": question.suppressed_labels})
+            note_parts.append(
+                _("为避免推算出少数人的回答，以下选项不予显示：%(few)s") % {"few": question.suppressed_labels}
+            )
         note = " · ".join(note_parts)
 
         blocks.append(typeset.Heading(f"{question.number}. {question.label}"))

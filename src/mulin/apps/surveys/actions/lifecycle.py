@@ -22,7 +22,7 @@ from mulin.apps.surveys.models import CountingUnit, Invitation, Survey, SurveyAn
 from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.rules import questions as rules
 from mulin.core.dates import end_of_day, to_local_date
-from mulin.core.gate import Viewer
+from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.places.models import Place
 from mulin.core.questions import BUDGET, Question, require_valid_question
 from mulin.core.records import idempotency, undo_window
@@ -204,7 +204,7 @@ def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
     return survey
 
 
-def _stop_collecting_answers(survey: Survey, writer: RegisterWriter) -> None:
+def _stop_collecting_answers(survey: Survey, writer: RegisterWriter, *, publishes: bool = False) -> None:
     """Mark a survey closed and record its response counts in the register."""
     response_counts = survey_queries.count_survey_responses(survey)
     survey.state = Survey.State.CLOSED
@@ -215,6 +215,10 @@ def _stop_collecting_answers(survey: Survey, writer: RegisterWriter) -> None:
         "asked": response_counts.invited,
         "refused": response_counts.refused,
     }
+    if publishes:
+        require(not response_counts.too_few, _("答卷太少，无法公布结果。"))
+        payload["publishes"] = True
+
     writer.add_entry(survey.thread, "survey_closed", payload, on_behalf_of="")
     writer.update_thread(survey.thread, state=survey.state, due=None)
 
@@ -226,12 +230,15 @@ def _unlink_answers_from_households(survey: Survey) -> None:
     Invitation.objects.filter(survey=survey).update(salt="", code_mac=None)
 
 
-def close_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
-    """Close a survey; its codes and household links are destroyed once closing can no longer be undone."""
+def close_survey(*, number: str, by: Viewer, now: datetime, publishes: bool = False) -> Survey:
+    """Close a survey; its codes and household links are destroyed once closing can no longer be undone.
+
+    With `publishes`, the results are published at that time too.
+    """
     with write_to_register(by=by, now=now) as writer:
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.OPEN)
-        _stop_collecting_answers(survey, writer)
+        _stop_collecting_answers(survey, writer, publishes=publishes)
     return survey
 
 
@@ -266,8 +273,34 @@ def finalize_survey_closing(*, number: str, by: Viewer, now: datetime) -> None:
         _unlink_answers_from_households(survey)
 
 
+def _publish_results(survey: Survey, writer: RegisterWriter) -> None:
+    _unlink_answers_from_households(survey)
+
+    results = survey_queries.compute_survey_results(survey)
+    survey.results = canon.to_canonical_json(results)
+    survey.state = Survey.State.PUBLISHED
+    survey.published_at = writer.now
+    survey.save(update_fields=["results", "state", "published_at"])
+    payload = {"n": results["n"], "digest": compute_text_sha256(survey.results)}
+    writer.add_entry(survey.thread, "survey_published", payload)
+    writer.update_thread(survey.thread, state=survey.state)
+
+
+def _publish_awaited_results(now: datetime) -> None:
+    due_surveys = Survey.objects.filter(
+        survey_queries.build_enough_answers_filter(), state=Survey.State.CLOSED, closed_at__lte=now - undo_window.WINDOW
+    )
+    for survey in filter(survey_queries.awaits_publication, due_surveys.select_related("thread")):
+        with write_to_register(by=SYSTEM, now=now) as writer:
+            locked_survey = lock_row(Survey, "thread", "place", pk=survey.pk)
+            if locked_survey and survey_queries.awaits_publication(locked_survey):  # unless a worker was quicker
+                _publish_results(locked_survey, writer)
+
+
 def finalize_closed_surveys(*, now: datetime) -> None:
-    """Destroy the codes and household links of all closed surveys whose undo period has passed."""
+    """Destroy the codes and household links of closed surveys after their undo period, and publish where asked."""
+    _publish_awaited_results(now)
+
     coded_invitations = Invitation.objects.filter(survey=OuterRef("pk"), code_mac__isnull=False)
     due_surveys = Survey.objects.filter(
         Exists(coded_invitations), state=Survey.State.CLOSED, closed_at__lte=now - undo_window.WINDOW
@@ -285,15 +318,6 @@ def publish_survey_results(*, number: str, by: Viewer, now: datetime) -> Survey:
     with write_to_register(by=by, now=now) as writer:
         survey = lock_survey(number, by)
         require_survey_state(survey, Survey.State.CLOSED)
-        _unlink_answers_from_households(survey)
-
-        results = survey_queries.compute_survey_results(survey)
-        survey.results = canon.to_canonical_json(results)
-        survey.state = Survey.State.PUBLISHED
-        survey.published_at = now
-        survey.save(update_fields=["results", "state", "published_at"])
-        payload = {"n": results["n"], "digest": compute_text_sha256(survey.results)}
-        writer.add_entry(survey.thread, "survey_published", payload)
-        writer.update_thread(survey.thread, state=survey.state)
+        _publish_results(survey, writer)
 
     return survey

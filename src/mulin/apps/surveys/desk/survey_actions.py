@@ -6,7 +6,6 @@ from functools import partial
 from typing import Any
 
 from django import forms
-from django.db import transaction
 from django.http import Http404
 from django.urls import reverse
 from django.utils import timezone
@@ -155,11 +154,6 @@ def build_survey_actions(request: Request, survey: Survey) -> dict[str, Action]:
     is_closed = survey.state == Survey.State.CLOSED
     can_reopen = bool(survey_queries.find_reopen_deadline(survey, now))
 
-    @transaction.atomic
-    def close_and_publish(_form: object) -> None:
-        lifecycle.close_survey(number=number, by=by, now=now)
-        lifecycle.publish_survey_results(number=number, by=by, now=now)
-
     def finalize_closing(_form: object) -> str:
         lifecycle.finalize_survey_closing(number=number, by=by, now=now)
         return reverse("surveys:preview", args=[number])
@@ -189,11 +183,11 @@ def build_survey_actions(request: Request, survey: Survey) -> dict[str, Action]:
         ),
         "finish": Action(
             _("结束并公布结果"),
-            close_and_publish,
+            lambda _form: lifecycle.close_survey(number=number, publishes=True, by=by, now=now),
             offered=survey.state == Survey.State.OPEN and not too_few,
-            note=_("问卷码立即作废，结果对所有人公开，不能撤回。如需先看结果，请使用“结束回收”。"),
+            note=_("十分钟内可撤销，之后结果自动对所有人公开，不能撤回。如需先看结果，请使用“结束回收”。"),
             paper=_("各社区的纸质问卷"),
-            success=_("已公布。"),
+            success=_("已结束回收。"),
             intro="surveys/too_few.html",
             icon="send",
         ),

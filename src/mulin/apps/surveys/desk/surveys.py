@@ -26,7 +26,7 @@ from mulin.apps.surveys.forms import NewSurveyForm, describe_survey_questions
 from mulin.apps.surveys.models import CountingUnit, Survey
 from mulin.apps.surveys.queries import sampling_frame
 from mulin.apps.surveys.queries import surveys as survey_queries
-from mulin.apps.surveys.queries.results import build_results_context
+from mulin.apps.surveys.queries.results import build_results_context, tally_own_papers
 from mulin.apps.surveys.rules import questions as rules
 from mulin.apps.surveys.rules.results import MIN_CELL_SIZE
 from mulin.apps.surveys.table import build_survey_export_rows
@@ -239,11 +239,13 @@ def _build_survey_staff_page(request: Request, survey: Survey) -> Record:
             "open": is_open,
             "going": find_recent_questionnaire_batch(viewer, survey) if is_open else None,  # the batch to carry on with
             "back_until": survey_queries.find_reopen_deadline(survey, timezone.now()),
+            "awaits_publication": survey_queries.awaits_publication(survey),
             "outcomes": OUTCOMES,
             "least": MIN_CELL_SIZE,
         }
         if not is_draft:
             context["counts"] = survey_queries.count_survey_responses(survey)
+            context["own_tallies"] = tally_own_papers(survey, viewer)
             context |= _summarize_responses(survey)
         return context
 

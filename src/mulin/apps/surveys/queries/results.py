@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import math
 from dataclasses import dataclass, field
 from typing import Any
@@ -9,17 +10,17 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.apps.surveys.models import CountingUnit, Survey
-from mulin.apps.surveys.queries.surveys import list_localized_questions
+from mulin.apps.surveys.queries.surveys import list_localized_questions, list_valid_answers
 from mulin.apps.surveys.rules import agreement, budget_results
 from mulin.apps.surveys.rules import questions as rules
-from mulin.apps.surveys.rules.results import MERGED_GROUP, MIN_CELL_SIZE
+from mulin.apps.surveys.rules.results import MERGED_GROUP, MIN_CELL_SIZE, list_counted_options
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.publications import priorities
 from mulin.core.publications.priorities import BudgetResult
-from mulin.core.questions import AGREE, BUDGET, MANY, NUMBER, RANK, SCALE, Question
+from mulin.core.questions import AGREE, BUDGET, MANY, NUMBER, ONE, RANK, SCALE, Question
 
 WEIGHT_ERROR_THRESHOLD = 10  # in thousandths; a larger gap between the weights and a known figure is reported
 
@@ -31,6 +32,7 @@ class OptionResult:
     label: str
     percent: int | None
     margin_text: str
+    is_hidden_majority: bool = False
 
 
 @dataclass(frozen=True)
@@ -73,8 +75,15 @@ class QuestionResult:
 
     @property
     def suppressed_labels(self) -> str:
-        """Return the labels of the options that too few people chose to be shown."""
-        return _("、").join(line.label for line in self.lines if line.percent is None)
+        """Return the labels of the options that are hidden because they, or others, were chosen by too few."""
+        return _("、").join(line.label for line in self.lines if line.percent is None and not line.is_hidden_majority)
+
+    @property
+    def majority_note(self) -> str:
+        """Name the options that are hidden because nearly everybody chose them, or return ""."""
+        labels = _("、").join(line.label for line in self.lines if line.is_hidden_majority)
+        message = _("多数答卷选择：%(labels)s。未选的不足 %(k)s 份，因此不显示比例。")
+        return message % {"labels": labels, "k": MIN_CELL_SIZE} if labels else ""
 
     @property
     def bars(self) -> list[tuple[str, ChartBar]]:
@@ -140,7 +149,7 @@ def _format_option_label(label: str, question: Question) -> str:
 def _build_option_result(row: dict[str, Any], question: Question) -> OptionResult:
     label = _format_option_label(row["label"], question)
     if row["count"] < 0:  # a suppressed figure is stored as a negative one
-        return OptionResult(label, None, _("人数过少，不予显示"))
+        return OptionResult(label, None, _("人数过少，不予显示"), is_hidden_majority="majority" in row)
     return OptionResult(label, round_permille_to_percent(row["permille"]), describe_margin_of_error(row))
 
 
@@ -354,3 +363,34 @@ def build_results_context(survey: Survey) -> dict[str, Any]:
         "shown": list_question_results(survey),
         "others": others,
     }
+
+
+def _format_tally(question: Question, answers: list[list[int]]) -> str:
+    template = _("%(option)s（%(count)s 份）")
+    return _("、").join(
+        template % {"option": _format_option_label(label, question), "count": sum(map(is_chosen, answers))}
+        for label, is_chosen in list_counted_options(question, answers)
+    )
+
+
+def tally_own_papers(survey: Survey, viewer: Viewer) -> list[tuple[str, str]]:
+    """Return each question with its exact counts among the answers outside the sample that the viewer typed.
+
+    A small survey's results hide most counts. These tell the typist nothing that she has not read.
+    """
+    own_answers = list_valid_answers(survey).filter(stratum="", stack__isnull=False, by=viewer.ref)
+    papers = [json.loads(values) for values in own_answers.values_list("values", flat=True)]
+    if len(papers) < MIN_CELL_SIZE:
+        return []
+
+    tallies = []
+    for question in list_localized_questions(survey):
+        answers = [paper[question.key] for paper in papers if paper.get(question.key)]
+        if answers and question.kind == AGREE:
+            statement = Question(question.key, ONE, "", tuple(agreement.list_agreement_labels()))
+            for position, text in enumerate(question.options):
+                tallies.append((text, _format_tally(statement, [[answer[position]] for answer in answers])))
+        elif answers and question.kind != NUMBER:
+            label = f"{question.label} · " + _("按排在首位的选项统计") if question.kind == RANK else question.label
+            tallies.append((label, _format_tally(question, answers)))
+    return tallies

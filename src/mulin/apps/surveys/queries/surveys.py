@@ -109,6 +109,15 @@ def find_reopen_deadline(survey: Survey, now: datetime) -> datetime | None:
     return deadline
 
 
+def awaits_publication(survey: Survey) -> bool:
+    """Return whether a survey was closed in order to be published, and nobody has asked to see the results first."""
+    if survey.state != Survey.State.CLOSED:
+        return False
+
+    last_step = survey.thread.entries.filter(verb__in=("survey_closed", FINALIZED_EVENT)).order_by("seq").last()
+    return last_step is not None and "publishes" in json.loads(last_step.payload)
+
+
 def list_valid_answers(survey: Survey) -> QuerySet[SurveyAnswer]:
     """Return a survey's answers that have not been replaced."""
     return SurveyAnswer.objects.filter(survey=survey, replaced_at__isnull=True)

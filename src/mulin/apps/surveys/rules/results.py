@@ -279,8 +279,12 @@ def _build_option_percentage_row(
     }
 
 
-def _build_row_with_count_hidden(label: str) -> dict[str, Any]:
-    return {"label": label, "count": _HIDDEN}
+def _build_row_with_count_hidden(label: str, chosen: Sequence[bool]) -> dict[str, Any]:
+    """Build a suppressed row. One that is hidden only to cover the few others says so, which narrows no small count."""
+    row: dict[str, Any] = {"label": label, "count": _HIDDEN}
+    if len(chosen) >= 2 * MIN_CELL_SIZE and len(chosen) - sum(chosen) < MIN_CELL_SIZE:
+        row["majority"] = True
+    return row
 
 
 def tabulate_question(
@@ -332,7 +336,7 @@ def tabulate_question(
 
     for (label, chosen), is_hidden in zip(choices_by_option, hidden_flags, strict=True):
         if is_hidden:
-            tabulated["rows"].append(_build_row_with_count_hidden(label))
+            tabulated["rows"].append(_build_row_with_count_hidden(label, chosen))
         else:
             tabulated["rows"].append(_build_option_percentage_row(label, answers, chosen, weighted=weighted))
 
