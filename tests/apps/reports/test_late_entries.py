@@ -387,7 +387,7 @@ def test_a_call_back_made_in_time_can_be_entered_after_the_matter_closed(desk: D
     assert "不能早于消息产生的日期" in day_form.send(on=march(9)).text
     assert "原为 2026年3月28日，更正为 2026年3月29日" in day_form.submit(on=march(29)).text
     call_form = desk.open(f"/desk/judge/{number}/", "gh-colleague")
-    assert "3月29日 未接通 · 3月30日补记" in call_form.press("未接通或稍后再打", **{"rung-on": march(29)}).text
+    assert "3月29日 未联系上 · 3月30日补记" in call_form.press("未联系上或稍后再打", **{"rung-on": march(29)}).text
     assert "3月30日补记" in desk.open(f"/desk/judge/{number}/", "gh-colleague").text
     desk.go_to(date(2026, 5, 6))
     assert desk.read_month("2026-04")["unjudged"] == 1
@@ -404,13 +404,13 @@ def test_the_day_of_a_missed_call_can_be_corrected(desk: Desk) -> None:
     desk.go_to(march(12))
     desk.finish("长凳", march(10))
     page = desk.open(f"/desk/judge/{number}/", "gh-colleague")
-    page.press("未接通")
+    page.press("未联系上")
     form = page.open(page.url).follow("更正日期")
 
     assert "不能早于反映日期" in form.send(called_on=march(1)).text
     corrected = form.submit(called_on=march(11))
 
-    assert "3月11日 未接通" in corrected.text
+    assert "3月11日 未联系上" in corrected.text
     assert "3月12日补记" in corrected.text
     assert "原为 2026年3月12日，更正为 2026年3月11日" in corrected.text
 

@@ -2,7 +2,7 @@
 
 `town.first` and `town.second` are the numbers of two residents' reports. Both belong to one matter that was reported
 done, so both residents are to be called. The posted field `rung` is the outcome of a call that gave no evaluation:
-"declined", or "later" for any other. "later" without a time to call again means that nobody answered (未接通).
+"declined", or "later" for any other. "later" without a time to call again means that nobody answered (未联系上).
 """
 
 from __future__ import annotations
@@ -113,7 +113,7 @@ def test_calling_in_turn_opens_the_next_number_and_lists_each_outcome(town: Town
     list_page = caller.post(f"/desk/judge/{town.second}/", answers, follow=True)
     assert list_page.redirect_chain == [("/desk/calls/", 302)]
     text = list_page.text
-    assert text.index("未接通</small>") < text.index("今日已回访") < text.index("· 满意 ·") < text.index("亮堂多了")
+    assert text.index("未联系上</small>") < text.index("今日已回访") < text.index("· 满意 ·") < text.index("亮堂多了")
 
     worker = signed_in("gh-worker", "worker", town.world.gh)
     assert "亮堂多了" not in worker.get("/desk/calls/").text

@@ -269,7 +269,7 @@ def test_pages_show_a_withdrawn_contact_consent_instead_of_the_call_button(world
         assert "已撤回电话授权" in page, url
         assert ">拨打<" not in page, url
         assert "请改时间再打" not in page, url
-        assert "未接通或稍后再打" not in page, url
+        assert "未联系上或稍后再打" not in page, url
 
 
 def test_a_call_request_reads_the_consents_of_all_speakers_at_once(world: World) -> None:

@@ -210,7 +210,7 @@ def register_survey_indicators() -> None:
             sentence=_("一年一问抽中的住户中，每 100 户有 %(n)s 户未访问到。"),
             of=indicator_definitions.DOORS,  # the standard wording for "so many out of so many households"
             nobody=_("暂无样本户。"),
-            how=_("“未访问到”包括未上门和多次上门无人在家的住户，不含空户。如果只访问容易配合的住户，该比例会升高。"),
+            how=_("“未访问到”包括未上门和多次未联系上的住户，不含空户。如果只访问容易配合的住户，该比例会升高。"),
             count=_list_unreached_household_observations,
             caveat=True,  # it is shown beside the survey's other figures, as a warning of how they could be biased
             shape=Aggregation.ASKED,

@@ -108,7 +108,7 @@ class Invitation(models.Model):
         WAITING = "waiting", _("未作答")
         ANSWERED = "answered", _("已作答")
         REFUSED = "refused", _("拒绝作答")
-        AWAY = "away", _("多次上门无人")
+        AWAY = "away", _("多次未联系上")
         EMPTY = "empty", _("无人居住")
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)

@@ -24,7 +24,7 @@ OUTCOMES = {
     Invitation.Outcome.WAITING.value: _("待回收"),
     Invitation.Outcome.ANSWERED.value: _("已回收"),
     Invitation.Outcome.REFUSED.value: _("拒访"),
-    Invitation.Outcome.AWAY.value: _("多次未遇"),
+    Invitation.Outcome.AWAY.value: _("多次未联系上"),
     Invitation.Outcome.EMPTY.value: _("空户"),
 }
 

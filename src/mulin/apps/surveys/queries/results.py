@@ -312,7 +312,7 @@ def _describe_sample(results: dict[str, Any]) -> list[str]:
     Of the households `asked`, `n` answered, and the others `refused`, were `away`, stood `empty` or were not reached.
     """
     sentences = [
-        _("共抽取 %(asked)s 户，其中 %(n)s 户作答，%(refused)s 户拒答，%(away)s 户多次不在家。")
+        _("共抽取 %(asked)s 户，其中 %(n)s 户作答，%(refused)s 户拒答，%(away)s 户多次未联系上。")
         % {name: results[name] for name in ("asked", "n", "refused", "away")}
     ]
     reached_count = sum(results.get(name, 0) for name in ("n", "refused", "away", "empty"))

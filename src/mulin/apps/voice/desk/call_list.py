@@ -65,7 +65,7 @@ def _build_call_attempts_cell(voice: Any) -> Cell:
     if voice.ring_at:
         call_again = _("%(when)s 再次拨打") % {"when": format_deadline(voice.ring_at)}
         return Cell(text, note=late_mark, tags=((call_again, "gold"),))
-    note = _("%(when)s 未接通") % {"when": format_act_moment(voice.rung_at)}
+    note = _("%(when)s 未联系上") % {"when": format_act_moment(voice.rung_at)}
     return Cell(text, note=mark_late_entry(note, voice.rung_at, voice.rung_recorded_at))
 
 
@@ -103,7 +103,7 @@ def list_follow_up_calls(request: Request) -> HttpResponse:
     speakers = list_speakers_to_call(viewer, now=now).annotate(is_barred=is_barred)
     attempt_filters = {
         "none": _AttemptFilter(_("未拨打"), Q(tries=None)),
-        "missed": _AttemptFilter(_("未接通"), Q(tries__gt=0, ring_at=None, declined_at=None)),
+        "missed": _AttemptFilter(_("未联系上"), Q(tries__gt=0, ring_at=None, declined_at=None)),
         "later": _AttemptFilter(_("已约回电"), Q(ring_at__isnull=False, declined_at=None)),
         "declined": _AttemptFilter(_("本人不愿评价"), Q(declined_at__isnull=False)),
     }

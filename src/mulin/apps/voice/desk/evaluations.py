@@ -115,7 +115,7 @@ def record_follow_up_call(request: Request, number: str) -> HttpResponse:
         with refusal_as_form_error(attempt_form):
             record_call_attempt(voice=voice, declined=has_declined, by=viewer, now=now, **attempt_form.cleaned_data)
             refuses_calls = voices.find_person_refusing_calls(voice, now=now) is not None
-            postponement = _("改日再回访") if refuses_calls else _("未接通或稍后再打")
+            postponement = _("改日再回访") if refuses_calls else _("未联系上或稍后再打")
             outcome = _("本人不愿评价") if has_declined else postponement
             messages.success(request, _("已保存：%(what)s") % {"what": f"{number} {outcome}"})
             return _redirect_to_next_call(request)
