@@ -157,9 +157,8 @@ def test_a_visit_written_for_the_wrong_door_moves_to_the_right_one(street: NewSt
 
 def test_no_answer_from_somebody_alone_is_urgent_until_she_is_reached(street: NewStreet) -> None:
     mark_as_alone("钱美芳")
-    note_visit(street, "孙国平", text="敲门没人应")
-    note_visit(street, "钱美芳", text="敲门没人应")
-    note_visit(street, "钱美芳", text="还是没人")
+    for name in ("孙国平", "钱美芳", "钱美芳"):
+        note_visit(street, name, result="missed")
     assert list_urgent_tasks(street) == [("钱美芳", "未联系上")]
     assert read_last_visit(street, "钱美芳") == "无走访记录"
 

@@ -164,6 +164,25 @@ def test_a_refused_note_says_why_and_keeps_its_words(street: NewStreet) -> None:
     assert not DiaryEntry.objects.exists()
 
 
+def test_words_that_nobody_answered_are_asked_about_and_write_no_contact(street: NewStreet) -> None:
+    question = write(street, door="钱美芳", how="visit", text="敲门没人应")
+    assert "请选择“未联系上”" in question.text
+
+    (box,) = question.main.xpath('.//input[@type="checkbox"][starts-with(@value, "confirmed:")]')
+    assert "不计为走访或联系" in question.submit(**{box.name: box.get("value")}).text
+    assert list_contacts() == []
+
+    send_from_phone(street, "/desk/diary/note/send/", door="3-101", visit="door", text="敲门没人应")
+    assert list_contacts() == [("高立群", "visit", "missed")]
+
+
+def test_a_mistyped_correction_of_the_door_keeps_the_alarm(street: NewStreet) -> None:
+    note = write(street, door="贺敏", how="visit", result="help")
+
+    assert "无法确定走访对象" in note.open("?do=change").send(door="3-1002").text
+    assert list_urgent_tasks(street) == [("贺敏", "急需帮助")]
+
+
 def test_a_visit_after_a_death_is_asked_about_and_an_earlier_one_is_not(street: NewStreet) -> None:
     form = open_record(street, "贺敏").follow("登记走访")
     record_departure(person=get_person("贺敏"), on=date(2026, 12, 20), died=True, by=SYSTEM, now=timezone.now())

@@ -24,10 +24,11 @@ from mulin.core.people.models import ContactRecord, Person
 from mulin.core.records.tasks import list_open_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.rounds.running_tables import KEEPER, act_now, create_table, set_answer, type_payment
-from tests.contact_pages import mark_as_alone
-from tests.new_street import NOW, NewStreet, street
+from tests.browsing import Page
+from tests.contact_pages import list_urgent_tasks, mark_as_alone
+from tests.new_street import NOW, NewStreet, list_verify_findings, street
 from tests.roll_pages import get_person
-from tests.round_pages import answer_door, get_stop, list_walk, open_stop_door
+from tests.round_pages import answer_door, get_stop, list_walk, open_stop_door, start_round
 
 __all__ = ["street"]
 
@@ -84,6 +85,33 @@ def test_a_call_from_the_table_counts_for_its_row_alone(street: NewStreet, table
     assert call_page.press("未联系上").url == view
     assert ContactRecord.objects.values_list("person__name", "channel").get() == ("高立群", "call")
     assert get_stop("高立群").outcome == "unanswered"
+
+
+@pytest.mark.both_databases
+def test_a_tables_call_is_a_note_whose_corrections_the_row_follows(street: NewStreet) -> None:
+    Person.objects.filter(name="高立群").update(phone="13900000001")
+    start_round(street, "welfare", "高立群")
+    page = street.open(f"/desk/rounds/{Round.objects.get().uuid}/?state=open", "worker")
+    (url,) = page.main.xpath('.//button[starts-with(., "拨打")]/@formaction')
+    form = Page(page.client, url, {"back": page.url})
+    contacts = ContactRecord.objects.values_list("channel", "finding", "source")
+
+    assert form.press("保存", result="missed", text="晚上再打").url == page.url
+    assert get_stop("高立群").turn_outcome == "unanswered"
+    assert list_urgent_tasks(street) == [("高立群", "未联系上")]
+
+    note = page.open(f"/desk/diary/{ContactRecord.objects.get().source_uuid}/")
+    note.follow("登记走访结果").submit(result="called")
+    question = next(question for question in Round.objects.get().questions if question.urgent)
+    set_answer(stop=get_stop("高立群"), question=question, value=question.options[0], **act_now())
+    assert get_stop("高立群").turn_outcome == "reached"
+    assert contacts.get() == ("call", "reached", "diary")
+
+    set_answer(stop=get_stop("高立群"), question=question, value=question.urgent[0], **act_now())
+    note.follow("撤销记录").submit()
+    assert get_stop("高立群").turn_outcome == ""
+    assert list_urgent_tasks(street) == [("高立群", "急需帮助")]
+    assert list_verify_findings() == []
 
 
 def test_a_round_keeps_the_handlers_and_is_taken_back_once(street: NewStreet, table: Round) -> None:

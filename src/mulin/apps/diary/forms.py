@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
 from mulin.apps.diary.models import VisitResult, Way
-from mulin.apps.diary.visit_results import RESULTS_BY_PARTS
+from mulin.apps.diary.visit_results import NOT_REACHED, RESULTS_BY_PARTS
 from mulin.apps.voice.actions.photos import MAX_PHOTOS
 from mulin.apps.voice.forms.fields import LocationField, PhotosField, WordsField
 from mulin.apps.voice.models import VoiceKind
@@ -82,6 +82,7 @@ class NoteForm(BaseEntryForm):
 
     REPORT = "report"
     is_released = False
+    missed_pattern = NOT_REACHED.pattern  # for the script, which asks where the server cannot
 
     visit = TickedKeysField(label=_("居民"), required=False)
     door = forms.CharField(
@@ -116,7 +117,8 @@ class NoteForm(BaseEntryForm):
     private = forms.BooleanField(label=_("仅自己可见"), required=False)
     on = ActDayField(label=_("日期"), initial=None)  # a phone keeps the page for days
 
-    # From the entrance: the alarm that it was opened from, and the page to return to.
+    # From the entrance: the rows of tables or the alarm that it was opened from, and the page to return to.
+    rows = forms.CharField(required=False, max_length=4000, widget=forms.HiddenInput)
     alarm = forms.CharField(required=False, max_length=40, widget=forms.HiddenInput)
     back = forms.CharField(required=False, max_length=4000, widget=forms.HiddenInput)
 

@@ -22,7 +22,7 @@ MISSED_RESULTS = {"visit": VisitResult.MISSED, "call": VisitResult.UNANSWERED}
 
 _CLAUSE_END = r"(?=$|[\s，。；、！,.;!])"
 # Nobody answered: 没人应, 未见到, 敲不开, 关机, 人不在家. The 不在家 of 儿子不在家 is about somebody else.
-_NOT_REACHED = re.compile(
+NOT_REACHED = re.compile(
     rf"(?:没有?|无)人(?:应答?|答应|回应|在家?|开门|接听?|{_CLAUSE_END})|[没未][有能]?(?:见到|见着|遇到|碰到|开门|联系上|打通|接电话)|"
     r"未遇|敲不开|叫不应|不开门|打不通|联系不上|[没无]有?(?:回应|应答|动静)|(?:敲门|门铃)[不没未]应|[关停]机|扑了?个?空|"
     r"(?:^|[\s，。；、人都也])[不没]在家"
@@ -40,8 +40,8 @@ def infer_visit_result(text: str) -> str:
     >>> [str(infer_visit_result(text)) for text in ("见到本人，一切都好", "敲门没人应", "电话没人接", "儿子不在家")]
     ['seen', 'missed', 'unanswered', '']
     """
-    says_missed = _NOT_REACHED.search(text) is not None
-    remaining_text = _NOT_REACHED.sub(" ", text)  # so that the 见到 of 没见到 does not count as reached
+    says_missed = NOT_REACHED.search(text) is not None
+    remaining_text = NOT_REACHED.sub(" ", text)  # so that the 见到 of 没见到 does not count as reached
     says_reached = _REACHED.search(remaining_text) is not None
 
     if says_missed and says_reached:

@@ -364,6 +364,7 @@ class Attempt(models.Model):
     outcome = models.CharField(max_length=8, choices=CurrentChoices(Outcome))
     recorded_by = models.CharField(max_length=60)
     from_table = models.BooleanField(default=False)
+    from_note = models.BooleanField(default=False, db_default=False)  # it repeats the result of a note (随手记)
 
     IMPORTED = models.Q(from_table=True, visit=models.F("uuid"))
 

@@ -16,10 +16,12 @@ from django.urls import reverse
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 
-parts_wanted = (
-    Signal()
-)  # sent with `person`, `viewer` and the posted `data`, if any; a receiver returns its `NotePart`s
-note_sent = Signal()  # sent once with a `SentNote` as `note`, in the note's transaction and before it is stored
+# Sent with `person`, `viewer` and the posted `data`, if any; a receiver returns its `NotePart`s.
+parts_wanted = Signal()
+# Sent once with a `SentNote` as `note`, in the note's transaction and before it is stored.
+note_sent = Signal()
+# Sent with a note's `uuid`, its unsaved `contacts` and `now`, whenever it is written, corrected or taken back.
+contacts_noted = Signal()
 
 
 @dataclass(frozen=True)

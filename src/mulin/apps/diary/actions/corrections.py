@@ -10,10 +10,10 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.diary import rules
 from mulin.apps.diary.actions.entries import lock_own_diary_entry
+from mulin.apps.diary.actions.visit_contacts import update_entry_contacts
 from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.diary.search import DIARY
 from mulin.core.gate import Viewer
-from mulin.core.people.changes.contacts import replace_contacts
 from mulin.core.records import search
 from mulin.core.refusals import require
 
@@ -36,6 +36,7 @@ def delete_note(*, uuid: UUID, by: Viewer, now: datetime) -> None:
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
         require(can_delete_note(entry, now), _("保存已超过一天，不能再修改，请使用补记。"))
-        replace_contacts([entry.uuid], [], now)
+        entry.visit_result = ""
+        update_entry_contacts(entry, now)
         search.remove_from_search_index(DIARY, [entry.pk])
         entry.delete()

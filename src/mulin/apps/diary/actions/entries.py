@@ -361,6 +361,8 @@ def _follow_changed_door(entry: DiaryEntry, former_place: Place) -> None:
         lived_there = PastRoll(to_local_date(entry.heard_at)).rewrite(Q(place=former_place.pk))
         entry.people.remove(*entry.people.filter(lived_there))
         tag_visited_people(entry, person=None)
+        if entry.visit_result:  # a mistyped door would take its contact and its alarm away
+            require(entry.people.exists(), _("无法确定走访对象，请先填写正确的门牌或关联居民。"))
 
 
 def set_visit_result(*, uuid: UUID, result: str, by: Viewer, now: datetime) -> None:

@@ -11,6 +11,7 @@ from mulin.apps.diary.models import DiaryEntry, VisitResult
 from mulin.core.dates import to_local_date
 from mulin.core.people.changes.contacts import IN_PERSON, Channel, Finding, choose_channel, replace_contacts
 from mulin.core.people.models import ContactRecord, Person
+from mulin.core.people.note_parts import contacts_noted
 from mulin.core.people.past.roll import PastRoll
 from mulin.core.people.queries.act_places import locate_act
 from mulin.core.places.models import Kind
@@ -78,4 +79,5 @@ def update_entry_contacts(entry: DiaryEntry, now: datetime, named: Sequence[Pers
                 )
             )
 
+    contacts_noted.send(sender=None, uuid=entry.uuid, contacts=records, now=now)
     replace_contacts([entry.uuid], records, now)

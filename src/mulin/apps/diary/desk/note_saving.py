@@ -29,7 +29,9 @@ from mulin.core.people.note_parts import SentNote, note_sent
 from mulin.core.people.rules.presence import require_present
 from mulin.core.places.queries import find_successor_on
 from mulin.core.records import idempotency
-from mulin.core.refusals import FieldRefusal, require
+from mulin.core.refusals import CONFIRMATION_PREFIX, FieldRefusal, Unconfirmed, require
+
+_WORDS_ONLY = f"{CONFIRMATION_PREFIX}words-only"
 
 
 class SavedNote(NamedTuple):
@@ -139,6 +141,13 @@ def _save_released_note(note: DiaryInput, form: NoteForm, by: Viewer, now: datet
     return _store_note(note, form, by, now)
 
 
+def _ask_for_result(note: DiaryInput, by: Viewer) -> None:
+    """Ask if the words say that nobody answered: they write no contact, so a forgotten press would cost an alarm."""
+    says_missed = infer_visit_result(note.text) in MISSED_RESULTS.values()
+    if says_missed and _WORDS_ONLY not in by.confirmations:
+        raise Unconfirmed(_("如未联系上本人，请选择“未联系上”，否则不会预警。"), (_WORDS_ONLY,))
+
+
 @transaction.atomic
 def save_note(form: NoteForm, by: Viewer, now: datetime) -> SavedNote:
     """Save a valid note with the parts that other apps ask below it, all or nothing."""
@@ -147,10 +156,8 @@ def save_note(form: NoteForm, by: Viewer, now: datetime) -> SavedNote:
         return _save_released_note(note, form, by, now)
 
     note, people = _add_people(note, form, by)
-    # Words never say that somebody was reached, but a forgotten press must not cost an alarm.
     if form.cleaned_data["how"] in MISSED_RESULTS and not note.visit_result:
-        says_missed = infer_visit_result(note.text) in MISSED_RESULTS.values()
-        note = replace(note, visit_result=MISSED_RESULTS[form.cleaned_data["how"]] if says_missed else "")
+        _ask_for_result(note, by)
 
     channel, finding = CONTACTS.get(note.visit_result, ("", ""))
     data = cast("QueryDict", form.data)

@@ -42,7 +42,7 @@ def build_blank_note_form(viewer: Viewer, known: Mapping[str, Any], *, private: 
     initial = {"community": get_default_community_path(viewer), "uuid": uuid4(), "private": private}
     if known.get("visit"):
         initial |= {"visit": [str(known["visit"])], "how": "visit"}
-    initial |= {name: known[name] for name in ("door", "community", "how", "alarm", "back") if name in known}
+    initial |= {name: known[name] for name in ("door", "community", "how", "rows", "alarm", "back") if name in known}
     return NoteForm(communities=list_communities_allowed_for_intake(viewer, ended=True), initial=initial)
 
 

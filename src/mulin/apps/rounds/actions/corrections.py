@@ -66,6 +66,8 @@ def withdraw_attempt(*, attempt: Attempt, by: Viewer, now: datetime) -> list[str
         require_running(stop.round)
         answers = list(Answer.objects.filter(attempt=attempt.pk).order_by("pk"))
         remarks = withdraw_answers(stop, answers, by, now)
+        if attempt.from_note:
+            remarks.append(_("随手记中的联系结果仍保留，可从居民档案打开后更正。"))
 
         Attempt.objects.filter(pk=attempt.pk).delete()
         refresh_stops([stop.pk], now, [attempt.visit])

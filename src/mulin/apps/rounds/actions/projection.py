@@ -174,7 +174,7 @@ def _build_contact(attempt: Attempt, person_id: int, area: Place) -> ContactReco
         person_id=person_id,
         at=attempt.at,
         place=area,
-        channel=attempt.channel,
+        channel=Channel.NOTED if attempt.from_note else attempt.channel,  # a note writes its own contact
         finding=Finding.MISSED if attempt.outcome == Attempt.Outcome.MISSED else Finding.REACHED,
         actor=attempt.recorded_by,
         source="rounds",

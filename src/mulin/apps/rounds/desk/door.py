@@ -255,9 +255,25 @@ class DoorPage:
         return number, caught.why
 
     def call_from_table(self) -> HttpResponse:
-        """Show the number of the row's resident above her questions."""
-        number, error = self._reveal_number(self.stop.person)
-        return self.render(number=number, call_error=error)
+        """Show the number of the row's resident above the note."""
+        person = self.stop.person
+        number, error = self._reveal_number(person)
+        if person is None or error or not self.viewer.can("voice.record", person.place_path):
+            return self.render(number=number, call_error=error)
+
+        log_row_access([self.stop], self.viewer, self.now)
+        absences = describe_absences([person], self.viewer, self.now)
+        context = {
+            "stop": self.stop,
+            "number": number,
+            "rows": " ".join(str(stop.uuid) for stop in self.asked_stops),
+            "table_url": self.walk.build_table_url(self.stop),
+            "absences": [(person, absence) for absence in absences.values()],
+            "remarks": list_remarks([person], self.viewer, self.now),
+            "replies": self.stop.replies.defer("sealed"),
+            "receipts": self._list_recent_receipts(),
+        }
+        return render(self.request, "rounds/call.html", context)
 
     def call(self) -> HttpResponse:
         """Give the script a resident's number, or show the page again with it and with all that was entered."""

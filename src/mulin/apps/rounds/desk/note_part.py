@@ -5,23 +5,21 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from functools import reduce
 from operator import or_
-from uuid import uuid5
 
 from django import forms
-from django.db.models import Q
 from django.http import QueryDict
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit
+from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, record_door_visit
+from mulin.apps.rounds.actions.note_attempts import add_note_attempts, compute_visit_time, derive_visit_uuid
 from mulin.apps.rounds.forms.answers import AnswerRadios, AnswersForm, AnswerSheet
 from mulin.apps.rounds.models import Stop
 from mulin.apps.rounds.queries.roll_values import get_asked_facts
-from mulin.apps.rounds.queries.stops import RELATED, RUNNING, build_resident_filter, load_progress, select_stops
+from mulin.apps.rounds.queries.stops import RELATED, build_resident_filter, load_progress, select_open_stops
 from mulin.apps.rounds.rules.column_types import PHOTO
 from mulin.apps.rounds.rules.progress import StopProgress
 from mulin.apps.rounds.rules.questions import translate_wording
 from mulin.core import gate
-from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_uuid
 from mulin.core.people.models import Person
@@ -57,7 +55,7 @@ def _list_deciding_fields(form: AnswersForm, progress: StopProgress) -> Iterator
 
 
 def list_row_parts(person: Person, viewer: Viewer, data: QueryDict | None, **_signal: object) -> list[NotePart]:
-    open_stops = select_stops(viewer).filter(RUNNING, build_resident_filter(person), Q(is_open=True))
+    open_stops = select_open_stops(viewer).filter(build_resident_filter(person))
     stops = list(open_stops.select_related(*RELATED).order_by("pk"))
     progress = load_progress(stops)
 
@@ -68,7 +66,7 @@ def list_row_parts(person: Person, viewer: Viewer, data: QueryDict | None, **_si
     return parts
 
 
-def save_row_parts(note: SentNote, **_signal: object) -> None:
+def _save_answers(note: SentNote) -> None:
     """Store the answers. They state no contact, since the note writes that itself."""
     names = [name for name, value in note.data.items() if name.startswith(_PREFIX) and value]
     uuids = {parse_uuid(name.split("-")[1]) for name in names} - {None}
@@ -88,8 +86,15 @@ def save_row_parts(note: SentNote, **_signal: object) -> None:
             inputs.append(StopInput(stop.uuid, answers=answers))
             note.remarks.append(_("已填入“%(title)s”。") % {"title": stop.round.title})
 
-    day = to_local_date(note.at)
-    has_only_day = note.at == start_of_day(day)
-    time = VisitTime.from_day(day, note.now) if has_only_day else VisitTime(note.at, note.at)
-    visit = DoorVisit(time=time, stops=inputs, uuid=uuid5(note.uuid, _PREFIX))
+    visit = DoorVisit(time=compute_visit_time(note.at, note.now), stops=inputs, uuid=derive_visit_uuid(note.uuid))
     note.remarks += record_door_visit(visit=visit, by=note.by, now=note.now, strict=False)
+
+
+def save_row_parts(note: SentNote, **_signal: object) -> None:
+    """Store the answers, and count the result as a try for the rows in whose table 拨打 was pressed."""
+    _save_answers(note)
+
+    uuids = {parse_uuid(key) for key in note.data.get("rows", "").split()} - {None}
+    if uuids and note.finding:
+        rows = gate.filter_visible(Stop.objects.filter(uuid__in=uuids), note.by, "list")
+        add_note_attempts(note, rows.values_list("uuid", flat=True))

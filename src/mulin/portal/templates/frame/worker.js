@@ -11,7 +11,7 @@ addEventListener("activate", (event) => event.waitUntil((async () => {
   for (const name of await caches.keys()) if (name.startsWith(FAMILY) && name !== NAME) await caches.delete(name);
   await clients.claim();
 })()));
-const kept = (url) => caches.match(url, { ignoreVary: true, ignoreSearch: true });
+const kept = (url) => caches.match(url, { cacheName: NAME, ignoreVary: true, ignoreSearch: true });
 async function page(request) {
   const late = new Promise((_, no) => setTimeout(no, PATIENCE)); // a stairwell with one bar: connected, but nothing comes
   try { return await Promise.race([fetch(request), late]); } catch { return (await kept(SHELL)) || Response.error(); }

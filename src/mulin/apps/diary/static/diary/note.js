@@ -24,15 +24,24 @@
   }
   const owner = say.owner || (who && who.owner);
   if (say.owner && "serviceWorker" in navigator && isSecureContext) {
-    navigator.serviceWorker.register(say.worker, { scope: say.scope }).catch(() => warn("worker"));
+    navigator.serviceWorker.register(say.worker, { scope: say.scope }).then(retireReleasedWorker, () => warn("worker")).catch(() => {});
     navigator.serviceWorker.ready.then(() => { outbox.dataset.ready = "yes"; });
-    // Earlier versions had a second worker, whose page and files would be found first.
-    navigator.serviceWorker.getRegistration(say.releasedPage).then(async (worker) => {
-      if (worker && worker.scope.endsWith(say.releasedPage)) await worker.unregister();
-      for (const name of await caches.keys()) if (name.startsWith("mulin-note-")) await caches.delete(name);
-    }).catch(() => {});
   } else if (say.owner) warn("worker");
   if (!owner) { tell(say.never); outbox.hidden = false; form.hidden = true; return; }
+
+  // Earlier versions had a second worker. It opens the note without a connection until this one can.
+  async function retireReleasedWorker(registration) {
+    const released = await navigator.serviceWorker.getRegistration(say.releasedPage);
+    if (!released || !released.scope.endsWith(say.releasedPage)) return;
+
+    await registration.update(); // registering again would leave the diary's former form, which takes no result
+    const worker = registration.installing || registration.waiting || registration.active;
+    while (!["activated", "redundant"].includes(worker.state)) await new Promise((changed) => { worker.onstatechange = changed; });
+    if (worker.state === "redundant") return;
+
+    await released.unregister();
+    for (const name of await caches.keys()) if (name.startsWith("mulin-note-")) await caches.delete(name);
+  }
 
   // Half-written notes, each under whom it is about.
   const loadUnfinished = async () => (await store.noted(`notes:${owner}`)) || {};
@@ -115,12 +124,12 @@
     const note = window.openNoteForm(form, () => { awaited = ""; clearTimeout(timer); timer = setTimeout(remember, 300); });
     if (isShell) fillShell(note);
 
-    const slot = [words.subject, form.elements.how.value, form.elements.alarm.value, form.elements.private.checked].join("|");
+    const slot = [words.subject, form.elements.how.value, form.elements.rows.value, form.elements.alarm.value, form.elements.private.checked].join("|");
     const today = () => new Date(Date.now() - new Date().getTimezoneOffset() * 60000).toISOString().slice(0, 10);
     // A result alone is not kept: it would stand preselected at the next visit.
     const remember = () => keepUnfinished(slot, note.hasWords() && { ...note.read(), edited, day: today() }).catch(() => {});
     const entrance = note.read();
-    entrance.entries = entrance.entries.filter(([name]) => ["community", "private", "back", ...(words.subject ? ["visit", "door", "how"] : [])].includes(name));
+    entrance.entries = entrance.entries.filter(([name]) => ["community", "private", "rows", "back", ...(words.subject ? ["visit", "door", "how"] : [])].includes(name));
 
     function resume(draft) {
       const ownDay = draft.day && draft.day < today() ? [["on", draft.day]] : [];
@@ -131,6 +140,7 @@
       await note.waitForFiles();
       note.complain(note.findLack());
       if (note.findLack()) return;
+      if ((isShell || !navigator.onLine) && note.askForResult()) return;
 
       const at = new Date().toISOString();
       const draft = { uuid: store.uuid(), heard_at: at, ...edited, ...note.read(), box: BOX, owner, slot, written_at: at };

@@ -9,7 +9,7 @@ window.openNoteForm = (form, onChange) => {
   const asBytes = async (file) => ({ bytes: await new Response(file).arrayBuffer(), type: file.type });
   const asBlob = (file) => new Blob([file.bytes], { type: file.type });
   const { recorder } = find("recorder");
-  let photos = [], recording = null, reading = Promise.resolve(), lookUpTimer, lookUps = 0;
+  let photos = [], recording = null, reading = Promise.resolve(), lookUpTimer, lookUps = 0, questionedText = "";
 
   const listEntries = () => [...new FormData(form)].filter(([name, value]) => value && typeof value === "string" && !NOT_KEPT.includes(name));
   const read = () => ({
@@ -29,6 +29,14 @@ window.openNoteForm = (form, onChange) => {
     if (fields.keep_as.checked && !fields.text.value.trim() && !recording) return words.wordless;
     if (fields.result.value && !fields.how.value) return words.wayless;
     return isBlank() ? words.blank : "";
+  }
+  // Asks once, while she is still at the door, and returns whether it did.
+  function askForResult() {
+    const text = fields.text.value, lacksResult = ["visit", "call"].includes(fields.how.value) && !fields.result.value;
+    if (!lacksResult || text === questionedText || !new RegExp(words.missedPattern).test(text)) return false;
+    questionedText = text;
+    complain(words.resultless);
+    return true;
   }
 
   function showPhotos() {
@@ -101,6 +109,7 @@ window.openNoteForm = (form, onChange) => {
     for (const choice of find("questions").querySelectorAll("[type=radio]")) choice.checked = draft.entries.some(([name, value]) => name === choice.name && value === choice.value);
     fields.door.closest("details").open = Boolean(fields.door.value) || !draft.names.length;
     (fields.on.closest("details") || {}).open = Boolean(fields.on.value);
+    questionedText = "";
     photos = draft.photos;
     recording = draft.recording;
     recorder.set(recording && asBlob(recording));
@@ -142,5 +151,5 @@ window.openNoteForm = (form, onChange) => {
   });
   if (recorder.get()) form.dispatchEvent(new Event("recorded")); // given back by the server
 
-  return { read, fill, hasWords, isBlank, findLack, complain, sendAsForm, waitForFiles: () => reading };
+  return { read, fill, hasWords, isBlank, findLack, askForResult, complain, sendAsForm, waitForFiles: () => reading };
 };

@@ -1,0 +1,11 @@
+"""Mark the attempts whose contact is written by a note."""
+
+from django.db import migrations, models
+
+
+class Migration(migrations.Migration):
+    dependencies = [("rounds", "0013_ways_back")]
+
+    operations = [
+        migrations.AddField("attempt", "from_note", models.BooleanField(db_default=False, default=False)),
+    ]
