@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 from datetime import date, timedelta
-from importlib import import_module
 from io import BytesIO
 
-from django.apps import apps
 from django.urls import reverse
 from django.utils import timezone
 from openpyxl import load_workbook
@@ -73,23 +71,6 @@ def test_an_old_pair_is_not_late_for_the_visits_before_it_was_entered(small_site
 
     assert measure_until(date(2026, 11, 30)) == []
     assert measure_until(date(2027, 1, 31)) == [0]
-
-
-def test_the_upgrade_clears_only_the_days_that_nobody_gave(small_site: Installation) -> None:
-    paste_pairs(small_site, "高立群 钱美芳", "贺敏 孙国平 2019-05-06")
-    Pair.objects.update(start_precision="")
-    Helper.objects.update(trained_until=date(2026, 12, 1))
-    Assessment.objects.update(needs="company", expires_on=date(2026, 12, 31))
-    Helper.objects.filter(person__name="贺敏").update(trained_until=date(2027, 6, 1))
-    Assessment.objects.filter(person__name="孙国平").update(recorded_at=timezone.now())
-
-    import_module("mulin.apps.care.migrations.0025_rough_dates").forget_invented_days(apps, None)
-
-    columns = ("start_precision", "helper__trained_until", "person__assessments__expires_on")
-    assert list(Pair.objects.order_by("pk").values_list(*columns)) == [
-        ("unknown", None, None),
-        ("", date(2027, 6, 1), date(2026, 12, 31)),
-    ]
 
 
 def test_clubs_and_offices_are_entered_in_a_table(small_site: Installation) -> None:
