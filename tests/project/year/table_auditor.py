@@ -202,7 +202,7 @@ def _list_checks_in_columns() -> Iterator[tuple[str, str, Iterable[object]]]:
     """Yield the checks for which one row names both the checker and the parties."""
     for model, checker_column, party_columns in (
         ("care.Visit", "confirmer", ["recorder", "began_by", "pair__helper__person__uuid"]),
-        ("timebank.Help", "approver", ["arranger", "recorder", "confirmer", "helper__uuid", "served__uuid"]),
+        ("timebank.Help", "approver", ["recorder", "helper__uuid", "served__uuid"]),
         ("timebank.Help", "confirmer", ["recorder", "helper__uuid"]),
         ("timebank.Application", "decided_by", ["entered_by", "person__uuid"]),
         ("press.Review", "by", ["article__made_by"]),
@@ -211,6 +211,12 @@ def _list_checks_in_columns() -> Iterator[tuple[str, str, Iterable[object]]]:
         condition = ~Q(state="denied") if model == "care.Visit" else Q()
         for checker, *parties in rows(model, condition).values_list(checker_column, *party_columns):
             yield f"{model}.{checker_column}", checker, parties
+
+    # Whoever arranged help may approve it only if a colleague recorded it.
+    staff = {_normalize_reference(uuid) for uuid in rows("access.Login", kind="staff").values_list("uuid", flat=True)}
+    for approver, arranger, recorder in rows("timebank.Help").values_list("approver", "arranger", "recorder"):
+        if _normalize_reference(recorder) not in staff:
+            yield "timebank.Help.approver", approver, [arranger]
 
 
 def _list_checks_in_entries() -> Iterator[tuple[str, str, Iterable[object]]]:

@@ -143,7 +143,7 @@ def assert_auditor_finds_planted_faults(simulation: Simulation) -> None:
     care_notifications.delete()
     assert list(table_auditor.find_unnotified_people(simulation.absences))
 
-    rows("timebank.Help", state="credited").update(arranger=F("approver"))
+    rows("timebank.Help", state="credited").update(recorder=F("approver"))
     assert list(table_auditor.find_self_approvals())
 
 
