@@ -141,6 +141,7 @@ def list_regular_meetings(places: QuerySet[Place], today: date) -> Iterator[tupl
 
     last_meeting_by_body = {body: build_last_meeting_subquery(body) for body in rules.REGULAR}
     for place in places.annotate(staffed_on=build_first_staffed_day_subquery(), **last_meeting_by_body):
+        staffed_on = place.staffed_on  # type: ignore[attr-defined]
         regular_meetings = []
         for body in rules.REGULAR:
             code = rules.PROCEDURES[body][place.kind]
@@ -150,7 +151,7 @@ def list_regular_meetings(places: QuerySet[Place], today: date) -> Iterator[tupl
                 last_day = to_local_date(last_starts_at) if last_starts_at else None
                 since = switches.get_enabled_since("governance", place.path)
                 due_on = rules.compute_next_meeting_deadline(
-                    last_day, procedure.every_months, today, since=since, staffed_on=place.staffed_on
+                    last_day, procedure.every_months, today, since=since, staffed_on=staffed_on
                 )
                 regular_meetings.append(RegularMeeting(procedure, last_day, due_on))
 

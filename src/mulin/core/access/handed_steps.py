@@ -87,9 +87,10 @@ def select_handed_steps(now: datetime) -> QuerySet[TakenTask]:
 
 def select_own_steps(viewer: Viewer, now: datetime) -> QuerySet[TakenTask]:
     """Return the steps handed to the viewer, as long as she has a role."""
-    if not viewer.grants:
+    login_uuid = parse_uuid(viewer.ref.removeprefix("login:"))
+    if not (login_uuid and viewer.grants):
         return TakenTask.objects.none()
-    return select_handed_steps(now).filter(login__uuid=parse_uuid(viewer.ref.removeprefix("login:")))
+    return select_handed_steps(now).filter(login__uuid=login_uuid)
 
 
 def store_handed_step(page: str, taker: Login, giver: Login | None, now: datetime) -> None:

@@ -10,6 +10,7 @@ from django.db.models import Exists, F, OuterRef, TextField, Value
 from django.db.models.functions import Cast, Replace
 from django.db.models.lookups import Contains, StartsWith
 from django.utils import timezone
+from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
 from mulin.core.access.absences import load_absences
@@ -111,7 +112,13 @@ def describe_task_taker(type_name: str, key: str | UUID, path: str = "") -> str:
 
 
 def require_second_person(
-    by: Viewer, permission: str, path: str, *, is_barred: Callable[[Viewer], object], why: str, hands_over: bool = True
+    by: Viewer,
+    permission: str,
+    path: str,
+    *,
+    is_barred: Callable[[Viewer], object],
+    why: str | Promise,
+    hands_over: bool = True,
 ) -> None:
     """Refuse an actor who must stand aside, and say who can act instead."""
     if is_barred(by):

@@ -34,7 +34,7 @@ def list_expiring_offices(today: date) -> QuerySet[Office]:
         starts_on__gte=Cast(OuterRef("ends_on") - _HANDOVER_PERIOD, DateField()),
     )
     is_renewed = Exists(next_terms.filter(holder_name=OuterRef("holder_name")))
-    has_empty_seat = LessThan(_build_office_count(next_terms), _build_office_count(ending_together))
+    has_empty_seat: LessThan[int] = LessThan(_build_office_count(next_terms), _build_office_count(ending_together))
 
     # A term that was over when it was typed is history. Earlier versions did not store the time of typing.
     was_running = Q(ends_on__gte=TruncDate("recorded_at")) | Q(recorded_at=None, ends_on__gte=today - _HANDOVER_PERIOD)
