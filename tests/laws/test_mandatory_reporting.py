@@ -89,7 +89,7 @@ def test_rule_holds_and_is_shown(rule: Rule, world: World) -> None:
 
 def test_emergency_warning_stands_above_the_fields(world: World) -> None:
     worker = signed_in("gh-worker", "worker", world.gh)
-    pages = {"voice:say": 'href="tel:110"', "diary:diary": "请立即拨打 110"}
+    pages = {"voice:say": 'href="tel:110"', "diary:diary": "请立即拨打 110", "diary:note_shell": "请立即拨打 110"}
     for name, warning in pages.items():
         page = worker.get(reverse(name)).text
         first_field = re.search('<textarea|name="words"', page)

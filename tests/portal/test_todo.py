@@ -204,7 +204,9 @@ def test_an_urgent_row_leads_to_the_helper_and_to_the_result(world: World) -> No
     assert "李志强" in contacts_page.get_element_by_id("contacts").text_content()
 
     assert result_link.text == "登记结果"
-    assert "联系上本人" in colleague.get(result_link.get("href"), follow=True).text
+    result_page = colleague.get(result_link.get("href"), follow=True).text
+    assert "联系上本人" in result_page
+    assert result_page.index("仅在此填写不能代替报告") < result_page.index("<textarea")
 
 
 def test_a_caller_reads_no_name_and_no_door_of_a_visit_to_confirm(world: World) -> None:
