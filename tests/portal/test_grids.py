@@ -226,7 +226,7 @@ def test_a_matter_is_counted_in_the_grid_of_its_building(town: Town) -> None:
 
 def list_assignments(username: str = "worker-gh") -> list[tuple[str, str, bool]]:
     """Return each task as that login sees it: its text, who it is assigned to, and whether that is the login."""
-    items = list_task_items(get_viewer(username), timezone.now())
+    items = list_task_items(get_viewer(username), timezone.now(), suggested=KINDS)
     return sorted((item.task.text, item.hand.name, item.is_mine) for item in items if item.task.kind.name in KINDS)
 
 

@@ -51,6 +51,8 @@ ETHNICITY = "珞巴族"
 HANDED = "乙丑补贴"
 WRONG_ROLES = ("steward", "accountant", "election", "callback", "deputy")
 QUERIES = ("?export=csv", "?export=xlsx", "?mark=disabled", "?mark.disabled=yes&export=csv", "?do=remove")
+# The blank form for a new resident offers every mark. Only a ticked box says something about a person.
+UNTICKED_BOX = re.compile(rb'<input type="checkbox"(?![^>]*\bchecked)[^>]*>\s*<span>' + "低保</span>".encode())
 GZIP_MAGIC = b"\x1f\x8b"
 POSTGRES_DUMP_MAGIC = b"PGDMP"
 ZIP_MAGIC = b"PK"
@@ -117,6 +119,7 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
     }
 
     addresses = list(list_addresses(wu.uuid, mark.uuid, wu.place.uuid, wu.place.parent.uuid))
+    addresses.append("/desk/?suggestions=1")
 
     def find_secrets(browser: Client) -> set[str]:
         printed_texts.clear()
@@ -132,6 +135,7 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
                 assert "吴月娥" not in browser.get(address, {"q": words}).text, (address, words)
 
         contents = [content for page in pages for content in list_unpacked_contents(page.getvalue())]
+        contents = [UNTICKED_BOX.sub(b"", content) for content in contents]
         contents.append(" ".join(printed_texts).encode())
         return {secret for secret in secrets if any(secret.encode() in content for content in contents)}
 
