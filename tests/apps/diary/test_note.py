@@ -11,6 +11,7 @@ from django.utils import timezone
 from time_machine import TimeMachineFixture
 
 from mulin.apps.care.models import FollowUp
+from mulin.apps.diary.forms import NoteForm
 from mulin.apps.diary.models import DiaryEntry, DiaryPhoto
 from mulin.apps.diary.personal_data import DiaryEntryData
 from mulin.apps.rounds.models import Answer
@@ -117,6 +118,17 @@ def test_a_forbidden_topic_never_reaches_colleagues(street: NewStreet) -> None:
 
     assert all("居民档案不得登记" in page.text for page in refused_pages)
     assert DiaryEntry.objects.get(is_shared=True).text == WORDS
+
+
+def test_her_copy_leaves_out_a_note_that_became_a_confidential_request(street: NewStreet) -> None:
+    write(street, door="高立群", text="贺敏反映他在楼道堆物", keep_as=NoteForm.REPORT)
+    Voice.objects.update(confidential=True)
+    person = get_person("高立群")
+    declaration = DiaryEntryData()
+
+    (row,) = declaration.describe(declaration.select(person), person)
+
+    assert "贺敏" not in str(row)
 
 
 def test_her_copy_has_the_shared_words_about_her_and_erasure_deletes_them(street: NewStreet) -> None:

@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.diary.models import DiaryEntry, DiaryRecording
+from mulin.apps.diary.policies import match_confidential_notes
 from mulin.apps.diary.search import DIARY
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.gate import Viewer
@@ -59,7 +60,8 @@ class DiaryEntryData(PersonalModel[DiaryEntry]):
 
     def describe(self, rows: QuerySet[DiaryEntry], person: Person) -> Iterator[PersonalDataRow]:
         writer_names = get_public_actor_names({entry.author for entry in rows})
-        own_notes = _filter_notes_on_record(rows, person).prefetch_related("additions").in_bulk()
+        readable_notes = _filter_notes_on_record(rows, person).exclude(match_confidential_notes())
+        own_notes = readable_notes.prefetch_related("additions").in_bulk()
         for entry in rows:
             if note := own_notes.get(entry.pk):
                 words = "\n".join([note.text or _("（仅照片）"), *(addition.text for addition in note.additions.all())])

@@ -11,13 +11,17 @@ from mulin.core.gate import Viewer
 SHARED = "shared"
 
 
+def match_confidential_notes() -> Exists:
+    """Match the notes from which a confidential request was made, as their words may name its caller."""
+    return Exists(DiaryVoice.objects.filter(entry=OuterRef("pk"), voice__confidential=True))
+
+
 def _build_shared_filter(viewer: Viewer) -> Q:
     """Match the shared notes about a resident of the viewer's place, and those made there about nobody."""
     links = DiaryEntry.people.through.objects.filter(diaryentry=OuterRef("pk"))
     is_about_own_resident = Exists(links.filter(viewer.build_scope_filter("voice.record", "person__place_path")))
     is_about_own_place = viewer.build_scope_filter("voice.record", "place__path") & ~Exists(links)
-    names_confidential_caller = Exists(DiaryVoice.objects.filter(entry=OuterRef("pk"), voice__confidential=True))
-    return Q(is_about_own_place | is_about_own_resident, ~names_confidential_caller, is_shared=True)
+    return Q(is_about_own_place | is_about_own_resident, ~match_confidential_notes(), is_shared=True)
 
 
 class DiaryPolicy:
