@@ -14,6 +14,7 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import is_community_alone
 from mulin.core.records.models import Appraisal
 from tests.browsing import Page
+from tests.core.street_setup import sign_in_with_role
 from tests.mission.installation import ADMIN, SECRETARY, WORKER, Installation
 from tests.mission.second_people import SUPERVISOR, appoint_supervisor, hand_over, open_only_task
 
@@ -108,6 +109,18 @@ def test_the_worker_approves_the_secretarys_tag(lone_site: Installation) -> None
 
     assert "使用中" in approved.text
     assert approved.open("?do=retire").status == 404
+
+
+def test_a_step_ends_when_a_colleague_takes_it_first(small_site: Installation) -> None:
+    form = small_site.open(reverse("people:add_column"), SECRETARY)
+    proposal = form.submit(name="助餐", purpose="own", own_purpose="安排助餐", ground="区助餐办法第三条")
+    hand_over(proposal, WORKER)
+    step = open_only_task(small_site, WORKER, "steps.handed")
+
+    office = sign_in_with_role("office", Place.objects.get(parent=None))
+    Page(office, proposal.url).follow("审核通过").submit()
+
+    assert step.open("?do=retire").status == 404
 
 
 def test_the_only_handler_of_petitions_is_not_recused_unnoticed(lone_site: Installation) -> None:

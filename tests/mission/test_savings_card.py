@@ -20,6 +20,7 @@ from mulin.core.people.models import Person
 from mulin.core.records.tasks import list_open_tasks
 from tests.browsing import Page
 from tests.mission.installation import SECRETARY, WORKER, Installation, build_csv
+from tests.mission.second_people import SUPERVISOR, appoint_supervisor, hand_over
 from tests.mission.test_departures import record_death
 from tests.mission.test_two_people import act_on_all_rows
 
@@ -180,3 +181,20 @@ def test_local_rules_keep_an_old_balance_whole_and_set_the_age_for_goods(small_s
     Person.objects.filter(name="高立群").update(birth_date=None, birth_year=1950)
     buy(small_site)
     assert list_balances() == [95880]
+
+
+def test_the_supervisor_approves_a_handed_request_unless_it_is_her_own(small_site: Installation) -> None:
+    appoint_supervisor(small_site)
+    open_balances_form(small_site).send(
+        **{"holder-1": "高立群", "hours-1": "2", "holder-2": SUPERVISOR, "hours-2": "9"}
+    )
+    url, own_url = (f"/desk/hours/asked/{request.uuid}/" for request in Application.objects.order_by("minutes"))
+
+    hand_over(small_site.open(url, WORKER), SUPERVISOR)
+    step = small_site.open(url, SUPERVISOR)
+    assert step.open(own_url).status == 404
+    assert step.follow("审核通过").submit().url == "/desk/"
+
+    hand_over(small_site.open(own_url, WORKER), SUPERVISOR)
+    assert "与您有关" in step.client.post(own_url, {"do": "agree"}).content.decode()
+    assert sum(list_balances()) == 120

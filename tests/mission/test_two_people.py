@@ -223,6 +223,8 @@ def test_the_supervisor_calls_back_where_one_recorded_and_the_other_answered(
     small_site.move_to(time_machine, "2026-12-02T09:30")
     call = open_only_task(small_site, SUPERVISOR, "steps.handed")
     assert "13800000000" in call.submit(call.url.replace("judge", "phone")).text.replace(" ", "")
+    assert call.follow("交回").submit().open(call.url).status == 404
+
     hand_over(small_site.open(call.url, WORKER), SUPERVISOR)
     assert "可通过“交给他人办理”交给马凤仙。" in small_site.open(call.url, WORKER).text
 

@@ -26,9 +26,8 @@ from mulin.core.web.pages import Request, may_open_url
 from mulin.core.web.routes import resolve_route
 from mulin.core.workbench.action_pages import PARAMETER, Action, get_requested_action
 from mulin.core.workbench.day_pages import CORRECT_DAY
-from mulin.core.workbench.handing_over import HAND_OVER, find_step_side
+from mulin.core.workbench.handing_over import HAND_BACK, HAND_OVER, find_step_side
 
-_HAND_BACK = "hand_back"
 _NOBODY = "nobody"
 _RECORD_VIEWS = {view: name for name, step in STEPS.items() for view in (name, *step.views, *step.roll_views)}
 
@@ -49,6 +48,14 @@ def _list_permitted_paths(viewer: Viewer, permission: str) -> list[str]:
 
 def _get_login(ref: str) -> Login:
     return Login.objects.get(uuid=ref.removeprefix("login:"))
+
+
+def _completes_step(request: Request, step: Step) -> bool:
+    """Return whether the form that a request has saved leaves nothing of the step to do."""
+    action = get_requested_action(request)
+    is_unanswered_call = action == CORRECT_DAY or (not action and "rung" in request.POST)
+    is_step_form = resolve_route(request.path).view_name in STEPS and action in step.actions
+    return is_step_form and not is_unanswered_call and not step.has_several_forms
 
 
 class TakerForm(forms.Form):
@@ -130,7 +137,7 @@ class _Taker:
             return self.viewer.can_somewhere("people.read")
         if view_name in self.step.views:
             return True
-        return action in (*self.step.actions, _HAND_BACK) or not (action or is_posted)
+        return action in (*self.step.actions, HAND_BACK) or not (action or is_posted)
 
     def adjust_actions(self, actions: Mapping[str, Action], *, may_hand_over: bool) -> Mapping[str, Action]:
         hand_back = Action(
@@ -140,7 +147,7 @@ class _Taker:
             icon="undo-2",
             frequent=True,
         )
-        return {name: action for name, action in actions.items() if name in self.step.actions} | {_HAND_BACK: hand_back}
+        return {name: action for name, action in actions.items() if name in self.step.actions} | {HAND_BACK: hand_back}
 
     def may_follow(self, url: str) -> bool:
         if not url.startswith("/"):  # within the page
@@ -165,9 +172,7 @@ class _Taker:
 
     def follow_saved_form(self, request: Request, response: HttpResponseRedirect) -> HttpResponse:
         """End a step that is done, and lead to the tasks in place of a page that is closed to the taker."""
-        is_unanswered_call = "rung" in request.POST or get_requested_action(request) == CORRECT_DAY
-        is_step_form = request.path == self.handed.page and not is_unanswered_call
-        if self.handed.pk and is_step_form and not self.step.has_several_forms:
+        if _completes_step(request, self.step):
             self.handed.delete()
 
         may_go_on = self.may_follow(response.url) if self.handed.pk else may_open_url(response.url, self.viewer)
@@ -182,9 +187,14 @@ class HandedStepMiddleware:
 
     def __call__(self, request: Request) -> HttpResponse:
         response = self.get_response(request)
+        if request.method != "POST" or not isinstance(response, HttpResponseRedirect):
+            return response
+
         side = find_step_side(request)
-        if isinstance(side, _Taker) and request.method == "POST" and isinstance(response, HttpResponseRedirect):
+        if isinstance(side, _Taker):
             return side.follow_saved_form(request, response)
+        if isinstance(side, _Giver) and _completes_step(request, side.step):  # a colleague was quicker than the taker
+            TakenTask.objects.filter(page=request.path).delete()
         return response
 
     def process_view(self, request: Request, *_view: Any) -> None:

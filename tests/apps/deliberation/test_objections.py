@@ -38,6 +38,9 @@ from tests.apps.deliberation.meeting_outcomes import (
 from tests.apps.deliberation.parking_story import Story, post_second_resolution
 from tests.apps.governance.meeting_setup import Sitting
 from tests.browsers import signed_in
+from tests.browsing import Page
+from tests.core.street_setup import sign_in_with_role
+from tests.mission.second_people import hand_over
 
 pytestmark = pytest.mark.django_db
 
@@ -217,3 +220,16 @@ def test_an_objection_typed_late_is_due_from_its_day_and_shows_as_late(
     assert objection.due_on > first_due_on
     assert describe_deliberation_entry(load_thread_entries(objection.resolution.thread)[-1])[1].endswith("补记")
     assert not list_integrity_findings()
+
+
+def test_the_supervisor_answers_a_handed_objection_and_nothing_else(story: Story, action_args: dict[str, Any]) -> None:
+    actions.object_to_resolution(text="不同意", channel="counter", **(action_args | {"now": timezone.now()}))
+    url = f"/desk/resolutions/{story.waiting}/"
+    supervisor = sign_in_with_role("supervisor", story.place)
+    hand_over(Page(sign_in_with_role("secretary", story.place), url), "supervisor")
+
+    Page(supervisor, url).follow("答复异议").submit(orders="1", upheld="rejected", reason="不挡窗户")
+
+    assert "不挡窗户" in Page(Client(), f"/resolutions/{story.waiting}/").text
+    assert supervisor.post(url, {"do": "force"}).status_code == 404
+    assert supervisor.post(f"{url}force/").status_code == 404

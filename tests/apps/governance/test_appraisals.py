@@ -21,6 +21,7 @@ from mulin.core.refusals import Refusal
 from tests.apps.governance.meeting_setup import Sitting, add_resident, appoint_member, appoint_supervisor
 from tests.browsing import Page
 from tests.core.street_setup import NOW, TODAY, later, make_viewer, sign_in_with_role
+from tests.mission.second_people import hand_over
 from tests.open_tasks import list_tasks_starting_with
 
 
@@ -113,6 +114,22 @@ def test_a_committee_member_neither_supervises_nor_chairs_nor_counts(town):
     appoint_member(town.committee, person=add_resident("王委员", town.door))
     with pytest.raises(Refusal, match="近亲属"):
         appoint_member(chair.group, person=add_resident("王家属", town.door))
+
+
+def test_the_supervisor_enters_the_votes_of_a_handed_appraisal(town):
+    sitting = open_appraisal(town, appoint_supervisor(town.gh))
+    sitting.close()
+    url = reverse("meetings:keep", args=[sitting.how["number"]])
+    supervisor = sign_in_with_role("supervisor", town.gh)
+    assert supervisor.get(f"{url}ratings/").status_code == 404
+
+    hand_over(Page(sign_in_with_role("secretary", town.gh), url), "supervisor")
+    form = Page(supervisor, url).follow("民主评议计票")
+    names = form.main.xpath('.//input[@type="number"]/@name')
+    published = form.submit(**dict(zip(names, ("4", "0", "2"), strict=True)))
+
+    assert "俞主任" in published.text
+    assert list(Rating.objects.values_list("fit", "unfit")) == [(4, 2)]
 
 
 def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):

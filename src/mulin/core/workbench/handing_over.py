@@ -10,6 +10,7 @@ from django.http import HttpRequest
 from mulin.core.workbench.action_pages import Action
 
 HAND_OVER = "hand_over"
+HAND_BACK = "hand_back"
 
 
 class StepSide(Protocol):

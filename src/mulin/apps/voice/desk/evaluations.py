@@ -38,7 +38,7 @@ from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import Action, ActionSubject, serve_action
 from mulin.core.workbench.action_pages import get_requested_action
 from mulin.core.workbench.day_pages import CORRECT_DAY, build_date_correction_action
-from mulin.core.workbench.handing_over import HAND_OVER, find_step_side
+from mulin.core.workbench.handing_over import HAND_BACK, HAND_OVER, find_step_side
 
 BACK_TO_NEXT = "next"  # as `back`: the worker rings one speaker after the other
 
@@ -82,11 +82,12 @@ def _serve_call_day_correction(request: Request, voice: Voice) -> HttpResponse:
 
 def _serve_hand_over(request: Request, number: str) -> HttpResponse:
     side = find_step_side(request)
-    if side is None:
+    actions = side.adjust_actions({}, may_hand_over=True) if side else {}
+    name = get_requested_action(request)
+    if name not in actions:
         raise Http404
 
-    action = side.adjust_actions({}, may_hand_over=True)[HAND_OVER]
-    return serve_action(request, ActionSubject(title=_("回访"), url=request.path, number=number), action, HAND_OVER)
+    return serve_action(request, ActionSubject(title=_("回访"), url=request.path, number=number), actions[name], name)
 
 
 @declare_page_access(verb="voice.judge", post=True)
@@ -103,7 +104,7 @@ def record_follow_up_call(request: Request, number: str) -> HttpResponse:
     gate.require_permission(viewer, "voice.judge", voice)
     if get_requested_action(request) == CORRECT_DAY:
         return _serve_call_day_correction(request, voice)
-    if get_requested_action(request) == HAND_OVER:
+    if get_requested_action(request) in {HAND_OVER, HAND_BACK}:
         return _serve_hand_over(request, number)
 
     now = timezone.now()
