@@ -102,7 +102,7 @@ def test_a_reversed_approval_leaves_the_history(world: World, card: Holder) -> N
 
     response = signed_in("gh-worker", "worker", world.gh).get(reverse("timebank:help", args=[visit.uuid]))
 
-    assert [item.title for item in response.context["history"]()] == ["服务结束", "安排服务"]
+    assert [item.title for item in response.context["history"]()] == ["服务结束 · 3月5日补记", "安排服务"]
 
 
 def test_the_list_follows_its_search(world: World) -> None:
