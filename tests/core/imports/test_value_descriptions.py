@@ -94,7 +94,7 @@ LISTS = {
             "塘三,荷二,1-1,2020-01-01,",
         ],
         # Only somebody who has agreed to be helped can be paired, and 塘三 has not, so that cell counts as a mistake.
-        ["塘三 → ?", "2019.3.1 → 2019-03-01", "7 → 每周一次"],
+        ["塘三 → ?", "2019.3.1 → 2019年3月1日", "7 → 每周一次"],
     ),
     "facilities": (
         [
