@@ -37,4 +37,5 @@ def no_query_per_row() -> Iterator[list[str]]:
     """Fail if the block repeats a statement; yield the statements, so that a test can also compare two sizes."""
     with record_statements() as sent:
         yield sent
-    assert find_repeats(sent) == {}
+    repeats = find_repeats(sent)
+    assert not repeats, repeats

@@ -27,7 +27,7 @@ BRANCH_KEY = "GH:second-branch"
 
 
 def _get_or_create_party_day() -> Writeup:
-    if not Writeup.objects.exists():
+    if not Group.objects.filter(key=BRANCH_KEY).exists():
         now = timezone.now()
         place = Place.objects.get(path="BG/GH/")
         people = list(Person.objects.filter(place_path__startswith=place.path, left_on=None).order_by("pk")[:3])
@@ -47,7 +47,7 @@ def _get_or_create_party_day() -> Writeup:
         content = WriteupInput(notes=[NoteInput("清理了两个楼道。")], agreed="下个月清理5幢。")
         secretary = Viewer(ref="system", grants=(Grant("activity.run"), Grant("meeting.call")))
         write_up_event(facts=facts, content=content, by=secretary, now=now)
-    return Writeup.objects.get()
+    return Writeup.objects.get(thread__title="清理楼道杂物")
 
 
 def get_event_arguments() -> dict[str, Any]:
