@@ -151,7 +151,7 @@ def _load_handlers(stops: QuerySet[Stop], viewer: Viewer, now: datetime) -> dict
             sample_tasks[group] = Task(kind, "", key, today, by=handler, place=path, stored_key=key)
             sample_stop_ids.append(pk)
 
-    handlers_by_key = find_task_handlers(list(sample_tasks.values()), viewer, now)
+    handlers_by_key = find_task_handlers(list(sample_tasks.values()), viewer, now, grids=grids)
     handlers: dict[int, Assignee] = {}
     for group, task in sample_tasks.items():
         if task.key in handlers_by_key:

@@ -331,7 +331,7 @@ def _list_preferred_candidates(task: Task, claim: _Claim | None, last_author: st
     return [claim_candidate, *last_workers, *grid_workers]
 
 
-def _choose_assignees_of_shared_tasks(tasks: Sequence[Task], roster: _Roster) -> dict[str, Assignee]:
+def _choose_assignees_of_shared_tasks(tasks: Sequence[Task], roster: _Roster, grids: GridMap) -> dict[str, Assignee]:
     """Return the assignee of each task that somebody may do, by task hash.
 
     A task's preferred candidates come first, and the heads of its place follow them. The first who has the task in her
@@ -339,7 +339,6 @@ def _choose_assignees_of_shared_tasks(tasks: Sequence[Task], roster: _Roster) ->
     """
     claims = _load_claims(tasks)
     authors = _find_last_staff_authors(tasks, roster.staff.viewers)
-    grids = GridMap()
     preferred_by_task = []
     for task in tasks:
         last_author = authors.get(_get_task_thread_number(task), "")
@@ -358,7 +357,7 @@ def _choose_assignees_of_shared_tasks(tasks: Sequence[Task], roster: _Roster) ->
 
 
 def find_task_assignees(
-    tasks: Sequence[Task], viewer: Viewer, today: date, now: datetime | None = None
+    tasks: Sequence[Task], viewer: Viewer, today: date, now: datetime | None = None, *, grids: GridMap | None = None
 ) -> dict[str, Assignee]:
     """Return the assignee of each task of the viewer's list by task hash; only staff see names.
 
@@ -378,12 +377,14 @@ def find_task_assignees(
         return assignees
 
     roster = _Roster(viewer, today, now or timezone.now())
-    return assignees | _choose_assignees_of_shared_tasks(shared_tasks, roster)
+    return assignees | _choose_assignees_of_shared_tasks(shared_tasks, roster, grids or GridMap())
 
 
-def find_task_handlers(tasks: Sequence[Task], viewer: Viewer, now: datetime) -> dict[str, Assignee]:
+def find_task_handlers(
+    tasks: Sequence[Task], viewer: Viewer, now: datetime, *, grids: GridMap | None = None
+) -> dict[str, Assignee]:
     """Return the handlers that 待办 names, by task key; of a key's tasks, the first that has a handler counts."""
-    assignees = find_task_assignees(tasks, viewer, to_local_date(now), now)
+    assignees = find_task_assignees(tasks, viewer, to_local_date(now), now, grids=grids)
     handlers: dict[str, Assignee] = {}
     for task in tasks:
         assignee = assignees[compute_task_hash(task)]
