@@ -10,6 +10,7 @@ from django.urls import reverse
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
+from mulin.apps.care.models import Pair
 from mulin.apps.timebank.models import Help, Holder
 from mulin.core.gate import SYSTEM
 from mulin.core.notifications.models import Notification
@@ -196,6 +197,8 @@ def test_one_form_confirms_several_visits_and_credits_their_hours(small_site: In
         }
         cells |= {f"{column}-{index}": value for column, value in line.items()}
     small_site.open("/desk/care/visits/", WORKER).follow("补记帮扶走访").submit(**cells)
+    pair = small_site.open(reverse("care:pair", args=[Pair.objects.earliest("pk").uuid]), WORKER)
+    assert "待核实走访：可由桂明月（社区书记）办理。" in pair.text
 
     act_on_all_rows(small_site.open("/desk/care/confirm/", SECRETARY), "confirm")
 

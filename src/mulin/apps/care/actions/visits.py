@@ -24,6 +24,7 @@ from mulin.apps.care.queries.due import select_paused_assessments
 from mulin.apps.care.rules.codes import NEEDS, NOT_MET, OUTCOMES
 from mulin.apps.care.rules.due import FIRST_DAYS, compute_first_visit_due, compute_next_visit_due
 from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
+from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import to_local_date
 from mulin.core.events import HelpConfirmed, HelpGiven, HelpReviewed, VisitDenied, publish_event
 from mulin.core.gate import Viewer
@@ -261,8 +262,13 @@ def confirm_or_deny_visit(
 
         # Whoever recorded the visit may not confirm it, but may write down a denial.
         recorders = (locked_visit.recorder, locked_visit.began_by) if happened else ()
-        is_involved = is_actor_among_people(by, locked_visit.pair.helper.person, *recorders)
-        require(not is_involved, _("走访人和记录人不能自行核实，请交由他人核实。"))
+        require_second_person(
+            by,
+            CONFIRM_PERMISSION,
+            resident.place_path,
+            is_barred=lambda viewer: is_actor_among_people(viewer, locked_visit.pair.helper.person, *recorders),
+            why=_("走访人和记录人不能自行核实，请交由他人核实。"),
+        )
 
         locked_visit.state = State.CONFIRMED if happened else State.DENIED
         if not is_denied_later:

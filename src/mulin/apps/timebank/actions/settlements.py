@@ -16,6 +16,7 @@ from mulin.apps.timebank.models import Account, Clearing, Signature
 from mulin.apps.timebank.queries import community_balances
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants, strip_ref_prefix
 from mulin.core.access.models import Login
+from mulin.core.access.second_person import require_second_person
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
@@ -139,9 +140,16 @@ def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Cl
         signatures = list(row.signatures.select_related("place").order_by("place__path"))
         unsigned_places = _("、").join(signature.place.title for signature in signatures if signature.signed_at is None)
         require(not unsigned_places, _("%(names)s尚未签字，不能结清。") % {"names": unsigned_places})
-        require(
-            not is_viewer_among_participants(by, {signature.signed_by for signature in signatures}),
-            _("您已代表社区签字，请交由其他同事结清。"),
+        signers = {signature.signed_by for signature in signatures}
+        require_second_person(
+            by,
+            MANAGE_HOURS_PERMISSION,
+            "",
+            is_barred=lambda viewer: (
+                is_viewer_among_participants(viewer, signers) or not may_manage_whole_time_bank(viewer)
+            ),
+            why=_("您已代表社区签字，请交由其他同事结清。"),
+            hands_over=False,
         )
 
         # The communities have checked the figures, so the ledger's two people are a signer and whoever posts.
