@@ -33,9 +33,9 @@ def find_repeats(sent: Sequence[str], most: int = MOST_REPEATS) -> dict[str, int
 
 
 @contextmanager
-def no_query_per_row() -> Iterator[list[str]]:
+def no_query_per_row(most: int = MOST_REPEATS) -> Iterator[list[str]]:
     """Fail if the block repeats a statement; yield the statements, so that a test can also compare two sizes."""
     with record_statements() as sent:
         yield sent
-    repeats = find_repeats(sent)
+    repeats = find_repeats(sent, most)
     assert not repeats, repeats

@@ -17,7 +17,7 @@ from mulin.bench.pages import measuring, routes, thread_clones
 from mulin.bench.pages.town import SEED, TownSize
 from mulin.core.records import checks
 from mulin.demo import build
-from tests.queries import no_query_per_row
+from tests.queries import MOST_REPEATS, no_query_per_row
 
 TODAY = date(2026, 11, 24)
 TINY = TownSize(residents=150, matters=60)
@@ -38,6 +38,8 @@ PAGES_THAT_MUST_BE_MEASURED = {
 PAGES_OF_ONE_MATTER = ("matter_detail", "thread_public", "slip")  # another matter is shown the second time
 DEEP_PAGES = ("matter_list_deep", "register_deep")  # so small a town ends before page 500
 PAGES_THAT_NAME_ACTORS = ("register",)  # it looks up names only for the kinds of actor that its latest entries have
+# Four task types about undelivered messages send the same statement, each once.
+REPEATS_BY_PAGE = {"desk_secretary": 4, "desk_office": 4}
 
 
 @pytest.fixture
@@ -91,7 +93,7 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
         for route in routes.list_benchmarked_pages(routes.format_today()):
             for _warm_up in range(2):
                 route.ours()  # requests Mulin's page, as against the bare Django view that it is compared with
-            with no_query_per_row():
+            with no_query_per_row(REPEATS_BY_PAGE.get(route.name, MOST_REPEATS)):
                 query_counts_after[f"{route.name}.queries"] = len(measuring.capture_sql_queries(route.ours))
 
     for page_name in (*PAGES_OF_ONE_MATTER, *DEEP_PAGES, *PAGES_THAT_NAME_ACTORS):
