@@ -96,4 +96,4 @@ def test_a_month_is_visited_in_time_if_no_due_day_passes_in_it(visited: list[str
     visit_days = map(day, visited)
 
     # The first visit is due on 9 March, and each later one 14 days after the last.
-    assert distances._were_visits_on_time(began_on=TODAY, interval=14, visit_days=visit_days, span=march) is in_time
+    assert distances._were_visits_on_time(day("2026-03-09"), interval=14, visit_days=visit_days, span=march) is in_time

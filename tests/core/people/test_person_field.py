@@ -38,6 +38,7 @@ DAY_BEFORE = date(2026, 3, 9)
 OTHER_FIELDS = {
     "CardSignInForm.number": "a resident's own card",
     "MeetingSignInForm.who": "it also finds lines of the meeting's roll, and offices",
+    "NoteForm.door": "it also takes a door or a spot, offline too",
     "OpenMatterForm.title": "it warns against names",
     "SplitForm.title": "it warns against names",
     "SlotForm.shown": "several names",

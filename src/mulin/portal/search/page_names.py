@@ -64,7 +64,7 @@ MENU_NAMES = {
     "nearby:overview": pgettext_lazy("other names", "地图、便民设施"),
     "care:desk": pgettext_lazy("other names", "结对、帮扶、困难群众、关爱老人、空巢老人、包户"),
     "reporting:desk": pgettext_lazy("other names", "家暴、虐待、未成年人保护"),
-    "timebank:desk": pgettext_lazy("other names", "志愿、志愿者、义工、时长、志愿服务时长、积分、时间银行、兑换"),
+    "timebank:desk": pgettext_lazy("other names", "志愿、志愿者、义工、时长、志愿服务时长、时间银行、兑换"),
     "meetings:desk": pgettext_lazy("other names", "会议签到、表决、纪要、决议"),
     "governance:overview": pgettext_lazy("other names", "居民会议、居民代表会议、居民代表会、联名、居民公约、民主评议"),
     "surveys:list_desk": pgettext_lazy("other names", "问卷、调查、满意度调查、调研、民意、征求意见"),
@@ -223,9 +223,7 @@ RESIDENT_ACTIONS = {
     "hours": Destination(
         "timebank:account", _("开具志愿服务证明"), pgettext_lazy("other names", "志愿证明、时长证明"), icon="file-text"
     ),
-    "goods": Destination(
-        "timebank:account", _("兑换物品"), pgettext_lazy("other names", "积分兑换、爱心超市"), icon="ticket"
-    ),
+    "goods": Destination("timebank:account", _("兑换物品"), pgettext_lazy("other names", "爱心超市"), icon="ticket"),
     "death": Destination(
         "people:left",
         _("登记去世"),

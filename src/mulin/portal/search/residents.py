@@ -72,7 +72,7 @@ def _describe_phone(search: Search) -> str:
 
 def _select_marks(search: Search) -> QuerySet[Mark]:
     marks = Mark.objects.in_use().in_force_on(search.today).filter(person__left_on=None, person__merged_into=None)
-    return gate.filter_visible(marks, search.viewer, "search")
+    return gate.filter_visible(marks, search.viewer, "list")
 
 
 def _find_marks(search: Search, codes: Collection[str]) -> QuerySet[Mark]:
@@ -175,7 +175,7 @@ def _find_contacts(search: Search, most: int) -> list[Any]:
     has_name = build_column_search_filter(search.words, ["owner__name"])
     dwellings = Dwelling.objects.filter(has_name | has_number, door__ended_on=None)
     dwellings = dwellings.exclude(owner__place=F("door"), owner__left_on=None).select_related("door", "owner")
-    return [*marks.values(), *gate.filter_visible(dwellings, search.viewer, "search").order_by("pk")[:most]]
+    return [*marks.values(), *gate.filter_visible(dwellings, search.viewer, "list").order_by("pk")[:most]]
 
 
 def _build_contact_hit(search: Search, person: Person, values: dict[tuple[int, str], str]) -> SearchHit:

@@ -88,7 +88,7 @@ def _find_tables(search: Search, _most: int) -> list[TableMatch]:
         return []
 
     switches = get_feature_switches()
-    visible_tables = gate.filter_visible(Round.objects.order_by("-pk"), search.viewer, "search")
+    visible_tables = gate.filter_visible(Round.objects.order_by("-pk"), search.viewer, "list")
     tables = [table for table in visible_tables if switches.is_on("rounds", table.place_path)]
     tables.sort(key=lambda table: table.closed_at is not None)
 

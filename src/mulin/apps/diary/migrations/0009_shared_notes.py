@@ -9,5 +9,7 @@ class Migration(migrations.Migration):
     ]
 
     operations = [
-        migrations.AddField("diaryentry", "is_shared", models.BooleanField(db_default=False, default=False)),
+        migrations.AddField(
+            model_name="diaryentry", name="is_shared", field=models.BooleanField(db_default=False, default=False)
+        ),
     ]

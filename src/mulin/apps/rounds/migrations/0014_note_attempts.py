@@ -7,5 +7,7 @@ class Migration(migrations.Migration):
     dependencies = [("rounds", "0013_ways_back")]
 
     operations = [
-        migrations.AddField("attempt", "from_note", models.BooleanField(db_default=False, default=False)),
+        migrations.AddField(
+            model_name="attempt", name="from_note", field=models.BooleanField(db_default=False, default=False)
+        ),
     ]

@@ -9,7 +9,11 @@ class Migration(migrations.Migration):
     ]
 
     operations = [
-        migrations.AddField("writeup", "proceedings", models.TextField(blank=True, default="", db_default="")),
-        migrations.AddField("writeup", "deleted_facts", models.TextField(blank=True, default="", db_default="")),
-        migrations.AddField("writeup", "deleted_at", models.DateTimeField(blank=True, null=True)),
+        migrations.AddField(
+            model_name="writeup", name="proceedings", field=models.TextField(blank=True, default="", db_default="")
+        ),
+        migrations.AddField(
+            model_name="writeup", name="deleted_facts", field=models.TextField(blank=True, default="", db_default="")
+        ),
+        migrations.AddField(model_name="writeup", name="deleted_at", field=models.DateTimeField(blank=True, null=True)),
     ]
