@@ -15,7 +15,7 @@ from django import forms
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.core.dates import to_local_date
+from mulin.core.dates import UNKNOWN_DAY, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.forms import disambiguation
 from mulin.core.people.guests import GuestDetails, parse_marked_guest
@@ -71,8 +71,10 @@ class PersonField(forms.CharField):
         return {**super().widget_attrs(widget), "data-person": True}
 
     def get_day(self, form: forms.BaseForm) -> date:
-        """Return the day of the act that a valid form records."""
-        day: date = form.cleaned_data.get(self.day_field) or timezone.now()
+        """Return the day of the act that a valid form records, or today if it is unknown."""
+        day: date | None = form.cleaned_data.get(self.day_field)
+        if not day or day == UNKNOWN_DAY:
+            day = timezone.now()
         return to_local_date(day) if isinstance(day, datetime) else day
 
     def list_unrecorded_people(self, name: str, scope: Scope) -> list[UnrecordedPerson]:
