@@ -20,7 +20,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Office
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import record_departure, undo_departure
-from mulin.core.people.models import Consent
+from mulin.core.people.models import Consent, Person
 from mulin.core.records.indicator_definitions import MonthRange
 from mulin.core.records.models import Entry, Sealed
 from mulin.core.records.tasks import Task
@@ -209,3 +209,14 @@ def test_a_mediations_wrong_party_and_wrong_end_are_put_right(small_site: Instal
     assert "待各方同意" in page.text
     assert "记错了卷宗" not in page.text
     assert "该操作已撤回" in colleagues_form.send().text
+
+
+def test_a_club_of_unknown_age_asks_about_a_leader_who_has_died(small_site: Installation) -> None:
+    leader = Person.objects.get(name="贺敏")
+    record_departure(person=leader, on=date(2020, 1, 1), died=True, by=SYSTEM, now=timezone.now())
+
+    form = small_site.open("/desk/associations/?do=found", SECRETARY)
+    answer = form.send(name="合唱团", leader="贺敏", purpose="唱歌")
+
+    assert answer.main.xpath('.//label[contains(., "已去世")]//input[@type="radio"][not(@checked)]'), answer.text
+    assert not Association.objects.exists()
