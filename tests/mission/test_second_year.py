@@ -12,8 +12,11 @@ from time_machine import TimeMachineFixture
 
 from mulin.apps.culture.models import Activity
 from mulin.apps.surveys.models import Survey
+from mulin.apps.voice.actions import petitions
 from mulin.apps.voice.actions.intake import record_voice
 from mulin.apps.voice.models import Matter, ResponseClass, Voice
+from mulin.core.access.models import Login
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.models import Group
@@ -22,7 +25,8 @@ from mulin.core.people.actions.data_requests import compute_answer_day
 from mulin.core.places.models import Place
 from mulin.core.records.calendar import EnteredDay, record_calendar_days
 from tests.browsing import Page
-from tests.mission.installation import SECRETARY, WORKER, Installation
+from tests.mission.installation import OFFICE, PASSER_BY, SECRETARY, WORKER, Installation
+from tests.open_tasks import list_tasks_starting_with
 
 COURSE = {"kind": "course", "title": "手机班", "starts": "09:00", "ends": "10:30", "spot": "活动室", "places": "20"}
 
@@ -138,6 +142,52 @@ def test_only_a_danger_is_due_on_a_holiday(small_site: Installation, time_machin
     assert read_due_day(record_report("楼道着火了，快来人")) == "2027-02-05"
     assert read_due_day(accept_report(small_site)) == "2027-02-14"
     assert compute_answer_day(datetime.fromisoformat("2026-12-17T10:00+08:00")) == date(2027, 1, 4)
+
+
+@pytest.mark.both_databases
+def test_an_outage_is_todays_task_and_its_receipt_gives_telephones_for_the_holiday(
+    small_site: Installation, time_machine: TimeMachineFixture
+) -> None:
+    small_site.move_to(time_machine, "2027-02-04T10:00")
+    worker = build_login_viewer(Login.objects.get(username=WORKER), today=timezone.localdate())
+
+    def list_task_days() -> list[str]:
+        tasks = list_tasks_starting_with(("voice.waiting", "voice.assign"), worker, now=timezone.now())
+        return [str(task.due) for task in tasks]
+
+    receipt = small_site.open(reverse("voice:say"), PASSER_BY).submit(words="1幢停水了")
+    assert "社区最迟2月14日答复您" in receipt.text
+    assert "请直接打电话： 安和物业 0571-88005678 社区值班 0571-88001234" in receipt.text
+
+    report = small_site.open(reverse("voice:voice_desk", args=[Voice.objects.get().thread.number]), WORKER)
+    record_report("楼道堆了杂物")
+    assert list_task_days() == ["2027-02-04", "2027-02-14"]
+
+    report.follow("受理").press("受理", title="停水", category="utilities", ask="", klass="utility")
+    assert read_due_day(Matter.objects.get()) == "2027-02-14"
+    assert list_task_days() == ["2027-02-04", "2027-02-14"]
+
+
+def test_a_hotlines_and_a_petitions_deadline_on_a_holiday_bind_only_the_staff(
+    site: Installation, time_machine: TimeMachineFixture
+) -> None:
+    site.move_to(time_machine, "2026-12-10T10:00")
+    ticket = record_report("路灯不亮")
+    new_year = datetime.fromisoformat("2027-01-01T09:00+08:00")
+    Voice.objects.update(due_at=new_year, ticket_due_at=new_year)
+    assert Voice.objects.get().reply_promised_by == datetime.fromisoformat("2027-01-04T09:00+08:00")
+    ticket.save()
+
+    number = record_report("补偿款没有发").thread.number
+    office = build_login_viewer(Login.objects.get(username=OFFICE), today=timezone.localdate())
+    step = {"number": number, "by": office, "now": timezone.now()}
+    petition = petitions.receive_petition(**step)
+    petitions.issue_petition_letter(verb="petition_accepted", **step)
+    petitions.record_petition_letter_delivery(on=date(2026, 12, 10), way="hand", **step)
+
+    petition.refresh_from_db()
+    assert petition.due_on == date(2027, 2, 8)
+    assert "本机关将在2027年2月14日前办结" in site.open(reverse("voice:petition_desk", args=[number]), OFFICE).text
 
 
 @pytest.mark.parametrize(

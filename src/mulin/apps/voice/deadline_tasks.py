@@ -9,7 +9,8 @@ the second before the deadline (`build_last_second_expression`): a deadline of 6
 
 from __future__ import annotations
 
-from datetime import datetime
+from dataclasses import replace
+from datetime import date, datetime, timedelta
 from functools import partial
 from typing import Any
 
@@ -23,9 +24,11 @@ from mulin.apps.voice.models import Assistance, Commitment, Matter, Voice
 from mulin.apps.voice.queries import task_bars, tickets, voices
 from mulin.apps.voice.queries.assistance import list_open_assistance
 from mulin.apps.voice.queries.dispatches import match_urgent_matters
+from mulin.apps.voice.queries.urgency import UTILITY_CLASS
 from mulin.apps.voice.rules.matter import LIVE, Phase
+from mulin.apps.voice.rules.utilities import is_about_outage
 from mulin.apps.voice.task_quotes import mask_task_quote, select_quote
-from mulin.core.dates import ZONE, to_local_date
+from mulin.core.dates import ZONE, end_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
 
@@ -42,9 +45,25 @@ def _list_voices_awaiting_triage(viewer: Viewer, _now: datetime) -> QuerySet[Voi
     )
 
 
-def _list_matters_in_phase(phase: Phase, verb: str, viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
+def _refine_triage_task(task: tasks.Task, today: date) -> tasks.Task:
+    """Mask a report's quote; an outage is today's work even if a holiday has postponed its reply."""
+    if task.due > today + timedelta(days=1) and is_about_outage(task.text):
+        task = replace(task, due=today, ends=None)
+    return mask_task_quote(task, today)
+
+
+def _list_matters_with_task_time(now: datetime) -> QuerySet[Matter]:
+    """Return the matters with `task_at`: the deadline, or for a postponed outage NULL, which a task reads as today."""
+    end_of_tomorrow = end_of_day(to_local_date(now) + timedelta(days=1))
+    postponed_outage = When(klass=UTILITY_CLASS, paused_until=None, due_at__gt=end_of_tomorrow, then=None)
+    deadline = tasks.build_last_second_expression("due_at")
+    return Matter.objects.alias(task_at=Case(postponed_outage, default=deadline, output_field=DateTimeField()))
+
+
+def _list_matters_in_phase(phase: Phase, verb: str, viewer: Viewer, now: datetime) -> QuerySet[Matter]:
     """Return the matters that wait to be assigned in a phase; an urgent one has its task in `dispatch_tasks`."""
-    return Matter.objects.filter(viewer.build_scope_filter(verb), phase=phase).exclude(match_urgent_matters())
+    matters = _list_matters_with_task_time(now).filter(viewer.build_scope_filter(verb), phase=phase)
+    return matters.exclude(match_urgent_matters())
 
 
 def _list_matters_to_assign(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
@@ -69,18 +88,19 @@ def _list_overdue_matters(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
     An escalated matter is left out too, unless the viewer has `STEER_PERMISSION` at its place.
     """
     promise_due = _list_open_commitments().filter(matter=OuterRef("pk"), due_on__lte=to_local_date(now))
-    overdue = Matter.objects.filter(
+    overdue = _list_matters_with_task_time(now).filter(
         viewer.build_scope_filter(OPEN_MATTER_PERMISSION), ~Exists(promise_due), phase__in=[*LIVE], due_at__lte=now
     )
     overdue = overdue.filter(task_bars.match_matters_not_left_to_office(viewer))
     return overdue.exclude(phase__in=[Phase.OPEN, Phase.RETURNED])
 
 
-def _list_unit_matters_in_phase(phase: Phase, viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
+def _list_unit_matters_in_phase(phase: Phase, viewer: Viewer, now: datetime) -> QuerySet[Matter]:
     """Return the viewer's units' matters in a phase; none for staff, who get these tasks by place instead."""
+    matters = _list_matters_with_task_time(now)
     if viewer.grants or not viewer.groups:
-        return Matter.objects.none()
-    return Matter.objects.filter(holder__uuid__in=viewer.groups, phase=phase)
+        return matters.none()
+    return matters.filter(holder__uuid__in=viewer.groups, phase=phase)
 
 
 def _list_unit_commitments(viewer: Viewer, _now: datetime) -> QuerySet[Commitment]:
@@ -123,7 +143,7 @@ def register_deadline_tasks() -> None:
     - `covers`: the deadline fields that the type watches. A test uses it to find deadlines that have no task.
     """
     matter_options: dict[str, Any] = {
-        "day": tasks.build_last_second_expression("due_at"),
+        "day": "task_at",
         "hourly": True,
         "text": "title",
         "key": "thread__number",
@@ -138,7 +158,7 @@ def register_deadline_tasks() -> None:
             day=tasks.build_last_second_expression("due_at"),
             hourly=True,
             text=select_quote("words__text"),
-            refine=mask_task_quote,
+            refine=_refine_triage_task,
             key="thread__number",
             url=partial(_build_task_url, "voice_desk", "open"),
             pile_url=lambda: reverse("voice:pile"),

@@ -37,7 +37,9 @@ def _build_matter_group_chat_post(matter: Matter, now: datetime) -> GroupPost:
     elif matter.holder:
         facts.append((_("承办单位"), matter.holder.title))
     if matter.phase in LIVE and matter.due_at:
-        label = _("已逾期，原期限") if matter.due_at <= now else _("期限")
+        label = _("办理时限（按热线）") if matter.is_due_by_hotline else _("期限")
+        if matter.due_at <= now:
+            label = _("已逾期，原期限")
         facts.append((label, format_deadline(matter.due_at)))
     if matter.phase == Phase.DONE or matter.outcome == Outcome.SOLVED:
         reports = [line.text for line in build_thread_history(matter.thread) if line.verb == "delivered"]
@@ -57,8 +59,8 @@ def _build_receipt_group_chat_post(voice: Voice) -> GroupPost:
     # Time, channel and kind are in the public register; they let the speaker tell which report is meant.
     origin = " · ".join([format_heard_time(voice), voice.get_channel_display(), str(voice.get_kind_display())])
     facts = [(_("编号"), voice.thread.number), (_("您的反映"), origin)]
-    if voice.state == Voice.State.WAITING and voice.due_at and not voice.danger:
-        answer_day = format_short_date(to_deadline_day(voice.due_at))
+    if voice.state == Voice.State.WAITING and voice.reply_promised_by:
+        answer_day = format_short_date(to_deadline_day(voice.reply_promised_by))
         facts.append((_("下一步"), _("社区最迟%(day)s答复您。") % {"day": answer_day}))
     else:
         facts.append((_("当前进度"), str(voice.get_state_display())))

@@ -169,7 +169,7 @@ def render_receipts_pdf(request: HttpRequest, slips: Sequence[Receipt], paper: s
                 community=place.title if place else "",
                 heard=to_local_date(voice.heard_at),
                 recorded=to_local_date(voice.recorded_at),
-                answer_by=to_deadline_day(voice.due_at) if voice.due_at and not voice.danger else None,
+                answer_by=to_deadline_day(voice.reply_promised_by) if voice.reply_promised_by else None,
                 phone=choose_duty_phone(place, subdistrict),
                 link=build_receipt_url(request, voice.thread.number),
                 about=subject_lines[voice.pk][:_MAX_RECEIPT_TEXT_LENGTH],

@@ -33,7 +33,7 @@ from mulin.core.places.queries import HOTLINE
 from mulin.core.places.queries import NAMES as PLACE_NAMES
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.publications import news
-from mulin.core.records.calendar import list_years_without_holidays
+from mulin.core.records.calendar import get_cached_calendar, list_years_without_holidays
 from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.records.numbering import PATTERN as NUMBER
 from mulin.core.workbench import Cell
@@ -205,6 +205,12 @@ def until(value: date | datetime | None, now: date | datetime) -> str:
     if isinstance(value, datetime) and isinstance(now, datetime) and not _is_last_minute_of_day(value):
         return _describe_minutes_left(value, now)
     return _("今天到期")
+
+
+@register.filter
+def past_holiday(deadline: date) -> date:
+    """Return the day that a resident is told for a deadline of the staff: never a holiday."""
+    return get_cached_calendar().postpone_day(deadline)
 
 
 def _describe_minutes_left(deadline: datetime, now: datetime) -> str:

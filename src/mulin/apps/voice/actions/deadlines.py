@@ -22,7 +22,7 @@ from mulin.apps.voice.actions.projection import save_commitment_dates
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, matter_transaction
 from mulin.apps.voice.models import Commitment, Matter, ResponseClass
 from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
-from mulin.apps.voice.queries.urgency import EMERGENCY_CLASSES
+from mulin.apps.voice.queries.urgency import DANGER_CLASS
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
 from mulin.apps.voice.rules.matter import LIVE, UNANSWERED, MatterState, Phase
@@ -84,11 +84,11 @@ def _find_working_calendar(response_class: ResponseClass) -> WorkingCalendar | N
 def compute_response_deadline(row: ResponseClass, start: datetime) -> datetime:
     """Return when the time allowed by a response class runs out, counted from `start`.
 
-    Only an emergency's time ends on a holiday.
+    Only a danger's time ends on a holiday.
     """
     calendar = _find_working_calendar(row) or get_cached_calendar()
     deadline = deadlines.add_time_allowance(start, row.allowance, calendar)
-    return deadline if row.code in EMERGENCY_CLASSES else calendar.postpone_deadline(deadline)
+    return deadline if row.code == DANGER_CLASS else calendar.postpone_deadline(deadline)
 
 
 def compute_deadline_with_older_voice(locked: MatterTransaction, recorded_at: datetime) -> str:
@@ -124,7 +124,7 @@ def compute_dates_after_pause(state: MatterState, until: date, now: datetime) ->
     calendar = _find_working_calendar(response_class)
     extend_deadline = partial(deadlines.extend_deadline_for_pause, at=now, until=until, working=calendar)
     due = extend_deadline(state.own_due)
-    if state.phase in UNANSWERED and response_class.code not in EMERGENCY_CLASSES:
+    if state.phase in UNANSWERED and response_class.code != DANGER_CLASS:
         due = get_cached_calendar().postpone_deadline(due)
 
     dates: dict[str, Any] = {"due": due.isoformat()}

@@ -12,7 +12,6 @@ from django.db.models import F
 from mulin.apps.voice.actions.transition import lock_matter
 from mulin.apps.voice.models import Matter, ResponseClass, Voice
 from mulin.apps.voice.queries.dispatches import match_urgent_matters
-from mulin.apps.voice.queries.urgency import EMERGENCY_CLASSES
 from mulin.apps.voice.rules.deadlines import add_time_allowance
 from mulin.apps.voice.rules.matter import UNANSWERED
 from mulin.core.dates import to_deadline_day, to_local_date
@@ -51,7 +50,7 @@ def _has_holiday_between(calendar: WorkingCalendar, start: datetime, due: dateti
 
 
 def _postpone_unanswered_matters(calendar: WorkingCalendar, now: datetime) -> None:
-    classes = {(row.code, row.starts_on): row for row in ResponseClass.objects.exclude(code__in=EMERGENCY_CLASSES)}
+    classes = {(row.code, row.starts_on): row for row in ResponseClass.objects.all()}
     matters = Matter.objects.filter(phase__in=[*UNANSWERED], paused_until=None, due_at__gt=now)
     matters = matters.exclude(match_urgent_matters()).exclude(ticket_due_at=F("due_at")).order_by("pk")
 

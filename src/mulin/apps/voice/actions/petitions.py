@@ -28,8 +28,9 @@ from mulin.core.groups.queries import get_subdistrict_office
 from mulin.core.notifications import actions as notifications
 from mulin.core.records import idempotency
 from mulin.core.records.calendar import VERB as SET_RULES_PERMISSION
+from mulin.core.records.calendar import get_cached_calendar
 from mulin.core.records.sealed_texts import store_sealed_text
-from mulin.core.records.writing import RegisterWriter, write_to_register
+from mulin.core.records.writing import EntryData, RegisterWriter, write_to_register
 from mulin.core.refusals import require
 
 
@@ -102,6 +103,15 @@ def _apply_petition_entry(writer: RegisterWriter, petition: Petition, verb: str,
     writer.update_thread(petition.voice.thread)
 
 
+def _build_holiday_payload(entries: Sequence[EntryData], letter: EntryData) -> dict[str, str]:
+    """Return the day that a letter names in place of a holiday. It is stored, so that a reprint says the same."""
+    answer_by = rules.compute_petition_state_from_entries([*entries, letter]).answer_by
+    calendar = get_cached_calendar()
+    if letter.verb in rules.NEXT_STAGES and answer_by and calendar.is_holiday(answer_by):
+        return {"promised": calendar.postpone_day(answer_by).isoformat()}
+    return {}
+
+
 def issue_petition_letter(
     *,
     number: str,
@@ -136,7 +146,9 @@ def issue_petition_letter(
             "sender": get_subdistrict_office().name,
             **act_times.build_act_payload(act_times.date_step_on_voice(on, heard_at=petition.voice.heard_at, now=now)),
         }
-        _apply_petition_entry(writer, petition, verb, payload)
+        letter = EntryData(verb, actor=by.ref, on_behalf_of="", at=now, payload=payload)
+        holiday_payload = _build_holiday_payload(writer.list_thread_entries(petition.voice.thread), letter)
+        _apply_petition_entry(writer, petition, verb, {**payload, **holiday_payload})
         _notify_petitioner(petition.voice, "街道办有一份文书将送达给您，也可凭回执查看。", now)
 
 

@@ -91,6 +91,11 @@ class Matter(models.Model):
         return f"{self.thread.number} {self.title}"
 
     @property
+    def is_due_by_hotline(self) -> bool:
+        """Return whether the deadline is the hotline's, which binds staff and is no promise to the speaker."""
+        return self.due_at is not None and self.due_at == self.ticket_due_at
+
+    @property
     def details(self) -> str:
         """Return the description if it adds to the title; earlier versions stored the title in place of none."""
         return "" if self.description == self.title else self.description

@@ -13,6 +13,7 @@ from mulin.apps.voice.rules.text_cleaning import is_recording_placeholder
 from mulin.apps.voice.rules.tickets import hide_confidential_caller, mask_caller_identity
 from mulin.core.danger.words import Danger
 from mulin.core.db.choices import CurrentChoices
+from mulin.core.records.calendar import get_cached_calendar
 
 
 class Channel(models.TextChoices):
@@ -272,6 +273,13 @@ class Voice(models.Model):
     def hotline_limit(self) -> datetime | None:
         """Return the hotline's deadline until the reply has been sent, then None."""
         return None if self.replied_at else self.ticket_due_at
+
+    @property
+    def reply_promised_by(self) -> datetime | None:
+        """Return the deadline that the speaker is told, which is past a holiday even if the hotline's is not."""
+        if self.due_at is None or self.danger:  # "by tomorrow" would tell somebody in danger to wait
+            return None
+        return get_cached_calendar().postpone_deadline(self.due_at)
 
     def cap_at_hotline_deadline(self, end: datetime) -> datetime:
         """Return the earlier of the given deadline and the hotline's."""

@@ -10,19 +10,24 @@ from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import EmergencyPhones, Matter, Voice
+from mulin.apps.voice.queries.routes import list_assignment_routes_in_force
+from mulin.apps.voice.rules import utilities
 from mulin.apps.voice.rules.alarm_messages import find_alarm_failure
+from mulin.apps.voice.rules.routing import choose_assignment_route
 from mulin.core.access.models import RoleGrant
 from mulin.core.danger.advice import ADVICE, Call, DangerAdvice
 from mulin.core.danger.reading import detect_danger
 from mulin.core.danger.words import Danger
 from mulin.core.danger.work_reports import read_danger_in_work_report
 from mulin.core.dates import to_local_date, to_local_time
+from mulin.core.groups.models import Group
 from mulin.core.notifications import backends
 from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.models import Channel, Wish
 from mulin.core.parsing.phones import find_mainland_mobile, is_mobile_number
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path, list_path_prefixes
+from mulin.core.records.calendar import get_cached_calendar
 
 DUTY = "duty"
 SECRETARY = "secretary"
@@ -78,6 +83,38 @@ def build_danger_advice(kind: str, path: str) -> DangerAdvice:
     if duty_phone := _find_duty_phone(places):
         calls.append(Call(_("社区值班"), duty_phone))
     return DangerAdvice(advice.headline, advice.advice, tuple(calls))
+
+
+def _list_repair_calls(path: str, today: date) -> list[Call]:
+    """Return the public numbers of the unit that answers for water, power and gas at a place, and of the suppliers."""
+    route = choose_assignment_route(list_assignment_routes_in_force(today), path, utilities.CATEGORY)
+    local_paths = list_path_prefixes(path)
+
+    calls = []
+    for unit in Group.objects.filter(answers=True, ended_on=None).exclude(phone="").order_by("pk"):
+        is_routed = route is not None and route.unit == str(unit.uuid)
+        is_supplier = unit.place_path in local_paths and utilities.find_utility_of_supplier(unit.name)
+        if is_routed or is_supplier:
+            calls.append(Call(unit.title, unit.phone))
+    return calls
+
+
+def list_holiday_calls(voice: Voice, today: date) -> list[Call]:
+    """Return whom a speaker can ring while a holiday delays replies: from its eve until the next working day."""
+    calendar = get_cached_calendar()
+    last_working_day = calendar.subtract_working_days(today + timedelta(days=1), 1)
+    next_working_day = calendar.add_working_days(today, 1)
+    is_delayed = any(last_working_day < day < next_working_day for day in calendar.days)
+    if not is_delayed or voice.state not in {Voice.State.WAITING, Voice.State.LINKED}:
+        return []
+
+    places = _list_places_upwards(voice.place_path)
+    calls = [
+        *_list_repair_calls(voice.place_path, today),
+        Call(_("燃气抢修"), _find_emergency_phone(places, "gas")),
+        Call(_("社区值班"), _find_duty_phone(places)),
+    ]
+    return list({call.number: call for call in calls if call.number}.values())
 
 
 def list_danger_warnings(numbers: Sequence[str]) -> list[str]:

@@ -82,11 +82,10 @@ class OwnReport:
 
 
 def _describe_voice_progress(voice: Voice, now: datetime) -> str:
-    if voice.state == Voice.State.WAITING and voice.danger:
-        return str(voice.get_state_display())  # "by tomorrow" would tell somebody in danger to wait
-    if voice.state == Voice.State.WAITING and voice.due_at and voice.due_at > now:
-        return _("社区最迟%(day)s答复您。") % {"day": format_short_date(to_deadline_day(voice.due_at))}
-    if voice.state == Voice.State.WAITING:
+    promised_by = voice.reply_promised_by
+    if voice.state == Voice.State.WAITING and promised_by:
+        if promised_by > now:
+            return _("社区最迟%(day)s答复您。") % {"day": format_short_date(to_deadline_day(promised_by))}
         return _("抱歉，社区未能按时答复。您可以来电询问。")
     if voice.state == Voice.State.ANSWERED:
         return _("社区已答复。")

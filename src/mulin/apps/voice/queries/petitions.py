@@ -89,8 +89,14 @@ def _build_letter_paragraphs(entry: EntryData, text: str, state: rules.PetitionS
     """
     # `answer_by` is None only if the petition was declined. That letter names no day, so `since`, the day of the
     # decision, is formatted in its place and never shown.
+    day = state.answer_by or state.since
+    remarks = []
+    if "promised" in entry.payload:
+        day = date.fromisoformat(entry.payload["promised"])
+        remarks.append(_("（期限的最后一日是节假日，已顺延。）"))
+
     facts = entry.payload | {
-        "day": format_short_date(state.answer_by or state.since, seen_from=date.min),  # always with the year
+        "day": format_short_date(day, seen_from=date.min),  # always with the year
         "review": rules.REVIEW_DAYS,
     }
 
@@ -112,7 +118,7 @@ def _build_letter_paragraphs(entry: EntryData, text: str, state: rules.PetitionS
     }
     opening, closing = phrases_by_verb[entry.verb]
     body = [line for line in text.splitlines() if line.strip()]
-    return [opening, *body, closing % facts]
+    return [opening, *body, closing % facts, *remarks]
 
 
 def build_petition_letters(lines: Sequence[EntryData]) -> list[PetitionLetter]:

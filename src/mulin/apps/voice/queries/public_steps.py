@@ -46,7 +46,8 @@ def _build_unit_work_progress_step(matter: Matter, phase: Phase) -> PublicStep:
     if phase in {Phase.DONE, Phase.CLOSED}:
         return PublicStep(_("已办结"), "", "done")
 
-    note = _("最迟 %(day)s") % {"day": format_deadline(matter.due_at)} if matter.due_at else ""
+    wording = _("热线时限为 %(day)s") if matter.is_due_by_hotline else _("最迟 %(day)s")
+    note = wording % {"day": format_deadline(matter.due_at)} if matter.due_at else ""
     if matter.proposal:  # a later deadline that awaits approval
         note += _("；有一项申请延到 %(day)s，社区还没同意") % {"day": format_short_date(matter.proposal)}
 

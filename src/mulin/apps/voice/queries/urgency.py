@@ -19,7 +19,6 @@ JUST_TYPED = timedelta(minutes=10)
 DANGER_CLASS = "danger"
 UTILITY_CLASS = "utility"
 ORDINARY_CLASS = "ordinary"
-EMERGENCY_CLASSES = (DANGER_CLASS, UTILITY_CLASS)  # a home without water or heat cannot wait for a holiday to end
 
 # The order of the waiting list: dangers, then recordings and words that may be one, then the rest.
 _MAY_BE_DANGER = Q(unheard_since__isnull=False) | Q(danger_question__in=Voice.OPEN_QUESTIONS)

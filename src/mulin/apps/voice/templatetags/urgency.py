@@ -10,7 +10,7 @@ from mulin.apps.voice.queries import emergency_phones
 from mulin.apps.voice.queries.emergency_phones import ADVICE_LASTS
 from mulin.apps.voice.queries.urgency import list_just_typed_voices
 from mulin.apps.voice.rules.mandatory_report import may_need_mandatory_report
-from mulin.core.danger.advice import DangerAdvice
+from mulin.core.danger.advice import Call, DangerAdvice
 from mulin.core.gate import Viewer
 
 register = template.Library()
@@ -20,6 +20,12 @@ register = template.Library()
 def danger_advice(voice: Voice) -> DangerAdvice | None:
     """Return whom to ring about a report, while its danger is current."""
     return emergency_phones.find_current_danger_advice(voice, timezone.now())
+
+
+@register.filter
+def holiday_calls(voice: Voice) -> list[Call]:
+    """Return whom to ring about what cannot wait for a holiday to end."""
+    return emergency_phones.list_holiday_calls(voice, timezone.localdate())
 
 
 @register.filter

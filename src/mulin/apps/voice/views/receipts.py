@@ -122,7 +122,7 @@ def show_new_receipt(request: Request, number: str) -> HttpResponse:
         "matter": matter,
         "alike": similar,
         "would_follow": is_speaker_unverified(voice),
-        "answer_day": to_deadline_day(voice.due_at) if voice.due_at and not voice.danger else None,
+        "answer_day": to_deadline_day(voice.reply_promised_by) if voice.reply_promised_by else None,
         "own_page": own_page_url,
     }
     return render(request, "voice/said.html", context)

@@ -17,7 +17,7 @@ from django.views.decorators.cache import never_cache
 from mulin.apps.voice.actions.alarms import record_undelivered_alarm
 from mulin.apps.voice.forms.fields import UNIT_READS_WORDS_NOTICE
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries.emergency_phones import build_danger_advice
+from mulin.apps.voice.queries.emergency_phones import build_danger_advice, list_holiday_calls
 from mulin.apps.voice.rules.text_cleaning import strip_unstorable_characters
 from mulin.apps.voice.wechat.receiving import (
     IncomingMessage,
@@ -112,6 +112,9 @@ def _list_acknowledgement_lines(message: IncomingMessage, outcome: MessageOutcom
         lines.insert(0, _describe_danger(voice.danger, voice.place_path))
     elif voice.is_danger_in_question:
         lines.insert(0, _("现在有人身危险吗？请回复“有危险”或“没有危险”。拿不准，就回复“有危险”。"))
+    elif calls := list_holiday_calls(voice, timezone.localdate()):
+        lines.append(_("节假日答复会顺延。如遇停水、停电、停气、停暖等急事，请直接打电话："))
+        lines += [f"{call.label} {call.number}" for call in calls]
     if message.media_type == "voice" and not voice.danger_since:
         lines.append(_("社工稍后收听语音。如有危险，请直接拨打 110、119 或 120。"))
     return lines
