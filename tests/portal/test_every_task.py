@@ -35,6 +35,7 @@ from mulin.core.gate import Viewer
 from mulin.core.records import tasks
 from mulin.core.records.kept_sql import ViewerStatements
 from mulin.core.records.tasks import Task, TaskType, list_open_tasks, list_task_types
+from mulin.portal.todo.buttons import BUTTON_LABELS
 from tests.apps.care.test_action_permissions import pair_household_and_helper
 from tests.apps.collective.test_action_permissions import open_books
 from tests.portal import task_situations as situations
@@ -54,10 +55,6 @@ FOLLOW_UP = Step("do=finish")
 
 def choose_first(field: Field, _task: Task) -> str:
     return next(option for option in field.options if option)
-
-
-def copy_task_text(_field: Field, task: Task) -> str:
-    return task.text
 
 
 def build_setback_case(watch: str) -> Case:
@@ -110,7 +107,6 @@ CASES = {
     "culture.setback": build_setback_case("culture.setback"),
     "district.alarm": Case("district:who_may_manage_streets_alarms_and_cards", Step("do=")),
     "district.offer": Case("district:who_may_accept_or_decline_an_offer", Step("do=accept")),
-    "election.login": Case("apps.election:who_may_run_the_vote_and_the_count", Step(display_name=copy_task_text)),
     "election.next": Case(
         "apps.election:who_may_run_the_vote_and_the_count", Step("do=handed"), before="record_committee_handover"
     ),
@@ -285,6 +281,10 @@ CASES = {
 
 def test_every_task_type_has_a_case() -> None:
     assert sorted(CASES) == sorted(kind.name for kind in list_task_types())
+
+
+def test_every_task_type_has_a_verb_for_its_button() -> None:
+    assert set(BUTTON_LABELS) == {kind.name for kind in list_task_types() if not kind.suggestion}
 
 
 @pytest.fixture

@@ -60,6 +60,11 @@ def test_after_a_week_with_two_tables_a_worker_has_three_rows(
 
     page = street.open("/desk/", "worker")
     assert read_titles(page) == ["受理新诉求", "医保催缴", "燃气检查"]
+    assert [button.text.strip() for button in page.main.find(".//tbody").find_class("button")] == [
+        "受理",
+        "继续",
+        "继续",
+    ]
     assert "我的 3" in page.text
     assert "全表 7 / 9" in page.text
     assert page.client.get("/desk/menu/counts/").json() == {"desk": 3}

@@ -22,7 +22,8 @@ from django.utils import timezone
 from mulin.apps.voice.actions import linking, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
-from mulin.core.access.models import Look
+from mulin.core.access.capabilities import ROLES
+from mulin.core.access.models import Login, Look
 from mulin.core.gate import Viewer
 from tests.apps.care.town import (
     add_neighbour,
@@ -76,6 +77,22 @@ def test_the_menus_number_counts_the_rows_that_await_the_viewer(world: World, wo
     colleague.post("/desk/tasks/", {"pile": "voice.waiting"})
     assert colleague.get("/desk/menu/counts/").json() == {"desk": 1}
     assert worker.get("/desk/menu/counts/").json() == {"desk": 0}
+
+
+def test_the_menus_number_is_that_of_the_first_tab_in_every_role(world: World, worker: Client) -> None:
+    delivered, asked, _waiting = (record_new_voice(world) for _ in range(3))
+    for number in (delivered, asked):
+        open_sample_matter(world, number)
+    promise_and_deliver(world, delivered)
+    for role in ROLES:
+        Login.objects.create(username=f"as-{role}", display_name=role, kind="staff", created_at=later())
+    browsers = [signed_in(f"as-{role}", role, world.gh) for role in ROLES]
+
+    for browser in (worker, signed_in("unit-gh-property", None, world.gh), *browsers):
+        page = lxml.html.fromstring(browser.get("/desk/").text)
+        tab_count = page.xpath("number(//main//nav[@class='tabs']/a[1]/i)")
+        assert browser.get("/desk/menu/counts/").json() == {"desk": tab_count}
+        assert len(page.xpath("//main//tbody/tr")) == tab_count
 
 
 def test_each_number_of_the_overview_links_to_as_many_rows(world: World, time_machine: Any) -> None:

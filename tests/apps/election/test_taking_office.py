@@ -16,13 +16,12 @@ from mulin.apps.election.actions import ballot_boxes, candidates, results, sched
 from mulin.apps.election.paper import voting
 from mulin.apps.election.paper.page_layout import ElectionLetterhead
 from mulin.apps.election.rules.defaults import SHIPPED
-from mulin.core.access.models import Login
-from mulin.core.gate import SYSTEM, Grant, Viewer
+from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import add_group_member, appoint_unless_terms_overlap, create_group
 from mulin.core.groups.models import Office
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
-from mulin.core.records import checks, tasks
+from mulin.core.records import checks
 from mulin.core.refusals import Refusal
 from mulin.engines import typeset
 from mulin.engines.tally import Reading
@@ -160,14 +159,6 @@ def test_a_branch_goes_from_its_members_through_blank_recommendations_to_approve
     office.post(expect_next_step("确认新班子上任"), {"where": "公告栏", "approved_by": "街道党工委 3 号"})
     assert poll.state.approved_by == "街道党工委 3 号"
     assert list(checks.run_integrity_checks()) == []
-
-    # For a while a steward is asked to make logins for those who have none.
-    login_task = next(task_type for task_type in tasks.list_task_types() if task_type.name == "election.login")
-    steward = Viewer(ref="login:steward", grants=(Grant("access.manage", "BG/"),))
-    Login.objects.create(username="ding", display_name="丁一", kind="staff", created_at=NOON)
-    assert sorted(officer.name for officer in login_task.rows(steward, poll.now)) == ["冯三", "刘四"]
-    assert not login_task.rows(steward, poll.now + timedelta(days=31)).exists()
-    assert "为新当选人员开通账号" in signed_in("gh-colleague", "steward", world.street).get("/desk/?suggestions=1").text
 
 
 def test_somebody_outside_the_branch_takes_no_office_in_it(world, branch):

@@ -146,7 +146,7 @@ def test_a_saved_template_is_shared_and_given_to_all_communities(street: NewStre
     first, second = Round.objects.filter(title="桂花用印").order_by("place_path")
     assert (first.place_path, second.place_path, second.target) == ("BG/GH/", "BG/YX/", "free")
     assert first.series == second.series is not None
-    assert "认领 ：完成登记表" in street.open("/desk/").text
+    assert "认领 ：完成登记表" in street.open("/desk/?view=all").text
 
 
 def test_the_form_of_the_earlier_release_still_starts_a_table(street: NewStreet, worker: Viewer) -> None:

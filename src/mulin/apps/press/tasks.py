@@ -125,6 +125,7 @@ def register_tasks() -> None:
             verb=WRITE,
             rows=_list_praise_awaiting_consent,
             url=_make_action_url_builder("agree"),
+            suggestion=True,
         ),
         issue_task(
             name="press.proof",

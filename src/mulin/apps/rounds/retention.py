@@ -55,5 +55,6 @@ def register_renewal_task() -> None:
             url=lambda key: reverse("rounds:round", args=[UUID(key)], query={"do": "renew"}),
             covers=("rounds.Round.review_due_on",),
             icon="hourglass",
+            suggestion=True,
         )
     )

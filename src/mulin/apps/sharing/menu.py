@@ -14,4 +14,3 @@ register(
         near=("/desk/import/books/",),
     )
 )
-register(MenuEntry("sharing:line", pgettext_lazy("menu", "借书还书"), MenuGroup.SHORTCUTS, 50, verbs=("things.lend",)))

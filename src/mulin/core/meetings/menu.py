@@ -14,4 +14,3 @@ register(
         near=("/desk/resolutions/", "/office/meetings/"),
     )
 )
-register(MenuEntry("meetings:new", pgettext_lazy("menu", "新建会议"), MenuGroup.SHORTCUTS, 70))

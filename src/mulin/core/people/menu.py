@@ -22,4 +22,3 @@ register(
         icon="users-round",
     ),
 )
-register(MenuEntry("people:list", pgettext_lazy("menu", "查找居民"), MenuGroup.SHORTCUTS, 10))

@@ -80,7 +80,7 @@ def build_assignment_action(request: Request, now: datetime, ticked: list[TaskIt
         else:
             messages.success(request, _("已取消指派 %(n)s 项。") % {"n": count})
         came_from_todays_page = request.GET.get("back") == "today"
-        return reverse("desk") if came_from_todays_page else ""  # "" leads back to the list of tasks
+        return reverse("desk", query={"view": "all"}) if came_from_todays_page else ""  # "": the list of tasks
 
     note = _("同事打开待办即可看到提醒。您之后仍可改派或取消指派。")
     if len(items) < len(ticked):

@@ -140,6 +140,7 @@ def show_todo_page(request: Request) -> HttpResponse:
         "own_row_count": len(rows_by_view["mine"]),
         "tabs": [(name, label, len(rows_by_view[name])) for name, label in tabs.items()],
         "view": view,
+        "shows_handlers": viewer.grants and view != "mine",
         "rows": [(row, _get_task_row_url(row, view, type_counts)) for row in rows],
         "new_assignments": assigning.describe_new_assignments(items),
         "absences": assigning.describe_own_absences(viewer, now) if viewer.grants else [],

@@ -26,6 +26,7 @@ from mulin.core.places.queries import get_community_path, list_path_prefixes
 from mulin.core.records import tasks as records_tasks
 from mulin.core.workbench import Cell, build_hours_late_cell
 from mulin.portal.templatetags.mulin import of_place, retold
+from mulin.portal.todo.buttons import BUTTON_LABELS, DEFAULT_BUTTON_LABEL
 
 MOST_UNFOLDED_PERSONAL_TASKS = 3  # of one type, such as reminders, whose words matter
 LONGEST_TEXT = 30
@@ -317,6 +318,11 @@ class TaskRow:
             return "triangle-alert"
         app, _dot, _rest = self.kind.name.partition(".")
         return self.kind.icon or ICONS.get(app, "list-checks")
+
+    @property
+    def button_label(self) -> str:
+        """Return the verb for what is done on the row's page."""
+        return str(BUTTON_LABELS.get(self.kind.name, DEFAULT_BUTTON_LABEL))
 
     @property
     def whom(self) -> str:
