@@ -86,7 +86,11 @@ def _select_replies(viewer: Viewer, _now: datetime, *, needs_help: bool) -> Quer
 
 def _select_due_stops(viewer: Viewer, _now: datetime) -> QuerySet[Stop]:
     """Return the rows that are to be visited or rung by a deadline."""
-    stops = select_counted_stops(viewer).filter(WAITING).exclude(round__kind=Round.Kind.PAIRING)
+    # Starting from the few tables that have a deadline spares reading the rows of all the others.
+    tables = Round.objects.filter(Q(due_on__isnull=False) | Q(hand_outs__due_on__isnull=False), closed_at=None)
+    tables = gate.filter_visible(tables.exclude(kind=Round.Kind.PAIRING), viewer, "list")
+
+    stops = select_counted_stops(viewer).filter(WAITING, round__in=tables)
     deadline = Coalesce("hand_out__due_on", "round__due_on")
     return stops.alias(deadline=deadline, handler=_HANDLER).filter(deadline__isnull=False)
 

@@ -10,12 +10,12 @@ Whether somebody may do a task is asked of the task type's own query, so no app 
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Container, Iterable, Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from enum import Enum, auto
 from functools import cache, lru_cache
-from itertools import islice
 from typing import NamedTuple
 
 from django.db.models import Max
@@ -99,6 +99,27 @@ class _Claim(NamedTuple):
     day: date
 
 
+class _Circumstances(NamedTuple):
+    """All that decides who a task's candidates are. The thousands of rows of a table share a few of these."""
+
+    type_name: str
+    role_path: str  # the nearest place at which somebody holds a role
+    arranger: str
+    last_author: str
+    grid_worker: str
+    claim: _Claim | None
+
+
+@dataclass
+class _Batch:
+    """Tasks in the same circumstances that have no assignee yet, by hash, and their candidates in order."""
+
+    tasks: dict[str, Task]
+    candidates: list[_Candidate]
+    claim: _Claim | None
+    had_owner: bool  # there is a candidate on a ground other than HEAD
+
+
 def compute_task_hash(task: Task) -> str:
     """Return the hash that identifies a task; its key may identify a person, so only the hash is stored."""
     return _hash_task_key(task.kind.name, task.key)
@@ -109,9 +130,13 @@ def _hash_task_key(type_name: str, key: str) -> str:
     return hashlib.sha256(f"{type_name} {key}".encode()).hexdigest()
 
 
+def _load_claimed_hashes() -> set[str]:
+    return set(TakenTask.objects.values_list("mark", flat=True))
+
+
 def find_claimed_keys(kind: TaskType, keys: Iterable[str]) -> set[str]:
     """Return the keys of those of a type's tasks that somebody has claimed or was assigned."""
-    claimed_hashes = set(TakenTask.objects.values_list("mark", flat=True))
+    claimed_hashes = _load_claimed_hashes()
     return {key for key in keys if _hash_task_key(kind.name, key) in claimed_hashes}
 
 
@@ -128,9 +153,11 @@ def _normalize_login_ref(ref: str) -> str:
     return f"login:{uuid}" if uuid else ""
 
 
-def _load_claims(tasks: Sequence[Task]) -> dict[str, _Claim]:
+def _load_claims(task_hashes: Iterable[str]) -> dict[str, _Claim]:
     """Return the claim on each task that has one, by task hash."""
-    claims = TakenTask.objects.filter(mark__in=[compute_task_hash(task) for task in tasks])
+    # Few tasks are claimed, so reading every hash is cheaper than sending thousands.
+    claimed_hashes = _load_claimed_hashes().intersection(task_hashes)
+    claims = TakenTask.objects.filter(mark__in=claimed_hashes)
     rows = claims.values_list("mark", "login__uuid", "assigned_by__display_name", "acknowledged", "at")
     return {
         task_hash: _Claim(f"login:{login_uuid}", assigner_name or "", acknowledged, to_local_date(at))
@@ -138,7 +165,7 @@ def _load_claims(tasks: Sequence[Task]) -> dict[str, _Claim]:
     }
 
 
-def _find_last_staff_authors(tasks: Sequence[Task], staff: Container[str]) -> dict[str, str]:
+def _find_last_staff_authors(tasks: Iterable[Task], staff: Container[str]) -> dict[str, str]:
     """Return the staff member who last wrote in each task's thread, by thread number."""
     entries = Entry.objects.filter(
         thread__number__in={_get_task_thread_number(task) for task in tasks}, actor__startswith="login:"
@@ -165,8 +192,13 @@ class _Roster:
         self.now = now
         self.staff = load_staff(today)
         self.absences = load_absences(today)
+        self.role_paths = sorted({role.path for role in self.staff.roles}, key=len, reverse=True)
         self.list_heads = cache(self._list_heads)
         self.build_assignee = cache(self._build_assignee)  # hundreds of tasks share a few assignees
+
+    def find_role_path(self, place: str) -> str:
+        """Return the nearest place at or above this one at which a role is held: both have the same heads."""
+        return next(filter(place.startswith, self.role_paths), place)
 
     def _list_heads(self, verb: str, place: str) -> list[str]:
         """Return the staff who hold a permission at a place: the nearest first, and among them the widest role.
@@ -186,10 +218,10 @@ class _Roster:
         )
         return list(dict.fromkeys(role.ref for role in permitted_roles))
 
-    def iter_candidates(self, task: Task, preferred: Iterable[_Candidate]) -> Iterator[_Candidate]:
+    def iter_candidates(self, verb: str, place: str, preferred: Iterable[_Candidate]) -> Iterator[_Candidate]:
         """Yield a task's candidates in order; those who are away come last, in case nobody else may do it."""
         absent_candidates = []
-        heads = (_Candidate(ref, _Ground.HEAD) for ref in self.list_heads(task.kind.verb, task.place))
+        heads = (_Candidate(ref, _Ground.HEAD) for ref in self.list_heads(verb, place))
         for group in (preferred, heads):
             for candidate in group:
                 working_ref = self.absences.find_colleague_at_work(candidate.ref)
@@ -218,38 +250,32 @@ class _Roster:
         permitted_pairs = [*viewer_pairs, *find_listed_tasks(colleague_pairs, now=self.now)]
         return {(viewer.ref, compute_task_hash(task)) for viewer, task in permitted_pairs}
 
-    def choose_candidates(self, preferred_by_task: Sequence[tuple[Task, list[_Candidate]]]) -> dict[str, _Candidate]:
+    def choose_assignees(self, batches: Sequence[_Batch]) -> dict[str, Assignee]:
         """Return the first permitted candidate of each task that has one, by task hash.
 
         The first candidate is nearly always permitted, so the others are checked only where she is not.
         """
-        first_candidates = [
-            (task, list(islice(self.iter_candidates(task, preferred), 1))) for task, preferred in preferred_by_task
-        ]
-        first_chosen = self._choose_among(first_candidates)
+        assignees = self._assign_among([(batch, batch.candidates[:1]) for batch in batches])
+        other_candidates = [(batch, self._end_at_viewer(batch.candidates[1:])) for batch in batches if batch.tasks]
+        return assignees | self._assign_among(other_candidates)
 
-        other_candidates = []
-        for task, preferred in preferred_by_task:
-            if compute_task_hash(task) not in first_chosen:
-                all_but_first = islice(self.iter_candidates(task, preferred), 1, None)
-                other_candidates.append((task, self._end_at_viewer(all_but_first)))
-        return first_chosen | self._choose_among(other_candidates)
+    def _assign_among(self, candidates_by_batch: Sequence[tuple[_Batch, list[_Candidate]]]) -> dict[str, Assignee]:
+        """Take out of each batch the tasks that one of the given candidates may do, and return their assignees."""
+        offers = [(batch, candidate) for batch, candidates in candidates_by_batch for candidate in candidates]
 
-    def _choose_among(self, candidates_by_task: Sequence[tuple[Task, list[_Candidate]]]) -> dict[str, _Candidate]:
-        """Return the first permitted of each task's given candidates, by task hash; a task with none is left out."""
         # Checking a permission runs the task type's query, so all candidates of all tasks are checked in one call.
         permitted_refs_and_hashes = self.find_permitted(
-            (candidate.ref, task) for task, candidates in candidates_by_task for candidate in candidates
+            (candidate.ref, task) for batch, candidate in offers for task in batch.tasks.values()
         )
 
-        chosen_by_hash = {}
-        for task, candidates in candidates_by_task:
-            task_hash = compute_task_hash(task)
-            for candidate in candidates:
+        assignees = {}
+        for batch, candidate in offers:
+            assignee = self.build_assignee(candidate, batch.claim, had_owner=batch.had_owner)
+            for task_hash in list(batch.tasks):
                 if (candidate.ref, task_hash) in permitted_refs_and_hashes:
-                    chosen_by_hash[task_hash] = candidate
-                    break
-        return chosen_by_hash
+                    assignees[task_hash] = assignee
+                    del batch.tasks[task_hash]
+        return assignees
 
     def _end_at_viewer(self, candidates: Iterable[_Candidate]) -> list[_Candidate]:
         """Drop the candidates after the viewer: she is always permitted, so none of them could be chosen."""
@@ -261,10 +287,7 @@ class _Roster:
         return candidates_to_ask
 
     def _build_assignee(self, candidate: _Candidate, claim: _Claim | None, *, had_owner: bool) -> Assignee:
-        """Describe a task's chosen candidate, with the flags that follow from her ground.
-
-        `had_owner` means that the task has a candidate on a ground other than HEAD.
-        """
+        """Describe a task's chosen candidate, with the flags that follow from her ground."""
         chosen = self.staff.viewers[candidate.ref]
         chose_viewer = candidate.ref == self.viewer.ref
         assignee = Assignee(
@@ -311,49 +334,51 @@ def _describe_default_assignee(assignee: Assignee, ground: _Ground, *, chose_vie
     return by_default
 
 
-def _list_preferred_candidates(task: Task, claim: _Claim | None, last_author: str, grids: GridMap) -> list[_Candidate]:
-    """Return the candidates that a task has apart from the heads of its place; a reference may be empty.
-
-    `task.by` is whoever arranged the task. `task.kind.whose` says who does it: "anyone" who takes it, the "viewer"
-    alone, or the one "named" in `task.by`.
-    """
-    arranger = _normalize_login_ref(task.by)
-    claimant = claim.ref if claim else ""
-    if task.kind.whose == "named":
+def _list_preferred_candidates(kind: TaskType, circumstances: _Circumstances) -> list[_Candidate]:
+    """Return the candidates that a task has apart from the heads of its place; a reference may be empty."""
+    arranger = _normalize_login_ref(circumstances.arranger)
+    claimant = circumstances.claim.ref if circumstances.claim else ""
+    if kind.whose == "named":
         claimant = arranger
 
-    grid = grids.find_grid(task.place)
-    grid_workers = [_Candidate(_normalize_login_ref(grid.worker), _Ground.GRID)] if grid else []
-    last_workers = [_Candidate(arranger, _Ground.LAST_STEP), _Candidate(last_author, _Ground.LAST_STEP)]
+    grid_worker = _Candidate(_normalize_login_ref(circumstances.grid_worker), _Ground.GRID)
+    last_workers = [_Candidate(arranger, _Ground.LAST_STEP), _Candidate(circumstances.last_author, _Ground.LAST_STEP)]
     claim_candidate = _Candidate(claimant, _Ground.CLAIM)
-    if task.kind.grid_first:
-        return [claim_candidate, *grid_workers, *last_workers]
-    return [claim_candidate, *last_workers, *grid_workers]
+    if kind.grid_first:
+        return [claim_candidate, grid_worker, *last_workers]
+    return [claim_candidate, *last_workers, grid_worker]
 
 
-def _choose_assignees_of_shared_tasks(tasks: Sequence[Task], roster: _Roster, grids: GridMap) -> dict[str, Assignee]:
-    """Return the assignee of each task that somebody may do, by task hash.
+def _group_tasks_into_batches(tasks_by_hash: Mapping[str, Task], roster: _Roster, grids: GridMap) -> list[_Batch]:
+    """Group tasks by their circumstances, so that the candidates are worked out once for each group."""
+    claims = _load_claims(tasks_by_hash)
+    authors = _find_last_staff_authors(tasks_by_hash.values(), roster.staff.viewers)
 
-    A task's preferred candidates come first, and the heads of its place follow them. The first who has the task in her
-    own list is chosen. Somebody who is away is replaced by her stand-in, and is herself tried only last.
-    """
-    claims = _load_claims(tasks)
-    authors = _find_last_staff_authors(tasks, roster.staff.viewers)
-    preferred_by_task = []
-    for task in tasks:
-        last_author = authors.get(_get_task_thread_number(task), "")
-        candidates = _list_preferred_candidates(task, claims.get(compute_task_hash(task)), last_author, grids)
-        # This drops the empty references, and anybody who is not on today's staff.
-        preferred = [candidate for candidate in candidates if candidate.ref in roster.staff.viewers]
-        preferred_by_task.append((task, preferred))
+    tasks_by_circumstances = defaultdict[_Circumstances, dict[str, Task]](dict)
+    for task_hash, task in tasks_by_hash.items():
+        grid = grids.find_grid(task.place)
+        circumstances = _Circumstances(
+            type_name=task.kind.name,
+            role_path=roster.find_role_path(task.place),
+            arranger=task.by,
+            last_author=authors.get(_get_task_thread_number(task), ""),
+            grid_worker=grid.worker if grid else "",
+            claim=claims.get(task_hash),
+        )
+        tasks_by_circumstances[circumstances][task_hash] = task
 
-    chosen_by_hash = roster.choose_candidates(preferred_by_task)
-    assignees = {}
-    for task, preferred in preferred_by_task:
-        task_hash = compute_task_hash(task)
-        if chosen := chosen_by_hash.get(task_hash):
-            assignees[task_hash] = roster.build_assignee(chosen, claims.get(task_hash), had_owner=bool(preferred))
-    return assignees
+    return [_build_batch(tasks, circumstances, roster) for circumstances, tasks in tasks_by_circumstances.items()]
+
+
+def _build_batch(tasks_by_hash: dict[str, Task], circumstances: _Circumstances, roster: _Roster) -> _Batch:
+    kind = next(iter(tasks_by_hash.values())).kind
+
+    # This drops the empty references, and anybody who is not on today's staff.
+    staff = roster.staff.viewers
+    preferred = [candidate for candidate in _list_preferred_candidates(kind, circumstances) if candidate.ref in staff]
+
+    candidates = list(roster.iter_candidates(kind.verb, circumstances.role_path, preferred))
+    return _Batch(tasks_by_hash, candidates, circumstances.claim, had_owner=bool(preferred))
 
 
 def find_task_assignees(
@@ -364,20 +389,23 @@ def find_task_assignees(
     `now` is the moment for which the tasks were listed, if not the present one.
     """
     viewer_as_assignee = Assignee(viewer.name, taken=True, is_viewer=True, ref=viewer.ref)
+    nameless_head = Assignee(head=True)
     assignees = {}
-    shared_tasks = []
+    shared_tasks = {}
     for task in tasks:
+        task_hash = compute_task_hash(task)
         if task.kind.whose == "viewer":
-            assignees[compute_task_hash(task)] = viewer_as_assignee
+            assignees[task_hash] = viewer_as_assignee
         else:
-            assignees[compute_task_hash(task)] = Assignee(head=True)  # nameless, unless somebody is chosen below
-            shared_tasks.append(task)
+            assignees[task_hash] = nameless_head  # unless somebody is chosen below
+            shared_tasks[task_hash] = task
 
     if not (shared_tasks and viewer.grants):
         return assignees
 
     roster = _Roster(viewer, today, now or timezone.now())
-    return assignees | _choose_assignees_of_shared_tasks(shared_tasks, roster, grids or GridMap())
+    batches = _group_tasks_into_batches(shared_tasks, roster, grids or GridMap())
+    return assignees | roster.choose_assignees(batches)
 
 
 def find_task_handlers(

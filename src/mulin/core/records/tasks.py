@@ -438,12 +438,12 @@ def _build_tasks(kind: TaskType, rows: Iterable[Sequence[Any]], now: datetime) -
     compute_due_day = cache(kind.due or (lambda day: day))  # counting working days is slow, and days repeat
 
     for stored_day, *values in rows:
-        texts: dict[str, Any] = {name: value or "" for name, value in zip(_TEXT_COLUMNS, values, strict=True)}
+        text, key, by, place, whom, person, stored_since = [value or "" for value in values]
 
         day, at, ends = _read_task_timing(kind, stored_day, now)
-        since = _read_day(texts.pop("since")) or day
+        since = _read_day(stored_since) or day
         due = compute_due_day(day)
-        yield Task(kind, due=due, at=at, ends=ends, stored_key=texts["key"], day=day, since=since, **texts)
+        yield Task(kind, text, key, due, at, by, place, whom, person, ends, stored_key=key, day=day, since=since)
 
 
 def _read_day(text: str) -> date | None:

@@ -6,6 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
+from functools import cached_property
 from uuid import UUID
 
 from django.template.defaultfilters import truncatechars
@@ -87,7 +88,7 @@ class TaskItem:
         """Return the string by which a form identifies the task."""
         return f"{self.task.kind.name} {self.task.key}"
 
-    @property
+    @cached_property
     def pile_name(self) -> str:
         """Return the name of the row into which the task folds: its type's, with its subject if it has one."""
         subject, _slash, _part = self.task.key.partition("/")
