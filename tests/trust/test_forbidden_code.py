@@ -26,6 +26,7 @@ SQL = {
     "core/db/bulk_insert.py": "the columns of one of our own tables",
     "core/access/actions/access_log.py": "the lock of one of our own tables",
     "core/records/appendonly.py": "triggers on our own tables",
+    "core/records/planner_statistics.py": "analysing tables by their own names",
     "core/records/vacuum.py": "removing freed pages",
     "operations/backup/": "copies of our own tables",
     "operations/installing/empty_home.py": "the names of our own tables",

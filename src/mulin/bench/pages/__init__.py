@@ -62,6 +62,7 @@ def bench_all_pages(size: TownSize, *, rounds: int, times: int) -> Iterator[Figu
     yield Figure("town.residents", Person.objects.count(), note="" if size == FULL else "a small town, for a look")
     yield Figure("town.matters", Matter.objects.count())
     pages = {route.name: route for route in routes.list_benchmarked_pages(routes.format_today())}
+    town.update_planner_statistics()  # listing the pages has added their large tables
     for route in pages.values():
         yield from measuring.bench_page(route, yardstick=pages[route.yardstick], rounds=rounds, times=times)
 

@@ -87,8 +87,14 @@ def seed_benchmark_town(size: TownSize, today: date) -> list[str]:
 
 
 def update_planner_statistics() -> None:
-    """Run ANALYZE, so that queries are planned as in a database that has been in use for long."""
+    """Gather the statistics that an installation has after a night, so that queries are planned as they are there."""
     from django.db import connection
+
+    from mulin.core.records.planner_statistics import update_sqlite_statistics
+
+    if connection.vendor == "sqlite":
+        update_sqlite_statistics()
+        return
 
     with connection.cursor() as cursor:
         cursor.execute("ANALYZE")

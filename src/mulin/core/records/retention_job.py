@@ -13,7 +13,7 @@ from mulin.core import jobs
 from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.queueing import FINISHED_JOB_RETENTION
 from mulin.core.jobs.work import JobRun
-from mulin.core.records import archive_disposal, retention, stray_files, vacuum
+from mulin.core.records import archive_disposal, planner_statistics, retention, stray_files, vacuum
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
 
 NAME = "retention"
@@ -43,6 +43,7 @@ def run_retention_job(work: JobRun) -> None:
     with work.keep_lease_alive():
         archive_disposal.record_archives_due_for_disposal(now=work.now())
         vacuum.optimize_fts_tables()
+        planner_statistics.update_sqlite_statistics()
         vacuum.checkpoint_database_wal()
         stray_files.delete_orphaned_duplicates(now=work.now())
 
