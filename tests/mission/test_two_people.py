@@ -185,7 +185,7 @@ def test_the_worker_reviews_the_secretarys_lesson_and_emergency_look(small_site:
 
 def test_one_form_confirms_several_visits_and_credits_their_hours(small_site: Installation) -> None:
     cells = {}
-    for index, (helper, person) in enumerate([("许志远", "高立群"), ("孙国平", "贺敏")]):
+    for index, (helper, person) in enumerate([("许志远", "高立群"), ("孙国平", "贺敏")], 1):
         small_site.open("/desk/care/", WORKER).follow("登记结对").submit(helper=helper, person=person, agreed="on")
         line = {
             "helper": helper,
@@ -196,7 +196,7 @@ def test_one_form_confirms_several_visits_and_credits_their_hours(small_site: In
             "outcome": "都好",
         }
         cells |= {f"{column}-{index}": value for column, value in line.items()}
-    small_site.open("/desk/care/visits/", WORKER).follow("补记帮扶走访").submit(**cells)
+    small_site.open("/desk/care/visits/", WORKER).follow("录入帮扶记录表").submit(**cells)
     pair = small_site.open(reverse("care:pair", args=[Pair.objects.earliest("pk").uuid]), WORKER)
     assert "待核实走访：可由桂明月（社区书记）办理。" in pair.text
 

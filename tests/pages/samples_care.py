@@ -167,6 +167,7 @@ page("care:wrong_person", lambda: {"uuid": Visit.objects.earliest("pk").uuid}, s
 page("care:helpers", sign_in=as_worker, desk=True)
 page("care:helpers", query="?do=new", sign_in=as_worker, desk=True)
 page("care:visits", sign_in=as_worker, desk=True)
+page("care:visits", query="?do=sheet", sign_in=as_worker, desk=True)
 page("care:pair", pair_arguments_for("active"), query="?do=plan", sign_in=as_worker, desk=True)
 page("care:run", run_arguments_for("proposed"), query="?do=adopt", sign_in=as_worker, desk=True)
 for action in ("assess", "enlist", "leave", "manages"):

@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
+from django.utils import timezone
 from playwright.sync_api import Page
 
 from mulin.apps.diary.models import DiaryEntry
@@ -173,3 +176,25 @@ def test_what_the_released_scripts_queued_arrives_and_is_private(phone: Phone) -
 
     page.click("[data-drafts] li:has-text('半句') button")
     assert page.is_checked("[name=private]")
+
+
+def test_the_next_slip_keeps_the_day_and_the_way_but_not_the_result(phone: Phone) -> None:
+    phone.sign_in("gh-worker")
+    page = phone.open()
+    day = timezone.localdate() - timedelta(days=1)
+    page.get_by_text("日期不是今天？").click()
+    page.fill("[name=on]", day.isoformat())
+    page.check("[name=how][value=call]")
+    page.focus("[name=door]")
+
+    for result in ("missed", "seen"):
+        assert page.locator("[name=result]:checked").count() == 0
+        page.keyboard.insert_text("王桂芳")
+        page.check(f"[name=result][value={result}]")
+        page.get_by_role("button", name=day.isoformat()).click()
+        page.wait_for_selector("[name=door]:focus")
+        page.wait_for_selector("[data-arrived] a")
+
+    entries = DiaryEntry.objects.order_by("pk").values_list("heard_at__date", "visit_result")
+    assert list(entries) == [(day, "unanswered"), (day, "called")]
+    assert page.locator("[data-arrived] p").count() == 1

@@ -53,10 +53,10 @@ def test_note_without_a_visit_result_is_not_a_visit(street: NewStreet) -> None:
     for role in ("worker", "secretary"):
         assert read_last_visit(street, "高立群", role) == "无走访记录"
 
-    entry.follow("登记走访结果").submit(result="seen")
+    entry.follow("修改走访结果").submit(result="seen")
     assert read_last_visit(street, "高立群") == "今天"
 
-    entry.follow("登记走访结果").submit(result="")
+    entry.follow("修改走访结果").submit(result="")
     assert read_last_visit(street, "高立群") == "无走访记录"
 
 
@@ -165,7 +165,7 @@ def test_no_answer_from_somebody_alone_is_urgent_until_she_is_reached(street: Ne
     visit_page = note_visit(street, "钱美芳", result="seen")
     assert list_urgent_tasks(street) == []
 
-    visit_page.follow("登记走访结果").submit(result="")
+    visit_page.follow("修改走访结果").submit(result="")
     assert list_urgent_tasks(street) == [("钱美芳", "未联系上")]
 
 

@@ -234,11 +234,13 @@ def test_a_call_back_typed_late_counts_by_its_hour_and_shows_as_late(street: New
     contact = Contact.objects.create(place=place, place_path=place.path, name="周敏", starts_on=date(2026, 1, 1))
     asked_at = datetime.fromisoformat("2026-12-20T10:00+08:00")
     Ask.objects.create(contact=contact, person=get_person("高立群"), asked_at=asked_at)
-    form = street.open("/desk/care/asks/").follow("补记回电")
-    assert "回电时间须在" in form.send(at="2026-12-20 09:59").text
+    form = street.open("/desk/care/asks/").follow("登记结果")
+    time_field = form.find_field("回电时间")
+    assert "回电时间须在" in form.send(**{time_field: "2026-12-20 09:59"}).text
 
-    assert "暂无待回电" in form.submit(at="2026-12-21 09:00").text
-    assert "已被处理" in form.send(at="2026-12-20 11:00").text
+    assert "暂无待回电" in form.submit(**{time_field: "2026-12-21 09:00"}).text
+    released_url = f"/desk/care/asks/?do=past&ask={Ask.objects.get().uuid}"
+    assert "已被处理" in form.client.post(released_url, {"at": "2026-12-20 11:00"}, follow=True).text
     assert Ask.objects.get().answered_at == asked_at + timedelta(hours=23)
 
     record = open_record(street, "高立群").follow("已回电").submit(answered_at="2026-12-21 11:00")

@@ -50,7 +50,7 @@ FINISH_MATTER = Step("do=deliver", text="换好了", without_photo="on")
 AGREE = Step("do=yes")
 POST_STATEMENT = Step("post")
 CLOSE_MEETING = Step("/meetings/GH", "room/", "/end/")
-FOLLOW_UP = Step("do=finish")
+FOLLOW_UP = Step("do=finish", result="spoke")
 
 
 def choose_first(field: Field, _task: Task) -> str:
@@ -64,7 +64,7 @@ def build_setback_case(watch: str) -> Case:
 CASES = {
     "care.alone": Case("apps.care:who_may_pair_and_part", Step("pairing/", "do=propose"), Step("do=adopt")),
     "care.answers": Case("apps.care:who_may_pair_and_part", AGREE, AGREE),
-    "care.ask": Case("apps.care:who_may_manage_contacts_and_emergency_access", Step("back=")),
+    "care.ask": Case("apps.care:who_may_manage_contacts_and_emergency_access", Step("how=call", result="seen")),
     "care.assess": Case("", Step(), then=pair_household_and_helper, days=365),
     "care.confirm": Case("apps.care:who_may_plan_record_and_confirm_visits", Step("so=yes")),
     "care.danger": Case("apps.care:who_may_record_the_week_on_paper_and_absences", Step("do=finish", result="went")),

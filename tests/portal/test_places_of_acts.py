@@ -37,8 +37,12 @@ DECEMBERS_WORK = ["入户走访3户次", "电话联系1人次", "上门走访1�
 
 
 def enter_visit(street: NewStreet, role: str = "worker", **line: Any) -> None:
-    values = {f"{column}-0": value for column, value in line.items()}
-    street.open("/desk/care/visits/", role).follow("补记帮扶走访").submit(**values)
+    if "helper" not in line:
+        street.open("/desk/diary/write/", role).submit(door=line["person"], how="visit", result="seen", on=line["day"])
+        return
+
+    values = {f"{column}-1": value for column, value in line.items()}
+    street.open("/desk/care/visits/", role).follow("录入帮扶记录表").submit(**values)
 
 
 def work_in_december(street: NewStreet) -> Page:

@@ -170,7 +170,7 @@ def test_emergency_access_opens_one_record_for_a_day_and_is_reviewed_by_another(
     emergency_access = Emergency.objects.get()
     last_entry = load_thread_entries(Thread.objects.get(kind="care"))[-1]
     sentence, _detail = entry_text.describe_care_entry(last_entry)
-    assert sentence == "紧急调阅了一户居民的资料：敲门、打电话均无人应答"
+    assert sentence == "紧急调阅了一户居民的资料：上门、电话均未联系上"
 
     # The office is told and reviews it; a worker may not.
     with pytest.raises(Http404):

@@ -42,9 +42,9 @@ def enter_pair(street: NewStreet, helper: str = "高立群", person: str = "钱�
 
 def enter_visits(street: NewStreet, *lines: dict[str, Any]) -> Page:
     values = {}
-    for index, line in enumerate(lines):
+    for index, line in enumerate(lines, 1):
         values |= {f"{column}-{index}": value for column, value in line.items()}
-    return street.open("/desk/care/visits/", "worker").follow("补记帮扶走访").send(**values)
+    return street.open("/desk/care/visits/", "worker").follow("录入帮扶记录表").send(**values)
 
 
 def confirm_and_approve(street: NewStreet, help_record: Help) -> Help:
@@ -124,20 +124,36 @@ def confirm_visit(street: NewStreet, role: str, visit: Visit) -> None:
 def test_a_line_typed_twice_is_named_and_nothing_is_saved(street: NewStreet) -> None:
     line = {"person": "钱美芳", "helper": "高立群", "day": "2026-12-02"}
 
-    page = enter_visits(street, line, {"person": "孙国平"}, line)
+    page = enter_visits(street, line, {"person": "孙国平", "helper": "贺敏"}, line)
 
-    assert "第 3 行：当天已登记过这次走访。" in page.text
+    assert "当天已登记过这次走访。" in page.main.xpath("string(.//tbody/tr[3])")
     assert Visit.objects.count() == 0
     assert DiaryEntry.objects.count() == 0
 
 
-def test_workers_own_visit_goes_to_the_diary_after_choosing_among_namesakes(street: NewStreet) -> None:
+def test_the_sheet_takes_no_visit_without_a_helper(street: NewStreet) -> None:
+    line = {"person": "钱美芳", "day": "2026-12-02"}
+    refusal = enter_visits(street, line | {"minutes": "600", "outcome": "还行"})
+    for reason in ("您本人的走访请用随手记", "不超过 480", "须填写开始时间", "没有“还行”这个结果"):
+        assert reason in refusal.text
+
+    assert not DiaryEntry.objects.exists()
+
+
+def test_the_released_address_opens_the_note_and_still_takes_its_fields(street: NewStreet) -> None:
+    url = "/desk/care/visits/?do=past"
+    assert street.open(url, "worker").url == "/desk/diary/note/?how=visit"
+
     # A line without a helper is the worker's own visit. The outcome "thing" means that the community has to act.
-    question = enter_visits(street, {"person": "王建国", "day": "2026-12-02", "outcome": "thing"})
+    fields = {"key": "k", "person-0": "王建国", "day-0": "2026-12-02", "outcome-0": "thing", "outcome-9": "well"}
+    fields |= {"person-1": "钱美芳", "helper-1": "高立群", "clock-1": "14:00", "minutes-1": "90", "outcome-1": "well"}
+    client = street.get_client("worker")
+    [(name, [answer])] = Page(client, url, fields).choose("王建国 · 3幢402").items()
+    assert "已登记 2 次走访" in Page(client, url, fields | {name.replace("person-1", "person-0"): answer}).text
 
-    question.submit(**question.choose("王建国 · 3幢402"))
-
-    entry = DiaryEntry.objects.get()
+    visit = Visit.objects.get()
+    assert (visit.minutes, visit.outcome, timezone.localdate(visit.began_at)) == (90, "well", date(2026, 12, 2))
+    entry = DiaryEntry.objects.get(is_shared=False)
     assert (entry.text, entry.place, entry.follow_on) == (
         "走访王建国：有事要社区办。",
         street.people["王建国"].place,
@@ -195,8 +211,8 @@ def test_visit_shows_only_as_much_of_its_time_as_was_entered(street: NewStreet, 
 def test_page_of_a_pair_leads_to_entering_its_visits_afterwards(street: NewStreet) -> None:
     enter_pair(street)
 
-    form = street.open(f"/desk/care/pairs/{Pair.objects.get().uuid}/", "worker").follow("补记帮扶走访")
-    form.submit(**{"person-0": "钱美芳", "helper-0": "高立群", "day-0": "2026-12-02"})
+    form = street.open(f"/desk/care/pairs/{Pair.objects.get().uuid}/", "worker").follow("录入帮扶记录表")
+    form.submit(**{"person-1": "钱美芳", "helper-1": "高立群", "day-1": "2026-12-02"})
 
     assert Visit.objects.get().pair == Pair.objects.get()
 

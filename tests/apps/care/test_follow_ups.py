@@ -74,8 +74,8 @@ def test_danger_task_stays_open_until_somebody_finishes_it(world: World, pair: P
     assert signed_in("yx-worker", "worker", world.yx).get(task.url).status_code == 404
 
     desk = signed_in("gh-colleague", "worker", world.gh)
-    response = desk.post(task.url, {"do": "finish"})  # without the required `result`
-    assert response.status_code == 422
+    response = desk.post(task.url, {"do": "finish"}, follow=True)  # without the required `result`
+    assert "请选择处理结果" in response.text
 
     desk.post(task.url, {"do": "take"})
     taken_task = list_tasks_of_kind(world.worker, "care.danger")[0]

@@ -10,7 +10,7 @@ import pytest
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
-from mulin.apps.care.models import FollowUp
+from mulin.apps.care.models import Ask, Contact, FollowUp
 from mulin.apps.diary.forms import NoteForm
 from mulin.apps.diary.models import DiaryEntry, DiaryPhoto
 from mulin.apps.diary.personal_data import DiaryEntryData
@@ -24,6 +24,7 @@ from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.models import ContactRecord
 from mulin.core.places.actions import add_place
 from mulin.core.practices.actions import disable_optional_features
+from tests.apps.care.test_entered_afterwards import enter_pair, enter_visits
 from tests.browsers import signed_in
 from tests.browsing import Page
 from tests.contact_pages import add_resident, list_urgent_tasks, mark_as_alone, read_last_visit
@@ -259,3 +260,46 @@ def test_the_released_addresses_of_a_call_still_take_it(street: NewStreet) -> No
     open_record(street, "贺敏").follow("电话联系").submit()
 
     assert list_contacts() == [("贺敏", "call", "reached")] * 2
+
+
+def test_a_follow_up_that_is_not_urgent_is_answered_in_the_note(street: NewStreet) -> None:
+    def open_result(kind: str) -> Page:
+        return street.open(f"/desk/care/follow-ups/{FollowUp.objects.get(kind=kind).uuid}/?do=finish", "worker")
+
+    enter_pair(street)
+    enter_visits(street, {"person": "钱美芳", "helper": "高立群", "day": "2026-12-20", "outcome": "有事要社区办"})
+    assert "该待办尚未结束" in open_result("found").submit(text=WORDS).text
+
+    form = open_result("found")
+    form.submit(on="2026-12-21", **{form.find_field("处理结果"): "社区已另行安排"})
+    assert FollowUp.objects.values_list("result", "done_on").get() == ("arranged", date(2026, 12, 21))
+    assert "可能已由同事处理" in open_result("found").text
+
+    record_departure(person=get_person("钱美芳"), on=date(2026, 12, 28), died=True, by=SYSTEM, now=timezone.now())
+    form = open_result("ended")
+    form.submit(how="call", result="seen", **{form.find_field("处理结果"): "已核实"})
+    assert not FollowUp.objects.filter(done_at=None).exists()
+    assert list_contacts() == [("钱美芳", "helper", "reached"), ("高立群", "call", "reached")]
+
+
+def test_a_request_for_a_call_waits_until_a_note_says_that_she_was_reached(street: NewStreet) -> None:
+    place = street.community
+    contact = Contact.objects.create(place=place, place_path=place.path, name="周敏", starts_on=date(2026, 1, 1))
+    ask = Ask.objects.create(contact=contact, person=get_person("贺敏"), asked_at=NOW - timedelta(days=3))
+    for typed in ({"result": "missed"}, {"result": "seen", "on": "2026-12-27"}):
+        assert "贺敏仍在等待回电" in write(street, door="贺敏", how="call", **typed).text
+
+    note = write(street, door="贺敏", how="call", result="seen")
+    assert Ask.objects.get().answered_at
+    assert "补记" not in open_record(street, "贺敏").main.xpath('string(.//li[contains(., "已回电")])')
+    note.follow("修改走访结果").submit(result="seen").follow("撤销记录").submit()
+    assert Ask.objects.get().answered_at is None
+
+    street.get_client("worker").post(f"/desk/care/asks/?do=past&ask={ask.uuid}", {"at": "2026-12-26 11:00"})
+    assert timezone.localdate(Ask.objects.get().answered_at) == date(2026, 12, 26)
+
+
+def test_without_scripts_the_next_slip_keeps_the_day(street: NewStreet) -> None:
+    form = street.open(NOTE, "worker").press("保存，再记一条", door="贺敏", how="call", result="seen", on="2026-12-20")
+
+    assert "高立群，电话，联系上本人。日期：12月20日。" in form.submit(door="高立群", result="seen").text

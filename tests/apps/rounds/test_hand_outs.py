@@ -101,7 +101,7 @@ def test_a_tables_call_is_a_note_whose_corrections_the_row_follows(street: NewSt
     assert list_urgent_tasks(street) == [("高立群", "未联系上")]
 
     note = page.open(f"/desk/diary/{ContactRecord.objects.get().source_uuid}/")
-    note.follow("登记走访结果").submit(result="called")
+    note.follow("修改走访结果").submit(result="called")
     question = next(question for question in Round.objects.get().questions if question.urgent)
     set_answer(stop=get_stop("高立群"), question=question, value=question.options[0], **act_now())
     assert get_stop("高立群").turn_outcome == "reached"

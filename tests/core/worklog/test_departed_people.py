@@ -38,13 +38,13 @@ def test_deceased_is_recognised_only_for_days_before_his_death(street: NewStreet
 def test_earlier_visit_and_hours_of_the_deceased_can_be_entered(street: NewStreet) -> None:
     # A line without a day takes the day of the line above, so 吕福生's visit is on 22 December, the day he died.
     visit_fields = {
-        "person-0": "钱美芳",
-        "helper-0": "贺敏",
-        "day-0": "2026-12-22",
-        "person-1": "吕福生",
-        "helper-1": "段建军",
+        "person-1": "钱美芳",
+        "helper-1": "贺敏",
+        "day-1": "2026-12-22",
+        "person-2": "吕福生",
+        "helper-2": "段建军",
     }
-    question = street.open("/desk/care/visits/?do=past", "worker").send(**visit_fields)
+    question = street.open("/desk/care/visits/?do=sheet", "worker").send(**visit_fields)
     question.submit(**question.choose("吕福生"))
     street.open("/desk/hours/?do=past", "worker").submit(
         helpers="吕福生", day="2026-12-17", began="9:00", ended="10:00"

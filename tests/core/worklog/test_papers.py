@@ -46,11 +46,13 @@ def type_in_a_month(street: NewStreet) -> Page:
 
     visits = {}
     # The two residents are visited in turn from 1 to 10 December: four times by a helper, then six times by staff.
-    for index, name in enumerate(["钱美芳", "孙国平"] * 5):
-        visits[f"person-{index}"] = name
-        visits[f"day-{index}"] = f"2026-12-{index + 1}"
-        visits[f"helper-{index}"] = "高立群" if index < 4 else ""
-    street.open("/desk/care/visits/").follow("补记帮扶走访").submit(**visits)
+    for number, name in enumerate(["钱美芳", "孙国平"] * 5, 1):
+        day = f"2026-12-{number}"
+        if number <= 4:
+            visits |= {f"person-{number}": name, f"day-{number}": day, f"helper-{number}": "高立群"}
+        else:
+            street.open("/desk/diary/write/").submit(door=name, how="visit", result="seen", on=day)
+    street.open("/desk/care/visits/").follow("录入帮扶记录表").submit(**visits)
 
     branch = street.open_branch()
     branch.open(f"?do=member&person={street.people['吕福生'].uuid}").submit(status="housebound")

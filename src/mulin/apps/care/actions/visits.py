@@ -54,7 +54,8 @@ def plan_visit(*, pair: Pair, starts_at: datetime, minutes: int, service: str, b
             _("该户已暂停走访，请在社区恢复走访后再预约。"),
         )
         require(
-            now < starts_at <= now + PLANNING_HORIZON, _("请选择今后三个月内的时间。已完成的走访请使用“补记帮扶走访”。")
+            now < starts_at <= now + PLANNING_HORIZON,
+            _("请选择今后三个月内的时间。已完成的走访请使用“录入帮扶记录表”。"),
         )
         require(MIN_VISIT_LENGTH <= ends_at - starts_at <= MAX_VISIT_LENGTH, _("走访时长须在十分钟至八小时之间。"))
         require(service in NEEDS, _("请选择服务项目。"))

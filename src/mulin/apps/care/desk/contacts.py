@@ -23,8 +23,9 @@ from mulin.apps.care.desk.action_subjects import (
     build_row_access_logger,
     log_care_access,
 )
+from mulin.apps.care.desk.call_back_part import parse_call_back_time
 from mulin.apps.care.desk.lists import build_place_filters
-from mulin.apps.care.forms.contacts import ContactForm, EmergencyAccessForm, PastCallBackForm
+from mulin.apps.care.forms.contacts import ContactForm, EmergencyAccessForm
 from mulin.apps.care.models import Ask, Contact, Emergency
 from mulin.apps.care.queries import contacts as queries
 from mulin.apps.care.queries.my_care import list_current_helpers
@@ -37,8 +38,8 @@ from mulin.core.exports.disclosure import NOBODY, Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_uuid
 from mulin.core.people.models import Person
+from mulin.core.people.note_parts import build_note_url
 from mulin.core.places.queries import list_communities, list_permitted_communities
-from mulin.core.records.day_corrections import format_date_with_year
 from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
@@ -146,7 +147,7 @@ def remove_household_contact(request: Request, uuid: UUID) -> HttpResponse:
 
 
 def _serve_call_back_time(request: Request, action_name: str) -> HttpResponse:
-    """Serve the form that gives a call back its time afterwards, or the one that corrects that time."""
+    """Serve the form that corrects the time of a call back. The released 补记回电 takes a time, or opens the note."""
     viewer = request.viewer
     asks = Ask.objects.select_related("person")
     ask = gate.get_visible_or_404(asks, viewer, "read", uuid=parse_uuid(request.GET.get("ask", "")))
@@ -156,14 +157,19 @@ def _serve_call_back_time(request: Request, action_name: str) -> HttpResponse:
     if action_name == CORRECT_DAY and (correction := build_date_correction_action(ask, viewer)):
         return serve_action(request, subject, correction, action_name)
 
-    def record_call_back(form: PastCallBackForm) -> str:
-        require(ask.answered_at is None, _("该记录已被处理，请刷新页面。"))
-        actions.mark_contact_request_answered(asked=ask, by=viewer, now=timezone.now(), **form.cleaned_data)
-        return request.path
+    if request.method == "POST":
+        with refusal_as_message(request):
+            at = parse_call_back_time(request.POST.get("at", ""))
+            require(at, _("请填写回电时间。"))
+            require(ask.answered_at is None, _("该记录已被处理，请刷新页面。"))
+            actions.mark_contact_request_answered(asked=ask, at=at, by=viewer, now=timezone.now())
+            messages.success(request, _("已登记回电。"))
+            return redirect(request.path)
+    return redirect(_build_call_back_url(ask))
 
-    note = _("居民于 %(when)s 申请回电。居民档案中会标明补记。") % {"when": format_date_with_year(ask.asked_at)}
-    action = Action(_("补记回电"), record_call_back, PastCallBackForm, note=note, success=_("已登记回电。"))
-    return serve_action(request, subject, action, action_name)
+
+def _build_call_back_url(ask: Ask) -> str:
+    return build_note_url(ask.person, how="call", back=reverse("care:asks"))
 
 
 def _find_open_contact_request(viewer: Viewer, request_uuid: str | None) -> Ask | None:
@@ -180,7 +186,7 @@ def list_contact_requests(request: Request) -> HttpResponse:
     if action_name in {"past", CORRECT_DAY}:
         return _serve_call_back_time(request, action_name)
 
-    if request.method == "POST":
+    if request.method == "POST":  # the released button 已联系
         contact_request = _find_open_contact_request(viewer, request.POST.get("ask") or request.GET.get("ask"))
         if contact_request is not None:
             actions.mark_contact_request_answered(asked=contact_request, by=viewer, now=now)
@@ -199,11 +205,7 @@ def list_contact_requests(request: Request) -> HttpResponse:
             Column(_("电话"), lambda ask: build_phone_cell(ask.person)),
             Column(_("联系人"), "contact__name", sort="contact__name"),
             Column(_("时间"), "asked_at", sort="asked_at"),
-            Column(_("操作"), lambda ask: Cell(_("已联系"), post=f"{request.path}?ask={ask.uuid}")),
-            Column(
-                _("此前已联系"),
-                lambda ask: Cell(_("补记回电"), href=f"{request.path}?do=past&ask={ask.uuid}", style="button"),
-            ),
+            Column(_("操作"), lambda ask: Cell(_("登记结果"), href=_build_call_back_url(ask), style="button")),
         ],
         export=Export(
             lambda rows: Disclosure(

@@ -22,10 +22,10 @@ from mulin.apps.care.desk.action_subjects import build_pair_action_page_header, 
 from mulin.apps.care.desk.pairs import list_follow_up_history
 from mulin.apps.care.forms.visits import (
     DeathForm,
-    FollowUpResultForm,
     HospitalStayForm,
     LateCheckOutForm,
     ReassignVisitForm,
+    list_follow_up_results,
 )
 from mulin.apps.care.models import URGENT, FollowUp, Visit
 from mulin.apps.care.queries.follow_ups import find_follow_up_handlers, load_handler_names
@@ -33,6 +33,7 @@ from mulin.core import gate
 from mulin.core.access.participants import resolve_participant_field
 from mulin.core.access.second_person import describe_second_person
 from mulin.core.dates import to_local_date
+from mulin.core.forms.act_day import ActDayForm
 from mulin.core.gate import Viewer
 from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.people.history import Topic, list_person_history
@@ -40,8 +41,12 @@ from mulin.core.people.models import Person
 from mulin.core.people.note_parts import build_note_url
 from mulin.core.people.queries import mark_kinds
 from mulin.core.people.queries.marks import read_column_values
+from mulin.core.people.rules.presence import has_departed
+from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action, Link, Record, serve_action, serve_record
+from mulin.core.workbench.action_pages import get_requested_action
 
 Result = FollowUp.Result
 RECENT_CONTACTS = 6
@@ -94,6 +99,36 @@ def save_follow_up_result(row: FollowUp, result: str, day: date, by: Viewer, now
 
     follow_ups.record_follow_up_result(row=row, result=result, on=day, by=by, now=now)
     return _("该待办已处理。"), _build_parent_link(row).href
+
+
+def _choose_note_subject(follow_up: FollowUp, viewer: Viewer) -> Person:
+    """Return the resident, or her helper if only he is left to talk to."""
+    if follow_up.pair and follow_up.kind not in URGENT and has_departed(follow_up.person):
+        helper = follow_up.pair.helper.person
+        if gate.has_permission(viewer, "read", helper):
+            return helper
+    return follow_up.person
+
+
+def _serve_result(request: Request, follow_up: FollowUp, now: datetime, *, may_handle: bool) -> HttpResponse:
+    """Open the note, or store the result that the form of an earlier version posted."""
+    with refusal_as_message(request):
+        if request.method != "POST":
+            require(
+                may_handle, _("当前无法“%(action)s”，可能已由同事处理，请查看最新状态。") % {"action": _("登记结果")}
+            )
+            subject = _choose_note_subject(follow_up, request.viewer)
+            return redirect(build_note_url(subject, how="", alarm=str(follow_up.uuid), back=request.path))
+
+        result = request.POST.get("result", "")
+        require(result in list_follow_up_results(follow_up.kind), _("请选择处理结果。"))
+        form = ActDayForm(request.POST)
+        require(form.is_valid(), " ".join(str(errors[0]) for errors in form.errors.values()))
+
+        message, url = save_follow_up_result(follow_up, result, form.cleaned_data["on"], request.viewer, now)
+        messages.success(request, message)
+        return redirect(url)
+    return redirect(request.path)
 
 
 def _build_hospital_and_death_actions(
@@ -155,23 +190,8 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
     may_handle = is_uninvolved and follow_up.done_at is None
     parent_url = _build_parent_link(follow_up).href
 
-    def finish(form: FollowUpResultForm) -> str:
-        message, url = save_follow_up_result(follow_up, form.cleaned_data["result"], form.cleaned_data["on"], by, now)
-        messages.success(request, message)
-        return url
-
     is_owner = follow_up.owner and by.ref == f"login:{follow_up.owner.uuid}"
     actions = {
-        "finish": Action(
-            _("登记结果"),
-            finish,
-            partial(FollowUpResultForm, kind=follow_up.kind),
-            offered=may_handle,
-            success="",
-            button=_("保存结果"),
-            icon="check",
-            intro="care/must_report.html",
-        ),
         "take": Action(
             _("认领"),
             lambda _form: follow_ups.take_over_follow_up(row=follow_up, by=by, now=now),
@@ -224,6 +244,9 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
     follow_up = gate.get_visible_or_404(queryset, viewer, "read", uuid=uuid)
     pair = follow_up.pair
     person = follow_up.person
+    may_handle = follow_up.done_at is None and not follow_ups.is_involved_in_follow_up(follow_up, viewer)
+    if get_requested_action(request) == "finish":
+        return _serve_result(request, follow_up, now, may_handle=may_handle)
 
     def build_context() -> dict[str, Any]:
         shown_people = [person, pair.helper.person] if pair else [person]
@@ -266,10 +289,8 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
         links.append(Link(_("更正走访对象"), reverse("care:wrong_person", args=[follow_up.visit.uuid])))
 
     actions = _build_follow_up_actions(request, follow_up, now)
-    opens_result = request.method == "GET" and request.GET.get("do") == "finish" and actions["finish"].offered
-    if opens_result and follow_up.kind in URGENT:
-        return redirect(build_note_url(person, how="", alarm=str(uuid), back=request.path))
-    return serve_record(request, record, actions, next_step="finish", links=links)
+    result_link = Link(_("登记结果"), f"{request.path}?do=finish", "check")
+    return serve_record(request, record, actions, next_step=result_link if may_handle else "", links=links)
 
 
 @declare_page_access(verb=CARE_PERMISSION, post=True)

@@ -18,7 +18,7 @@ from django.utils.translation import gettext_lazy, gettext_noop
 from mulin.apps.care.actions import visits
 from mulin.apps.care.desk.action_subjects import build_care_overview_link, build_phone_cell, build_row_access_logger
 from mulin.apps.care.desk.new_helper import build_new_helper_action
-from mulin.apps.care.desk.past_visits import build_past_visits_action
+from mulin.apps.care.desk.visit_sheet import build_visit_sheet_action, serve_released_visits
 from mulin.apps.care.models import Helper, Pair, Visit
 from mulin.apps.care.policies import MADE
 from mulin.apps.care.queries import pairs
@@ -160,6 +160,8 @@ def list_visits(request: Request) -> HttpResponse:
 
     if "call" in {request.GET.get("do"), request.POST.get("do")}:
         return serve_released_call(request, None, request.path)
+    if get_requested_action(request) == "past":
+        return serve_released_visits(request)
 
     listing = Listing(
         title=gettext_lazy("走访记录"),
@@ -192,7 +194,7 @@ def list_visits(request: Request) -> HttpResponse:
             Column(_("状态"), lambda visit: Cell(describe_visit_state(visit), note=visit.get_outcome_display())),
         ],
         export=Export(_build_visits_disclosure, table=export_visit_rows, rows=visits),
-        actions={"past": build_past_visits_action(request)},
+        actions={"sheet": build_visit_sheet_action(request)},
         primary=Link(_("安排下周走访"), reverse("care:week"), "calendar-days"),
     )
     return serve_list(request, listing)

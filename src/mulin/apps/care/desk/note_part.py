@@ -1,4 +1,4 @@
-"""The result of an alarm, as part of a note about its resident."""
+"""The result of an alarm or any other follow-up, as part of a note about its resident."""
 
 from __future__ import annotations
 
@@ -27,8 +27,10 @@ _PREFIX = "alarm-"
 
 
 def _select_open_alarms(people: Sequence[Person], viewer: Viewer) -> QuerySet[FollowUp]:
-    alarms = FollowUp.objects.filter(Q(pair__person__in=people) | Q(contact__person__in=people))
-    open_alarms = gate.filter_visible(alarms.filter(kind__in=URGENT, done_at=None), viewer, "read")
+    is_theirs = Q(pair__person__in=people) | Q(contact__person__in=people)
+    # Reaching the helper says nothing about the resident's safety, but it may settle the other kinds.
+    is_theirs |= Q(pair__helper__person__in=people) & ~Q(kind__in=URGENT)
+    open_alarms = gate.filter_visible(FollowUp.objects.filter(is_theirs, done_at=None), viewer, "read")
     return open_alarms.select_related("pair__person", "pair__helper__person", "contact__person", "visit").order_by("pk")
 
 
@@ -38,7 +40,7 @@ def _build_result_field(alarm: FollowUp) -> forms.ChoiceField:
         help_text = _("联系上本人后自动结束。有其他结果的，请在此选择。")
     else:
         said_by_note = {Result.MISSING}
-        help_text = _("选择处理结果后，该待办才会结束。")
+        help_text = _("选择处理结果后，该待办才会结束。只联系了其他人的，不要选“联系上本人”。")
 
     results = [result for result in list_follow_up_results(alarm.kind) if result not in said_by_note]
     choices = [("", _("请选择")), *((result.value, result.label) for result in results)]
@@ -51,7 +53,8 @@ def list_alarm_parts(person: Person, viewer: Viewer, data: QueryDict | None, **_
         if not is_involved_in_follow_up(alarm, viewer):
             form = forms.Form(data)
             form.fields[f"{_PREFIX}{alarm.uuid}"] = _build_result_field(alarm)
-            parts.append(NotePart(_("紧急待办：%(title)s") % {"title": alarm.title}, list(form)))
+            heading = _("紧急待办：%(title)s") if alarm.kind in URGENT else _("待办：%(title)s（%(name)s）")
+            parts.append(NotePart(heading % {"title": alarm.title, "name": alarm.person.name}, list(form)))
     return parts
 
 
@@ -79,6 +82,9 @@ def save_alarm_parts(note: SentNote, **_signal: object) -> None:
             remark, note.next_url = save_follow_up_result(alarm, result, to_local_date(note.at), note.by, note.now)
             note.remarks.append(remark)
             note.is_warning |= result in CONSEQUENTIAL
+        elif note.data.get("alarm") == str(alarm.uuid) and alarm.kind not in SEARCHES:
+            note.remarks.append(_("未选择处理结果，该待办尚未结束。"))
+            note.is_warning = True
 
     if unsaved_names:
-        note.remarks.append(_("该居民已没有这条紧急待办，所选的处理结果未保存。"))
+        note.remarks.append(_("该居民已没有这条待办，所选的处理结果未保存。"))

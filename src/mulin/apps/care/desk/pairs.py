@@ -229,7 +229,7 @@ def _list_pair_links(pair: Pair, *, needs_stand_in: bool) -> Iterator[Link]:
     if needs_stand_in:
         yield Link(_("安排替班"), build_url("stand_in"))
     if pair.state == Pair.State.ACTIVE:
-        yield Link(_("补记帮扶走访"), reverse("care:visits", query={"do": "past"}))
+        yield Link(_("录入帮扶记录表"), reverse("care:visits", query={"do": "sheet"}))
     if pair.state != Pair.State.ENDED:
         yield Link(_("设置回避"), build_url("apart"))
         yield Link(_("打印征求意见信"), build_url("letters"), icon="printer", group=_("打印"))

@@ -8,7 +8,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.forms.assessments import build_photo_field
 from mulin.apps.care.models import Contact, Emergency
-from mulin.core.forms.fields import MomentField, PhoneField
+from mulin.core.forms.fields import PhoneField
 from mulin.core.people.forms import disambiguation
 from mulin.core.people.matching.cells import resolve_cells
 from mulin.core.people.matching.mention import Mention
@@ -96,9 +96,3 @@ class EmergencyAccessForm(CommunityChoicesMixin):
             self.add_error("person", _("该门牌下有同名居民，请选择。"))
         else:
             self.add_error("name", _("该门牌下未登记此人。请核对信息，或拨打 110、120。"))
-
-
-class PastCallBackForm(forms.Form):
-    """A form for a call back that is typed afterwards. Its deadline runs in hours, so a day is not enough."""
-
-    at = MomentField(label=_("回电时间"))

@@ -67,18 +67,6 @@ def list_follow_up_results(kind: str) -> list[FollowUp.Result]:
     return results
 
 
-class FollowUpResultForm(forms.Form):
-    """A form for the result of a follow-up; `kind` is the follow-up's cause, which decides the results on offer."""
-
-    result = forms.ChoiceField(label=_("处理结果"), widget=forms.RadioSelect)
-    on = ActDayField(label=_("处理日期"))
-
-    def __init__(self, *args: Any, kind: str, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        results = list_follow_up_results(kind)
-        self.fields["result"].choices = [(result.value, result.label) for result in results]  # type: ignore[attr-defined]
-
-
 class PauseVisitsForm(forms.Form):
     """A form for the date until which visits are paused."""
 

@@ -75,7 +75,7 @@ class Emergency(models.Model):
     class Reason(models.TextChoices):
         """The reason for an emergency access, as a code and never free text."""
 
-        SILENT = "silent", _("敲门、打电话均无人应答")
+        SILENT = "silent", _("上门、电话均未联系上")
         HURT = "hurt", _("有人受伤或发病")
         DANGER = "danger", _("火灾、漏气或漏水")
         LOST = "lost", _("找到走失人员")

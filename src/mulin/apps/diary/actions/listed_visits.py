@@ -1,4 +1,4 @@
-"""Diary entries for the visits that a worker enters as a list."""
+"""Diary entries for a worker's own visits that are posted to the released address of 补记走访."""
 
 from __future__ import annotations
 

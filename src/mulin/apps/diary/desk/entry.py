@@ -186,7 +186,7 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
             edits=True,
         ),
         "visit": Action(
-            _("登记走访结果"),
+            _("修改走访结果"),
             lambda form: actions.set_visit_result(result=form.cleaned_data["result"], **action_arguments),
             partial(VisitResultForm, initial={"result": entry.visit_result}),
             note=_("同事可查看日期和结果。关联了多位居民的，不算联系上其中某一位。"),

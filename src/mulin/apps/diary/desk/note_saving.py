@@ -116,6 +116,8 @@ def _store_note(note: DiaryInput, form: NoteForm, by: Viewer, now: datetime) -> 
 
     readers = _("已保存，同事可见。") if entry.is_shared else _("已存入日记，仅自己可见。")
     sentences = [readers, _describe_contact(entry, note, form)]
+    if (day := to_local_date(note.heard_at)) != to_local_date(now):
+        sentences.append(_("日期：%(day)s。") % {"day": format_short_date(day, to_local_date(now))})
     if note.follow_on:
         reminder_day = format_short_date(note.follow_on, to_local_date(now))
         sentences.append(_("将于%(day)s提醒您。") % {"day": reminder_day})

@@ -14,6 +14,7 @@ from django.contrib import messages
 from django.http import HttpResponse, JsonResponse, QueryDict
 from django.shortcuts import redirect, render
 from django.template.loader import render_to_string
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
@@ -42,7 +43,9 @@ def build_blank_note_form(viewer: Viewer, known: Mapping[str, Any], *, private: 
     initial = {"community": get_default_community_path(viewer), "uuid": uuid4(), "private": private}
     if known.get("visit"):
         initial |= {"visit": [str(known["visit"])], "how": "visit"}
-    initial |= {name: known[name] for name in ("door", "community", "how", "rows", "alarm", "back") if name in known}
+    initial |= {
+        name: known[name] for name in ("door", "community", "how", "on", "rows", "alarm", "back") if name in known
+    }
     return NoteForm(communities=list_communities_allowed_for_intake(viewer, ended=True), initial=initial)
 
 
@@ -145,6 +148,9 @@ def serve_note(request: Request, *, is_released: bool, next_url: str = "") -> Ht
         return render(request, "diary/note.html", build_note_context(form, viewer), status=INVALID_FORM_STATUS)
 
     _announce_note(request, note)
+    if "again" in request.POST:
+        shared_values = {name: request.POST.get(name, "") for name in ("community", "how", "on")}
+        next_url = reverse("diary:note" if form.cleaned_data["private"] else "diary:write", query=shared_values)
     return redirect(note.next_url or next_url or note.url)
 
 

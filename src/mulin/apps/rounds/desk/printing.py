@@ -78,7 +78,7 @@ def _describe_roll_value(answer_sheet: AnswerSheet, question: RoundQuestion, fac
 
 def _list_printed_questions(answer_sheet: AnswerSheet, progress: StopProgress) -> Iterator[PrintedQuestion]:
     if not progress.stop.round.questions:
-        yield PrintedQuestion(label="", roll_text="", boxes=[_("联系上了"), _("无需上门")], has_line=False)
+        yield PrintedQuestion(label="", roll_text="", boxes=[_("联系上本人"), _("无需上门")], has_line=False)
 
     for question in answer_sheet.questions:
         answer = progress.latest_answers.get(question.key)

@@ -129,8 +129,21 @@
     // A result alone is not kept: it would stand preselected at the next visit.
     const remember = () => keepUnfinished(slot, note.hasWords() && { ...note.read(), edited, day: today() }).catch(() => {});
     const entrance = note.read();
-    entrance.entries = entrance.entries.filter(([name]) => ["community", "private", "rows", "back", ...(words.subject ? ["visit", "door", "how"] : [])].includes(name));
+    entrance.entries = entrance.entries.filter(([name]) => ["community", "private", "rows", "back", "how", ...(words.subject ? ["visit", "door"] : [])].includes(name));
 
+    // The slips of a stack share the day that she chose, and how she went. A day that came with a draft is only its own.
+    let chosenDay = form.elements.on.value;
+    form.elements.on.addEventListener("input", () => { chosenDay = form.elements.on.value; });
+    function openNextNote() {
+      const isStack = !words.subject && (chosenDay || entrance.entries.some(([name]) => name === "how"));
+      const shared = isStack ? { on: chosenDay, how: form.elements.how.value, community: form.elements.community.value } : {};
+      resume({ ...entrance, entries: [...Object.entries(shared), ...entrance.entries.filter(([name]) => !(name in shared))], recording: null });
+      if (isStack) form.elements.door.focus();
+
+      const done = document.querySelector("[data-arrived]"); // or forty answers would push the form off the screen
+      done.firstElementChild.replaceChildren();
+      done.hidden = true;
+    }
     function resume(draft) {
       const ownDay = draft.day && draft.day < today() ? [["on", draft.day]] : [];
       note.fill({ ...draft, entries: [...draft.entries, ...ownDay] });
@@ -145,7 +158,7 @@
       const at = new Date().toISOString();
       const draft = { uuid: store.uuid(), heard_at: at, ...edited, ...note.read(), box: BOX, owner, slot, written_at: at };
       try { await store.put(draft); } catch { note.sendAsForm(); return; } // the phone's storage is full
-      resume({ ...entrance, recording: null });
+      openNextNote();
       awaited = draft.uuid;
       await remember();
       if (navigator.storage && navigator.storage.persist) navigator.storage.persist();

@@ -18,7 +18,7 @@ window.openNoteForm = (form, onChange) => {
   });
   const hasWords = () => Boolean(fields.text.value.trim() || photos.length || recording);
   function isBlank() {
-    const hasAnswer = listEntries().some(([name]) => /^(row|alarm)-/.test(name));
+    const hasAnswer = listEntries().some(([name]) => /^(row|alarm|ask)-/.test(name));
     return !hasWords() && !fields.result.value && !hasAnswer;
   }
   function complain(text) {
@@ -39,6 +39,11 @@ window.openNoteForm = (form, onChange) => {
     return true;
   }
 
+  // A day stays for the next note, so the button names it.
+  function showDay() {
+    find("day").textContent = find("day").dataset.day.replace("{day}", fields.on.value);
+    find("day").hidden = !fields.on.value;
+  }
   function showPhotos() {
     find("photos").replaceChildren(...photos.map((photo) => {
       const picture = node("canvas", { width: THUMB, height: THUMB }); // the content security policy allows no blob: image
@@ -71,8 +76,8 @@ window.openNoteForm = (form, onChange) => {
   }
   // Asks the server whom the form now means and what else is open for her. Without a connection, saving settles it.
   async function lookUp() {
-    const turn = ++lookUps, query = new URLSearchParams(listEntries().filter(([name]) => ["visit", "door", "community"].includes(name)));
-    if (query.getAll("visit").length > 1 || fields.on.value || !(query.has("visit") || query.has("door"))) return;
+    const turn = ++lookUps, query = new URLSearchParams(listEntries().filter(([name]) => ["visit", "door", "community", "on"].includes(name)));
+    if (query.getAll("visit").length > 1 || !(query.has("visit") || query.has("door"))) return;
     let page;
     try { page = new DOMParser().parseFromString(await (await fetch(`${form.action}?${query}`)).text(), "text/html"); } catch { return; }
     if (turn !== lookUps || !page.querySelector("[data-parts] section, [data-note]:not([data-subject=''])")) return;
@@ -104,11 +109,12 @@ window.openNoteForm = (form, onChange) => {
     find("questions").innerHTML = draft.questions || ""; // rendered by the server
     // What this page has no field for travels on.
     for (const [name, value] of draft.entries.filter(([sentName]) => !fields[sentName])) {
-      find(/^(row|alarm)-/.test(name) ? "parts" : "questions").append(node("input", { type: "hidden", name, value }));
+      find(/^(row|alarm|ask)-/.test(name) ? "parts" : "questions").append(node("input", { type: "hidden", name, value }));
     }
     for (const choice of find("questions").querySelectorAll("[type=radio]")) choice.checked = draft.entries.some(([name, value]) => name === choice.name && value === choice.value);
     fields.door.closest("details").open = Boolean(fields.door.value) || !draft.names.length;
     (fields.on.closest("details") || {}).open = Boolean(fields.on.value);
+    showDay();
     questionedText = "";
     photos = draft.photos;
     recording = draft.recording;
@@ -130,11 +136,15 @@ window.openNoteForm = (form, onChange) => {
     else if (target.name === "result" && !fields.text.value) fields.text.focus();
     onChange();
   });
+  form.addEventListener("keydown", ({ key, ctrlKey, target }) => {
+    if (key === "Enter" && ctrlKey && target === fields.text) form.querySelector(".jot__save button").click();
+  });
   form.addEventListener("input", ({ target }) => {
     words.begun = "yes";
     // Those who were offered for a door go with it; she from whose page the note was opened stays.
     if (target.name === "door") for (const box of form.querySelectorAll("[name=visit]")) if (box.value !== words.subject) box.parentNode.remove();
-    if (["door", "visit", "community"].includes(target.name)) forgetSubject();
+    if (["door", "visit", "community", "on"].includes(target.name)) forgetSubject();
+    showDay();
     onChange();
   });
   form.addEventListener("change", ({ target }) => {
@@ -150,6 +160,7 @@ window.openNoteForm = (form, onChange) => {
     reading = reading.then(async () => { recording = blob && await asBytes(blob); onChange(); }).catch(() => {});
   });
   if (recorder.get()) form.dispatchEvent(new Event("recorded")); // given back by the server
+  showDay();
 
   return { read, fill, hasWords, isBlank, findLack, askForResult, complain, sendAsForm, waitForFiles: () => reading };
 };
