@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from datetime import timedelta
 
 import pytest
 from django.utils import timezone
@@ -12,11 +13,13 @@ from pytest_django.live_server_helper import LiveServer
 from mulin.apps.rounds.actions.imports import import_table
 from mulin.apps.rounds.actions.rounds import RoundTerms
 from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.surveys.models import SurveyAnswer
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions.marks import set_resident_column
 from mulin.core.people.models import Dwelling, Mark, Person
 from mulin.core.places.models import Place
 from tests.browsers import signed_in
+from tests.browsing import Page as FormPage
 from tests.pages.checks import list_page_faults
 from tests.pages.installations import town
 from tests.pages.test_matter_workflow import read_cookies
@@ -242,3 +245,48 @@ def test_a_block_adds_free_rows_to_an_empty_table_and_past_the_last_row(table: P
     press(table, "ArrowDown")
     paste(table, "推车")
     expect(things).to_have_text(["梯子", "轮椅", "推车"])
+
+
+def test_thirty_questionnaires_are_typed_like_a_list_and_survive_a_reload(
+    town: LiveServer, windows: Callable[..., Page]
+) -> None:
+    client = signed_in("gh-worker", "secretary", Place.objects.get(code="GH"))
+    form = FormPage(client, "/desk/surveys/").follow("新增问卷")
+    closes_on = timezone.localdate() + timedelta(days=2)
+    survey = form.send(title="需求", purpose="了解", questions="1. 要什么？\nA.食堂 B.活动室", closes_on=closes_on)
+    if survey.status == 422:  # a holiday was pointed out
+        survey = survey.submit()
+    survey.follow("开始调查").submit()
+    page = windows(town, "m", cookies=read_cookies(client), width=1280)
+    page.context.grant_permissions(["clipboard-read", "clipboard-write"])
+    page.goto(f"{town.url}{survey.url}?do=sheet")
+
+    page.click("[name=age-1]")
+    type_values(page, "3", key="Tab")  # the third group, and not the one that begins with 35
+    type_values(page, "药店")
+    wait_for_status(page, "“药店”与本题选项不符")
+    assert list_page_faults(page, "m", desk=True) == []
+
+    paste(page, "45\tB\r\n" * 100)
+    wait_for_status(page, "只有 99 行")
+    paste(page, "45\tB\r\n" * 29)
+    press(page, "Delete")
+    expect(page.locator("[name=q1-30]")).to_have_value("")
+    press(page, "Control+z")
+
+    page.reload()
+    page.click("main .button--primary")
+    page.wait_for_selector("#errors")
+    page.wait_for_load_state()
+    page.click("#errors a")
+    type_values(page, "A")
+    page.click("main .button--primary")
+    page.wait_for_selector("text=共 30 份")
+    expect(page.locator("[name=age-1] + small")).to_have_text("60 到 74 岁")
+    page.click("main .button--primary")
+    page.wait_for_selector("text=已录入 30 份")
+    page.wait_for_load_state()
+
+    answers = SurveyAnswer.objects.filter(survey__title="需求")
+    assert sorted(answers.values_list("values", flat=True)) == ['{"q1":[1]}'] + ['{"q1":[2]}'] * 29
+    assert not [key for key in page.evaluate("Object.keys(localStorage)") if key.startswith("draft:")]

@@ -27,24 +27,22 @@ _COLUMNS = (
     PaperColumn(
         ImportField("title", gettext_lazy("职务"), (), required=True), repeats=True, max_length=actions.LONGEST_TITLE
     ),
-    PaperColumn(ImportField("starts_on", gettext_lazy("任期开始日期"), ("任职时间", "任职日期"))),
-    PaperColumn(ImportField("ends_on", gettext_lazy("任期结束日期"), ("届满时间", "届满日期"))),
+    PaperColumn(
+        ImportField("starts_on", gettext_lazy("任期开始日期"), ("任职时间", "任职日期")), parse=parse_rough_date
+    ),
+    PaperColumn(ImportField("ends_on", gettext_lazy("任期结束日期"), ("届满时间", "届满日期")), parse=parse_rough_date),
 )
 
 
 def _record_term(row: PaperRow, holder: Person | GuestDetails, group: Group, viewer: Viewer) -> None:
-    with row.blame_cell("starts_on"):
-        start = parse_rough_date(row.texts["starts_on"])
-    with row.blame_cell("ends_on"):
-        end = parse_rough_date(row.texts["ends_on"])
-
+    end = row.values["ends_on"]
     with row.blame_cell("who"):
         actions.appoint_unless_terms_overlap(
             group=group,
             title=row.texts["title"],
             person=holder if isinstance(holder, Person) else None,
             holder_name=holder.name,
-            starts_on=start,
+            starts_on=row.values["starts_on"] or UNKNOWN_DAY,
             ends_on=None if end == UNKNOWN_DAY else end,
             by=viewer,
             now=timezone.now(),

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from django import forms
 from django.contrib import messages
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect, render
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy
@@ -94,6 +94,12 @@ def choose_base_template(viewer: Viewer) -> str:
 def serve_action(request: HttpRequest, subject: ActionSubject, action: Action, name: str = "") -> HttpResponse:
     """Show an action's form, or run the action on POST; a refused form is redisplayed with its input."""
     form = build_action_form(request, action)
+    if hasattr(form, "map_cell_notes"):  # a `PaperSheetForm`, whose module stands above this one
+        if "check" in request.POST:
+            return JsonResponse(form.map_cell_notes())
+        # A blank message is not shown, and only tells the browser to drop its draft.
+        action = replace(action, draft=request.path + name, success=action.success or " ")
+
     if redirection := submit_action_form(request, action, form, subject.url):
         return redirection
 

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
+from dataclasses import field as dataclass_field
 from typing import Any, TypeVar
 
 from django import forms
 from django.core.files.uploadedfile import UploadedFile
+from django.db import models
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, override
 
 from mulin.core.forms.fields import TokenForm
 from mulin.core.refusals import FieldRefusal, Refusal, Unconfirmed, catch_refusal, require
@@ -38,6 +41,7 @@ class PaperColumn:
     repeats: bool = False
     max_length: int = 100
     other_units: Sequence[str] = ()  # if a file's heading names one, it is written after each number below
+    parse: Callable[[str], object] | None = None  # gives the cell its entry in `PaperRow.values`, or refuses
 
 
 @dataclass(frozen=True)
@@ -46,6 +50,7 @@ class PaperRow:
 
     number: int
     texts: Mapping[str, str]
+    values: dict[str, Any] = dataclass_field(default_factory=dict)
 
     def get_field_name(self, code: str) -> str:
         return f"{code}-{self.number}"
@@ -59,6 +64,20 @@ class PaperRow:
             raise attempt.refusal
         if attempt.refusal:
             raise FieldRefusal(self.get_field_name(code), attempt.why)
+
+
+def build_choice_column(field: ImportField, choices: type[models.TextChoices], example: str = "") -> PaperColumn:
+    """Return a repeating column whose value is the code of a choice, given by its label here or in Chinese."""
+    codes = {str(choice.label): choice.value for choice in choices}
+    labels = list(codes)
+    with override("zh-hans"):
+        codes |= {str(choice.label): choice.value for choice in choices}
+
+    def parse_choice(text: str) -> str:
+        require(text in codes, _("请填写以下之一：%(choices)s。") % {"choices": _("、").join(labels)})
+        return codes[text]
+
+    return PaperColumn(field, example, labels, repeats=True, parse=parse_choice)
 
 
 def _append_heading_unit(column: PaperColumn, heading: str, lines: Sequence[dict[str, str]]) -> None:
@@ -87,6 +106,7 @@ class PaperSheetForm(TokenForm):
         self.columns = columns
         self.max_rows = min(MAX_ROWS, _MAX_CELLS // len(columns))
         self.notices: list[str] = []
+        self.is_given_back = data is not None
         lines = self._read_typed_lines(data or {})
 
         upload = files.get("file") if files else None
@@ -183,6 +203,22 @@ class PaperSheetForm(TokenForm):
         }
 
     @property
+    def script_columns(self) -> str:
+        """What cells.js needs to know of the columns, as JSON."""
+        columns = [
+            {"name": column.field.code, "choices": [(choice, choice) for choice in column.choices]}
+            for column in self.columns
+        ]
+        return json.dumps(columns, ensure_ascii=False, default=str)
+
+    def map_cell_notes(self) -> dict[str, tuple[str, bool]]:
+        """Return by field name why a cell is refused or how it was read, and whether it is refused."""
+        cells = [cell for cells in self.table for cell in cells if cell.errors or cell.help_text]
+        return {
+            cell.name: (" ".join(map(str, cell.errors)) or str(cell.help_text), bool(cell.errors)) for cell in cells
+        }
+
+    @property
     def has_repeating_column(self) -> bool:
         return any(column.repeats for column in self.columns)
 
@@ -203,7 +239,7 @@ class PaperSheetForm(TokenForm):
         return None
 
     def clean(self) -> None:
-        """Require a row, and in each row the required columns."""
+        """Require a row and in each row the required columns, and parse the cells."""
         if not self.rows:
             raise forms.ValidationError(_("请至少填写一行。"))
 
@@ -211,3 +247,7 @@ class PaperSheetForm(TokenForm):
             lacking_rows = [row for row in self.rows if column.field.required and not row.texts[column.field.code]]
             for row in lacking_rows[:1] if column.repeats else lacking_rows:
                 self.add_error(row.get_field_name(column.field.code), _("不能为空。"))
+
+            if column.parse:
+                for row in self.rows:
+                    row.values[column.field.code] = self.parse_cell(row, column.field.code, column.parse)

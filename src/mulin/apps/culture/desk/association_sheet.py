@@ -4,14 +4,14 @@ from __future__ import annotations
 
 from functools import partial
 
-from django.db import models
 from django.utils import timezone
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, override
+from django.utils.translation import gettext_lazy
 
 from mulin.apps.culture.actions.associations import RUN, AssociationProfile, found_association
 from mulin.apps.culture.forms.associations import FoundAssociationForm
 from mulin.apps.culture.models import Association
+from mulin.core.dates import UNKNOWN_DAY
 from mulin.core.forms.public_text import describe_details
 from mulin.core.gate import Viewer
 from mulin.core.parsing.days import parse_rough_date
@@ -23,10 +23,10 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.records import idempotency
 from mulin.core.records.writing import write_to_register
-from mulin.core.refusals import Refusal, require
+from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet.import_field import ImportField
 from mulin.core.workbench import Action, paper_sheet
-from mulin.core.workbench.paper_sheet import PaperColumn, PaperRow, PaperSheetForm
+from mulin.core.workbench.paper_sheet import PaperColumn, PaperRow, PaperSheetForm, build_choice_column
 
 _NAME = ImportField("name", gettext_lazy("名称"), ("社团名称", "团队名称", "组织名称"), required=True)
 _LEADER = ImportField("leader", gettext_lazy("负责人"), ("负责人姓名",), required=True)
@@ -46,36 +46,25 @@ def _list_columns() -> list[PaperColumn]:
     return [
         PaperColumn(_NAME, max_length=60),
         PaperColumn(_LEADER),
-        PaperColumn(_PURPOSE, max_length=300),
-        PaperColumn(_KIND, choices=list(map(str, Association.Kind.labels)), repeats=True),
-        PaperColumn(_FIELD, choices=list(map(str, Association.Field.labels)), repeats=True),
-        PaperColumn(_FOUNDED),
+        PaperColumn(_PURPOSE, max_length=300, parse=_require_no_personal_details),
+        build_choice_column(_KIND, Association.Kind),
+        build_choice_column(_FIELD, Association.Field),
+        PaperColumn(_FOUNDED, parse=parse_rough_date),
     ]
 
 
-def _read_choice(row: PaperRow, column: str, choices: type[models.TextChoices]) -> str:
-    codes = {str(choice.label): choice.value for choice in choices}
-    message = _("请填写以下之一：%(choices)s。") % {"choices": _("、").join(codes)}
-    with override("zh-hans"):
-        codes |= {str(choice.label): choice.value for choice in choices}
-
-    with row.blame_cell(column):
-        require(row.texts[column] in codes, message)
-    return codes[row.texts[column]]
+def _require_no_personal_details(purpose: str) -> None:
+    if details := find_personal_details(purpose):
+        message = _("%(warning)s请先删去；确需公开的，保存后再编辑。")
+        raise Refusal(message % {"warning": describe_details(details)})
 
 
 def _record_association(row: PaperRow, leader: Person, place: Place, viewer: Viewer) -> None:
-    with row.blame_cell("purpose"):
-        if details := find_personal_details(row.texts["purpose"]):
-            message = _("%(warning)s请先删去；确需公开的，保存后再编辑。")
-            raise Refusal(message % {"warning": describe_details(details)})
-    with row.blame_cell("on"):
-        founded_on = parse_rough_date(row.texts["on"])
-
+    founded_on = row.values["on"] or UNKNOWN_DAY
     profile = AssociationProfile(
         name=row.texts["name"],
-        kind=_read_choice(row, "kind", Association.Kind),
-        field=_read_choice(row, "field", Association.Field),
+        kind=row.values["kind"],
+        field=row.values["field"],
         purpose=row.texts["purpose"],
     )
     with row.blame_cell("name"):

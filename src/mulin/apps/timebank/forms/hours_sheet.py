@@ -9,19 +9,19 @@ from typing import Any
 
 from django.utils import timezone
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, override, pgettext_lazy
+from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.timebank.models import Service
+from mulin.apps.timebank.rules.durations import OTHER_UNITS, parse_duration
 from mulin.core import parsing
 from mulin.core.access.participants import ParticipantQuestions
 from mulin.core.dates import ZONE
 from mulin.core.gate import Viewer
-from mulin.core.parsing.numerals import parse_number
 from mulin.core.people.matching.name_lists import NameQuestions, match_name_list
-from mulin.core.refusals import Refusal, catch_refusal, require
+from mulin.core.refusals import catch_refusal, require
 from mulin.core.spreadsheet import vocabulary
 from mulin.core.spreadsheet.import_field import ImportField
-from mulin.core.workbench.paper_sheet import PaperColumn, PaperRow, PaperSheetForm
+from mulin.core.workbench.paper_sheet import PaperColumn, PaperRow, PaperSheetForm, build_choice_column
 
 _MOST_HOURS = 12
 _HELPER = ImportField("helper", gettext_lazy("志愿者"), ("志愿者姓名", "义工", "义工姓名", "姓名"), required=True)
@@ -53,27 +53,18 @@ def _list_columns() -> list[PaperColumn]:
         PaperColumn(_DAY, example=timezone.localdate().isoformat(), repeats=True),
         PaperColumn(_BEGAN, example="09:00", repeats=True),
         PaperColumn(_ENDED),
-        PaperColumn(_HOURS),
-        PaperColumn(
-            _SERVICE, example=str(Service.ACTIVITY.label), choices=list(map(str, Service.labels)), repeats=True
-        ),
+        PaperColumn(_HOURS, other_units=OTHER_UNITS),
+        build_choice_column(_SERVICE, Service, example=str(Service.ACTIVITY.label)),
         PaperColumn(_RECIPIENT, example=_("选填")),
     ]
 
 
 def _parse_hours(text: str) -> timedelta:
-    hours = parse_number(parsing.normalize_for_parsing(text).removesuffix("小时").strip())
-    if hours is None or not 0 < hours <= _MOST_HOURS:
-        raise Refusal(_("请填写不超过 12 的小时数，如 1.5。"))
-    return timedelta(minutes=round(hours * 60))
-
-
-def _parse_service(text: str) -> str:
-    codes = {str(label): code for code, label in Service.choices}
-    with override("zh-hans"):
-        codes |= {str(label): code for code, label in Service.choices}
-    require(text in codes, _("没有“%(text)s”这个服务项目，请清空后从列表中选择。") % {"text": text})
-    return codes[text]
+    minutes = 0
+    with catch_refusal():  # its message names the limit of a balance
+        minutes = parse_duration(text)
+    require(0 < minutes <= _MOST_HOURS * 60, _("请填写不超过 12 的小时数，如 1.5。"))
+    return timedelta(minutes=minutes)
 
 
 class HoursSheetForm(PaperSheetForm):
@@ -136,7 +127,7 @@ class HoursSheetForm(PaperSheetForm):
         super().clean()
         for row in self.rows:
             times = self._read_times(row)
-            service = self.parse_cell(row, "service", _parse_service) or Service.ACTIVITY
+            service = row.values["service"] or Service.ACTIVITY
             if fault := self._name_faults[row.number]:
                 self.add_error(row.get_field_name("helper"), fault)
             elif times:

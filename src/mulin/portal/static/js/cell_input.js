@@ -3,7 +3,8 @@
 // A field made at the first key would come too late for an input method, which would lose its first syllable.
 "use strict";
 class CellInput {
-  constructor(box) {
+  constructor(box, { completesMarks }) {
+    this.completesMarks = completesMarks; // on paper, 4 or B is a choice's number, and not the beginning of its words
     this.box = box;
     this.field = Object.assign(document.createElement("textarea"), { className: "cells__field", hidden: true, rows: 1, spellcheck: false });
     this.list = Object.assign(document.createElement("ul"), { className: "cells__choices", id: "cell-choices", hidden: true, tabIndex: -1 });
@@ -78,7 +79,8 @@ class CellInput {
   filterChoices() {
     const typed = this.field.value.trim().toLowerCase();
     const matches = this.labels.filter((label) => label.toLowerCase().includes(typed));
-    const completions = matches.filter((label) => typed && label.toLowerCase().startsWith(typed));
+    const mayComplete = typed && (this.completesMarks || !/^[a-z\d]+$/.test(typed));
+    const completions = matches.filter((label) => mayComplete && label.toLowerCase().startsWith(typed));
     const meantLabel = completions.length === 1 ? completions[0] : completions.find((label) => label.toLowerCase() === typed);
     this.listChoices(matches.length ? matches : this.labels, meantLabel);
   }

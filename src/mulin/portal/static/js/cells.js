@@ -1,4 +1,4 @@
-// Editing a list like a spreadsheet: the selection, the keys, the mouse and the clipboard. docs/workbench.md names the
+// Editing a list or a paper sheet like a spreadsheet: the selection, the keys, the mouse and the clipboard. docs/workbench.md names the
 // other parts. Without these scripts the list has pages, and each cell links to a form.
 "use strict";
 (() => {
@@ -29,9 +29,11 @@
   const warning = bar.querySelector(".cells__warning");
   const undoButton = bar.querySelector("[data-undo]");
   const refusedButton = bar.querySelector("[data-refused]");
-  const rows = new CellRows(table, settings, { onDraw: paint, onFailure: () => say(settings.notLoaded, true) });
-  const saver = new CellSaver(rows, columns, settings, { say, adder, onChange: () => rows.draw(), onResize: followLastRow });
-  const input = new CellInput(rows.box);
+  const isPaper = table.matches(".table--paper");
+  const [Rows, Saver] = isPaper ? [PaperRows, PaperSaver] : [CellRows, CellSaver];
+  const rows = new Rows(table, settings, { onDraw: paint, onFailure: () => say(settings.notLoaded, true) });
+  const saver = new Saver(rows, columns, settings, { say, adder, onChange: () => rows.draw(), onResize: followLastRow });
+  const input = new CellInput(rows.box, { completesMarks: !isPaper });
   const { field } = input;
   const tickedBoxes = new Set();
 
@@ -223,7 +225,7 @@
   function undo() {
     const refusedEntry = findRefused(active);
     input.close();
-    if (refusedEntry) saver.discard(refusedEntry);
+    if (refusedEntry && !isPaper) saver.discard(refusedEntry);
     else if (undoForm && !saver.history.length && !saver.waitingCount) undoForm.querySelector("button").click();
     else saver.undo();
     rows.draw();
@@ -445,6 +447,8 @@
     event.preventDefault();
     select(findDestination(event.key, position));
   });
+  // A sheet's own field is reached by Tab, or by an error's link.
+  if (isPaper) rows.body.addEventListener("focusin", ({ target }) => select(rows.findPosition(target)));
   input.list.addEventListener("mousedown", (event) => event.preventDefault());
   input.list.addEventListener("click", (event) => {
     const option = event.target.closest("li");
@@ -468,7 +472,7 @@
   });
 
   // The page brings the form of the rows' buttons only if one of its own rows has a button.
-  if (!document.getElementById("row-button")) {
+  if (!isPaper && !document.getElementById("row-button")) {
     const buttonForm = Object.assign(document.createElement("form"), { id: "row-button", method: "post", hidden: true });
     for (const [name, value] of [["csrfmiddlewaretoken", settings.token], ["back", location.pathname + location.search]]) {
       buttonForm.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
@@ -487,7 +491,8 @@
   undoButton.addEventListener("click", () => { saver.undo(); input.focus(); });
   refusedButton.addEventListener("click", () => select(saver.unsaved.find((entry) => entry.error) || active));
   addEventListener("beforeunload", (event) => {
-    if (saver.unsaved.length || saver.waitingCount || input.isChanged) { event.preventDefault(); event.returnValue = ""; }
+    const isAtRisk = !isPaper && (saver.unsaved.length || saver.waitingCount);
+    if (isAtRisk || input.isChanged) { event.preventDefault(); event.returnValue = ""; }
   });
 
   warning.setAttribute("role", "alert");

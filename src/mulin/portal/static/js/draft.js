@@ -41,6 +41,9 @@
     }
   }
 
+  // A form that grows, such as a paper sheet, first makes the fields for these values.
+  const announce = (form, values) => form.dispatchEvent(new CustomEvent("mulin:restoring", { detail: values }));
+
   function keep(form, say) {
     const values = read(form), given = prefilled(form);
     if (values.every(([name]) => textOf(values, name) === textOf(given, name))) { forget(form.dataset.draft); say(""); return; }
@@ -56,6 +59,7 @@
     // what she began before she signed in is hers too
     try { kept = JSON.parse(localStorage.getItem(own(form.dataset.draft)) || localStorage.getItem(PREFIX + form.dataset.draft)); } catch { return false; }
     if (!kept || isGivenBack(form)) return false;
+    announce(form, kept.values);
     const pool = [...kept.values], given = prefilled(form), givenThen = kept.given || [], isEdit = versionFields(form).length > 0;
     const chosenByPage = (name) => textOf(given, name) && textOf(given, name) !== textOf(givenThen, name);
     const untouched = (name) => textOf(kept.values, name) === textOf(givenThen, name);
@@ -93,6 +97,7 @@
   }
 
   function fillIn(form, values) {
+    announce(form, values);
     const pool = [...values];
     for (const f of fields(form)) {
       const i = pool.findIndex(([name, value]) => name === f.name && (!isChoice(f) || value === f.value));
