@@ -167,9 +167,11 @@ def test_the_first_number_leads_to_a_record_that_was_restored_and_retyped(small_
     colleagues_form = small_site.open(record.url, SECRETARY).follow("编辑")
 
     restored = record.follow("删除").submit().follow("恢复已删除的记录").submit()
+    assert restored.url == record.url
     assert "多装插座" in colleagues_form.send(agreed="多装插座").text
     activity = restored.follow("编辑").submit(category="activity")
 
+    assert activity.follow("删除").submit().follow("恢复已删除的记录").submit().url == activity.url
     assert record.open(record.url).url == activity.url
     search_url = reverse("search", query={"q": first_number})
     assert record.open(search_url).url == activity.url

@@ -279,7 +279,7 @@ def delete_recorded_event(*, event_key: str, by: Viewer, now: datetime) -> None:
 
 
 def restore_deleted_event(*, number: str, by: Viewer, now: datetime) -> str:
-    """Record a deleted event again, under a new number, with its write-up and files; return its key."""
+    """Record a deleted event again, under its own number, with its write-up and files; return its key."""
     with write_to_register(by=by, now=now) as writer:
         writeup = Writeup.objects.select_for_update(of=("self",)).filter(thread__number=number).first()
         if writeup is None or writeup not in deleted.list_deleted_writeups(by):
@@ -287,12 +287,12 @@ def restore_deleted_event(*, number: str, by: Viewer, now: datetime) -> str:
 
         facts = deleted.load_facts(writeup)
         facts = replace(facts, meeting_kind=_get_procedure(parse_proceedings(writeup.proceedings), facts).kind)
-        thread, order = get_source_for_category(facts.category).save(None, facts, by, now)
+        event = deleted.build_withdrawn_event(writeup, facts)
+        get_event_source(event).save(event, facts, by, now)
 
-        moved_files = _move_writeup(writeup, thread, order, writer)
         writeup.deleted_facts = ""
         writeup.deleted_at = None
-        _save_writeup(writeup, "", writer, moved_files)
-        _announce_service_hours(thread, order, facts, writer)
+        _save_writeup(writeup, "", writer)
+        _announce_service_hours(event.thread, event.order, facts, writer)
 
-    return f"{thread.number}/{order}"
+    return event.key

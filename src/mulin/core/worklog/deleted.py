@@ -17,7 +17,7 @@ from mulin.core.records import attachments
 from mulin.core.records.models import Attachment
 from mulin.core.worklog.models import PARTY_CATEGORIES, Writeup
 from mulin.core.worklog.queries import PERMISSION
-from mulin.core.worklog.sources import Attendee, Event, EventFacts
+from mulin.core.worklog.sources import Attendee, Event, EventFacts, get_source_for_category
 
 KEPT_FOR = timedelta(days=30)
 
@@ -59,6 +59,22 @@ def load_facts(writeup: Writeup) -> EventFacts:
         attendees=[*(Attendee(person.name, person) for person in people), *map(Attendee, facts["names"])],
         headcount=facts["headcount"],
         minutes=facts["minutes"],
+    )
+
+
+def build_withdrawn_event(writeup: Writeup, facts: EventFacts) -> Event:
+    """Return the event of a deleted write-up, which its app no longer lists."""
+    return Event(
+        source=get_source_for_category(facts.category).name,
+        thread=writeup.thread,
+        order=writeup.order,
+        title=facts.title,
+        starts_at=facts.starts_at,
+        room=facts.room,
+        place=facts.place,
+        group=facts.group,
+        headcount=0,
+        default_category=facts.category,
     )
 
 

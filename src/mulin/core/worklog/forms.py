@@ -569,7 +569,11 @@ class WriteupForm(UploadsForm):
 class RestoreForm(TokenForm):
     """The choice of a deleted write-up to bring back."""
 
-    number = forms.ChoiceField(label=gettext_lazy("已删除的记录"), widget=forms.RadioSelect)
+    number = forms.ChoiceField(
+        label=gettext_lazy("已删除的记录"),
+        widget=forms.RadioSelect,
+        error_messages={"invalid_choice": gettext_lazy("该记录已恢复，或删除已超过 30 天。请返回工作台账查看。")},
+    )
 
     def __init__(self, *args: Any, writeups: Iterable[Writeup]) -> None:
         super().__init__(*args)

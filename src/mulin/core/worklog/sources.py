@@ -231,7 +231,8 @@ class EventSource:
     """An app's events.
 
     `save` creates an event, or finishes or corrects the given one, and returns its thread and order. `withdraw` takes
-    back one that was entered afterwards. `list_attended` returns the thread keys of the events that a person came to.
+    back one that was entered afterwards, and saving it again restores it. `list_attended` returns the thread keys of
+    the events that a person came to.
     """
 
     name: str

@@ -69,11 +69,12 @@ def _save_recorded_facts(locked: ActivityTransaction, past: PastActivity) -> Non
     length = timedelta(minutes=past.minutes) if past.minutes else UNKNOWN_LENGTH
     occasion.ends_at = past.starts_at + length
     occasion.spot = past.spot
+    occasion.cancelled = False  # saving a withdrawn record restores it
     occasion.changed_at = locked.writer.now
     occasion.save()
 
     holder = past.group.name if past.group else ""
-    locked.writer.update_thread(activity.thread, title=past.title, holder=holder)
+    locked.writer.update_thread(activity.thread, title=past.title, holder=holder, state=REPORTED)
     payload = {"kind": past.kind, "words": "", "occasion": serialize_occasion(occasion)}
     locked.writer.add_entry(activity.thread, "activity_recorded", payload)
 

@@ -13,12 +13,11 @@ from mulin.core.refusals import require
 
 
 def can_record_afterwards(state: MeetingState) -> bool:
-    """Return whether a meeting may be finished or corrected by one entry, which a binding one never is."""
-    if state.phase in HELD_PHASES:
+    """Return whether a meeting may be finished, corrected or restored by one entry, which a binding one never is."""
+    if state.phase in {*HELD_PHASES, MeetingPhase.CANCELLED}:
         return state.is_recorded and state.minutes is None
 
-    is_binding = state.procedure is not None and state.procedure.is_binding
-    return state.phase is not MeetingPhase.CANCELLED and not is_binding
+    return state.procedure is None or not state.procedure.is_binding
 
 
 def is_binding_sitting_due(state: MeetingState) -> bool:

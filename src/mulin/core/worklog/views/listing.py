@@ -144,7 +144,7 @@ def _build_restore_action(request: Request) -> Action:
         restore_event,
         partial(RestoreForm, writeups=writeups),
         offered=bool(writeups),
-        note=_("参加人员、内容、照片和签到表一并恢复，记录使用新的编号。"),
+        note=_("参加人员、内容、照片和签到表一并恢复，编号不变。"),
         success=_("已恢复。"),
         button=_("恢复"),
         icon="undo-2",
