@@ -137,6 +137,7 @@ def announce_course(s: Scene, **more: object) -> Class:
         planning.record_activity_money: RUNNERS,
         planning.reverse_activity_money: RUNNERS,
         planning.report_activity_outcome: RUNNERS,
+        recording.sum_up_activity: RUNNERS,
         dates.add_occasions_to_activity: RUNNERS,
         dates.reschedule_activity_occasion: RUNNERS,
         dates.cancel_activity_occasion: RUNNERS,
@@ -175,6 +176,8 @@ def test_planning_an_activity(s: Scene) -> None:
     gift_line = money.list_money_lines(fair.thread).get()
     do(planning.reverse_activity_money, uuid=str(gift_line.uuid), why="记错了")
     do(planning.report_activity_outcome, outcome="没有办成")
+    past = recording.PastActivity(kind=fair.kind, title="", starts_at=s.now, place=s.world.gh, outcome="明年再办")
+    do(recording.sum_up_activity, order=1, past=past)
 
 
 @who_may(

@@ -13,7 +13,7 @@ from django.utils import timezone
 from mulin.apps.culture.actions import planning, recording
 from mulin.apps.culture.models import Occasion, Presence
 from mulin.apps.culture.policies import RUN_PERMISSION
-from mulin.apps.culture.queries.attendance import list_expected_sign_ups
+from mulin.apps.culture.queries.attendance import list_attendance_rows
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -28,7 +28,8 @@ SERVICE_KINDS = ("campaign", "shift")
 LECTURE_WORDS = re.compile("讲座|课堂|培训|宣讲")
 
 
-def _build_event(occasion: Occasion) -> Event:
+def build_event(occasion: Occasion) -> Event:
+    """Return one date of an activity as an event, without the staff's write-up."""
     activity = occasion.activity
     is_planned = activity.thread.public  # an activity that was only recorded afterwards has no public page
     return Event(
@@ -59,7 +60,7 @@ def _list_events(query: EventQuery) -> list[Event]:
         occasions = occasions.exclude(rolled_at=None)
 
     occasions = occasions.select_related("activity__thread", "activity__place", "activity__group", "room")
-    return [_build_event(occasion) for occasion in occasions]
+    return [build_event(occasion) for occasion in occasions]
 
 
 def _load_details(event: Event) -> EventDetails:
@@ -68,13 +69,10 @@ def _load_details(event: Event) -> EventDetails:
     presences = occasion.presences.exclude(person=None, name="").select_related("person").order_by("pk")
 
     notice = []
+    expected = []
     if event.own_url:
         notice = [f"{format_chinese_date(to_local_date(event.thread.opened_at))}发布通知。{activity.text}"]
-
-    expected = []
-    if not event.is_held:
-        sign_ups = list_expected_sign_ups(occasion)
-        expected = [Attendee(sign_up.who, sign_up.person) for sign_up in sign_ups if sign_up.person or sign_up.name]
+        expected = [Attendee(row.name, row.person) for row in list_attendance_rows(activity, occasion)]
 
     can_be_summed_up = event.own_url and not planning.has_dates_ahead(activity, timezone.now())
     return EventDetails(
@@ -92,8 +90,9 @@ def _choose_kind(facts: EventFacts) -> str:
     return "lecture" if LECTURE_WORDS.search(facts.title) else "outing"
 
 
-def _save_event(event: Event | None, facts: EventFacts, by: Viewer, now: datetime) -> tuple[Thread, int]:
-    past = recording.PastActivity(
+def build_past_activity(facts: EventFacts) -> recording.PastActivity:
+    """Return the facts of the write-up form as the actions take them."""
+    return recording.PastActivity(
         kind=_choose_kind(facts),
         title=facts.title,
         starts_at=facts.starts_at,
@@ -103,12 +102,15 @@ def _save_event(event: Event | None, facts: EventFacts, by: Viewer, now: datetim
         minutes=facts.minutes,
         attendees=[attendee.person or attendee.name for attendee in facts.attendees],
         headcount=facts.headcount,
+        outcome=facts.outcome,
     )
+
+
+def _save_event(event: Event | None, facts: EventFacts, by: Viewer, now: datetime) -> tuple[Thread, int]:
+    past = build_past_activity(facts)
     number = event.thread.number if event else ""
     order = event.order if event else 1
     activity = recording.record_past_activity(past=past, number=number, order=order, by=by, now=now)
-    if facts.outcome and facts.outcome.splitlines() != activity.outcome.splitlines():
-        planning.report_activity_outcome(number=number, outcome=facts.outcome, by=by, now=now)
     return activity.thread, order
 
 

@@ -45,7 +45,6 @@ from mulin.core.worklog.queries import PERMISSION
 from mulin.core.worklog.sources import Attendee, Event, EventDetails, EventFacts, EventQuery, EventSource, OpenItem
 
 SOURCE = "meetings"
-ALL_FACTS = frozenset({"title", "starts_at", "room", "group", "attendees"})
 KINDS = {
     Category.TALK: Meeting.Kind.TALK,
     Category.PARTY_DAY: Meeting.Kind.PARTY,
@@ -116,7 +115,7 @@ def _list_events(query: EventQuery) -> Iterator[Event]:
         event = _build_event(meeting, meeting.seat_count)
         if is_lookup_by_number and not can_record_afterwards(load_meeting_state(meeting)):
             # The notice of a binding meeting was for this time and place.
-            event.fixed = ALL_FACTS if event.is_held else ALL_FACTS - {"attendees"}
+            event.fixed = sources.ALL_FACTS if event.is_held else sources.ALL_FACTS - {"attendees"}
         yield event
 
 

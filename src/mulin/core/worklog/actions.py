@@ -51,9 +51,10 @@ class WriteupInput:
     proceedings: Proceedings = field(default_factory=Proceedings)
 
 
-def _require_possible_day(facts: EventFacts, notified_on: date | None, now: datetime) -> None:
+def _require_possible_day(facts: EventFacts, event: Event | None, notified_on: date | None, now: datetime) -> None:
     require(facts.starts_at <= now, _("补记的时间不能晚于当前时间，请核对日期和时间。"))
-    require(facts.starts_at >= now - MAX_AGE, _("日期已超过三年，请核对年份。"))
+    keeps_its_day = event and event.day == to_local_date(facts.starts_at)
+    require(keeps_its_day or facts.starts_at >= now - MAX_AGE, _("日期已超过三年，请核对年份。"))
     require(notified_on is None or notified_on <= to_local_date(facts.starts_at), _("通知日期不能晚于举办日期。"))
 
 
@@ -215,7 +216,7 @@ def write_up_event(
 
         if event and based_on and event.version != based_on:
             raise Changed(_("该记录已被他人修改。您填写的内容仍保留，请对照最新内容后重新保存。"))
-        _require_possible_day(facts, content.notified_on, now)
+        _require_possible_day(facts, event, content.notified_on, now)
 
         procedure = _get_procedure(content.proceedings, facts)
         proceedings = _judge_proceedings(content.proceedings, event, procedure, facts.headcount, by)

@@ -59,6 +59,7 @@ SPARE_NOTES = 3
 LONGEST_TEXT = 4000
 _MAX_TITLE_LENGTH = 60  # and of a room
 _MAX_NAME_LENGTH = 120
+_MAX_OUTCOME_LENGTH = 2000
 _SERVICE_MINUTES = range(30, 8 * 60 + 1, 30)  # every half hour up to eight hours
 PARTY_PERMISSION = "meeting.call"
 FIELDS_BY_FACT = {
@@ -213,8 +214,14 @@ class WriteupForm(UploadsForm):
         event: Event | None = None,
         copied: Event | None = None,
         initial: Mapping[str, Any] | None = None,
+        with_log: bool = True,
     ) -> None:
-        """Build the form for a new event, for an existing `event`, or for a new one that starts as a `copied` one."""
+        """Build the form for a new event, for an existing `event`, or for a new one that starts as a `copied` one.
+
+        Without `with_log` it has only what any organiser may enter: ticks on the event's own list, the headcount and
+        the public summary.
+        """
+        self.with_log = with_log
         self.event = event
         self.details = queries.load_event_details(event) if event else EventDetails()
         self.duplicates: list[Event] = []  # similar events, which the view fills in before it refuses to save
@@ -228,7 +235,7 @@ class WriteupForm(UploadsForm):
         self.places = self._load_places_by_path()
         self.groups = self._load_groups_by_uuid()
         self._set_up_fields()
-        self.proceedings = self._add_proceedings_fields(today, copied)
+        self.proceedings = self._add_proceedings_fields(today, copied) if with_log else None
         self._read_sent_attendees(today)
 
     def _set_up_fields(self) -> None:
@@ -236,9 +243,14 @@ class WriteupForm(UploadsForm):
         self._set_category_choices()
         self._set_place_and_group_choices()
         self._set_duration_choices()
-        self._add_note_fields()
         self._add_result_fields()
         self._lock_and_drop_fields()
+        if self.with_log:
+            self._add_note_fields()
+        else:
+            self.fields["category"].disabled = True
+            self.fields["names"].disabled = True  # pasted names are looked up in the roll
+            self.fields["key"].required = False  # only uploads depend on it
 
     def _add_proceedings_fields(self, today: date, copied: Event | None) -> ProceedingsFields | None:
         """Add the fields for opinions, votes and ratings, unless the event was planned as an activity."""
@@ -335,14 +347,14 @@ class WriteupForm(UploadsForm):
             self.initial.update({f"note-{index}": note.text, f"stored-{index}": str(note.uuid)})
 
     def _add_result_fields(self) -> None:
-        if self.details.outcome is not None:
+        if self.details.outcome is not None or not self.with_log:
             self.initial["outcome"] = self.details.outcome
             self.fields["outcome"] = PublicTextField(
                 label=_("活动总结（公开）"),
-                required=bool(self.details.outcome),
-                max_length=LONGEST_TEXT,
+                required=bool(self.details.outcome) or not self.with_log,
+                max_length=_MAX_OUTCOME_LENGTH,
                 widget=forms.Textarea(attrs={"rows": 3}),
-                help_text=_("人数、时长和收支自动统计，无需填写"),
+                help_text=_("请勿填写居民姓名。人数、时长和收支自动统计"),
             )
 
         for agenda_item in self.details.open_items:

@@ -29,6 +29,7 @@ from mulin.core.worklog.proceedings import Proceedings, Sitting, SittingQuestion
 PHOTO = "photo"
 SHEET = "sheet"
 PARTY_DAY = Category.PARTY_DAY.value
+ALL_FACTS = frozenset({"title", "starts_at", "room", "group", "attendees"})
 
 
 @dataclass(frozen=True)

@@ -11,10 +11,11 @@ from django.utils.translation import gettext as _
 from mulin.apps.culture.actions.attendance import record_attendance
 from mulin.apps.culture.actions.dates import serialize_occasion
 from mulin.apps.culture.actions.locking import CANCELLED, REPORTED, THREAD, ActivityTransaction, activity_transaction
+from mulin.apps.culture.actions.planning import report_activity_outcome
 from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.culture.models.activities import UNKNOWN_LENGTH
 from mulin.apps.culture.policies import RUN_PERMISSION
-from mulin.apps.culture.queries.attendance import list_expected_sign_ups
+from mulin.apps.culture.queries.attendance import EXCUSED, list_attendance_rows
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
@@ -40,6 +41,7 @@ class PastActivity:
     minutes: int = 0
     attendees: Sequence[Person | str] = ()
     headcount: int = 0
+    outcome: str = ""  # the public summary of the whole activity
 
 
 def _create_private_activity(past: PastActivity, writer: RegisterWriter) -> Activity:
@@ -93,29 +95,26 @@ def _save_actual_time_and_spot(locked: ActivityTransaction, order: int, past: Pa
     occasion.changed_at = locked.writer.now
     occasion.save()
     locked.writer.add_entry(locked.activity.thread, "occasion_moved", {"occasion": serialize_occasion(occasion)})
+    if occasion.rolled_at:  # in the register, a moved date has no attendance
+        _save_attendance(locked, order, past)
 
 
 def _save_attendance(locked: ActivityTransaction, order: int, past: PastActivity) -> None:
     """Replace the attendance of date number `order` with the attendees and headcount of `past`."""
     occasion = locked.get_occasion(order)
-    presences_without_person = occasion.presences.filter(person=None)
     # Erasing somebody's personal data blanks both `person` and `name`. The row stays and counts in the headcount.
-    erased_count = presences_without_person.filter(name="").count()
+    erased_count = occasion.presences.filter(person=None, name="").count()
 
     # A person who signed up by name only appears in `past.attendees` as a plain name. The name is replaced by the
-    # sign-up, so that `record_attendance` recognises the existing attendance row and keeps it.
-    sign_ups_by_name = {
-        presence.name: presence.sign_up
-        for presence in presences_without_person.exclude(sign_up=None).select_related("sign_up")
-    }
+    # sign-up, so that she is not recorded as absent beside a stranger of her name.
+    rows = list_attendance_rows(locked.activity, occasion)
+    sign_ups_by_name = {row.name: row.sign_up for row in rows if row.person is None}
     came: list[Person | SignUp | str] = []
     for attendee in past.attendees:
         sign_up = sign_ups_by_name.get(attendee) if isinstance(attendee, str) else None
         came.append(sign_up or attendee)
 
-    expected_sign_ups = list_expected_sign_ups(occasion, names=False)  # without loading their `Person` rows
-    # `excused` holds the numbers of the dates from which a person was excused, such as "1 3".
-    excused = [expected for expected in expected_sign_ups if str(order) in expected.excused.split()]
+    excused = [row.sign_up for row in rows if row.sign_up and row.mark == EXCUSED]
     unnamed_count = max(past.headcount - len(came) - erased_count, 0)
 
     record_attendance(
@@ -127,6 +126,28 @@ def _save_attendance(locked: ActivityTransaction, order: int, past: PastActivity
         by=locked.writer.by,
         now=locked.writer.now,
     )
+
+
+def _changes_attendance(occasion: Occasion, past: PastActivity) -> bool:
+    """Return whether `past` is a roll call, whose recorder may not confirm the hours; a bare summary is none."""
+    if occasion.rolled_at is None:
+        return bool(past.attendees or past.headcount) or not past.outcome
+
+    presences = occasion.presences.exclude(person=None, name="").select_related("person")
+    stored_attendees = {presence.person or presence.name for presence in presences}
+    return (stored_attendees, occasion.came) != (set(past.attendees), past.headcount)
+
+
+def sum_up_activity(*, number: str, order: int, past: PastActivity, by: Viewer, now: datetime, key: str = "") -> None:
+    """Store what has changed of a date's attendance and of the activity's summary, as any organiser may."""
+    with activity_transaction(number, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return
+
+        if locked.activity.thread.public and _changes_attendance(locked.get_occasion(order), past):
+            _save_attendance(locked, order, past)
+        if past.outcome and past.outcome.splitlines() != locked.activity.outcome.splitlines():
+            report_activity_outcome(number=number, outcome=past.outcome, by=by, now=now)
 
 
 def record_past_activity(
@@ -148,9 +169,10 @@ def record_past_activity(
             was_announced = locked.activity.thread.public  # only an activity announced beforehand is public
             if was_announced:
                 _save_actual_time_and_spot(locked, order, past)
+                sum_up_activity(number=number, order=order, past=past, by=by, now=now)
             else:
                 _save_recorded_facts(locked, past)
-            _save_attendance(locked, order, past)
+                _save_attendance(locked, order, past)
 
     return locked.activity
 

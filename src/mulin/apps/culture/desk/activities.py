@@ -24,6 +24,7 @@ from django.utils.translation import ngettext, pgettext_lazy
 from mulin.apps.culture import arrangements
 from mulin.apps.culture.actions import attendance, dates, lottery, planning, sign_up_deadline
 from mulin.apps.culture.actions.sign_ups import sign_up_parties
+from mulin.apps.culture.desk import summary
 from mulin.apps.culture.desk.activity_desk import ActivityDesk, build_activity_state_cell, list_activity_history
 from mulin.apps.culture.forms import planning as forms
 from mulin.apps.culture.forms.copying import CopyActivityForm
@@ -264,20 +265,6 @@ def create_activity(request: Request) -> HttpResponse:
     )
 
 
-def _find_summary_link(desk: ActivityDesk) -> Link | None:
-    """Return the link to the write-up of a finished activity's last date, which also takes its summary.
-
-    There is none for a resident who leads the activity and has no work log, or if every date was cancelled.
-    """
-    activity = desk.file.row
-    orders = [slot.row.order for slot in desk.file.slots if slot.activity == activity and not slot.row.cancelled]
-    if desk.file.open or not orders or not desk.request.viewer.can(RUN_PERMISSION, activity.place_path):
-        return None
-
-    url = reverse("worklog:event", args=[activity.number, orders[-1]], query={"do": "edit"})
-    return Link(_("填写活动总结"), url, "file-text", _("经费和总结"))
-
-
 def _build_activity_actions(desk: ActivityDesk, slots_awaiting_roll: list[ProgrammeSlot]) -> dict[str, Action]:
     details = desk.file
     activity = details.row
@@ -356,17 +343,7 @@ def _build_activity_actions(desk: ActivityDesk, slots_awaiting_roll: list[Progra
             note=_("原记录和冲销原因均公开。"),
             icon="undo-2",
         ),
-        "report": closing_action(
-            _("填写活动总结"),
-            forms.OutcomeForm,
-            planning.report_activity_outcome,
-            offered=not details.open,
-            in_menu=_find_summary_link(desk) is None,
-            note=_("总结将公开，请勿填写居民姓名。"),
-            button=_("保存"),
-            icon="file-text",
-            edits=True,
-        ),
+        "report": summary.build_summary_action(desk),
         "certify": closing_action(
             _("开具学习证明"),
             ActivityActionForm,
@@ -416,7 +393,7 @@ def _suggest_next_activity_step(
     attendance_count = details.outcome.came
     has_written_report = bool(activity.outcome)
     if not details.open and attendance_count and not has_written_report:
-        return _("活动已结束，请填写总结。"), _find_summary_link(desk) or "report"
+        return _("活动已结束，请填写总结。"), "report"
     return "", "certify"  # offered only for a finished course, so other activities get no button
 
 
@@ -427,6 +404,9 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
     details = activities.get_activity_or_404(number, viewer, timezone.now(), "run")
     activity = details.row
     desk = ActivityDesk(request, details)
+    opens_summary = request.method == "GET" and request.GET.get("do") == "report"
+    if opens_summary and (writeup_url := summary.find_writeup_url(desk)):
+        return redirect(writeup_url)
 
     slots_awaiting_roll = [slot for slot in details.slots if slot.awaits_roll_call and slot.row.ends_at <= details.now]
     actions = _build_activity_actions(desk, slots_awaiting_roll)
@@ -469,10 +449,6 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
         links.append(Link(_("复制为新活动"), reverse("culture:new", query={"copy": number}), "plus", _("活动安排")))
     if details.outcome.came:
         links.append(Link(_("打印活动账目"), desk.build_page_url("notice", "account"), "printer", print_group))
-    if summary_link := _find_summary_link(desk):
-        if request.method == "GET" and request.GET.get("do") == "report":
-            return redirect(summary_link.href)
-        links.append(summary_link)
     links.append(Link(_("预览公开页面"), desk.build_page_url("activity"), "eye", print_group))
 
     record = Record(

@@ -524,18 +524,3 @@ class ReverseMoneyForm(ActivityActionForm, money_forms.MoneyReversalForm):
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the line to reverse, the reason and the form token."""
         return {"uuid": self.cleaned_data["line"], "why": self.cleaned_data["why"], "key": self.cleaned_data["key"]}
-
-
-class OutcomeForm(ActivityActionForm):
-    """The form for the written outcome of a finished activity."""
-
-    outcome = PublicTextField(
-        label=_("活动总结"),
-        max_length=MAX_TEXT_LENGTH,
-        widget=forms.Textarea(attrs={"rows": 4}),
-        help_text=_("人数、时长和收支自动统计，无需填写"),
-    )
-
-    def adapt_fields(self) -> None:
-        """Prefill the activity's current outcome."""
-        self.initial["outcome"] = self.file.row.outcome

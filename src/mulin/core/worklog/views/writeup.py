@@ -9,13 +9,13 @@ from typing import Any
 from django.contrib import messages
 from django.db import transaction
 from django.http import HttpResponse
-from django.shortcuts import render
+from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.records.models import Once
+from mulin.core.records.idempotency import is_form_token_used
 from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, serve_action
@@ -29,10 +29,15 @@ TITLE = gettext_lazy("工作台账")
 LIST_MEMBERS = "list_members"
 
 
+def _read_token(request: Request) -> str:
+    token = request.POST.get("key", "")
+    return token if re.fullmatch(r"[\w-]{1,80}", token) else ""
+
+
 def hold_posted_uploads(request: Request) -> None:
     """Store a posted form's photos and sheets under its token, and warn of those that cannot be used."""
-    token = request.POST.get("key", "")
-    if not re.fullmatch(r"[\w-]{1,80}", token):
+    token = _read_token(request)
+    if not token:
         return
 
     uploads = {role: request.FILES.getlist(role) for role in (PHOTO, SHEET)}
@@ -53,10 +58,9 @@ def _save_writeup_form(request: Request, form: WriteupForm) -> str:
     cleaned_data = form.cleaned_data
     facts = form.build_facts()
 
-    was_form_sent_before = Once.objects.filter(key=cleaned_data["key"]).exists()
     # With `is_new`, the user has answered that this is none of the similar events.
     may_be_duplicate = form.event is None and not cleaned_data["is_new"]
-    if may_be_duplicate and not was_form_sent_before:
+    if may_be_duplicate and not is_form_token_used(cleaned_data["key"]):
         form.duplicates = queries.list_likely_duplicates(facts, viewer)
         require(not form.duplicates, _("已有相似记录，请先确认是否为同一场。"))
 
@@ -70,13 +74,23 @@ def _save_writeup_form(request: Request, form: WriteupForm) -> str:
         now=timezone.now(),
     )
     _report_unmatched_names(request, form)
-    number_and_order = event_key.split("/")
-    return reverse("worklog:event", args=number_and_order)
+    if form.event and facts.outcome and not (form.event.is_held or facts.headcount):
+        return form.event.own_url  # where the roll call is still asked for
+
+    number, order = event_key.split("/")
+    if form.event and form.event.key != event_key:
+        messages.info(request, _("该记录的编号已改为 %(number)s。") % {"number": number})
+    return reverse("worklog:event", args=[number, order])
 
 
 def serve_writeup_form(request: Request, subject: ActionSubject, *, name: str = "", **form_kwargs: Any) -> HttpResponse:
     """Show or save the form; its button for listing a group's members only shows it again."""
     event: Event | None = form_kwargs.get("event")
+    if event and LIST_MEMBERS not in request.POST and is_form_token_used(_read_token(request)):
+        # Checked again, the form would take its own first sending for a colleague's change.
+        messages.info(request, _("该表单已保存过，未重复保存。如需修改，请点击“编辑”。"))
+        return redirect(event.url)
+
     build_form = partial(WriteupForm, viewer=request.viewer, today=timezone.localdate(), **form_kwargs)
     label = _("编辑") if event and event.is_held else _("补记")
     action = Action(

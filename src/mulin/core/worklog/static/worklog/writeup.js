@@ -5,7 +5,6 @@
   const MAX_ROWS = 60; // as in core/worklog/proceedings_fields.py
   const members = document.querySelector("[data-members]");
   const notes = document.querySelector("[data-notes]");
-  const addNoteButton = notes.querySelector("[data-add-note]");
   const form = members.closest("form");
   let latestRequest = 0;
 
@@ -102,6 +101,10 @@
     for (const line of lines.slice(1)) addNoteRow().value = line;
   }
 
+  offerTickAll();
+  if (!notes) return; // a resident's form has no more than the ticks
+
+  const addNoteButton = notes.querySelector("[data-add-note]");
   listNoteRows().forEach((row, index) => {
     row.hidden = index > 0 && !row.querySelector("textarea").value;
   });
@@ -119,5 +122,4 @@
     if (target.name === "group" || target.name === "day") reloadMembers();
   });
   showFieldsOfCategory();
-  offerTickAll();
 })();
