@@ -10,7 +10,9 @@ from django.urls import reverse
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
+from mulin.apps.deliberation.models import Resolution
 from mulin.apps.press.models import Article
+from mulin.apps.timebank.models import Help
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
@@ -36,9 +38,9 @@ def find_opinion(form: Page, text: str) -> str:
     return str(name).removeprefix("opinion-text-")
 
 
-def call_past_meeting(site: Installation, way: str) -> Page:
+def call_past_meeting(site: Installation, way: str, **typed: Any) -> Page:
     form = site.open("/desk/meetings/new/", SECRETARY).submit(way=way, title="车棚改造")
-    return form.submit(starts_at="2026-11-30T14:00", room="会议室", entitled=9)
+    return form.submit(starts_at="2026-11-30T14:00", room="会议室", entitled=9, **typed)
 
 
 @pytest.mark.main_path("meetings")
@@ -100,6 +102,8 @@ def test_a_councils_vote_keeps_its_checks_and_makes_a_resolution(small_site: Ins
     assert "6 人有表决权，但票数合计为 5 票" in form.text
     stale_form = council.follow("补记")
     record = form.submit(**fill_row("vote", 1, abstain=1))
+    assert "未重复保存" in form.submit(**fill_row("vote", 1, abstain=1)).text
+    assert "“下次再议”未保存" in stale_form.send(**{"result-1": "下次再议"}).text
     assert "本次填写的票数未保存" in stale_form.send(**vote).text
 
     assert "赞成 4 票，反对 1 票，弃权 1 票；通过需 4 票赞成，通过。" in record.text
@@ -203,3 +207,43 @@ def test_a_room_with_too_few_seats_is_pointed_out(small_site: Installation) -> N
     page = form.submit(starts_at="2026-12-10T14:00", room="桂花活动室")
 
     assert "桂花活动室只有 8 个座位，本次会议应到 9 人" in page.text
+
+
+def test_an_assembly_resolves_after_the_party_bodys_discussion(small_site: Installation) -> None:
+    vote = fill_row("vote", 1, text="加插座", yes=5, mover=FIRST, seconder=SECOND)
+    form = call_past_meeting(small_site, "assembly").follow("补记")
+    form = form.send(names=" ".join(MEMBERS[:5]), posted_on="2026-11-10", material_on="2026-11-10", **vote)
+    assert "须先经党组织研究讨论" in form.text
+
+    form.submit(party_on="2026-11-09", party_record="支委会记录")
+
+    assert Resolution.objects.get().text == "加插座"
+
+
+def test_an_owners_meeting_without_its_quorum_is_recorded_as_a_talk(small_site: Installation) -> None:
+    vote = fill_row("vote", 1, text="换物业", yes=2, area=200, area_yes=200, mover=FIRST, seconder=SECOND)
+    form = call_past_meeting(small_site, "owners", part="桂花园", area=900).follow("补记")
+    form = form.send(names=f"{FIRST} {SECOND}", posted_on="2026-11-10", material_on="2026-11-10", **vote)
+    assert "在场 2 人，至少需 6 人" in form.text
+
+    assert "“换物业”：赞成 2 票" in form.submit(is_informal="on").text
+    assert Meeting.objects.get().kind == "talk"
+    assert not Resolution.objects.exists()
+
+
+def test_the_only_branch_convenes_a_party_meeting(small_site: Installation) -> None:
+    assert "会议时间已过" in call_past_meeting(small_site, "party_council").text
+    assert Meeting.objects.get().convenor == Group.objects.get(kind="branch")
+
+
+def test_a_day_of_service_is_restored_although_its_hours_now_clash(small_site: Installation) -> None:
+    typed = {"category": "service", "day": "2026-11-28", "clock": "09:00", "minutes": 60}
+    record = small_site.open("/desk/worklog/new/", WORKER).submit(title="扫楼道", names=FIRST, **typed)
+    form = record.follow("删除").submit().follow("恢复已删除的记录")
+    small_site.open("/desk/worklog/new/", WORKER).submit(title="理发", names=FIRST, **typed)
+
+    record = form.submit()
+    assert f"{FIRST}在该时段已有服务记录" in record.text
+
+    record.follow("编辑").submit(clock="14:00")
+    assert Help.objects.filter(state="given").count() == 2

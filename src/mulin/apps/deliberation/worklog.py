@@ -29,6 +29,7 @@ from mulin.core.meetings.models import ERASED_NAME, Attendance, Meeting
 from mulin.core.meetings.queries import HELD_STATES, load_meeting_state
 from mulin.core.meetings.rules import NO_PROCEDURE, AgendaItemState
 from mulin.core.meetings.rules.material import list_items_awaiting_material
+from mulin.core.meetings.rules.powers import awaits_party_discussion
 from mulin.core.meetings.rules.recording import can_record_afterwards, is_binding_sitting_due
 from mulin.core.meetings.rules.state import MeetingState
 from mulin.core.meetings.rules.validity import SIGN_IN_LEAD_TIME
@@ -182,13 +183,13 @@ def _list_results(meeting: Meeting, state: MeetingState) -> Iterator[str]:
 
 
 def _list_motions(state: MeetingState) -> dict[int, str]:
-    """Return the items that await a vote, each with its text if this kind of meeting votes only on drafts."""
-    open_items = {order: item for order, item in state.items.items() if not item.disposition}
-    if state.kind not in drafts.DRAFT_MEETING_KINDS:
-        return {order: "" for order, item in open_items.items() if item.purpose == "decide"}
-
-    item_drafts = {order: drafts.find_undecided_draft(state.kind, item.about) for order, item in open_items.items()}
-    return {order: draft.motion for order, draft in item_drafts.items() if draft}
+    """Return the items that await a vote, each with the text of its draft, if it has one."""
+    motions = {}
+    for order, item in state.items.items():
+        draft = drafts.find_undecided_draft(state.kind, item.about)
+        if not item.disposition and (draft or item.purpose == "decide"):
+            motions[order] = draft.motion if draft else ""
+    return motions
 
 
 def _build_questions(meeting: Meeting, state: MeetingState) -> SittingQuestions:
@@ -202,16 +203,20 @@ def _build_questions(meeting: Meeting, state: MeetingState) -> SittingQuestions:
         return questions
 
     procedure = state.procedure or NO_PROCEDURE
+    motions = _list_motions(state) if procedure.majority else {}
+    lacks_party_day = any(awaits_party_discussion(procedure, state.items[order]) for order in motions)
     is_asked = {
         "postponed": state.unsettled,
         "posted_on": procedure.notice_days and not state.notices,
         "material_on": list_items_awaiting_material(state),
+        "party_on": lacks_party_day,
+        "party_record": lacks_party_day,
         "chair": procedure.supervisor_chairs and not state.chair,
-        "is_informal": state.kind in writeups.INFORMAL_KINDS and not (state.sitting_seats or state.opened_at),
+        "is_informal": writeups.can_drop_procedure(state),
     }
     return replace(
         questions,
-        motions=_list_motions(state) if procedure.majority else {},
+        motions=motions,
         formalities=[name for name in is_asked if is_asked[name]],
         counts_named_as_voters=bool(recording.get_capacity_without_roll(state)),
     )

@@ -6,6 +6,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
 
+from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -20,7 +21,7 @@ from mulin.core.places.permission import require_permission_at
 from mulin.core.records import attachments, idempotency
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import RegisterWriter, write_to_register
-from mulin.core.refusals import Changed, require
+from mulin.core.refusals import Changed, catch_refusal, require
 from mulin.core.worklog import deleted, files, queries
 from mulin.core.worklog.entry_text import WRITTEN_UP
 from mulin.core.worklog.models import Category, Note, Writeup
@@ -279,8 +280,8 @@ def delete_recorded_event(*, event_key: str, by: Viewer, now: datetime) -> None:
         writeup.save()
 
 
-def restore_deleted_event(*, number: str, by: Viewer, now: datetime) -> str:
-    """Record a deleted event again, under its own number, with its write-up and files; return its key."""
+def restore_deleted_event(*, number: str, by: Viewer, now: datetime) -> tuple[str, str]:
+    """Record a deleted event again under its own number; return its key, and why its hours were refused, if so."""
     with write_to_register(by=by, now=now) as writer:
         writeup = Writeup.objects.select_for_update(of=("self",)).filter(thread__number=number).first()
         if writeup is None or writeup not in deleted.list_deleted_writeups(by):
@@ -294,6 +295,8 @@ def restore_deleted_event(*, number: str, by: Viewer, now: datetime) -> str:
         writeup.deleted_facts = ""
         writeup.deleted_at = None
         _save_writeup(writeup, "", writer)
-        _announce_service_hours(event.thread, event.order, facts, writer)
+        # The cause of a refusal can be corrected only in the restored record, whose next saving enters the hours.
+        with catch_refusal() as hours_attempt, transaction.atomic():
+            _announce_service_hours(event.thread, event.order, facts, writer)
 
-    return event.key
+    return event.key, hours_attempt.why

@@ -145,6 +145,8 @@ class Sitting:
     votes: Sequence[WrittenVote] = ()
     posted_on: date | None = None
     material_on: date | None = None
+    party_on: date | None = None  # when the Party body discussed what was voted on
+    party_record: str = ""
     chair: str = ""
     postponed: Collection[int] = ()
     is_informal: bool = False

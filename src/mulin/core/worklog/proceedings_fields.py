@@ -107,6 +107,8 @@ class ProceedingsFields:
         fields: Fields = {
             "posted_on": DayField(label=_("通知在公开栏张贴的日期"), required=False),
             "material_on": DayField(label=_("纸质材料送达日期"), required=False),
+            "party_on": DayField(label=_("党组织研究日期"), required=False),
+            "party_record": PublicTextField(label=_("研究记录出处（公开）"), max_length=120, required=False),
             "chair": _build_name_field(_("主持人")),
             "postponed": forms.TypedMultipleChoiceField(
                 label=_("留待下次"),
@@ -116,7 +118,9 @@ class ProceedingsFields:
                 widget=forms.CheckboxSelectMultiple,
             ),
             "is_informal": forms.BooleanField(
-                label=_("未按规程召开"), required=False, help_text=_("通知期或人数不足时勾选：如实记录，表决不形成决议")
+                label=_("未按规程召开"),
+                required=False,
+                help_text=_("通知期或人数不足时勾选：如实记录，表决不形成决议；法定会议改记为恳谈会"),
             ),
         }
         self.form.fields.update({name: fields[name] for name in self.questions.formalities})
@@ -252,6 +256,9 @@ class ProceedingsFields:
         unasked_names = self.form.data.keys() - self.form.fields.keys()
         if any(name.startswith("vote-yes-") and self.form.data[name] for name in unasked_names):
             self.form.add_error(None, _("该议题已有结果，本次填写的票数未保存，请到会议详情页核对。"))
+        for name in sorted(unasked_names):
+            if name.startswith("result-") and (text := self.form.data[name]):
+                self.form.add_error(None, _("该议题已有结果，本次填写的“%(text)s”未保存。") % {"text": text[:200]})
 
         for row, values in self._iter_filled_rows(self.votes):
             self._require_columns(row, "text", "area", "area_all")

@@ -17,15 +17,26 @@ from mulin.core.gate import Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import rules
 from mulin.core.meetings.actions import recording
+from mulin.core.meetings.actions.conditions import classify_agenda_item
+from mulin.core.meetings.actions.convening import CallDetails
 from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.meetings.rules.material import list_items_awaiting_material
+from mulin.core.meetings.rules.powers import awaits_party_discussion, get_agenda_item_category
 from mulin.core.meetings.rules.recording import can_record_afterwards, is_binding_sitting_due
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import require
 from mulin.core.worklog.proceedings import Sitting, WrittenOpinion, WrittenVote
 
-INFORMAL_KINDS = (Meeting.Kind.HEARING, Meeting.Kind.COUNCIL)  # the law knows no informal assembly
+# The law knows no informal assembly, so any other kind becomes a talk and meets no statutory duty.
+_INFORMAL_KINDS = (Meeting.Kind.HEARING, Meeting.Kind.COUNCIL, Meeting.Kind.PARTY)
+
+
+def can_drop_procedure(state: rules.MeetingState) -> bool:
+    """Return whether a meeting may be recorded as informal; a statutory one not while a record awaits its decision."""
+    if state.sitting_seats or state.opened_at:
+        return False
+    return state.kind in _INFORMAL_KINDS or not any(item.about for item in state.items.values())
 
 
 def needs_title_as_agenda(state: rules.MeetingState) -> bool:
@@ -60,13 +71,19 @@ class _MeetingWriteup:
 
     def drop_procedure(self, past: recording.PastMeeting, sitting: Sitting) -> None:
         state = self.state
-        require(state.kind in INFORMAL_KINDS, _("该会议须按议事规程登记，请到会议详情页办理。"))
+        require(can_drop_procedure(state), _("该会议须按议事规程登记，请到会议详情页办理。"))
         lacks_result = any(item.about and order not in past.results for order, item in state.items.items())
         require(
             not lacks_result and not sitting.postponed, _("未按规程召开的会议不能勾选“留待下次”，请填写各议题的结果。")
         )
         meetings.call_meeting(
-            starts_at=past.starts_at, room=state.room, notice=state.notice, procedure="", **self.arguments
+            starts_at=past.starts_at,
+            room=state.room,
+            notice=state.notice,
+            procedure="",
+            kind=state.kind if state.kind in _INFORMAL_KINDS else Meeting.Kind.TALK,
+            particulars=CallDetails(),
+            **self.arguments,
         )
 
     def record_preparation(self, sitting: Sitting) -> None:
@@ -77,6 +94,21 @@ class _MeetingWriteup:
                 meetings.publish_agenda_item_material(
                     order=order, text="已发放纸质材料。", handed_at=start_of_day(sitting.material_on), **self.arguments
                 )
+
+    def record_party_discussion(self, order: int, sitting: Sitting) -> None:
+        state = self.state
+        procedure = get_meeting_procedure(state)
+        item = state.items[order]
+        if sitting.party_on and awaits_party_discussion(procedure, item):
+            classify_agenda_item(
+                order=order,
+                subject=get_agenda_item_category(procedure, item),
+                party_on=sitting.party_on,
+                party_record=sitting.party_record,
+                mandate=item.mandate,
+                mandate_until=item.mandate_until,
+                **self.arguments,
+            )
 
     def record_vote(self, vote: WrittenVote, at: datetime) -> None:
         for name in vote.recused_names:
@@ -104,6 +136,7 @@ class _MeetingWriteup:
         results = dict.fromkeys(sitting.postponed, "本次未议定。") | dict(past.results)
         for vote in sitting.votes:
             require(vote.item not in results, _("已表决的议题以票数为准，请勿再填写结果或勾选“留待下次”。"))
+            self.record_party_discussion(vote.item, sitting)
             self.record_vote(vote, at)
         for order, text in results.items():
             meetings.record_agenda_item_result(

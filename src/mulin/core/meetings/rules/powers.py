@@ -111,6 +111,12 @@ def list_obstacles_to_resolution(procedure: Procedure, item: AgendaItemState, da
         yield str(_("该事项须先经党组织研究讨论，请登记研究日期。"))
 
 
+def awaits_party_discussion(procedure: Procedure, item: AgendaItemState) -> bool:
+    """Return whether a meeting could decide an item only after the Party body's discussion, and none is recorded."""
+    is_reserved = procedure.powers in {"all", "delegated"} and get_agenda_item_category(procedure, item) in RESERVED
+    return is_reserved and item.party_on is None
+
+
 def is_vote_only_a_proposal(procedure: Procedure, item: AgendaItemState) -> bool:
     """Return whether a meeting only advises on an agenda item, so that a motion passed on it makes no resolution."""
     subject = get_agenda_item_category(procedure, item)

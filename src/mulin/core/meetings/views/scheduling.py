@@ -114,9 +114,10 @@ def _build_schedule_form(
 ) -> CallMeetingForm:
     convenor = meeting.convenor
     if convenor is None:
-        convenor = (
-            list_groups_in_meeting_area(meeting).filter(kind=GroupKind.COMMITTEE, place_path=meeting.place_path).first()
-        )
+        kinds = (state.procedure or rules.NO_PROCEDURE).convenes
+        kind = kinds[0] if kinds and GroupKind.COMMITTEE not in kinds else GroupKind.COMMITTEE
+        groups = list_groups_in_meeting_area(meeting).filter(kind=kind, place_path=meeting.place_path)
+        convenor = groups.first() if kind == GroupKind.COMMITTEE or len(groups) == 1 else None
 
     initial = {
         "way": get_procedure_choice(meeting),
@@ -223,7 +224,9 @@ def _save_schedule(
 
     _warn_of_small_room(request, called_meeting)
     success_text = _("已保存。通知可以打印张贴。")
-    if late_warning := _describe_late_notice(meeting, now):
+    if cleaned_data["starts_at"] <= now and called_meeting.kind != Meeting.Kind.MEDIATION:
+        success_text = _("已保存。会议时间已过，请点击“补记”登记会议情况。")
+    elif late_warning := _describe_late_notice(meeting, now):
         success_text = _("已保存。如果通知还没有张贴，会议需要改期。")
         messages.warning(request, late_warning)
 

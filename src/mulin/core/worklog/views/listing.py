@@ -7,6 +7,7 @@ from dataclasses import replace
 from datetime import date
 from functools import partial
 
+from django.contrib import messages
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -135,7 +136,10 @@ def _build_download_action(request: Request, events: Sequence[Event], period: Pe
 
 def _build_restore_action(request: Request) -> Action:
     def restore_event(form: RestoreForm) -> str:
-        key = actions.restore_deleted_event(number=form.cleaned_data["number"], by=request.viewer, now=timezone.now())
+        number = form.cleaned_data["number"]
+        key, obstacle = actions.restore_deleted_event(number=number, by=request.viewer, now=timezone.now())
+        if obstacle:
+            messages.warning(request, _("服务时长未恢复，请“编辑”更正后保存：%(why)s") % {"why": obstacle})
         return reverse("worklog:event", args=key.split("/"))
 
     writeups = deleted.list_deleted_writeups(request.viewer)
