@@ -100,6 +100,7 @@ def test_twelve_months_are_kept_and_the_last_is_the_same_when_counted_again(demo
 
     indicators = compute.compute_monthly_indicators(month, "BG/")
     assert indicator_recount.convert_to_sums(indicators) == indicator_recount.Recount(month).sums
+    assert list(compute.list_indicators_changed_by_recount(start_of_day(demo.today))) == []
 
 
 def test_demo_passes_the_integrity_checks(demo: build.DemoInfo) -> None:

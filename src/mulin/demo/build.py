@@ -16,6 +16,7 @@ from django.db import connection, connections, transaction
 
 from mulin.core import gc_tuning
 from mulin.core.dates import start_of_day
+from mulin.core.indicators.compute import store_monthly_indicators
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import checks, idempotency
@@ -215,6 +216,7 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         grids.seed_grids_and_saved_lists(stage, now)
         sheets.seed_form_templates(stage, now)
         worklog.seed_work_log(stage, now)
+        store_monthly_indicators(now=now)  # only now, because the steps above add residents and events to last month
         idempotency.claim_form_token(BUILT_KEY, now=now)
         idempotency.store_form_token_result(BUILT_KEY, info.text)
 

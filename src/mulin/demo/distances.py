@@ -151,14 +151,14 @@ def _classify_estates(stage: DemoContext, now: datetime) -> None:
 
 
 def seed_monthly_indicators(stage: DemoContext) -> Iterator[datetime]:
-    """Classify the housing estates, then store each month's indicators as the nightly job would."""
+    """Classify the housing estates, then store each month's indicators as the nightly job would, except the last's."""
     first_day = get_demo_date(stage.today, 0)
     yield (now := start_of_day(first_day) + timedelta(hours=9))
     _classify_estates(stage, now)
 
     month = shift_month(first_day, 1)
-    while month <= stage.today:
-        yield (now := min(start_of_day(month) + timedelta(minutes=30), stage.end))
+    while month < shift_month(stage.today, 0):
+        yield (now := start_of_day(month) + timedelta(minutes=30))
         # Called directly, because no job worker runs while the demo is built.
         compute.store_monthly_indicators(now=now)
         stage.action_count += 1
