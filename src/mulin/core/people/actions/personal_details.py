@@ -24,7 +24,7 @@ from mulin.core.people.rules.choices import HukouArea, Sex
 from mulin.core.places.optimistic_locking import compute_row_fingerprint
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.queries import format_full_address
-from mulin.core.refusals import Changed, Refusal
+from mulin.core.refusals import Refusal
 
 # Values of `right`: which is right where the identity number and the record disagree.
 NUMBER = "number"
@@ -96,14 +96,12 @@ def update_personal_details(
     by: Viewer,
     now: datetime,
     on: date | None = None,
-    based_on: str = "",
     despite_number: bool = False,
 ) -> Person:
     """Update the personal detail fields named in `values`; those that change in life hold from the day `on`.
 
     `Person.save` sets `birth_year` from a birth date, and leaves it as it is if the date is emptied. A new birth date
-    or sex that contradicts the identity number is accepted only with `despite_number`. `based_on` is the version of
-    the details that the editor saw.
+    or sex that contradicts the identity number is accepted only with `despite_number`.
     """
     # Older forms and callers send "rural" or "urban" as `hukou_kind`. These values now belong in `hukou_area`.
     if values.get("hukou_kind") in HukouArea.values:
@@ -115,8 +113,6 @@ def update_personal_details(
         for fact in detail_facts:
             if fact.verb and fact.column in values:
                 require_permission_at(by, fact.verb, resident.place_path)
-        if based_on and compute_personal_details_version(resident) != based_on:
-            raise Changed(_("该档案已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
 
         changed = _apply_detail_values(resident, values, now)
         # Every detail is cleaned, which refuses an invalid choice in any of them. Only the changed ones are saved.

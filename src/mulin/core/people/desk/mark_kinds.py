@@ -125,10 +125,6 @@ class NewTagForm(forms.Form):
 @declare_page_access(verb=SENSITIVE, post=True)
 def add_column(request: Request) -> HttpResponse:
     """Add a kind of tag, named as `name` of the query if given; `back` is an import's preview to return to."""
-    return _serve_new_tag_form(request)
-
-
-def _serve_new_tag_form(request: Request) -> HttpResponse:
     viewer = request.viewer
     back = request.GET.get("back", "")
     returns_to_preview = re.fullmatch(r"/desk/import/[\w/-]+", back, re.ASCII) is not None
@@ -183,7 +179,7 @@ def _describe_approval_state(kind: MarkKind) -> str:
 def list_resident_mark_kinds(request: Request) -> HttpResponse:
     """List the kinds of resident tag in use or proposed in the viewer's places."""
     if get_requested_action(request) == "propose":
-        return _serve_new_tag_form(request)
+        return add_column(request)
 
     viewer = request.viewer
     custom_kinds = MarkKind.objects.filter(viewer.build_scope_filter(SENSITIVE)).order_by("pk")

@@ -21,15 +21,14 @@ from mulin.core.dates import to_local_date
 from mulin.core.people.actions import marks as actions
 from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.people.desk.resident_record import build_person_action_page_header
-from mulin.core.people.forms.tag_fields import build_mark_detail_fields
-from mulin.core.people.models import SENSITIVE, Mark, MarkKind
+from mulin.core.people.forms.tag_fields import build_mark_detail_fields, describe_mark_value
+from mulin.core.people.models import SENSITIVE, Mark
 from mulin.core.people.queries.mark_kinds import (
     get_resident_mark_kinds_by_code,
     list_visible_resident_mark_kinds,
 )
 from mulin.core.people.queries.marks import list_resident_marks_to_review
 from mulin.core.people.queries.sensitive_reads import authorize_sensitive_read
-from mulin.core.people.rules.phone import mask_phone
 from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -90,6 +89,9 @@ def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
             actions.delete_resident_mark(mark=mark, by=viewer, now=now)
             return
 
+        if "value" not in form.changed_data:  # a telephone number was shown masked
+            data["value"] = mark.value
+
         if outcome == ENDED:
             data["ends_on"] = data["ends_on"] or today - timedelta(days=1)
             require(data["ends_on"] <= today, _("结束日期未到。请修改日期，或选择“仍然属实”。"))
@@ -99,7 +101,7 @@ def review_resident_mark(request: Request, uuid: UUID) -> HttpResponse:
 
         actions.update_resident_mark(mark=mark, by=viewer, now=now, **data)
 
-    initial = {name: getattr(mark, name) for name in ("value", "starts_on", "ends_on")}
+    initial = {"value": describe_mark_value(mark, kind), "starts_on": mark.starts_on, "ends_on": mark.ends_on}
     is_over = mark.ends_on is not None and mark.ends_on < today
     initial["found"] = ENDED if is_over else HOLDS
     note = _("保存后记为今天已核实，%(n)s 个月后再次提醒。已结束的标签不计入名单和统计。") % {"n": kind.months}
@@ -131,9 +133,6 @@ def show_resident_marks_to_review(request: Request) -> HttpResponse:
         )
         return rows
 
-    def describe_value(mark: Mark) -> str:
-        return mask_phone(mark.value) if kinds[mark.kind].type == MarkKind.Type.PHONE else mark.value
-
     def build_confirm_marks_action(rows: list[Mark]) -> Action:
         return Action(
             _("确认仍然属实"),
@@ -162,7 +161,9 @@ def show_resident_marks_to_review(request: Request) -> HttpResponse:
             Column(
                 _("标签"),
                 lambda mark: Cell(
-                    kinds[mark.kind].title, href=reverse("people:mark", args=[mark.uuid]), note=describe_value(mark)
+                    kinds[mark.kind].title,
+                    href=reverse("people:mark", args=[mark.uuid]),
+                    note=describe_mark_value(mark, kinds[mark.kind]),
                 ),
             ),
             Column(_("上次核实"), "checked_on"),

@@ -28,6 +28,11 @@ def build_mark_detail_fields() -> dict[str, forms.Field]:
     }
 
 
+def describe_mark_value(mark: Mark, kind: MarkKind) -> str:
+    """Return a tag's value, with a telephone number masked."""
+    return mask_phone(mark.value) if kind.type == MarkKind.Type.PHONE else mark.value
+
+
 def load_running_marks(person: Person, today: date) -> dict[str, Mark]:
     """Return a resident's tags that have not ended, by kind; the caller checks the permission and logs."""
     marks = Mark.objects.in_use().filter(person=person).exclude(ends_on__lt=today)
@@ -55,8 +60,8 @@ class TagFields:
         for column, name in self._detail_names.items():
             fields[column].initial = getattr(mark, column, None)
             form.fields[name] = fields[column]
-        if mark and kind.type == MarkKind.Type.PHONE:
-            fields["value"].initial = mask_phone(mark.value)
+        if mark:
+            fields["value"].initial = describe_mark_value(mark, kind)
 
     @property
     def names(self) -> list[str]:
