@@ -22,7 +22,8 @@ from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person, record_departure
 from mulin.core.people.actions.marks import add_resident_mark
-from mulin.core.people.models import Person
+from mulin.core.people.actions.personal_details import set_identity_number
+from mulin.core.people.models import Mark, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.places.actions import add_place
 from mulin.core.practices.actions import disable_optional_features
@@ -89,6 +90,7 @@ def test_every_declared_name_belongs_to_a_page() -> None:
     assert set(page_names.MENU_NAMES) <= {entry.url_name for entry in list_menu_entries()}
     assert set(page_names.TEMPLATE_NAMES) <= set(TEMPLATES)
 
+    assert all(map(reverse, page_names.INNER_PAGES))
     assert all(reverse(action.url_name, args=action.args) for action in page_names.ACTIONS)
     assert all(reverse(action.url_name, args=[uuid4()]) for action in page_names.RESIDENT_ACTIONS.values())
 
@@ -123,8 +125,54 @@ def test_a_hit_says_what_matched(street: NewStreet) -> None:
     assert "13900000426" in search(street, "葛玲").press("拨打").text.replace(" ", "")
 
 
+def test_a_value_is_found_beside_the_name_of_its_column(street: NewStreet) -> None:
+    for words in ("备注：3k528", "葛秀兰的备注"):
+        assert find_lines(street, words)[0] == "葛秀兰 3幢905 备注 车牌江A·3K528", words
+    for words in ("房东周建平", "3-905的房东"):
+        assert "周建平 房东 3幢905" in find_lines(street, words), words
+
+    assert find_lines(street, "手机尾号0426")[0] == "葛秀兰 3幢905 本人电话 · 尾号 0426"
+    assert "车牌江A·3K528" in open_first_line(search(street, "备注")).text
+
+
+@pytest.mark.both_databases
+def test_a_whole_identity_number_finds_its_holder_and_is_logged(street: NewStreet) -> None:
+    person = street.people["葛秀兰"]
+    set_identity_number(person=person, number="11010519491231002X", by=SYSTEM, now=timezone.now())
+
+    assert find_lines(street, "11010519491231002x") == ["葛秀兰 3幢905 身份证号 · 号码相符"]
+    assert Look.objects.get(field="identity").subject == person.uuid
+    assert find_lines(street, "1949.12.31") == ["葛秀兰 3幢905 1949-12-31 生"]
+    for role in ("accountant", "stranger"):
+        assert find_lines(street, "11010519491231002x", role) == []
+
+
+def test_the_review_of_a_telephone_shows_it_masked_and_keeps_it(street: NewStreet) -> None:
+    mark = Mark.objects.get(kind="contact_phone")
+    form = street.open(reverse("people:mark", args=[mark.uuid]), "worker")
+    assert "13900000426" not in form.response.text
+
+    form.submit()
+    assert Mark.objects.get(kind="contact_phone").value == "13900000426"
+
+
+def test_pages_outside_the_menu_are_found_once_and_despite_one_other_character(street: NewStreet) -> None:
+    titles = {
+        "常用语": "常用语",
+        "流动人口": "流动人口 居民档案",
+        "本月迁入": "本月迁入",
+        "发起活动": "发布活动",
+        "居民投诉": "登记诉求",
+        "借梯子": "图书物品",
+    }
+    for words, title in titles.items():
+        assert find_lines(street, words)[0].startswith(title), words
+
+    assert find_lines(street, "抢修电话", "secretary")[0] == "应急电话 也可搜“抢修电话” · 设置"
+
+
 def test_nobody_finds_what_she_may_not_see(street: NewStreet) -> None:
-    for words in ("3k528", "0426", "葛玲", "周建平", "青石", "3-905", "车位登记"):
+    for words in ("3k528", "0426", "葛玲", "周建平", "青石", "3-905", "车位"):
         assert NOTHING in search(street, words, "stranger").text, words
     for words in ("3k528", "0426", "葛玲", "车位登记"):
         assert find_lines(street, words, "accountant") == [], words
@@ -137,7 +185,7 @@ def test_nobody_finds_what_she_may_not_see(street: NewStreet) -> None:
     assert Client().get("/search/", {"q": "葛秀兰"}, headers=BOX).content == b""
 
 
-def test_hidden_columns_deleted_rows_and_the_dead_are_not_found(street: NewStreet) -> None:
+def test_hidden_columns_deleted_rows_and_the_columns_of_the_dead_are_not_found(street: NewStreet) -> None:
     record_only = ["葛秀兰 3幢905 备注 车牌江A·3K528"]
     for column in (replace(CAR, hidden=True), replace(CAR, label="民族")):
         Round.objects.update(stored_questions=dump_questions([column]))
@@ -149,6 +197,7 @@ def test_hidden_columns_deleted_rows_and_the_dead_are_not_found(street: NewStree
 
     record_departure(person=street.people["葛秀兰"], died=True, by=SYSTEM, now=timezone.now())
     assert find_lines(street, "3k528") == []
+    assert "已去世" in find_lines(street, "葛秀兰")[0]
 
 
 @pytest.mark.both_databases

@@ -121,7 +121,7 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
     addresses = list(list_addresses(wu.uuid, mark.uuid, wu.place.uuid, wu.place.parent.uuid))
     addresses.append("/desk/?suggestions=1")
 
-    def find_secrets(browser: Client) -> set[str]:
+    def find_secrets(browser: Client, searchable: tuple[str, ...] = ()) -> set[str]:
         printed_texts.clear()
         pages = [browser.post(f"/desk/people/{wu.uuid}/number/show/")]
         for address in addresses:
@@ -131,8 +131,8 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
                 pages += [browser.get(address + query) for query in QUERIES]
 
         for words in (number, DETAIL, "低保", ETHNICITY):
-            for address in ("/desk/people/", "/search/"):
-                assert "吴月娥" not in browser.get(address, {"q": words}).text, (address, words)
+            assert "吴月娥" not in browser.get("/desk/people/", {"q": words}).text, words
+            assert ("吴月娥" in browser.get("/search/", {"q": words}).text) == (words in searchable), words
 
         contents = [content for page in pages for content in list_unpacked_contents(page.getvalue())]
         contents = [UNTICKED_BOX.sub(b"", content) for content in contents]
@@ -141,7 +141,7 @@ def test_no_wrong_role_reads_a_mark_or_a_number(monkeypatch: pytest.MonkeyPatch)
 
     # Her own community's worker finds the secrets, which proves that the search works. The ethnicity has to be found
     # on a page only; its CSV form is searched for in case an export leaks it.
-    worker_secrets = find_secrets(sign_in_with_role("worker", world.gh))
+    worker_secrets = find_secrets(sign_in_with_role("worker", world.gh), searchable=(number, DETAIL))
     assert worker_secrets >= secrets - {ethnicity_in_csv}, "the walk must be able to find them"
 
     # Nobody else does, and no look is logged.

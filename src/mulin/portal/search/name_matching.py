@@ -7,12 +7,15 @@ import re
 from collections import Counter
 from collections.abc import Sequence
 from enum import IntEnum
+from operator import ne
 from typing import NamedTuple
 
 from mulin.engines.text.tokens import normal
 
 LONGEST_SENTENCE = 3  # times the length of the name in it; a longer one is about something else
 MOST_PAGES_OF_A_PIECE = 8  # a piece that more pages have, such as 登记, tells nothing
+SHORTEST_VARIED_NAME = 4  # characters; with one of fewer replaced, it is another word
+LEAST_NAMES_OF_A_VERB = 3
 STEM_LENGTH = 5  # letters
 DESCRIPTION_WEIGHT = 0.5
 _HAN = "[\u4e00-\u9fff]"
@@ -46,6 +49,13 @@ def _contains(text: str, part: str) -> bool:
     return re.search(f"(?<![a-z0-9]){re.escape(part)}{ending}", text) is not None
 
 
+def _holds_variant(text: str, name: str) -> bool:
+    """Return whether a text has a Chinese name with one character replaced, as 发起活动 has 发布活动."""
+    if len(name) < SHORTEST_VARIED_NAME or name.isascii():
+        return False
+    return any(sum(map(ne, text[start:], name)) == 1 for start in range(len(text) - len(name) + 1))
+
+
 def match_names(words: str, names: Sequence[str]) -> NameMatch | None:
     """Return the best match among a page's names, of which the first is its title, or None.
 
@@ -63,8 +73,12 @@ def match_names(words: str, names: Sequence[str]) -> NameMatch | None:
             matches.append(NameMatch(Fit.SAME, 0, is_other_name, name))
         elif all(_contains(key, word) for word in text.split()):
             matches.append(NameMatch(Fit.PART_OF_NAME, 0, is_other_name, name))
-        elif _contains(text, key) and len(text) <= LONGEST_SENTENCE * len(key) and not key.isdecimal():
+        elif len(text) > LONGEST_SENTENCE * len(key) or key.isdecimal():
+            continue
+        elif _contains(text, key):
             matches.append(NameMatch(Fit.HOLDS_NAME, len(text) - len(key), is_other_name, name))
+        elif _holds_variant(text, key):
+            matches.append(NameMatch(Fit.HOLDS_NAME, len(text) - len(key) + 1, is_other_name, name))
     return min(matches, key=lambda match: (match[:-1], len(match.name)), default=None)
 
 
@@ -81,6 +95,21 @@ def remove_name(words: str, names: Sequence[str]) -> str:
 
     other_words = [word for word in text.split() if len(word) == 1 or not any(_contains(key, word) for key in keys)]
     return " ".join(other_words) if other_words != text.split() else ""
+
+
+def remove_label(words: str, label: str) -> str:
+    """Return the words without a column's label, which may be cut short; "" if too little is left or they lack it.
+
+    >>> [remove_label(words, "车牌号") for words in ("车牌号：3K528", "葛秀兰的车牌", "车牌 3", "车位 27")]
+    ['3k528', '葛秀兰', '', '']
+    """
+    text = normal(words)
+    for length in range(len(label), 1, -1):
+        before, typed_label, after = text.partition(normal(label[:length]))
+        if typed_label:
+            other_words = f"{before.removesuffix('的')} {after.lstrip(':')}".strip()
+            return other_words if len(other_words) > 1 else ""
+    return ""
 
 
 def _cut_into_pieces(text: str) -> set[str]:
@@ -105,6 +134,11 @@ def _weigh_pieces(text: str, names: Sequence[str], description: str) -> dict[str
         piece = "".join(dict.fromkeys(character for character in name if character in characters))
         if len(piece) > 1 and 2 * len(piece) > len(name):
             weights[piece] = max(weights.get(piece, 0), len(piece) / len(name))
+
+    # What begins several of a page's names (借书, 借工具, 借东西) is a verb that takes any object.
+    verb = text[:1]
+    if verb in characters and len({name[:2] for name in names if name.startswith(verb)}) >= LEAST_NAMES_OF_A_VERB:
+        weights[verb] = DESCRIPTION_WEIGHT
     return weights
 
 

@@ -24,7 +24,7 @@ class Destination:
     title: Text
     other_names: Text = ""
     args: tuple[str, ...] = ()
-    query: Mapping[str, str] = field(default_factory=dict)
+    query: Mapping[str, str | list[str]] = field(default_factory=dict)
     icon: str = "pencil-line"
     note: Text = ""
     verb: str = ""
@@ -79,6 +79,8 @@ MENU_NAMES = {
     "press:faces": pgettext_lazy("other names", "标志、指路牌"),
     "press:methods_desk": pgettext_lazy("other names", "经验、案例"),
     "access:logins": pgettext_lazy("other names", "账号、权限、密码、重置密码、忘记密码、离职、停用账号、角色"),
+    "voice:emergency_phones": pgettext_lazy("other names", "抢修电话"),
+    "upkeep": pgettext_lazy("other names", "备份、恢复数据、服务器"),
     "practices": pgettext_lazy("other names", "启用功能、停用功能、模块"),
 }
 ACTIONS = (
@@ -147,7 +149,9 @@ ACTIONS = (
         pgettext_lazy("other names", "出租、房东、出租房、出租屋、空置房、商铺"),
         icon="house",
     ),
-    Destination("people:add_column", _("新增标签"), pgettext_lazy("other names", "标签、加字段、新增列"), icon="plus"),
+    Destination(
+        "people:add_column", _("新增标签"), pgettext_lazy("other names", "标签、加字段、新增列、加一列"), icon="plus"
+    ),
     Destination("population", _("人口变动"), pgettext_lazy("other names", "人口统计、人口报表"), icon="users-round"),
     Destination(
         "rounds:new", _("新建登记表"), pgettext_lazy("other names", "建表、做表、空白表"), args=("table",), icon="plus"
@@ -201,10 +205,65 @@ ACTIONS = (
     Destination(
         "access:requests", _("资料申请"), pgettext_lazy("other names", "个人信息、隐私、删除资料"), icon="shield-check"
     ),
-    Destination("voice:emergency_phones", _("应急电话"), pgettext_lazy("other names", "抢修电话"), icon="phone"),
-    Destination("upkeep", _("备份与运行状况"), pgettext_lazy("other names", "备份、恢复数据、服务器"), icon="monitor"),
+    Destination("voice:paste_chat", _("粘贴群聊"), pgettext_lazy("other names", "微信群、聊天记录")),
+    Destination(
+        "voice:desk",
+        _("逾期事项"),
+        pgettext_lazy("other names", "逾期、超期、超时"),
+        query={"state": "late"},
+        icon="clock",
+    ),
+    Destination("press:desk", _("好人好事"), query={"kind": "praise"}, icon="star"),
+    Destination("care:desk", pgettext_lazy("menu", "走访逾期名单"), query={"show": "late"}, icon="clock"),
+    Destination("imports:past", _("导入记录"), verb="people.edit", icon="upload"),
+    Destination("menu", _("全部功能"), _("退出登录"), icon="file-text"),
     Destination("full_export", _("社区全部数据"), pgettext_lazy("other names", "导出全部数据"), icon="download"),
 )
+# The pages that open from another page, by their headings.
+INNER_PAGES = {
+    "grid-new": _("新增网格"),
+    "group-new": _("新增单位"),
+    "archives": _("到期档案"),
+    "register": _("公开台账"),
+    "access:new_unit": _("新增单位账号"),
+    "access:keys": _("接口密钥"),
+    "people:marks_due": _("待核实标签"),
+    "people:mark_kinds": _("标签设置"),
+    "people:guests": _("来宾"),
+    "records:calendar": _("工作日"),
+    "records:retention": _("资料保存期限"),
+    "voice:sheets": _("录入纸质表格"),
+    "voice:sentences": _("常用语"),
+    "voice:routes": _("派单分工表"),
+    "voice:categories": _("事项类别"),
+    "diary:shared": _("我和同事的记录"),
+    "diary:due": _("待跟进"),
+    "diary:handover": _("日记交接"),
+    "reports:topics": _("热点问题"),
+    "deliberation:resolutions_desk": _("决议落实"),
+    "election:new": _("发起换届选举"),
+    "nearby:studies": _("选址测算"),
+    "nearby:facilities": _("设施"),
+    "nearby:new": _("新增设施"),
+    "nearby:coming": _("上门服务"),
+    "care:runs": _("结对方案"),
+    "care:helpers": _("帮扶人名单"),
+    "care:week": _("安排下周走访"),
+    "care:slips": _("录入走访回条"),
+    "care:contacts": _("公示联系人"),
+    "care:asks": _("待回电"),
+    "rounds:import": _("导入现有表格"),
+    "timebank:plan": _("安排服务"),
+    "timebank:report": _("时长上报"),
+    "timebank:rules": _("时长规则"),
+    "timebank:goods": _("可兑换物品"),
+    "timebank:teams": _("义工联合会"),
+    "timebank:applications": _("申请审核"),
+    "timebank:clearings": _("社区结算"),
+    "press:signs": _("指路牌和导览图"),
+    "press:permits": _("出版许可"),
+    "data_protection:desk": _("个人信息保护"),
+}
 # Their addresses take a resident's uuid. `/search/?for=<key>` asks for the resident.
 RESIDENT_ACTIONS = {
     "residence": Destination(
@@ -217,7 +276,7 @@ RESIDENT_ACTIONS = {
     "form": Destination(
         "sheets:for_person",
         _("填申请表"),
-        pgettext_lazy("other names", "津贴、补贴、高龄津贴、补贴、申请低保、办残疾证申请、救助申请"),
+        pgettext_lazy("other names", "津贴、补贴、高龄津贴、申请低保、办残疾证申请、救助申请"),
         icon="file-text",
     ),
     "hours": Destination(

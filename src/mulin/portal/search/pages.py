@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from dataclasses import replace
 from functools import cache, partial
 from typing import NamedTuple
-from urllib.parse import parse_qsl
+from urllib.parse import parse_qs, urlsplit
 from uuid import UUID
 
 from django.conf import settings
@@ -25,8 +25,11 @@ from mulin.apps.rounds.rules.questions import translate_wording
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.desk.cells import describe_age
+from mulin.core.people.desk.list_columns import DEFAULT_COLUMN_NAMES
+from mulin.core.people.desk.resident_list import list_more_resident_views
 from mulin.core.people.models import Person
 from mulin.core.people.queries import search_people
+from mulin.core.people.rules.choices import HukouArea, HukouKind
 from mulin.core.people.rules.phone import extract_phone_digits
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.practices.actions import VERB
@@ -34,6 +37,7 @@ from mulin.core.practices.registry import Practice, find_owning_feature
 from mulin.core.practices.requests import ASKED, ASKING_VERB, DECLINED, map_last_request_entries
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.models import Entry
+from mulin.core.records.search.columns import build_code_regex
 from mulin.core.web.menu import MenuGroup, list_menu_entries
 from mulin.engines.text.excerpts import ExcerptPart
 from mulin.portal.navigation import HEADINGS, get_page_access_rule, is_menu_entry_permitted
@@ -109,8 +113,13 @@ def _list_menu_destinations(viewer: Viewer) -> Iterable[Destination]:
         if not repeats_other_entry and is_menu_entry_permitted(entry, viewer):
             heading, icon = HEADINGS.get(entry.group, ("", entry.icon))
             names = page_names.MENU_NAMES.get(entry.url_name, "")
-            query = dict(parse_qsl(entry.query.removeprefix("?")))
+            query = parse_qs(entry.query.removeprefix("?"))
             yield Destination(entry.url_name, entry.title, names, query=query, icon=icon, note=heading)
+
+
+def _list_declared_destinations() -> list[Destination]:
+    inner_pages = [Destination(name, title, icon="file-text") for name, title in page_names.INNER_PAGES.items()]
+    return [*page_names.ACTIONS, *RESIDENT_ACTIONS.values(), *inner_pages]
 
 
 def _search_editable_people(viewer: Viewer, words: str, *, departed: bool) -> QuerySet[Person]:
@@ -137,18 +146,26 @@ def _find_pages(search: Search, most: int) -> list[PageMatch]:
 
     street = find_subdistrict()
     phone_lines = [replace(DUTY_PHONE, note=street.phone)] if street and street.phone else []
-    destinations = [*_list_menu_destinations(viewer), *page_names.ACTIONS, *resident_actions, *phone_lines]
+    destinations = [*_list_menu_destinations(viewer), *_list_declared_destinations(), *phone_lines]
     return _match_destinations(search, destinations)
 
 
 def _list_resident_lists(search: Search) -> list[Destination]:
+    """List what 居民档案 can show: its tags, its kinds of 户籍 and its views."""
+    build_list = partial(Destination, "people:list")
     this_year = {"from": search.today.replace(month=1, day=1).isoformat(), "to": search.today.isoformat()}
-    lists = [
-        Destination("people:list", kind.title, page_names.MARK_NAMES.get(code, ""), query={"mark": code})
-        for code, kind in search.mark_kinds.items()
-        if kind.is_flag
-    ]
-    lists += [page_names.OLDEST_RESIDENTS, replace(page_names.DEATHS, query={**page_names.DEATHS.query, **this_year})]
+    lists = [page_names.OLDEST_RESIDENTS, replace(page_names.DEATHS, query={**page_names.DEATHS.query, **this_year})]
+
+    for code, kind in search.mark_kinds.items():
+        query = {"mark": [code]} if kind.is_flag else {"cols": [*DEFAULT_COLUMN_NAMES, f"mark.{code}"]}
+        lists.append(build_list(kind.title, page_names.MARK_NAMES.get(code, ""), query=query))
+
+    lists += [build_list(label, query={"hukou": code}) for code, label in HukouKind.choices]
+    lists += [build_list(label, query={"hukou_area": code}) for code, label in HukouArea.choices]
+
+    for view in list_more_resident_views(search.viewer):
+        if query := parse_qs(urlsplit(view.href).query):  # the others are pages of their own
+            lists.append(build_list(view.label, query=query))
     return [replace(page, icon="users-round", note=_("居民档案")) for page in lists]
 
 
@@ -191,7 +208,7 @@ def _find_nearest_pages(search: Search, _most: int) -> list[PageMatch]:
     viewer = search.viewer
     menu_pages = list(_list_menu_destinations(viewer))
     templates = _list_templates(search) if viewer.can_somewhere(ROUND_PERMISSION) else []
-    other_pages = [*page_names.ACTIONS, *RESIDENT_ACTIONS.values(), *_list_resident_lists(search), *templates]
+    other_pages = [*_list_declared_destinations(), *_list_resident_lists(search), *templates]
 
     pages = menu_pages + other_pages
     names = _list_names(pages)
@@ -310,7 +327,8 @@ def list_new_table_hits(search: Search) -> list[SearchHit]:
     """Offer a table for work that Mulin knows nothing of; a number or a plate is no name for one."""
     title = search.words[:LONGEST_TITLE]
     page = Destination("rounds:new", _("新建登记表“%(name)s”") % {"name": title}, args=(Round.Kind.TABLE.value,))
-    if not title[-1].isalpha() or not (_may_open(search.viewer, page) and _is_enabled(search.viewer, page)):
+    is_code = not title[-1].isalpha() or (title[-1].isascii() and build_code_regex(title))
+    if is_code or not (_may_open(search.viewer, page) and _is_enabled(search.viewer, page)):
         return []
 
     return [

@@ -5,21 +5,25 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Collection, Iterator
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from django.db.models import F, Q, QuerySet
+from django.db.models import Exists, F, OuterRef, Q, QuerySet
 from django.db.models.lookups import Contains, EndsWith
 from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, pgettext_lazy
 
-from mulin.core import gate
+from mulin.core import gate, parsing
+from mulin.core.parsing.identity_numbers import parse_identity_number
+from mulin.core.people.changes.departures import annotate_deaths
 from mulin.core.people.desk.cells import build_record_visit_link, describe_age, get_home_url
 from mulin.core.people.facts import FactType, list_detail_facts
 from mulin.core.people.models import Mark, MarkKind, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.queries import list_current_residents, search_people
+from mulin.core.people.queries.identity_numbers import find_people_by_identity_numbers
 from mulin.core.people.queries.mark_kinds import CONTACT, CONTACT_PHONE
 from mulin.core.people.queries.sensitive_reads import authorize_sensitive_read
 from mulin.core.people.rules import phone as phones
@@ -28,10 +32,13 @@ from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.grids import GridMap
 from mulin.core.places.labels import format_label_for_viewer
 from mulin.core.places.models import Kind, Place
+from mulin.core.places.normalization import build_name_key
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.search.columns import build_column_search_filter, build_words_or_code_filter
+from mulin.core.refusals import Refusal
 from mulin.engines.text.tokens import normal
 from mulin.portal.search.hits import HitButton, Search, SearchHit, StaffSearchSection, join_details
+from mulin.portal.search.name_matching import remove_label
 
 READ = "people.read"
 CALL = "people.edit"
@@ -44,13 +51,13 @@ class ResidentMatch(NamedTuple):
 
     person: Person
     reason: str = ""
-    is_sensitive: bool = False
+    logged_as: str = ""  # the field of the access log, if the reason is sensitive
 
 
 def _parse_phone_digits(words: str) -> str:
-    """Return the digits of a telephone number or of its last four, or ""."""
-    text = normal(words)
-    return text if re.fullmatch("[0-9]{4}", text) else phones.parse_phone_search(words)
+    """Return the digits of a telephone number or of its last four, perhaps after their label, or ""."""
+    text = re.sub("^(?:电话|手机|尾?号码?|[ :])+", "", normal(words))
+    return text if re.fullmatch("[0-9]{4}", text) else phones.parse_phone_search(text)
 
 
 def _build_phone_filter(search: Search, column: str) -> Q:
@@ -76,28 +83,56 @@ def _select_marks(search: Search) -> QuerySet[Mark]:
 
 
 def _find_marks(search: Search, codes: Collection[str]) -> QuerySet[Mark]:
-    """Find the values of text and telephone columns; the detail of a tag, such as a disability's grade, is left out."""
+    """Find the tags that hold the words; beside a tag's name, the words may also be the resident's."""
     kinds = [kind for code, kind in search.mark_kinds.items() if code in codes]
-    is_text = Q(kind__in=[kind.code for kind in kinds if kind.type == MarkKind.Type.TEXT])
-    is_phone = Q(kind__in=[kind.code for kind in kinds if kind.type == MarkKind.Type.PHONE])
+    text_kinds = [kind for kind in kinds if kind.type != MarkKind.Type.PHONE]
+    is_text = Q(kind__in=[kind.code for kind in text_kinds])
 
     has_words = is_text & build_words_or_code_filter(search.words, ["value"])
     name, _space, other_words = normal(search.words).partition(" ")
     if len(other_words) > 1:  # as in 葛秀兰 车牌
         has_words |= is_text & Q(person__name=name) & build_words_or_code_filter(other_words, ["value"])
 
-    has_number = (is_text | is_phone) & _build_phone_filter(search, "value")
+    for kind in text_kinds:
+        if other_words := remove_label(search.words, kind.title):
+            is_meant = Q(person__name=other_words) | build_words_or_code_filter(other_words, ["value"])
+            has_words |= Q(kind=kind.code) & is_meant
+
+    has_number = Q(kind__in=[kind.code for kind in kinds]) & _build_phone_filter(search, "value")
     return _select_marks(search).filter(has_words | has_number).select_related("person__place").order_by("-pk")
 
 
-def _log_marks_access(search: Search, people: list[Person]) -> None:
+def _log_access(search: Search, people: list[Person], field: str) -> None:
     if people:
         purpose = gettext_noop("查找居民档案")
-        authorize_sensitive_read(people, field="marks", purpose=purpose, viewer=search.viewer, now=search.now)
+        authorize_sensitive_read(people, field=field, purpose=purpose, viewer=search.viewer, now=search.now)
 
 
 def _find_named_residents(search: Search, most: int) -> list[ResidentMatch]:
-    return [ResidentMatch(person) for person in search_people(search.words, viewer=search.viewer, newest=True)[:most]]
+    reason = _("号码相符") if phones.parse_phone_search(search.words) else ""
+    people = search_people(search.words, viewer=search.viewer, newest=True)
+    return [ResidentMatch(person, reason) for person in people[:most]]
+
+
+def _iter_identified_people(search: Search, most: int) -> Iterator[ResidentMatch]:
+    """Yield whom a whole identity number, birth date or name identifies, also among former residents and guests."""
+    people = gate.filter_visible(annotate_deaths(Person.with_guests.all()), search.viewer, "search")
+    people = people.select_related("place").order_by("-pk")
+
+    with suppress(Refusal):
+        number = parse_identity_number(search.words)
+        holder_ids = find_people_by_identity_numbers([number], viewer=search.viewer).get(number, [])
+        for person in people.filter(pk__in=holder_ids):
+            yield ResidentMatch(person, join_details(_("身份证号"), _("号码相符")), "identity")
+
+    with suppress(Refusal):
+        for person in people.filter(birth_date=parsing.parse_typed_date(search.words))[:most]:
+            yield ResidentMatch(person, _("%(day)s 生") % {"day": person.birth_date})
+
+    # A landlord has her line among the contacts.
+    is_landlord = Exists(Dwelling.objects.filter(owner=OuterRef("pk"), door__ended_on=None))
+    for person in people.filter(Q(guest=False) | ~is_landlord, name_key=build_name_key(search.words))[:most]:
+        yield ResidentMatch(person, _("来宾") if person.guest else "")
 
 
 def _iter_resident_matches(search: Search, most: int) -> Iterator[ResidentMatch]:
@@ -116,10 +151,12 @@ def _iter_resident_matches(search: Search, most: int) -> Iterator[ResidentMatch]
     if search.is_single_character:
         return
 
+    yield from _iter_identified_people(search, most)
+
     for mark in _find_marks(search, search.mark_kinds.keys() - CONTACT_KINDS).iterator(chunk_size=most):
         kind = search.mark_kinds[mark.kind]
         value = _describe_phone(search) if kind.type == MarkKind.Type.PHONE else mark.value
-        yield ResidentMatch(mark.person, f"{kind.title} {value}", is_sensitive=True)
+        yield ResidentMatch(mark.person, f"{kind.title} {value}", "marks")
 
     open_facts = [fact for fact in list_detail_facts() if fact.type is FactType.TEXT and not fact.verb]
     labels = {fact.column: str(fact.label) for fact in open_facts}
@@ -142,10 +179,11 @@ def _find_residents(search: Search, most: int) -> list[ResidentMatch]:
 
 
 def _show_residents(search: Search, matches: list[ResidentMatch]) -> list[SearchHit]:
-    _log_marks_access(search, [match.person for match in matches if match.is_sensitive])
+    for field in {match.logged_as for match in matches} - {""}:
+        _log_access(search, [match.person for match in matches if match.logged_as == field], field)
 
     hits = []
-    for person, reason, _is_sensitive in matches:
+    for person, reason, _logged_as in matches:
         age = describe_age(person, search.today)
         summary = join_details(person.get_sex_display(), age, person.get_relation_display())
         hits.append(
@@ -155,7 +193,8 @@ def _show_residents(search: Search, matches: list[ResidentMatch]) -> list[Search
                 text=search.highlight(reason or summary),
                 details=(person.place,),
                 icon="user-round",
-                person=person,
+                tag=person.departure_label,
+                person=None if person.left_on else person,
                 is_named=not reason,
             )
         )
@@ -172,8 +211,12 @@ def _find_contacts(search: Search, most: int) -> list[Any]:
     # A flat's page names its owner, but her telephone belongs to the community that keeps her record.
     may_call = search.viewer.build_scope_filter(CALL, "owner__place_path")
     has_number = may_call & _build_phone_filter(search, "owner__phone")
-    has_name = build_column_search_filter(search.words, ["owner__name"])
-    dwellings = Dwelling.objects.filter(has_name | has_number, door__ended_on=None)
+    is_meant = has_number | build_column_search_filter(search.words, ["owner__name"])
+    if other_words := remove_label(search.words, _("房东")):  # as in 房东周建平 or 3-201的房东
+        doors = _find_homes(replace(search, words=other_words), most)
+        is_meant |= Q(door__in=doors) | build_column_search_filter(other_words, ["owner__name"])
+
+    dwellings = Dwelling.objects.filter(is_meant, owner__isnull=False, door__ended_on=None)
     dwellings = dwellings.exclude(owner__place=F("door"), owner__left_on=None).select_related("door", "owner")
     return [*marks.values(), *gate.filter_visible(dwellings, search.viewer, "list").order_by("pk")[:most]]
 
@@ -206,7 +249,7 @@ def _build_landlord_hit(search: Search, door: Place, owner: Person) -> SearchHit
 
 def _show_contacts(search: Search, rows: list[Any]) -> list[SearchHit]:
     people = [row.person for row in rows if isinstance(row, Mark)]
-    _log_marks_access(search, people)
+    _log_access(search, people, "marks")
 
     marks = _select_marks(search).filter(person__in=people, kind__in=CONTACT_KINDS)
     values = {(mark.person_id, mark.kind): mark.value for mark in marks}

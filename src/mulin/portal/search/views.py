@@ -306,7 +306,9 @@ def _arrange_staff_results(all_results: list[SectionResults], words: str) -> lis
             arranged_results.append(results)
 
     def rank_section(results: SectionResults) -> tuple[bool, ...]:
-        return results.words == words, results.hits[0].is_resident_action, results.hits[0].is_named
+        hit = results.hits[0]
+        is_whole_name = hit.is_named and "".join(part.text for part in hit.head) == words
+        return results.words == words, hit.is_resident_action, hit.is_named, is_whole_name
 
     return sorted(arranged_results, key=rank_section, reverse=True)
 
@@ -343,8 +345,10 @@ def _render_staff_results(request: Request, search: Search, context: dict[str, A
     is_needless_referral = answer and answer.is_referral and all_results  # it would refer staff to themselves
     cards = answer.cards if answer and not is_needless_referral else []
     if hits := [SearchHit(request.get_full_path(), search.highlight(card.heading), icon="info") for card in cards]:
-        named_count = sum(results.hits[0].is_named for results in all_results)
-        all_results.insert(named_count, SectionResults("answers", _("居民常见问题"), hits))
+        position = sum(results.hits[0].is_named for results in all_results)
+        if all_results and all_results[0].code == PAGES.code and not parse_everyday_words(search.words).subjects:
+            position = max(position, 1)  # 居民投诉 means the page, and not whom a resident should turn to
+        all_results.insert(position, SectionResults("answers", _("居民常见问题"), hits))
     return render(request, "portal/hits.html", context | {"in_box": True})
 
 
