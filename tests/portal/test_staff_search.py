@@ -199,6 +199,9 @@ def test_hidden_columns_deleted_rows_and_the_columns_of_the_dead_are_not_found(s
     assert find_lines(street, "3k528") == []
     assert "已去世" in find_lines(street, "葛秀兰")[0]
 
+    Person.objects.filter(name="葛秀兰").update(name="", name_key="")  # as an erasure leaves her
+    assert find_lines(street, "··") == []
+
 
 @pytest.mark.both_databases
 def test_colleagues_find_only_the_shared_words_of_a_note(street: NewStreet) -> None:

@@ -117,7 +117,7 @@ def _find_named_residents(search: Search, most: int) -> list[ResidentMatch]:
 def _iter_identified_people(search: Search, most: int) -> Iterator[ResidentMatch]:
     """Yield whom a whole identity number, birth date or name identifies, also among former residents and guests."""
     people = gate.filter_visible(annotate_deaths(Person.with_guests.all()), search.viewer, "search")
-    people = people.select_related("place").order_by("-pk")
+    people = people.exclude(name_key="").select_related("place").order_by("-pk")  # an erased record has no name
 
     with suppress(Refusal):
         number = parse_identity_number(search.words)
