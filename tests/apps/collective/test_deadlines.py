@@ -34,6 +34,11 @@ def test_rent_is_a_task_from_its_due_day(coop, due_days):
     assert due_days("rent", "2026-04-01") == ["2026-04-01"]
 
 
+def test_rent_owed_from_before_the_lease_was_typed_does_not_arrive_overdue(coop, due_days):
+    coop.create_lease()
+    assert due_days("rent", "2026-01-20") == ["2026-01-10"]
+
+
 def test_a_quarters_account_is_a_task_once_it_is_over_and_due_fifteen_days_later(coop, due_days):
     assert due_days("account", "2026-03-31") == []
     assert due_days("account", "2026-04-01") == ["2026-04-15"]

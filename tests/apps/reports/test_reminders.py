@@ -7,7 +7,7 @@ property company (`world.property`, signed in as `world.unit`). Unless that answ
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import date
+from datetime import date, timedelta
 from typing import Any
 
 import pytest
@@ -61,7 +61,7 @@ def test_an_urging_waits_with_the_unit_and_the_community_until_it_is_answered(wo
     assert list_reminder_tasks(world.unit, days=1) == [("voice.urged_unit", due)]
     assert list_reminder_tasks(world.worker, days=1) == [("voice.urged", due)]
     assert not list_reminder_tasks(other_clerk, days=1)
-    assert list_reminder_tasks(world.clerk, days=25) == [("voice.urged_in_vain", due)]
+    assert list_reminder_tasks(world.clerk, days=25) == [("voice.urged_in_vain", due + timedelta(days=1))]
 
     unit_actions.report_matter_progress(
         number=reminder_args["number"], text="明天来", photos=[], by=world.unit, now=later(days=25)

@@ -61,6 +61,15 @@ def test_worker_who_asked_for_an_extension_cannot_approve_it(world: World, numbe
     assert list_task_due_days(world.colleague, days=4) == {}
 
 
+@pytest.mark.both_databases
+def test_an_extension_that_is_asked_for_late_does_not_arrive_overdue(world: World, number: str) -> None:
+    unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=later(hours=2))
+    unit_actions.propose_commitment_date(
+        number=number, due=date(2026, 3, 12), text="没到货", by=world.unit, now=later(days=7)
+    )
+    assert list_task_due_days(world.colleague, days=8)["voice.later_day"] == date(2026, 3, 9)
+
+
 def test_a_week_of_holidays_does_not_use_up_the_time_to_judge(world: World, number: str) -> None:
     """The time to judge is 7 days or 5 working days, whichever ends later, and it ends at midnight."""
     matter = unit_actions.explain_why_matter_unsolvable(

@@ -114,6 +114,7 @@ def register_tasks() -> None:
             query="?do=rent",
             rows=lambda viewer, now: _list_managed_contracts(viewer).filter(next_due__lte=to_local_date(now)),
             day="next_due",
+            since="thread__opened_at",
             text="what",
             whom="tenant",
             covers=("collective.Contract.next_due",),
@@ -126,6 +127,7 @@ def register_tasks() -> None:
                 _list_managed_contracts(viewer), to_local_date(now)
             ),
             day="ends_on",
+            since="thread__opened_at",
             whom="tenant",
             text="what",
         ),
@@ -136,6 +138,7 @@ def register_tasks() -> None:
             query="?do=sign",
             rows=lambda viewer, _now: _list_managed_contracts(viewer).filter(state="draft", in_force_on__isnull=False),
             day="starts_on",
+            since="thread__changed_at",
             whom="tenant",
             text="what",
         ),
@@ -148,6 +151,7 @@ def register_tasks() -> None:
                 viewer.build_scope_filter(KEEPER_PERMISSION, "books__place_path"), state="decided"
             ),
             day="pay_on",
+            since="thread__changed_at",
             text="title",
             place="books__place_path",
         ),

@@ -37,6 +37,7 @@ from mulin.apps.culture.rules import kinds
 from mulin.core.gate import Viewer
 from mulin.core.people.rules.own_record import build_own_record_filter
 from mulin.core.records import tasks
+from mulin.core.records.entry_times import select_last_entry_time
 
 SOON = timedelta(days=3)
 A_WEEK = timedelta(days=7)
@@ -187,8 +188,7 @@ def register_tasks() -> None:
             rows=lambda viewer, _now: Activity.objects.filter(
                 viewer.build_scope_filter(RUN_PERMISSION), stage=Activity.Stage.DRAWN, posted_on=None
             ),
-            day="closed_on",
-            due=lambda day: day + timedelta(days=1),
+            day=select_last_entry_time("places_drawn"),
             text="title",
             key="thread__number",
             url=lambda number: reverse("group-post", args=[number]),

@@ -37,7 +37,7 @@ from mulin.core.meetings.queries import HELD_STATES, load_meeting_state
 from mulin.core.meetings.rules.powers import is_vote_only_a_proposal
 from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 from mulin.core.records import tasks
-from mulin.core.records.models import Entry
+from mulin.core.records.entry_times import select_last_entry_time
 from mulin.core.records.tasks import Task, TaskType
 from mulin.core.worklog.queries import select_writeups_awaiting_answers
 
@@ -145,8 +145,7 @@ def _build_meeting_task_types() -> list[TaskType]:
     is_unanswered_hearing = Q(Exists(unanswered_writeups), kind=Meeting.Kind.HEARING, thread__public=False)
     has_motions_without_resolution = Exists(_list_motions_without_resolution().filter(meeting=OuterRef("pk")))
     was_entered_ahead = Q(starts_at__gte=F("thread__opened_at"))
-    closings = Entry.objects.filter(thread=OuterRef("thread"), verb="closed").order_by("-seq")
-    closing_typed_at = Subquery(closings.values("at")[:1])
+    closing_typed_at = select_last_entry_time("closed")
     # The thread's due moment is the midnight after the last day.
     minutes_due_at = Coalesce(
         F("thread__due") - DAY, Coalesce(closing_typed_at, "starts_at") + WEEK, output_field=DateTimeField()
@@ -170,6 +169,7 @@ def _build_meeting_task_types() -> list[TaskType]:
                 Meeting, Q(state=State.NOTICED, prepare_by__isnull=False), was_entered_ahead
             ),
             day="prepare_by",
+            since="thread__opened_at",
             url=organiser_url,
             covers=("meetings.Meeting.prepare_by",),
             **common_options,
@@ -286,6 +286,7 @@ def _build_resolution_task_types() -> list[TaskType]:
             url=make_desk_url_builder(),
             rows=_build_meeting_organiser_task_query(Resolution, Q(state=ResolutionState.POSTED)),
             day="posted_until",
+            since="thread__changed_at",
             covers=("deliberation.Resolution.posted_until",),
             **common_options,
         ),

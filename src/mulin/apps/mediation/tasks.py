@@ -49,6 +49,7 @@ def register_tasks() -> None:
             verb=WORKER_PERMISSION,
             rows=lambda viewer, _now: gate.filter_visible(Case.objects.exclude(due_on=None), viewer, "work"),
             day="due_on",
+            since="thread__changed_at",
             text="thread__number",
             key="thread__number",
             url=lambda number: reverse("mediation:case", args=[number]),

@@ -94,6 +94,7 @@ def register_tasks() -> None:
             verb=SET_RULES_PERMISSION,
             rows=_list_pending_compliance_sheets,
             day="made_at",
+            since="decided_at",
             text="subject",
             by="made_by",
             key="uuid",

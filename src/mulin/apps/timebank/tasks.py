@@ -6,7 +6,7 @@ from collections.abc import Callable
 from datetime import date, datetime, timedelta
 from uuid import UUID
 
-from django.db.models import Exists, F, OuterRef, Q, QuerySet, Value
+from django.db.models import Exists, F, OuterRef, Q, QuerySet, Subquery, Value
 from django.db.models.functions import Coalesce
 from django.db.models.lookups import Exact
 from django.urls import reverse
@@ -141,6 +141,7 @@ def register_tasks() -> None:
     `day`, `text`, `key` and `by` name columns of the selected rows; `by` holds whoever arranged the matter.
     `url` leads to one task, and `pile_url` to the list on which many of them are done.
     """
+    signatures = Signature.objects.filter(clearing=OuterRef("pk"), signed_at__isnull=False)
     tasks.register(
         TaskType(
             "hours.objection",
@@ -232,6 +233,7 @@ def register_tasks() -> None:
             MANAGE_HOURS_PERMISSION,
             _select_open_settlements,
             day="drawn_at",
+            since=Subquery(signatures.order_by("-signed_at").values("signed_at")[:1]),
             due=_add_one_week,
             text=Value(""),
             key="uuid",

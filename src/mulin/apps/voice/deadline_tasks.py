@@ -25,12 +25,14 @@ from mulin.apps.voice.queries import task_bars, tickets, voices
 from mulin.apps.voice.queries.assistance import list_open_assistance
 from mulin.apps.voice.queries.dispatches import match_urgent_matters
 from mulin.apps.voice.queries.urgency import UTILITY_CLASS
+from mulin.apps.voice.rules.assistance import ASSISTANCE_ASKED
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.apps.voice.rules.utilities import is_about_outage
 from mulin.apps.voice.task_quotes import mask_task_quote, select_quote
 from mulin.core.dates import ZONE, end_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
+from mulin.core.records.entry_times import select_last_entry_time
 
 OPEN_MATTER_PERMISSION = "matter.open"
 STEER_PERMISSION = "matter.steer"
@@ -101,6 +103,10 @@ def _list_unit_matters_in_phase(phase: Phase, viewer: Viewer, now: datetime) -> 
     if viewer.grants or not viewer.groups:
         return matters.none()
     return matters.filter(holder__uuid__in=viewer.groups, phase=phase)
+
+
+def _list_unit_milestones_due(viewer: Viewer, now: datetime) -> QuerySet[Matter]:
+    return _list_unit_matters_in_phase(Phase.PLANNED, viewer, now).filter(due_at__lte=end_of_day(to_local_date(now)))
 
 
 def _list_unit_commitments(viewer: Viewer, _now: datetime) -> QuerySet[Commitment]:
@@ -239,7 +245,7 @@ def register_deadline_tasks() -> None:
             name="voice.unit_milestone",
             title=_("跟进计划节点"),
             verb="",
-            rows=lambda viewer, now: _list_unit_matters_in_phase(Phase.PLANNED, viewer, now).filter(due_at__lte=now),
+            rows=_list_unit_milestones_due,
             url=unit_url,
             **matter_options,
         ),
@@ -249,6 +255,7 @@ def register_deadline_tasks() -> None:
             verb="",
             rows=_list_unit_assistance,
             day=tasks.build_last_second_expression("matter__due_at"),
+            since=select_last_entry_time(ASSISTANCE_ASKED, "matter__thread"),
             hourly=True,
             text="matter__title",
             key="matter__thread__number",

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from datetime import date, datetime, timedelta
 
-from django.db.models import Exists, F, OuterRef, Q, QuerySet, Subquery, TextField, Value
+from django.db.models import Exists, F, OuterRef, Q, QuerySet, TextField, Value
 from django.db.models.functions import Cast, Coalesce, Concat
 from django.urls import reverse
 from django.utils.functional import Promise
@@ -22,6 +22,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind
 from mulin.core.records import tasks
+from mulin.core.records.entry_times import select_last_entry_time
 from mulin.core.records.models import Entry
 
 MATTER_PLACE_LOOKUP = "matter__place_path"
@@ -42,7 +43,6 @@ def _list_due_commitments(viewer: Viewer, now: datetime) -> QuerySet[Commitment]
 
 def _list_milestones_under_resolutions(viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
     """Return the matters whose milestone is not their deadline, and so never makes them overdue."""
-    progress = Entry.objects.filter(thread=OuterRef("thread"), verb="progress").order_by("-seq")
     matters = Matter.objects.filter(
         viewer.build_scope_filter("matter.open"),
         task_bars.match_matters_not_left_to_office(viewer),
@@ -50,7 +50,7 @@ def _list_milestones_under_resolutions(viewer: Viewer, _now: datetime) -> QueryS
         milestone__startswith=IN_THE_PLAN,
         paused_until=None,
     )
-    return matters.annotate(reported_at=Coalesce(Subquery(progress.values("at")[:1]), "opened_at"))
+    return matters.annotate(reported_at=Coalesce(select_last_entry_time("progress"), "opened_at"))
 
 
 def _date_milestone_task(task: tasks.Task, today: date) -> tasks.Task | None:
@@ -182,6 +182,7 @@ def register_tasks() -> None:
             verb="matter.open",
             rows=_list_extension_requests,
             day="due_on",
+            since=select_last_entry_time("date_proposed", "matter__thread"),
             text="what",
             whom="owner__name",
             key="matter__thread__number",
@@ -219,8 +220,9 @@ def register_tasks() -> None:
         ),
         _build_reminder_task_type("urged_unit", _("回复催办"), verb="", rows=_list_reminders_to_unit),
         _build_reminder_task_type("urged", _("回复催办"), verb="matter.open", rows=_list_reminders_at_viewer_places),
-        _build_reminder_task_type(
-            "urged_in_vain", _("催办未回复"), verb=STEER_PERMISSION, rows=_list_overdue_reminders
+        replace(
+            _build_reminder_task_type("urged_in_vain", _("催办未回复"), STEER_PERMISSION, _list_overdue_reminders),
+            due=lambda day: day + timedelta(days=1),  # it is listed only when the unit's day is over
         ),
         _build_reminder_task_type(
             "watched", _("检查督办事项"), verb=STEER_PERMISSION, rows=_list_active_supervision_entries
