@@ -247,8 +247,8 @@ def test_a_worker_cannot_assign(world: World) -> None:
     response = post_assignment(world, token, COLLEAGUE, by=WORKER)
 
     assert response.status_code == 404
-    assert "do=assign" not in sign_in(world, WORKER).get("/desk/").text
-    assert "do=assign" in sign_in(world, SECRETARY).get("/desk/").text
+    assert "do=assign" not in sign_in(world, WORKER).get("/desk/?view=all").text
+    assert "do=assign" in sign_in(world, SECRETARY).get("/desk/?view=all").text
 
 
 def test_tasks_go_to_the_stand_in_from_the_first_day_to_the_last(world: World, time_machine: Any) -> None:
