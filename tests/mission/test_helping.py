@@ -62,7 +62,8 @@ def test_an_uploaded_map_shows_who_cannot_walk_to_a_facility(site: Installation)
     # For each everyday need, the page counts the people who cannot walk to a facility for it.
     gaps = site.open("/desk/nearby/", OFFICE).text
     assert "活动室 5 人" in gaps  # building 2 is 1.4 km from the activity room
-    assert "药店 10 人" in gaps  # a pharmacy is one of the default needs, and there is none
+    assert "药店" in gaps.partition("暂不统计")[2]  # nobody has entered a pharmacy
+    assert "药店 10 人" not in gaps
 
 
 @pytest.mark.main_path("nearby")

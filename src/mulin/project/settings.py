@@ -11,7 +11,7 @@ MULIN_SMS_*, MULIN_WECHAT_*, MULIN_EMAIL_*  the accounts of the gateways aliyun,
 MULIN_ROBOT_URL, MULIN_ROBOT_SECRET  the WeCom or DingTalk group robot that hears of urgent tasks and alarms
 MULIN_DESKTOP     1, set by `mulin start` for the server that it runs
 MULIN_ICP, MULIN_POLICE  the filing numbers at the foot of every page
-MULIN_FILMS       the folder from which the proxy serves /films/; empty (default): lessons show no film
+MULIN_FILMS       the folder from which the proxy serves /films/; empty (default): Mulin serves them
 MULIN_S3_*        an S3-compatible store for the files, in place of MULIN_HOME/files; see docs/storage.md
 MULIN_NIGHT_MINUTE  minutes after their hours at which nightly jobs begin; default: another for each street
 MULIN_DISTRICT    1 for a district's installation, which reads its streets; see docs/district.md

@@ -154,7 +154,7 @@ def test_without_ffmpeg_an_iphone_film_says_what_to_set(world: World, number: st
 
 
 @pytest.mark.usefixtures("bare")
-def test_without_a_proxy_only_text_and_ranged_audio_are_served(
+def test_without_a_proxy_film_and_sound_are_served_in_ranges(
     world: World, number: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     # A download of a whole file holds the semaphore `_downloads` until it is closed or garbage-collected. One that an
@@ -167,11 +167,12 @@ def test_without_a_proxy_only_text_and_ranged_audio_are_served(
     url = f"/lessons/{number}/"
 
     assert reader.get(f"{url}sound/").status_code == 404
+    assert reader.get(f"{url}film/").status_code == 404
 
     publish_lesson(world, number)
     assert "<audio" in reader.get(url).text
-    assert "<video" not in reader.get(url).text
-    assert reader.get(f"{url}film/").status_code == 404
+    assert f'src="{url}film/"' in reader.get(url).text
+    assert reader.get(f"{url}film/", headers={"Range": "bytes=4-7"}).content == b"ftyp"
     assert reader.get(f"{url}print/").content.startswith(b"%PDF")
 
     partial_response = reader.get(f"{url}sound/", headers={"Range": "bytes=5-"})

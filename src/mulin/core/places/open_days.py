@@ -27,20 +27,17 @@ class OpenDays:
         """Return the working calendar, loaded from the database on first use."""
         return calendar.load_working_calendar()
 
-    def _is_holiday(self, day: date) -> bool:
-        return self.calendar.days.get(day) is False  # True is a make-up working day, None an ordinary day
-
     def is_open_on(self, facility: Facility, day: date) -> bool:
         """Return whether a facility opens on a day; with unknown hours, on every day except public holidays."""
         if is_permanently_closed(facility, day):
             return False
         hours = _parse_hours(facility.hours)
         if hours is None:
-            return not self._is_holiday(day)
+            return not self.calendar.is_holiday(day)
         if not hours.days[day.weekday()]:
             return False
         opens_on_holidays = hours.holidays
-        return opens_on_holidays or not self._is_holiday(day)
+        return opens_on_holidays or not self.calendar.is_holiday(day)
 
     def find_next_open_day(self, facility: Facility, day: date) -> date | None:
         """Return a facility's first open day from the given day on, or None if there is none within 60 days."""

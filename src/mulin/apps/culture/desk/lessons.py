@@ -14,7 +14,7 @@ from django.utils import timezone
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from mulin.apps.culture import ffmpeg, recording_storage, upload_parts
+from mulin.apps.culture import ffmpeg, upload_parts
 from mulin.apps.culture.actions import lessons as actions
 from mulin.apps.culture.actions import recording_uploads
 from mulin.apps.culture.actions.lessons import WRITE
@@ -288,10 +288,9 @@ def manage_lesson(request: Request, number: str) -> HttpResponse:
     context: dict[str, Any] = {
         "upload": upload,
         "converts": ffmpeg.is_ffmpeg_installed(),
-        "proxy": recording_storage.get_proxy_recordings_folder(),
         "piece": recording_uploads.CHUNK_BYTES,
     }
-    context |= build_player_context(lesson, desk=True) | {
+    context |= build_player_context(lesson) | {
         "turn": hint,
         "status": _build_lesson_state_cell(lesson),
         "media": _describe_lesson_media_type(lesson),

@@ -18,7 +18,6 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture import recording_storage
-from mulin.apps.culture.actions.lessons import WRITE
 from mulin.apps.culture.models import Lesson
 from mulin.apps.culture.rules.recordings import parse_range_header
 from mulin.core import gate, storage
@@ -56,29 +55,24 @@ def list_lessons(request: Request) -> HttpResponse:
     else:
         lessons = lessons.order_by("-published_at", "-pk")
 
-    context = {
-        "page": Paginator(lessons, ROWS).get_page(request.GET.get("page")),
-        "proxy": recording_storage.get_proxy_recordings_folder(),
-    }
+    context = {"page": Paginator(lessons, ROWS).get_page(request.GET.get("page"))}
     return render(request, "culture/lessons.html", context)
 
 
-def build_player_context(lesson: Lesson, *, desk: bool = False) -> dict[str, Any]:
-    """Return the URLs of a lesson's video and audio; without a proxy only staff get the video, for review."""
+def build_player_context(lesson: Lesson) -> dict[str, Any]:
+    """Return the URLs of a lesson's video and audio: the proxy's where it has them, else Mulin's own."""
 
-    def get_direct_file_url(name: str) -> str:
-        size = recording_storage.get_recording_size(getattr(lesson, name))
+    def get_file_url(name: str) -> str:
+        recording = getattr(lesson, name)
+        if proxy_url := recording_storage.get_recording_url(recording):
+            return proxy_url
+        size = recording_storage.get_recording_size(recording)
         return reverse("culture:lesson_file", args=[lesson.number, name]) if size else ""
-
-    film_url = recording_storage.get_recording_url(lesson.film)
-    if desk and not film_url:
-        film_url = get_direct_file_url("film")
-    sound_url = recording_storage.get_recording_url(lesson.sound) or get_direct_file_url("sound")
 
     return {
         "lesson": lesson,
-        "film": film_url,
-        "sound": sound_url,
+        "film": get_file_url("film"),
+        "sound": get_file_url("sound"),
         "sound_size": recording_storage.get_recording_size(lesson.sound),
     }
 
@@ -170,7 +164,7 @@ def _render_large_print_lesson(request: Request, lesson: Lesson, number: str) ->
 
 @declare_page_access(everybody=True)
 def download_lesson_file(request: Request, number: str, name: str) -> HttpResponse:
-    """Serve a lesson's large-print PDF, captions or audio, and its video only to writers at its place."""
+    """Serve a lesson's large-print PDF, captions, audio or video."""
     lesson = get_lesson_or_404(request, number)
     if name == "print":
         return _render_large_print_lesson(request, lesson, number)
@@ -178,8 +172,6 @@ def download_lesson_file(request: Request, number: str, name: str) -> HttpRespon
         return HttpResponse(lesson.captions, "text/vtt; charset=utf-8")
 
     if name not in TYPES or not getattr(lesson, name):
-        raise Http404
-    if name == "film" and not gate.has_permission(request.viewer, WRITE, lesson):
         raise Http404
 
     return _serve_recording(request, getattr(lesson, name), TYPES[name])

@@ -95,9 +95,13 @@ def show_coverage_overview(request: Request) -> HttpResponse:
 
     query = "" if walk_options.pace == OLD else walk_options.query  # the list's first tab has no query
     bars = []
+    unmapped_needs = []
     for shortfall in sorted(shortfalls, key=lambda shortfall: -shortfall.people):
         gaps_url = reverse("nearby:gaps", args=[shortfall.need.code]) + query
-        bars.append((shortfall.need.title, shortfall.people, gaps_url))
+        if times and times.facility_indexes_by_need[shortfall.need.code]:
+            bars.append((shortfall.need.title, shortfall.people, gaps_url))
+        else:  # there may well be one that nobody has entered
+            unmapped_needs.append((shortfall.need.title, gaps_url))
 
     unplaced_count = 0
     if times and times.walking_map.unplaced:
@@ -112,6 +116,7 @@ def show_coverage_overview(request: Request) -> HttpResponse:
         "want": walk_options,
         "paces": PACES.items(),
         "bars": render_bar_list(bars, lambda count: npgettext("数字后面", "人", "人", count)),
+        "unmapped_needs": unmapped_needs,
         "office": viewer.can_somewhere("office.see"),
         "total": shortfalls[0].total if shortfalls else 0,  # the same for every service
         "reports": open_reports.order_by("at")[:_MAX_REPORTS_SHOWN],
@@ -167,6 +172,8 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
     unserved_count = sum(gap.people for gap in gaps)
     subtitle_template = ngettext("%(n)s 人步行十分钟内无法到达", "%(n)s 人步行十分钟内无法到达", unserved_count)
     subtitle = subtitle_template % {"n": unserved_count}
+    if any(gap.straight_m < 0 for gap in gaps):
+        subtitle = _("此类设施尚未登记或定位。如确实没有：%(count)s") % {"count": subtitle}
     community_filter = ChoiceFilter(
         "community",
         _("社区"),

@@ -18,7 +18,6 @@ from mulin.core.places.opening_hours import minute_of_week
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.walking_network import WalkingMap
 from mulin.core.records.calendar import get_cached_calendar
-from mulin.core.records.workdays import SATURDAY
 from mulin.engines import reach
 from mulin.engines.reach.nearest import round_up_to_seconds
 
@@ -101,8 +100,8 @@ def is_facility_open(facility: Facility, local_time: datetime, *, holiday: bool)
 
 
 def is_public_holiday(local_time: datetime) -> bool:
-    """Return whether a day is a public holiday: a weekday on which offices are closed."""
-    return local_time.weekday() < SATURDAY and not get_cached_calendar().is_working_day(local_time.date())
+    """Return whether a moment falls on a public holiday."""
+    return get_cached_calendar().is_holiday(local_time.date())
 
 
 def _list_shut_gates(walking_map: WalkingMap, minute: int) -> tuple[int, ...]:

@@ -21,7 +21,6 @@ from mulin.core.records.calendar import get_cached_calendar
 
 LEND_PERMISSION = "things.lend"
 LIBRARY = "library"
-SATURDAY = 5
 
 
 def list_stations() -> QuerySet[Station]:
@@ -79,7 +78,7 @@ def is_station_open(station: Station, now: datetime) -> bool | None:
     """Return whether a station is open at a moment, or None if its hours are unknown."""
     hours = parse_opening_hours(station.facility.hours)
     local_now = now.astimezone(ZONE)
-    is_holiday = local_now.weekday() < SATURDAY and not get_cached_calendar().is_working_day(local_now.date())
+    is_holiday = get_cached_calendar().is_holiday(local_now.date())
     return hours.is_open_at(local_now, holiday=is_holiday) if hours else None
 
 
