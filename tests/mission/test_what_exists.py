@@ -220,3 +220,21 @@ def test_a_club_of_unknown_age_asks_about_a_leader_who_has_died(small_site: Inst
 
     assert answer.main.xpath('.//label[contains(., "已去世")]//input[@type="radio"][not(@checked)]'), answer.text
     assert not Association.objects.exists()
+
+
+def test_lists_come_in_as_people_write_them(small_site: Installation) -> None:
+    paste_pairs(small_site, "1、高立群—钱美芳 2-108 2021 年 3 月")
+    page = paste_pairs(small_site, "桂花社区结对名单\t\t", "党员姓名\t结对老人\t结对时间", "贺敏\t孙国平\t2019年至今")
+    assert "高立群 2021年3月 " in page.text
+    assert "贺敏 2019年 " in page.text
+
+    clubs = build_csv("名称,负责人,类别", "合唱团,贺敏,文化")
+    small_site.open("/desk/associations/?do=sheet", SECRETARY).send(file=clubs).submit().follow("合唱团")
+    club = small_site.open(reverse("group", args=[Association.objects.get().group.uuid]), SECRETARY)
+    members = club.follow("添加成员").submit(text="1.段建军，2015年6月加入\n程嘉敏（2018年加入）").submit()
+    assert "2015年6月加入" in members.text
+    assert "2018年加入" in members.text
+
+    hours = build_csv("姓名,服务日期,服务时间", "贺敏,2026.5.6,下午2点-3点半")
+    saved = small_site.open(reverse("timebank:desk", query={"do": "sheet"}), WORKER).send(file=hours).submit()
+    assert "14:00 1 小时 30 分钟" in saved.text

@@ -265,7 +265,7 @@ def test_thirty_questionnaires_are_typed_like_a_list_and_survive_a_reload(
     type_values(page, "3", key="Tab")  # the third group, and not the one that begins with 35
     type_values(page, "药店")
     wait_for_status(page, "“药店”与本题选项不符")
-    assert list_page_faults(page, "m", desk=True) == []
+    assert list_page_faults(page, "m", desk=True) == ["2 × styled"]  # the script places the field and its choices
 
     paste(page, "45\tB\r\n" * 100)
     wait_for_status(page, "只有 99 行")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from datetime import date, datetime, time, timedelta
 from zoneinfo import ZoneInfo
@@ -114,6 +115,17 @@ def add_months(day: date, months: int) -> date:
     """
     shifted_day: date = day + relativedelta(months=months)
     return shifted_day
+
+
+def advance_year_in_title(title: str, old_day: date, new_day: date) -> str:
+    """Return a copy's title: where it names the year of the original, it names that of the copy.
+
+    >>> advance_year_in_title("2026—2027年手机班，限2000人", date(2026, 9, 5), date(2027, 9, 4))
+    '2027—2028年手机班，限2000人'
+    """
+    years_later = round((new_day - old_day).days / 365)
+    near_years = "|".join(str(old_day.year + step) for step in (-1, 0, 1))
+    return re.sub(rf"(?<!\d)(?:{near_years})(?!\d)", lambda year: str(int(year[0]) + years_later), title)
 
 
 def compute_yearly_repeat(day: date, today: date) -> date:

@@ -272,13 +272,14 @@ def test_borrower_who_moved_away_is_on_the_late_list_and_hidden_from_neighbours(
 
 def test_a_book_is_lent_and_returned_by_its_title(town: Town, desk: Desk) -> None:
     book = town.add_item("老街", town.village)
-    for title in ("老街的故事", "Little Prince", "1984"):
+    for title in ("老街的故事（上册）", "Little Prince", "1984"):
         town.add_item(title, town.village)
     town.add_item("茶经")
     desk.scan(get_card_number(town.world.wang))
 
     assert "本借用点没有《茶经》" in desk.scan("《茶经》")
     assert "老街的故事" in desk.scan("故事")
+    assert "老街的故事" in desk.scan("故事上册")
     for title in ("老街", "little prince", "1984"):
         desk.scan(title)
     assert get_borrowers_by_title() == {"老街": "王桂芳", "Little Prince": "王桂芳", "1984": "王桂芳"}

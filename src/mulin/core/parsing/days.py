@@ -205,14 +205,17 @@ def parse_typed_date(text: str) -> date:
 
 def parse_rough_date(text: str) -> date:
     """Parse a day, a month or a year; nothing, or 不详 as pages show it, is `UNKNOWN_DAY`."""
-    normalized_text = normalize_for_parsing(text)
-    if normalized_text.strip("-—/?") in {"", "不详", "unknown"}:
+    normalized_text = normalize_for_parsing(text).removesuffix("至今").strip(" -—/?")
+    if normalized_text in {"", "不详", "unknown"}:
         return UNKNOWN_DAY
 
     date_text = _rewrite_date_in_digits(normalized_text)
+    if not re.search(r"\d", date_text):
+        raise build_invalid_input_refusal(_("无法识别日期“%(text)s”。可写 2021年3月 或 2021年，不详请留空。"), text)
+
     match = _YEAR_OR_MONTH.fullmatch(date_text)
     if match is None:
-        return parse_typed_date(text)
+        return parse_typed_date(text.removesuffix("至今"))
 
     year = int(match["year"])
     if year not in YEARS:

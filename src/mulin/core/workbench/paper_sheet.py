@@ -20,7 +20,7 @@ from mulin.core.refusals import FieldRefusal, Refusal, Unconfirmed, catch_refusa
 from mulin.core.spreadsheet import MOST_BYTES, read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping, list_unmapped_headings
 from mulin.core.spreadsheet.import_field import ImportField
-from mulin.core.spreadsheet.table import BadTable
+from mulin.core.spreadsheet.table import BadTable, WhichSheet
 from mulin.core.workbench.pasting import PasteField
 
 FIELDS_TEMPLATE = "workbench/paper_sheet.html"
@@ -74,8 +74,12 @@ def build_choice_column(field: ImportField, choices: type[models.TextChoices], e
         codes |= {str(choice.label): choice.value for choice in choices}
 
     def parse_choice(text: str) -> str:
-        require(text in codes, _("请填写以下之一：%(choices)s。") % {"choices": _("、").join(labels)})
-        return codes[text]
+        completions = {code for label, code in codes.items() if label.startswith(text)}  # as when it is typed
+        require(
+            text in codes or len(completions) == 1,
+            _("请填写以下之一：%(choices)s。") % {"choices": _("、").join(labels)},
+        )
+        return codes.get(text) or completions.pop()
 
     return PaperColumn(field, example, labels, repeats=True, parse=parse_choice)
 
@@ -115,6 +119,8 @@ class PaperSheetForm(TokenForm):
             try:
                 lines += self._read_file(upload, room=self.max_rows - len(lines))
                 is_saving = self.checks_file
+            except WhichSheet:
+                self.notices = [_("文件中有多个工作表。请复制所需的单元格，粘贴到下表。")]
             except (Refusal, BadTable) as error:
                 self.notices = [str(error)]
 
@@ -147,6 +153,7 @@ class PaperSheetForm(TokenForm):
         mapped = guess_column_mapping(fields, sheet.head)
         require(mapped, _("文件中没有可识别的列。请使用下表的列名，或复制单元格后粘贴。"))
 
+        require(sheet.lines, _("文件内容为空。"))
         self.notices = [_("已读入 %(n)s 行，尚未保存。") % {"n": len(sheet.lines)}, *sheet.told]
         if unread := list_unmapped_headings(sheet, mapped):
             self.notices.append(_("未读入的列：%(names)s。") % {"names": _("、").join(unread)})
@@ -210,6 +217,10 @@ class PaperSheetForm(TokenForm):
             for column in self.columns
         ]
         return json.dumps(columns, ensure_ascii=False, default=str)
+
+    def is_valid(self) -> bool:
+        """Return False for a sheet that was only sent to be checked, so that no view can save it."""
+        return "check" not in self.data and super().is_valid()
 
     def map_cell_notes(self) -> dict[str, tuple[str, bool]]:
         """Return by field name why a cell is refused or how it was read, and whether it is refused."""

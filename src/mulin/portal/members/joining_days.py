@@ -14,7 +14,8 @@ from mulin.core.people.matching.name_lists import ListedName
 from mulin.core.refusals import require
 
 JOINED = "加入"  # a bare date beside a name may as well be a birthday
-_JOINING = re.compile(rf"(?<!\S)(\S+)(?:{JOINED}| joined)(?!\S)")
+_SEPARATORS = r"\s,，、;；。()（）"
+_JOINING = re.compile(rf"[(（]?(?<![^{_SEPARATORS}])([^{_SEPARATORS}]+)(?:{JOINED}| joined)(?![^{_SEPARATORS}])[)）]?")
 
 
 def remove_joining_days(text: str) -> str:
@@ -30,7 +31,7 @@ def map_joining_days(text: str, entries: Sequence[ListedName]) -> dict[str, date
         if match is None or (day := parse_rough_date(match[1])) == UNKNOWN_DAY:
             continue
 
-        words = line.split()
+        words = re.split(f"[{_SEPARATORS}.．]", line)
         named_entries = [entry for entry in entries if entry.name in words]
         if len(named_entries) > 1:
             named_entries = [entry for entry in named_entries if entry.address in words]

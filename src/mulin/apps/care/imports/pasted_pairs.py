@@ -14,19 +14,36 @@ from mulin.core.spreadsheet.table import Sheet, SheetCell, SheetRow
 MAX_LINES = 200
 _DEFAULT_HEADINGS = ("帮扶人", "帮扶对象", "结对日期")
 _ROW_NUMBER = re.compile(r"^\s*\d{1,3}[.、,，\s] *")
+_LINK_BEFORE_NAME = re.compile(r" *[-—－–→:：]+ *(?=[^\W\d]{2})")  # and not the dash of a door or a date
+_BLANK_IN_DATE = re.compile(r"(?<=\d) +(?=[年月日])|(?<=\d[年月]) +(?=\d)|(?<=\d [年月]) +(?=\d)")
+_BLANK_BEFORE_YEAR = re.compile(r"(?<=[^\s,，、])\s+(?=\d{4}[-./年])")
+_MAX_TITLE_LINES = 3
 
 
 def _split_cells(line: str) -> tuple[str, ...]:
     """Split a line at its strongest separator, so that a door can stand beside a name."""
-    for separator in ("\t", "[,，、]"):
-        if re.search(separator, line):
-            return tuple(cell.strip() for cell in re.split(separator, line))
-    return tuple(line.split())
+    if "\t" in line:
+        return tuple(cell.strip() for cell in line.split("\t"))
+
+    line = _LINK_BEFORE_NAME.sub("，", _BLANK_IN_DATE.sub("", line))
+    if not re.search("[,，、]", line):
+        return tuple(line.split())
+    return tuple(cell.strip() for cell in re.split("[,，、]", _BLANK_BEFORE_YEAR.sub("，", line)))
+
+
+def _count_title_lines(lines: list[tuple[int, str]]) -> int:
+    """Count the lines of one cell each that stand above the headings."""
+    for index, (_number, line) in enumerate(lines[: _MAX_TITLE_LINES + 1]):
+        cells = tuple(filter(None, _split_cells(line)))
+        if len(cells) > 1:
+            return index if guess_column_mapping(FIELDS, cells) else 0
+    return 0
 
 
 def parse_pasted_pairs(text: str) -> Sheet:
     """Return a list as a sheet. Without headings in its first line, it gives helper, resident and perhaps a date."""
     lines = [(number, line) for number, line in enumerate(text.splitlines(), 1) if line.strip()]
+    del lines[: _count_title_lines(lines)]
     head = _split_cells(lines[0][1]) if lines else ()
     if mapped := guess_column_mapping(FIELDS, head):
         require({"helper", "name"} <= mapped.keys(), _("第一行的列名须包含“帮扶人”和“帮扶对象”。"))

@@ -30,9 +30,9 @@ from mulin.core.workbench.paper_sheet import PaperColumn, PaperRow, PaperSheetFo
 
 _NAME = ImportField("name", gettext_lazy("名称"), ("社团名称", "团队名称", "组织名称"), required=True)
 _LEADER = ImportField("leader", gettext_lazy("负责人"), ("负责人姓名",), required=True)
-_PURPOSE = ImportField("purpose", gettext_lazy("宗旨和活动内容"), ("宗旨", "活动内容"), required=True)
+_PURPOSE = ImportField("purpose", gettext_lazy("宗旨和活动内容"), ("宗旨", "活动内容"))
 _KIND = ImportField("kind", gettext_lazy("类别"), (), required=True)
-_FIELD = ImportField("field", gettext_lazy("备案表上的领域"), ("领域",), required=True)
+_FIELD = ImportField("field", gettext_lazy("备案表上的领域"), ("领域",))
 _FOUNDED = ImportField("on", gettext_lazy("成立日期"), ("成立时间",))
 
 
@@ -64,7 +64,7 @@ def _record_association(row: PaperRow, leader: Person, place: Place, viewer: Vie
     profile = AssociationProfile(
         name=row.texts["name"],
         kind=row.values["kind"],
-        field=row.values["field"],
+        field=row.values["field"] or "",
         purpose=row.texts["purpose"],
     )
     with row.blame_cell("name"):

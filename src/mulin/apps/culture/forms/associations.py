@@ -37,7 +37,9 @@ class AssociationProfileForm(forms.Form):
     name = forms.CharField(label=_("名称"), max_length=60)
     kind = forms.ChoiceField(label=_("类别"), choices=Association.Kind.choices)
     field = forms.ChoiceField(
-        label=_("备案表上的领域"), choices=Association.Field.choices, initial=Association.Field.LEISURE
+        label=_("备案表上的领域"),
+        choices=[("", _("请选择")), *Association.Field.choices],
+        initial=Association.Field.LEISURE,
     )
     purpose = PublicTextField(label=_("宗旨和活动内容"), max_length=300, widget=forms.Textarea(attrs={"rows": 3}))
     meets = PublicTextField(

@@ -16,7 +16,7 @@ from mulin.apps.culture.forms.planning import MOST_WEEKS, NewActivityForm
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries.activities import ActivityDetails
 from mulin.apps.culture.rules.formatting import format_day_with_weekday
-from mulin.core.dates import ZONE, compute_yearly_repeat, to_local_date
+from mulin.core.dates import ZONE, advance_year_in_title, compute_yearly_repeat, to_local_date
 from mulin.core.forms.fields import read_sent_day
 from mulin.core.records.calendar import get_cached_calendar
 
@@ -78,10 +78,13 @@ class CopyActivityForm(NewActivityForm):
         initial = {name: getattr(source, name) for name in (*self.WORDS, "kind", "places")}
         if "place" in self.fields and not self.fields["place"].widget.is_hidden:
             initial["place"] = source.place_path
+        old_day = to_local_date(occasion.starts_at)
+        new_day = compute_yearly_repeat(old_day, today)
         return initial | {
+            "title": advance_year_in_title(source.title, old_day, new_day),
             "group": str(source.group.uuid) if source.group else "",
             "kept": source.kept or None,
-            "day": compute_yearly_repeat(to_local_date(occasion.starts_at), today),
+            "day": new_day,
             "starts": occasion.starts_at.astimezone(ZONE).time(),
             "ends": occasion.ends_at.astimezone(ZONE).time(),
             "room": str(occasion.room.uuid) if occasion.room else "",

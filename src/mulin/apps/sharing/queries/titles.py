@@ -14,6 +14,8 @@ from mulin.apps.sharing.queries.scanning import is_out
 MOST_CHOICES = 30
 CHOICES_ON_ONE_SCREEN = 6
 _MOST_WORDS = 20
+_LONGEST_WORD = 60
+_PUNCTUATION = "[ ,，、.。:：·!！?？()（）《》“”—-]*"  # which nobody types inside a title
 
 
 def _split_words(title: str) -> list[str]:
@@ -34,7 +36,7 @@ def find_copies_by_title(text: str, station: Station, *, lent_first: bool = Fals
     if not words:
         return []
 
-    matches_title = Q(*(Q(item__title__icontains=word) for word in words))
+    matches_title = Q(*(Q(item__title__iregex=_PUNCTUATION.join(word[:_LONGEST_WORD])) for word in words))
     if text.isdecimal():  # a misread barcode is no part of a title
         matches_title = Q(item__title=text)
 

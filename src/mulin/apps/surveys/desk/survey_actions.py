@@ -17,7 +17,7 @@ from mulin.apps.surveys.desk.record import build_survey_link
 from mulin.apps.surveys.forms import ExtendDeadlineForm, QuestionForm, SurveyPlanForm, TypoCorrectionForm
 from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries import surveys as survey_queries
-from mulin.core.dates import compute_yearly_repeat
+from mulin.core.dates import advance_year_in_title, compute_yearly_repeat
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.web.pages import Request
@@ -111,9 +111,13 @@ def _build_survey_settings_actions(request: Request, survey: Survey) -> dict[str
 
     def build_copy_form(*form_args: Any) -> SurveyPlanForm:
         opens_on = compute_yearly_repeat(survey.opens_on, timezone.localdate())
-        days = {"opens_on": opens_on, "closes_on": opens_on + (survey.closes_on - survey.opens_on)}
+        changes = {
+            "title": advance_year_in_title(survey.title, survey.opens_on, opens_on),
+            "opens_on": opens_on,
+            "closes_on": opens_on + (survey.closes_on - survey.opens_on),
+        }
         places = list_permitted_places(by, lifecycle.RUN_SURVEY_PERMISSION)
-        return SurveyPlanForm(*form_args, places=places, initial=initial | days)
+        return SurveyPlanForm(*form_args, places=places, initial=initial | changes)
 
     return {
         "copy": Action(

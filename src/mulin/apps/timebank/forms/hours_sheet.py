@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta
+from datetime import date, datetime, time, timedelta
 from functools import partial
 from typing import Any
 
@@ -27,7 +28,7 @@ _MOST_HOURS = 12
 _HELPER = ImportField("helper", gettext_lazy("志愿者"), ("志愿者姓名", "义工", "义工姓名", "姓名"), required=True)
 _DOOR = ImportField("door", gettext_lazy("门牌"), tuple(vocabulary.ADDRESS), numbered=True)
 _DAY = ImportField("day", gettext_lazy("日期"), ("服务日期", "活动日期"), required=True)
-_BEGAN = ImportField("began", gettext_lazy("开始时间"), ("签到时间",), required=True)
+_BEGAN = ImportField("began", gettext_lazy("开始时间"), ("签到时间", "服务时间", "起止时间"), required=True)
 _ENDED = ImportField("ended", gettext_lazy("结束时间"), ("签退时间",))
 _HOURS = ImportField("hours", gettext_lazy("小时数"), ("时长", "服务时长"))
 _SERVICE = ImportField("service", gettext_lazy("服务项目"), ("服务内容",))
@@ -65,6 +66,18 @@ def _parse_hours(text: str) -> timedelta:
         minutes = parse_duration(text)
     require(0 < minutes <= _MOST_HOURS * 60, _("请填写不超过 12 的小时数，如 1.5。"))
     return timedelta(minutes=minutes)
+
+
+def _parse_start_and_end(text: str) -> tuple[time, time | None]:
+    """Parse a start, which a sheet may give together with its end, as in 9:00-11:00."""
+    span = re.fullmatch("(.+?)[-—－–~～至到]+(.+)", text)
+    if span is None:
+        return parsing.parse_time_of_day(text), None
+
+    start, end = span.groups()
+    if start.startswith(("下午", "晚上")) and end.lstrip()[:1].isdecimal():
+        end = start[:2] + end
+    return parsing.parse_time_of_day(start), parsing.parse_time_of_day(end)
 
 
 class HoursSheetForm(PaperSheetForm):
@@ -105,10 +118,10 @@ class HoursSheetForm(PaperSheetForm):
 
     def _read_times(self, row: PaperRow) -> tuple[datetime, datetime] | None:
         day = self.parse_cell(row, "day", parsing.parse_typed_date)
-        start = self.parse_cell(row, "began", parsing.parse_time_of_day)
-        end = self.parse_cell(row, "ended", parsing.parse_time_of_day)
+        start, span_end = self.parse_cell(row, "began", _parse_start_and_end) or (None, None)
+        end = self.parse_cell(row, "ended", parsing.parse_time_of_day) or span_end
         length = self.parse_cell(row, "hours", _parse_hours)
-        if not row.texts["ended"] and not row.texts["hours"]:
+        if not (span_end or row.texts["ended"] or row.texts["hours"]):
             self.add_error(row.get_field_name("hours"), _("请填写结束时间或小时数。"))
         if day is None or start is None:
             return None

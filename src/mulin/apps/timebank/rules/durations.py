@@ -12,12 +12,13 @@ from mulin.core.refusals import Refusal
 
 MOST_HOURS = 20_000
 OTHER_UNITS = ("分钟", "分", "元")  # minutes, points and money must not pass for hours
-_DURATION = re.compile(r"(?:(?P<hours>.+?) ?个?小时 ?)?(?:(?P<minutes>\d+) ?分钟)?")
+_DURATION = re.compile(r"(?:(?P<hours>.+?) ?个?(?:小时|[hH]) ?)?(?:(?P<minutes>\d+) ?分(?(hours)钟?|钟))?")
 
 
 def parse_duration(text: str) -> int:
     """Return a duration in whole minutes; a bare number means hours."""
     written = parsing.normalize_for_parsing(text).strip()
+    written = re.sub("^半个?小时$", "30分钟", written).replace("个半小时", "小时30分钟")
     match = _DURATION.fullmatch(written)
     hours_text, minutes_text = match.groups("0") if match else (written, "0")
 
