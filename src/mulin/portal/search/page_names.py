@@ -56,7 +56,7 @@ MENU_NAMES = {
     "voice:rules": pgettext_lazy("other names", "办理时限、分工"),
     "mediation:cases": pgettext_lazy("other names", "调解协议、调解记录"),
     "people:list": pgettext_lazy(
-        "other names", "花名册、名册、导出、名单、档案、居民名单、人口、住户、户籍、通讯录、导出名单"
+        "other names", "花名册、名册、导出、名单、档案、居民名单、人口、住户、户籍、通讯录、导出名单、查找居民"
     ),
     "places:buildings": pgettext_lazy("other names", "小区、楼栋、单元、门牌、楼盘表"),
     "grids": pgettext_lazy("other names", "网格员、网格长、片区、包片"),
