@@ -7,7 +7,7 @@ from datetime import datetime, timedelta
 from functools import partial
 from uuid import UUID
 
-from django.db.models import Exists, OuterRef, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
@@ -33,11 +33,11 @@ def _list_reviewable_articles(viewer: Viewer, state: str) -> QuerySet[Article]:
 
 
 def _list_submitted_articles(viewer: Viewer, _now: datetime) -> QuerySet[Article]:
-    # Nobody may approve an article they wrote in, added a photo to, or are praised in.
+    # Nobody may approve an article they changed last or are praised in; see `list_barred_reviewers`.
     articles = _list_reviewable_articles(viewer, State.REVIEW)
     if viewer.person:
         articles = articles.exclude(praise__person__uuid=viewer.person)
-    return articles.exclude(revisions__by=viewer.ref).exclude(photos__by=viewer.ref)
+    return articles.exclude(Q(revisions__by=viewer.ref) | Q(photos__by=viewer.ref), unreviewed_by="")
 
 
 def _list_published_unreviewed_articles(viewer: Viewer, _now: datetime) -> QuerySet[Article]:

@@ -1,4 +1,4 @@
-"""Reviewing and publishing an article: checked by somebody who did not write it, published now or on a day.
+"""Reviewing and publishing an article: checked by a second person, published now or on a day.
 
 `apply_article_transition(writer, article, verb, payload, *fields)` records the event `verb` in the register, and moves
 the article to the state that follows from it. It saves that state, and any further `fields` that the caller has set.
@@ -23,6 +23,7 @@ from mulin.apps.press.models import Article, Kind, Praise, Review, State
 from mulin.apps.press.queries.reviewers import choose_review_permission
 from mulin.apps.press.rules.blocks import list_article_text_lines
 from mulin.core import gate
+from mulin.core.access.second_person import describe_task_taker
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.writing import RegisterWriter, write_to_register
@@ -53,6 +54,11 @@ def list_article_authors(article: Article) -> set[str]:
     }
 
 
+def list_barred_reviewers(article: Article) -> set[str]:
+    """Return who changed an article last; earlier versions did not note that, and barred all its authors."""
+    return set(article.unreviewed_by.split()) or list_article_authors(article)
+
+
 def _lock_article_for_review(uuid: UUID, by: Viewer) -> Article:
     article = lock_row_or_404(Article, "thread", "place", uuid=uuid)
     gate.require_permission(by, choose_review_permission(article, by), article)
@@ -79,7 +85,7 @@ def publish_urgent_notice(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
         article.publish_at = now
         # "article_hung" is the event of a notice being put up before its review.
         apply_article_transition(writer, article, "article_hung", {"content": article.digest}, "publish_at")
-        mark_article_unreviewed(article, authors, now)
+        mark_article_unreviewed(article, list_barred_reviewers(article) | {by.ref}, now)
         search.reindex_article(article)
 
     return article
@@ -90,7 +96,10 @@ def confirm_published_article(*, uuid: UUID, by: Viewer, now: datetime) -> Artic
     with write_to_register(by=by, now=now) as writer:
         article = _lock_article_for_review(uuid, by)
         require(article.state == State.PUBLISHED and article.unreviewed_at, _("该文章无需补审，可能已由同事审核。"))
-        require(by.ref not in article.unreviewed_by.split(), _("该文章由您撰写或发布，须由其他同事审核。"))
+        if by.ref in article.unreviewed_by.split():
+            why = _("该文章由您撰写或发布，须由其他同事审核。")
+            reviewer = describe_task_taker("press.unreviewed", article.thread.number, article.place_path)
+            raise Refusal(f"{why} {reviewer}")
 
         writer.add_entry(article.thread, "article_reviewed", {"revision": article.version})
         _clear_pending_review(article)
@@ -118,11 +127,13 @@ def return_article_to_writer(*, uuid: UUID, note: str, by: Viewer, now: datetime
 
 
 def approve_article(*, uuid: UUID, by: Viewer, now: datetime, on: datetime | None = None, note: str = "") -> Article:
-    """Approve an article for publication now or at a later time; its authors may not approve it."""
+    """Approve an article for publication now or at a later time; whoever changed it last may not."""
     with write_to_register(by=by, now=now) as writer:
         article = _lock_article_for_review(uuid, by)
-        if by.ref in list_article_authors(article):
-            raise Refusal(_("您参与了该文章的撰写，须由其他同事审核发布。"))
+        if by.ref in list_barred_reviewers(article):
+            why = _("您参与了该文章的撰写，须由其他同事审核发布。")
+            reviewer = describe_task_taker("press.review", article.thread.number, article.place_path)
+            raise Refusal(f"{why} {reviewer}")
         if article.kind == Kind.PRAISE and by.person:
             own_praise = Praise.objects.filter(article=article, person__uuid=by.person)
             require(not own_praise.exists(), _("您是被表扬人，须由其他同事审核发布。"))

@@ -109,6 +109,13 @@ def _record_article_revision(article: Article, by: Viewer, now: datetime, correc
     Revision.objects.create(
         article=article, number=article.version, words=article.words, by=by.ref, at=now, correction=correction
     )
+    record_last_author(article, by)
+
+
+def record_last_author(article: Article, by: Viewer) -> None:
+    """Note who changed an article last. She has seen what the others wrote, so any of them can review her change."""
+    article.unreviewed_by = by.ref
+    article.save(update_fields=["unreviewed_by"])
 
 
 CONTENT_FIELDS = ("kind", "section", "title", "title_en", "deck", "byline", "blocks", "expire_at", "version")
@@ -215,7 +222,7 @@ def correct_article(
 
 def mark_article_unreviewed(article: Article, refs: Collection[str], now: datetime) -> None:
     """Mark a published article as checked only by the given people; a colleague must review it the same day."""
-    article.unreviewed_by = " ".join(sorted({*article.unreviewed_by.split(), *refs}))
+    article.unreviewed_by = " ".join(sorted(refs))
     article.unreviewed_at = article.unreviewed_at or now
     article.save(update_fields=["unreviewed_by", "unreviewed_at"])
 

@@ -14,6 +14,7 @@ from mulin.apps.press.queries import issues as queries
 from mulin.apps.press.queries.reviewers import choose_review_permission
 from mulin.apps.press.rules import editions, permits
 from mulin.core import gate, storage
+from mulin.core.access.second_person import describe_task_taker
 from mulin.core.exports.pdf_response import find_print_theme
 from mulin.core.gate import Viewer
 from mulin.core.places.place_entries import write_place_register_entries
@@ -62,7 +63,10 @@ def _require_newspaper_ready_to_print(issue: Issue, by: Viewer, now: datetime) -
     for slot in placed_slots:
         placeholders = {"title": slot.heading}
         require(not slot.stale, _("《%(title)s》改写后，原稿内容有更新。请打开稿件核对，并重新保存。") % placeholders)
-        require(slot.written_by != by.ref, _("《%(title)s》的正文由您改写，须由其他同事审定出版。") % placeholders)
+        if slot.written_by == by.ref:
+            why = _("《%(title)s》的正文由您改写，须由其他同事审定出版。") % placeholders
+            reviewer = describe_task_taker("press.proof", issue.uuid, issue.place_path)
+            raise Refusal(f"{why} {reviewer}")
 
     if not issue.internal:
         return

@@ -13,7 +13,13 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.press.actions.articles import PUBLISH, lock_article, mark_article_unreviewed, redact_article
+from mulin.apps.press.actions.articles import (
+    PUBLISH,
+    lock_article,
+    mark_article_unreviewed,
+    record_last_author,
+    redact_article,
+)
 from mulin.apps.press.actions.praise import take_down_praise_articles
 from mulin.apps.press.actions.redaction import redact_newspaper_issues
 from mulin.apps.press.models import Article, Issue, Photo, Praise, State
@@ -146,6 +152,7 @@ def add_article_photo(*, uuid: UUID, data: bytes, taken: PhotoDetails, by: Viewe
             _record_photo_consent(person, photo, by, now)
 
         photo.shown.set(taken.shown)
+        record_last_author(article, by)
         writer.add_entry(article.thread, "article_photo", {"files": [file.sha256]})
 
     return photo

@@ -123,7 +123,7 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
     action_kwargs: dict[str, Any] = {"uuid": article.uuid, "by": viewer, "now": timezone.now()}
     may_publish = viewer.can(choose_review_permission(article, viewer), article.place_path)
     may_review = (
-        may_publish and state == State.REVIEW and viewer.ref not in article_review.list_article_authors(article)
+        may_publish and state == State.REVIEW and viewer.ref not in article_review.list_barred_reviewers(article)
     )
 
     def approve_and_report(form: PublishForm) -> None:
@@ -138,7 +138,7 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
             offered=state == State.DRAFT,
             icon="send",
             success=_("已提交，等待其他同事审核。"),
-            note=_("由未参与撰写的同事审核后发布。"),
+            note=_("由最后修改人以外的同事审核后发布。"),
             intro="press/preview.html",
         ),
         "back": Action(

@@ -41,7 +41,7 @@ class Article(models.Model):
 
     `version` is the number of its latest revision. `publish_at` is when it is, or will be, published.
     From `expire_at` on it is no longer listed, though its page can still be read.
-    Since `unreviewed_at` it has had public content that only those in `unreviewed_by` have seen.
+    Only those in `unreviewed_by` have seen its latest change; since `unreviewed_at` such a change has been public.
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
