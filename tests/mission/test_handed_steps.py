@@ -10,6 +10,7 @@ from time_machine import TimeMachineFixture
 
 from mulin.apps.privacy.models import Sheet
 from mulin.core.access.models import Login, RoleGrant
+from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.queries import is_community_alone
 from mulin.core.records.models import Appraisal
@@ -129,3 +130,24 @@ def test_the_only_handler_of_petitions_is_not_recused_unnoticed(lone_site: Insta
     form = report.open(report.main.xpath('.//a[contains(., "信访")]/@href')[0])
 
     assert "请转上一级信访部门" in form.send(**form.choose(SECRETARY)).text
+
+    Login.objects.filter(username=SECRETARY).update(resident=Person.objects.get(name="高立群"))
+    assert "本系统中无人可以办理" in form.submit().text
+
+
+def test_the_supervisor_stops_a_demand_where_there_is_no_office(lone_site: Installation) -> None:
+    appoint_supervisor(lone_site)
+    demand = lone_site.open("/governance/GH/demand/", SECRETARY).submit(who="贺敏", topic="赶走某户")
+    assert "可由马凤仙（居务监督员）办理。" in demand.text
+    assert demand.open("?do=stop").status == 404
+
+    record = lone_site.open(demand.url, SUPERVISOR)
+    assert "贺敏" not in record.text
+    assert "赶走某户" not in record.follow("停止联名").submit(reason="侵害他人权益").text
+
+
+def test_a_meeting_is_handed_over_though_no_notice_was_posted(small_site: Installation) -> None:
+    form = small_site.open("/desk/meetings/new/", SECRETARY).submit(way="居民听证会", title="停车收费听证会")
+    hearing = form.press("保存并公布", starts_at="2026-12-10T14:00", room="会议室")
+
+    assert "已交给王芳" in hand_over(hearing, WORKER).text

@@ -311,6 +311,7 @@ class HelpGiven:
     ended: datetime
     arranger: str = ""
     unbooked: bool = False  # it was entered afterwards, and the planned times repeat the real ones
+    recorded_at: datetime | None = None  # when its times were entered, if that was before it was confirmed
 
 
 @dataclass(frozen=True)

@@ -21,6 +21,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext, pgettext
 
 from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.records import archive_disposal, retention, retention_laws
@@ -194,17 +195,27 @@ def show_archive_disposal_list(request: Request, uuid: UUID) -> HttpResponse:
     is_author = appraisal.asked_by == by.ref
     may_decide = appraisal.agreed is None and not is_author
 
+    def decide(*, agreed: bool) -> None:
+        require_second_person(
+            by,
+            archive_disposal.VERB,
+            "",
+            is_barred=lambda viewer: viewer.ref == appraisal.asked_by,
+            why=_("清单编制人不能自行审批，请由其他同事审批。"),
+        )
+        archive_disposal.decide_disposal_list(row=appraisal, agreed=agreed, by=by, now=now)
+
     actions = {
         "agree": Action(
             _("批准销毁"),
-            lambda _form: archive_disposal.decide_disposal_list(row=appraisal, agreed=True, by=by, now=now),
+            lambda _form: decide(agreed=True),
             offered=may_decide,
             note=_("批准后，清单所列档案将于今晚销毁，无法恢复。"),
             success=_("已批准，将于今晚销毁。"),
         ),
         "refuse": Action(
             _("退回清单"),
-            lambda _form: archive_disposal.decide_disposal_list(row=appraisal, agreed=False, by=by, now=now),
+            lambda _form: decide(agreed=False),
             offered=may_decide,
             note=_("清单所列档案全部保留，日后可重新提请。"),
             success=_("已退回，档案全部保留。"),

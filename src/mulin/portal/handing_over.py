@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import partial
-from typing import Any
+from typing import Any, ClassVar
 from urllib.parse import parse_qs, urlsplit
 
 from django import forms
@@ -86,6 +86,7 @@ class TakerForm(forms.Form):
 class _Giver:
     """A viewer who holds the permission of the page's step."""
 
+    is_taker: ClassVar[bool] = False
     request: Request
     step: Step
 
@@ -95,7 +96,7 @@ class _Giver:
 
         steps = handed_steps.select_handed_steps(timezone.now()).filter(page=self.request.path)
         taker_name = steps.values_list("login__display_name", flat=True).first()
-        note = _("对方将收到待办，14 天内可打开这一条记录办理“%(step)s”，不会获得其他权限。")
+        note = _("对方将收到待办，14 天内可打开本页办理“%(step)s”，不会获得其他权限。")
         action = Action(
             _("已交给%(name)s") % {"name": taker_name} if taker_name else _("交给他人办理"),
             self._save_taker,
@@ -123,6 +124,7 @@ class _Giver:
 class _Taker:
     """A viewer to whom the page's step was handed; `viewer` has only her own permissions."""
 
+    is_taker: ClassVar[bool] = True
     viewer: Viewer
     step: Step
     handed: TakenTask

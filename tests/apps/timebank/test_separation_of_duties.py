@@ -26,7 +26,7 @@ NOW = later(days=3)
 
 
 @pytest.mark.both_databases
-def test_arranger_cannot_approve_even_after_the_help_was_rearranged(world: World) -> None:
+def test_who_arranged_help_last_cannot_approve_it(world: World) -> None:
     help_arranged_by_worker = create_planned_help(world)
     plan = HelpPlan("visit", helper=world.li, recipient=world.wang, starts=later(hours=30), ends=later(hours=31))
     # Scheduling with an existing `row` rearranges that help.
@@ -38,14 +38,14 @@ def test_arranger_cannot_approve_even_after_the_help_was_rearranged(world: World
     )
     helping.confirm_help(row=help_session, by=build_card_viewer(world.wang), now=NOW)
 
-    for arranger in (world.worker, world.colleague):
-        with pytest.raises(Refusal, match="安排"):
-            claims.approve_help(row=help_session, by=arranger, now=NOW)
-        refused_in_batch = claims.approve_help_batch(uuids=[help_session.uuid], by=arranger, now=NOW)
-        assert refused_in_batch
-        assert not list_open_tasks(arranger, now=NOW, only="hours.approve")
+    with pytest.raises(Refusal, match="安排"):
+        claims.approve_help(row=help_session, by=world.colleague, now=NOW)
+    refused_in_batch = claims.approve_help_batch(uuids=[help_session.uuid], by=world.colleague, now=NOW)
+    assert refused_in_batch
+    assert not list_open_tasks(world.colleague, now=NOW, only="hours.approve")
 
-    approved_help = claims.approve_help(row=help_session, by=world.clerk, now=NOW)
+    assert list_open_tasks(world.worker, now=NOW, only="hours.approve")
+    approved_help = claims.approve_help(row=help_session, by=world.worker, now=NOW)
     assert approved_help.state == "credited"
 
 
@@ -130,7 +130,7 @@ def test_each_community_signs_its_own_line(world: World) -> None:
         with pytest.raises(Http404):
             settlements.sign_settlement(row=settlement, path=world.yx.path, by=viewer_without_permission, now=NOW)
     for viewer_with_a_part in (signer, drawer):
-        with pytest.raises(Refusal):
+        with pytest.raises(Refusal, match=r"可由.+（社工）办理"):
             settlements.sign_settlement(row=settlement, path=world.yx.path, by=viewer_with_a_part, now=NOW)
 
     # An objection is no signature.

@@ -21,6 +21,7 @@ from mulin.apps.privacy.models import Controller, Sheet, SheetKind
 from mulin.apps.privacy.policies import SET_RULES_PERMISSION
 from mulin.apps.privacy.rules import QUESTIONS
 from mulin.core import gate
+from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import idempotency
@@ -92,8 +93,12 @@ def approve_or_return_compliance_sheet(*, uuid: UUID, approved: bool, note: str,
     with transaction.atomic():
         sheet = gate.get_visible_or_404(Sheet.objects.select_for_update(), by, "read", uuid=uuid)
         require(sheet.approved is None, _("该表已被处理，请刷新页面。"))
-        require(
-            by.ref not in {sheet.made_by, *sheet.staff.split()}, _("填表人和名单中的人员不能审批，请交由他人审批。")
+        require_second_person(
+            by,
+            SET_RULES_PERMISSION,
+            "",
+            is_barred=lambda viewer: viewer.ref in {sheet.made_by, *sheet.staff.split()},
+            why=_("填表人和名单中的人员不能审批，请交由他人审批。"),
         )
         require(approved or note.strip(), _("请填写修改意见。"))
 

@@ -127,6 +127,7 @@ def dismiss_mandatory_report(*, uuid: UUID, text: str, by: Viewer, now: datetime
             report.place.path,
             is_barred=lambda viewer: viewer.ref == report.noted_by,
             why=_("该记录由您登记，须由其他同事核实后撤销。"),
+            hands_over=False,
         )
         require_day_since(on, to_act_moment(report.seen_on, report.noted_at), now)
 

@@ -100,18 +100,20 @@ def post_to_ledger(
     now: datetime,
     linked: Sequence[tuple[int, int]] = (),
     allow_late: bool = False,
-    allow_burst: bool = False,
+    waived_holds: Sequence[str] = (),
 ) -> list[Result]:
     """Post commands to the ledger, in the caller's transaction or a new one.
 
     `allow_late` lifts the limit on late approval, so that a correction or an objection does not cost the helper
-    the hours. `linked` lists ranges of commands that succeed or fail together. With `allow_burst`, many earnings of
-    one helper are not held for review, as a worker enters a month's sheet at once.
+    the hours. `linked` lists ranges of commands that succeed or fail together. Earnings are not held for review
+    for a reason in `waived_holds`.
     """
     policies = list_ledger_policies()
     if allow_late:
         policies = tuple(replace(policy, late_days=EXTENDED_LATE_DAYS) for policy in policies)
-    if allow_burst:
+    if "circle" in waived_holds:
+        policies = tuple(replace(policy, circle_days=0) for policy in policies)
+    if "burst" in waived_holds:
         policies = tuple(replace(policy, burst_count=0) for policy in policies)
 
     # An old balance comes in as it is, whatever today's limits. Its approval checks that a person gets only one.

@@ -6,21 +6,19 @@ from collections.abc import Callable
 from datetime import date, datetime, timedelta
 from uuid import UUID
 
-from django.db.models import Exists, F, OuterRef, Q, QuerySet, Subquery, Value
+from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery, Value
 from django.db.models.functions import Coalesce
-from django.db.models.lookups import Exact
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.actions.settlements import list_places_viewer_signs_for
 from mulin.apps.timebank.models import Application, Clearing, Help, Holder, RuleSet, Signature
-from mulin.apps.timebank.queries import helps
+from mulin.apps.timebank.queries import helps, witnesses
 from mulin.apps.timebank.queries.cards import select_cards_to_close
 from mulin.apps.timebank.rules.laws import compute_deadline_to_record_help
-from mulin.apps.timebank.rules.participants import get_actor_ledger_id, strip_ref_prefix
+from mulin.apps.timebank.rules.participants import list_viewer_actor_ids
 from mulin.core import gate
-from mulin.core.access.second_person import strip_hyphens
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.rules.own_record import build_own_record_filter
@@ -49,18 +47,13 @@ def _make_list_url_builder(name: str) -> Callable[[str], str]:
     return lambda _key: reverse(f"timebank:{name}")
 
 
-def _list_viewer_actor_ids(viewer: Viewer) -> set[str]:
-    """Return the uuids under which the viewer's steps may be stored: that of the person and that of the login."""
-    return {viewer.guest or get_actor_ledger_id(viewer), strip_ref_prefix(viewer.ref)}
-
-
 def _match_own_help(viewer: Viewer) -> Q:
     """Return the condition for help that the viewer gave or received."""
     return build_own_record_filter(viewer, "helper", "served")
 
 
 def _select_objections_to_answer(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
-    refs = _list_viewer_actor_ids(viewer)
+    refs = list_viewer_actor_ids(viewer)
     vouched_by_viewer = Q(recorder__in=refs) | Q(confirmer__in=refs) | Q(approver__in=refs)
     return helps.select_help_records_in_state(viewer, helps.DISPUTED).exclude(
         vouched_by_viewer | _match_own_help(viewer)
@@ -77,23 +70,20 @@ def _select_help_to_approve(viewer: Viewer, _now: datetime) -> QuerySet[Help]:
     unapproved_sessions = gate.filter_visible(
         Help.objects.filter(state__in=[*helps.UNAPPROVED_STATES, State.HELD], objected_at=None), viewer, "desk"
     )
-    refs = _list_viewer_actor_ids(viewer)
-    arranged = Q(arranger__in=refs)
-    # `earlier` lists, separated by spaces, those whose plan or record was replaced.
-    for ref in sorted(refs - {""}):
-        arranged |= Q(earlier__contains=ref)
-
-    is_helpers_record = Q(Exact(strip_hyphens(F("recorder")), strip_hyphens(F("helper__uuid"))), helper__isnull=False)
-    may_not_approve = Q(state=State.CONFIRMED) & arranged & (is_helpers_record | ~helps.match_staffs_record())
+    refs = list_viewer_actor_ids(viewer)
+    arranged = Q(arranger__in=refs) | witnesses.match_earlier_part(viewer)
+    may_not_approve = Q(state=State.CONFIRMED) & witnesses.match_unwitnessed_help(viewer)
     may_not_audit = Q(state=State.HELD) & (arranged | Q(confirmer__in=refs) | Q(approver__in=refs))
     return unapproved_sessions.exclude(Q(recorder__in=refs) | _match_own_help(viewer) | may_not_approve | may_not_audit)
 
 
 def _select_applications_to_decide(viewer: Viewer, _now: datetime) -> QuerySet[Application]:
     applications = Application.objects.filter(state=Application.State.ASKED).exclude(
-        entered_by__in=_list_viewer_actor_ids(viewer)
+        entered_by__in=list_viewer_actor_ids(viewer)
     )
-    applications = applications.exclude(build_own_record_filter(viewer, "person", "to"))
+    applications = applications.exclude(
+        build_own_record_filter(viewer, "person", "to") | witnesses.match_unwitnessed_application(viewer)
+    )
     return gate.filter_visible(applications, viewer, "desk")
 
 
@@ -114,7 +104,7 @@ def _select_open_settlements(viewer: Viewer, _now: datetime) -> QuerySet[Clearin
         viewer.build_scope_filter(MANAGE_HOURS_PERMISSION, "path"), kind=PlaceKind.STREET, parent=None
     )
 
-    refs = _list_viewer_actor_ids(viewer)
+    refs = list_viewer_actor_ids(viewer)
     viewer_signatures = Signature.objects.filter(clearing=OuterRef("pk"), signed_by__in=refs)
     # Whoever signed one side may neither sign another nor post it. Whoever drew it up waits for the signatures.
     settlements = Clearing.objects.filter(

@@ -48,7 +48,7 @@ def match_secretarys_step(actors_column: str, place_column: str) -> Exists:
     return Exists(grants)
 
 
-def _list_holders(staff: Staff, permission: str, path: str) -> list[_Holder]:
+def _list_holders(staff: Staff, permission: str, path: str, *, hands_over: bool) -> list[_Holder]:
     """Return who holds a permission at a place, or anywhere if `path` is empty, in the order of being asked."""
     absences = load_absences(timezone.localdate())
 
@@ -60,6 +60,9 @@ def _list_holders(staff: Staff, permission: str, path: str) -> list[_Holder]:
     if path:
         roles = [role for role in roles if path.startswith(role.path)]
     holders = [_Holder(staff.viewers[role.ref], ROLES[role.code]) for role in sorted(roles, key=rank_role)]
+    if not hands_over:
+        return holders
+
     takers = [_Holder(taker.with_grant(permission, path), None) for taker in list_takers(staff, permission, path)]
     return holders + takers
 
@@ -83,24 +86,27 @@ def _describe_holder(holder: _Holder | None, staff: Staff, permission: str, *, h
 
 
 def describe_second_person(
-    permission: str, path: str, is_barred: Callable[[Viewer], object], *, hands_over: bool = True
+    permission: str, path: str, is_barred: Callable[[Viewer], object], *, hands_over: bool = True, way_out: str = ""
 ) -> str:
     """Return a sentence that names who can take a step, or says how to appoint somebody.
 
     `hands_over` is false for a step that cannot be handed over, though others of its permission can.
+    `way_out` is said in place of how to appoint somebody.
     """
     staff = load_staff(timezone.localdate())
-    holders = [holder for holder in _list_holders(staff, permission, path) if holder.role or hands_over]
-    free_holders = (holder for holder in holders if not is_barred(holder.viewer))
-    return _describe_holder(next(free_holders, None), staff, permission, hands_over=hands_over)
+    holders = _list_holders(staff, permission, path, hands_over=hands_over)
+    free_holder = next((holder for holder in holders if not is_barred(holder.viewer)), None)
+    if way_out and not free_holder:
+        return way_out
+    return _describe_holder(free_holder, staff, permission, hands_over=hands_over)
 
 
-def describe_task_taker(type_name: str, key: str | UUID, path: str = "") -> str:
+def describe_task_taker(type_name: str, key: str | UUID, path: str = "", *, hands_over: bool = True) -> str:
     """Return that sentence for an open task, whose own query knows who must stand aside."""
     kind = next(kind for kind in tasks.list_task_types() if kind.name == type_name)
     today = timezone.localdate()
     staff = load_staff(today)
-    holders = _list_holders(staff, kind.verb, path)
+    holders = _list_holders(staff, kind.verb, path, hands_over=hands_over)
 
     spellings = (str(key), key.hex) if isinstance(key, UUID) else (key,)  # PostgreSQL's and SQLite's
     wanted_tasks = [tasks.Task(kind, text="", key=spelling, due=today, stored_key=spelling) for spelling in spellings]
@@ -108,7 +114,7 @@ def describe_task_taker(type_name: str, key: str | UUID, path: str = "") -> str:
     free_refs = {viewer.ref for viewer, _task in tasks.find_listed_tasks(pairs, now=timezone.now())}
 
     free_holders = (holder for holder in holders if holder.viewer.ref in free_refs)
-    return _describe_holder(next(free_holders, None), staff, kind.verb)
+    return _describe_holder(next(free_holders, None), staff, kind.verb, hands_over=hands_over)
 
 
 def require_second_person(

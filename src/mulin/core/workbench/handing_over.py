@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Protocol
+from typing import ClassVar, Protocol
 
 from django.http import HttpRequest
 
@@ -15,6 +15,8 @@ HAND_BACK = "hand_back"
 
 class StepSide(Protocol):
     """The viewer as one who can give a step away, or as one who was given it."""
+
+    is_taker: ClassVar[bool]
 
     def adjust_actions(self, actions: Mapping[str, Action], *, may_hand_over: bool) -> Mapping[str, Action]:
         """Return the actions that the viewer has on the page."""

@@ -19,7 +19,7 @@ from mulin.core.notifications.private_notices import PersonalNote, format_arrang
 from mulin.core.records import idempotency, tasks
 
 _FIRST_HOUR = 9
-_TASK_TYPES = ("hours.objection", "hours.approve", "hours.application", "voice.judgement")
+_TASK_TYPES = ("hours.objection", "hours.approve", "hours.application", "voice.judgement", "care.confirm")
 
 
 def _list_task_pages(task: tasks.Task, viewer: Viewer) -> list[str]:
@@ -36,7 +36,8 @@ def _find_stranded_pages(grant: RoleGrant, now: datetime) -> set[str]:
     """Return the pages of the tasks that the supervisor could take and that are on nobody's list."""
     today = to_local_date(now)
     viewer = build_login_viewer(grant.login, today=today)
-    viewer = viewer.with_grant("hours.keep", grant.place.path).with_grant("voice.judge", grant.place.path)
+    for permission in ("hours.keep", "voice.judge", "care.confirm"):
+        viewer = viewer.with_grant(permission, grant.place.path)
     open_tasks = tasks.list_open_tasks(viewer, now=now, only=_TASK_TYPES)
 
     pairs = [(colleague, task) for colleague in load_staff(today).viewers.values() for task in open_tasks]

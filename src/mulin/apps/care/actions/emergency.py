@@ -16,6 +16,7 @@ from mulin.apps.care.models import Emergency
 from mulin.apps.care.policies import match_emergencies_in_review_scope
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import RoleGrant
+from mulin.core.access.second_person import describe_task_taker
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.notifications import actions as notifications
@@ -30,7 +31,7 @@ from mulin.core.places.queries import (
     list_path_prefixes,
 )
 from mulin.core.records.models import Thread
-from mulin.core.refusals import require
+from mulin.core.refusals import Refusal, require
 
 ACCESS_DURATION = timedelta(hours=24)  # also the time allowed for the review
 TRUST = "care.trust"  # the permission to review an emergency access
@@ -80,7 +81,10 @@ def review_emergency_access(*, emergency: Emergency, by: Viewer, now: datetime) 
     place_path = emergency.person.place_path
     if not Emergency.objects.filter(match_emergencies_in_review_scope(by), pk=emergency.pk).exists():
         require_permission_at(by, TRUST, place_path)
-    require(by.ref != emergency.opened_by, _("不能复核自己的调阅，请交由他人复核。"))
+    if by.ref == emergency.opened_by:
+        why = _("不能复核自己的调阅，请交由他人复核。")
+        reviewer = describe_task_taker("care.emergency", emergency.uuid, place_path, hands_over=False)
+        raise Refusal(f"{why} {reviewer}")
 
     with transaction.atomic():
         Emergency.objects.filter(pk=emergency.pk, seen_at=None).update(seen_by=by.ref, seen_at=now)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import date, datetime
+from functools import partial
 
 from django.db import transaction
 from django.db.models import QuerySet
@@ -19,6 +20,7 @@ from mulin.core import gate
 from mulin.core.access.absences import load_absences
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Login, RoleGrant
+from mulin.core.access.second_person import require_second_person
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
@@ -134,7 +136,14 @@ def _lock_open_follow_up(follow_up: FollowUp, by: Viewer) -> FollowUp:
     )
     gate.require_permission(by, CARE_PERMISSION, locked_follow_up)
     require(locked_follow_up.done_at is None, _("该记录已被处理，请刷新页面。"))
-    require(not is_involved_in_follow_up(locked_follow_up, by), _("该记录由您登记或与您有关，请交由其他同事处理。"))
+    require_second_person(
+        by,
+        CARE_PERMISSION,
+        locked_follow_up.person.place_path,
+        is_barred=partial(is_involved_in_follow_up, locked_follow_up),
+        why=_("该记录由您登记或与您有关，请交由其他同事处理。"),
+        hands_over=locked_follow_up.kind == Kind.DENIED,
+    )
     return locked_follow_up
 
 

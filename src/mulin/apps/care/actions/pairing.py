@@ -36,6 +36,7 @@ from mulin.apps.care.rules.due import compute_first_visit_due
 from mulin.apps.care.rules.participants import is_actor_among_people
 from mulin.apps.care.rules.proposal import PairingProposal, parse_pairing_proposal
 from mulin.core import gate
+from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.models import Person
@@ -252,8 +253,14 @@ def record_pair_agreements(*, willing: Mapping[str, Collection[str]], by: Viewer
 
 def forbid_answering_for_partner(by: Viewer, partner: Person) -> None:
     """Refuse an answer for one side of a pair if the actor is its other side, `partner`."""
-    if is_actor_among_people(by, partner):
-        raise Refusal(_("您是结对的一方，请由同事征求另一方的意见。"))
+    require_second_person(
+        by,
+        CARE_PERMISSION,
+        partner.place_path,
+        is_barred=lambda viewer: is_actor_among_people(viewer, partner),
+        why=_("您是结对的一方，请由同事征求另一方的意见。"),
+        hands_over=False,
+    )
 
 
 def _apply_pair_answer(pair: Pair, side: str, by: Viewer, *, yes: bool, now: datetime) -> None:

@@ -29,6 +29,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.events import HelpConfirmed, HelpGiven, HelpReviewed, VisitDenied, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import availability
+from mulin.core.people.models import ContactRecord
 from mulin.core.records.locking import lock_row, lock_row_or_404
 from mulin.core.refusals import Refusal, require
 
@@ -281,7 +282,9 @@ def confirm_or_deny_visit(
         if happened:
             # A visit that was entered afterwards (`unbooked`) without its length earns no hours.
             earns_hours = not locked_visit.unbooked or locked_visit.minutes
-            help_events = (build_help_given_event(locked_visit),) if earns_hours else ()
+            contacts = ContactRecord.objects.filter(source_uuid=locked_visit.uuid)
+            recorded_at = contacts.values_list("recorded_at", flat=True).first()
+            help_events = (build_help_given_event(locked_visit, recorded_at),) if earns_hours else ()
             publish_event(HelpConfirmed(help_events, now, approver=by.ref if approves_hours else ""))
         else:
             _follow_up_denied_visit(locked_visit, now)
@@ -340,7 +343,7 @@ def on_timebank_hours_reviewed(event: HelpReviewed) -> None:
     update_visit_contacts([visit], event.at)
 
 
-def build_help_given_event(visit: Visit) -> HelpGiven:
+def build_help_given_event(visit: Visit, recorded_at: datetime | None = None) -> HelpGiven:
     """Build the `HelpGiven` record that other apps receive about a confirmed visit."""
     if visit.began_at is None or visit.ended_at is None:
         raise ValueError("a confirmed visit has begun and ended")
@@ -360,4 +363,5 @@ def build_help_given_event(visit: Visit) -> HelpGiven:
         ended=visit.ended_at,
         arranger=visit.planned_by,
         unbooked=visit.unbooked,
+        recorded_at=recorded_at,
     )

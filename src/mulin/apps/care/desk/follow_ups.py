@@ -269,6 +269,7 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
                 "care.work",
                 follow_up.person.place_path,
                 partial(follow_ups.is_involved_in_follow_up, follow_up),
+                hands_over=follow_up.kind == FollowUp.Kind.DENIED,
             ),
             "involved": follow_ups.is_involved_in_follow_up(follow_up, viewer),
             "history": history,
@@ -282,6 +283,7 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
         template="care/follow_up.html",
         facts="care/follow_up_facts.html",
         dated=follow_up,
+        may_hand_over=follow_up.kind == FollowUp.Kind.DENIED and follow_up.done_at is None,
         context=build_context,
     )
     links = []

@@ -51,6 +51,7 @@ from mulin.core.workbench import (
     serve_list,
 )
 from mulin.core.workbench.action_pages import get_requested_action
+from mulin.core.workbench.handing_over import find_step_side
 
 ROWS = 20
 VISIT_STATES = {
@@ -212,11 +213,10 @@ def _build_visit_outcome_cell(visit: Visit) -> Cell:
     return Cell(visit.get_service_display(), note=visit.get_outcome_display())
 
 
-def _save_visit_confirmation(request: Request, now: datetime) -> None:
+def _save_visit_confirmation(request: Request, pending_visits: QuerySet[Visit], now: datetime) -> None:
     """Save the answer of the pressed button: `visit` names the visit, and `so` says whether it took place."""
     viewer = request.viewer
     params = request.POST if "visit" in request.POST else request.GET
-    pending_visits = pairs.select_visits_to_confirm(viewer)
     chosen_visit = next((visit for visit in pending_visits if str(visit.uuid) == params.get("visit")), None)
     if chosen_visit is None:
         return
@@ -243,8 +243,19 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
     """List the visits to confirm by telephone, singly or together, except those the viewer made or recorded."""
     viewer = request.viewer
     now = timezone.now()
+    side = find_step_side(request)
+    stranded_visits = pairs.select_stranded_visits(viewer, to_local_date(now))
+    pending_visits = pairs.select_visits_to_confirm(viewer)
+    subtitle = _("请电话询问是否有人上门。走访人和记录人不能自行核实")
+    if side and side.is_taker:
+        pending_visits = pending_visits.filter(pk__in=stranded_visits)
+    elif stranded_visits:
+        subtitle = _("另有走访因同事均已经手而无法核实。%(who)s") % {
+            "who": pairs.describe_confirmer(stranded_visits[0])
+        }
+
     if request.method == "POST" and not get_requested_action(request):
-        _save_visit_confirmation(request, now)
+        _save_visit_confirmation(request, pending_visits, now)
         return redirect("care:confirming")
 
     def build_resident_phone_cell(visit: Visit) -> Cell:
@@ -258,8 +269,9 @@ def list_visits_to_confirm(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=_("走访核实"),
-        subtitle=_("请电话询问是否有人上门。走访人和记录人不能自行核实"),
-        rows=pairs.select_visits_to_confirm(viewer).prefetch_related("pair__person__consents"),
+        subtitle=subtitle,
+        actions=side.adjust_actions({}, may_hand_over=bool(stranded_visits)) if side else {},
+        rows=pending_visits.prefetch_related("pair__person__consents"),
         prepare=build_row_access_logger(
             lambda visit: visit.pair.person, viewer, field="phone", purpose=gettext_noop("核实走访")
         ),

@@ -26,12 +26,10 @@ from mulin.apps.care.desk.mistaken_ends import build_lift_ban_action
 from mulin.apps.care.desk.people import build_visit_pause_actions, describe_pair_end
 from mulin.apps.care.forms.visits import PairEndForm, PairSideForm, PlanVisitForm, VisitForm, VisitOutcomeForm
 from mulin.apps.care.models import URGENT, Assessment, FollowUp, Pair, Visit
-from mulin.apps.care.policies import CONFIRM
 from mulin.apps.care.queries.due import filter_pairs_responsible_for_visit
 from mulin.apps.care.queries.follow_ups import load_handler_names
-from mulin.apps.care.queries.pairs import CARE_PERMISSION, RUNNING, load_current_assessments
+from mulin.apps.care.queries.pairs import CARE_PERMISSION, RUNNING, describe_confirmer, load_current_assessments
 from mulin.apps.care.rules.codes import NEEDS, TIPS, list_code_labels
-from mulin.apps.care.rules.participants import is_actor_among_people
 from mulin.apps.care.views.pair_buttons import (
     build_pair_buttons,
     build_visit_buttons,
@@ -39,7 +37,6 @@ from mulin.apps.care.views.pair_buttons import (
     serve_pair_button,
 )
 from mulin.core import gate
-from mulin.core.access.second_person import describe_second_person
 from mulin.core.dates import drop_unknown_time, to_act_moment, to_local_date
 from mulin.core.people.models import ContactRecord
 from mulin.core.records import undo_window
@@ -210,16 +207,10 @@ def _build_visit_actions(request: Request, pair: Pair, now: datetime) -> dict[st
     }
 
 
-def _describe_confirmer(pair: Pair, latest_visits: list[Visit]) -> str:
+def _describe_confirmer(latest_visits: list[Visit]) -> str:
     """Return who can confirm the latest visit that waits for it, or "" if none does."""
     visit = next((visit for visit in latest_visits if visit.state == Visit.State.ENDED), None)
-    if visit is None:
-        return ""
-
-    involved = (pair.helper.person, visit.recorder, visit.began_by)
-    return describe_second_person(
-        CONFIRM, pair.person.place_path, lambda viewer: is_actor_among_people(viewer, *involved)
-    )
+    return describe_confirmer(visit) if visit else ""
 
 
 def _list_pair_links(pair: Pair, *, needs_stand_in: bool) -> Iterator[Link]:
@@ -274,7 +265,7 @@ def show_pair(request: Request, uuid: UUID) -> HttpResponse:
             "tips": tips,
             "waiting": open_follow_up,
             "handler_name": handler_names[open_follow_up.uuid] if open_follow_up else "",
-            "confirmer": _describe_confirmer(pair, latest_visits),
+            "confirmer": _describe_confirmer(latest_visits),
             "running": running_visits,
             "ended": correctable_visits,
             "visit": chosen_visit,

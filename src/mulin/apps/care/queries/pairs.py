@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
+from functools import partial
 from typing import Any
 
 from django.db.models import Count, Exists, OuterRef, Q, QuerySet
 
 from mulin.apps.care.models import OPEN, Assessment, Helper, Pair, Visit
+from mulin.apps.care.policies import CONFIRM
 from mulin.apps.care.queries.due import (
     filter_overdue_pairs,
     filter_pairs_responsible_for_visit,
@@ -17,8 +19,10 @@ from mulin.apps.care.queries.due import (
     filter_pairs_with_reported_problems,
 )
 from mulin.apps.care.queries.walking_times import TOO_FAR_S
-from mulin.apps.care.rules.participants import get_actor_uuid
+from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
 from mulin.core import gate
+from mulin.core.access.second_person import describe_second_person
+from mulin.core.access.viewers import load_staff
 from mulin.core.gate import Viewer
 from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.people.rules.own_record import build_own_record_filter
@@ -115,6 +119,33 @@ def select_unpaired_assessments(viewer: Viewer) -> QuerySet[Assessment]:
     return (
         assessments.exclude(Exists(open_pairs)).select_related("person__place").order_by("-risk", "assessed_on", "pk")
     )
+
+
+def select_stranded_visits(viewer: Viewer, today: date) -> QuerySet[Visit]:
+    """Return the visits in the viewer's places that await confirmation and that no staff member may confirm."""
+    visits = gate.filter_visible(Visit.objects.all(), viewer, "confirm")
+    staff = load_staff(today).viewers.values()
+
+    def may_confirm(colleague: Viewer, visit: Visit) -> bool:
+        has_permission = colleague.can(CONFIRM, visit.pair.person.place_path) or colleague.can(CONFIRM, visit.home.path)
+        return has_permission and not had_part_in_visit(visit, colleague)
+
+    stranded_ids = [
+        visit.pk
+        for visit in visits.select_related("place", "pair__person__place", "pair__helper__person")
+        if not any(may_confirm(colleague, visit) for colleague in staff)
+    ]
+    return visits.filter(pk__in=stranded_ids)
+
+
+def had_part_in_visit(visit: Visit, viewer: Viewer) -> bool:
+    """Return whether the viewer made or recorded a visit."""
+    return is_actor_among_people(viewer, visit.pair.helper.person, visit.recorder, visit.began_by)
+
+
+def describe_confirmer(visit: Visit) -> str:
+    """Return a sentence that names who can confirm a visit."""
+    return describe_second_person(CONFIRM, visit.pair.person.place_path, partial(had_part_in_visit, visit))
 
 
 def select_visits_to_confirm(viewer: Viewer) -> QuerySet[Visit]:

@@ -18,6 +18,8 @@ from mulin.apps.culture.models import Occasion, Presence, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import attendance
 from mulin.apps.culture.queries.activities import ENTERED_AFTERWARDS
+from mulin.core.access.models import Login
+from mulin.core.access.second_person import describe_second_person
 from mulin.core.dates import to_local_date
 from mulin.core.events import HelpConfirmed, HelpGiven, VisitDenied, publish_event
 from mulin.core.gate import Viewer
@@ -29,7 +31,7 @@ from mulin.core.people.rules.own_record import is_own_record
 from mulin.core.people.rules.presence import require_present
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.normalization import build_name_key
-from mulin.core.refusals import Changed, require
+from mulin.core.refusals import Changed, Refusal, require
 
 SERVICE = "activity"  # the time bank's service code for helping at an activity
 MAX_UNNAMED_ATTENDEES = 50_000
@@ -72,6 +74,7 @@ def _send_shifts_to_timebank(
                 began=began,
                 ended=occasion.ends_at,
                 arranger=presence.sign_up.recorded_by,
+                recorded_at=occasion.rolled_at,
             )
         )
 
@@ -205,6 +208,14 @@ def _require_new_attendees_present(
     require_present(*departed_people.order_by("pk"), on=day, by=by)
 
 
+def _refuse_staff_members_card(by: Viewer) -> None:
+    """Refuse shifts recorded with a colleague's neighbour card, which the time bank would take for her own word."""
+    if by.person and not by.grants:
+        work_logins = Login.objects.filter(resident__uuid=by.person, kind=Login.Kind.STAFF, is_active=True)
+        work_refs = {f"login:{login.uuid}" for login in work_logins}
+        require(not work_refs or by.ref in work_refs, _("您有工作账号，请用工作账号登录后为志愿者点名。"))
+
+
 def record_attendance(
     *,
     number: str,
@@ -257,6 +268,9 @@ def record_attendance(
         occasion.save(update_fields=["came", "guests", "rolled_at", "recorder"])
 
         helper_count = sum(presence.helped for presence in new_presences.values())
+        if helper_count:
+            _refuse_staff_members_card(by)
+
         locked.writer.add_entry(
             activity.thread, "roll_taken", {"order": order, "came": attendee_count, "helpers": helper_count}
         )
@@ -274,6 +288,29 @@ def record_attendance(
     return occasion
 
 
+def list_shifts_to_confirm(occasion: Occasion, shifts: Sequence[Presence], viewer: Viewer) -> list[Presence]:
+    """Keep the shifts that the viewer may confirm: not her own, and none if she recorded the attendance."""
+    if occasion.recorder in {_get_timebank_actor_id(viewer), viewer.ref.removeprefix("login:")}:
+        return []
+
+    # Staff logins are seldom tied to a resident, so nobody may confirm the shift of a namesake either.
+    return [
+        shift
+        for shift in shifts
+        if shift.person and not is_own_record(shift.person, viewer) and shift.who != viewer.name
+    ]
+
+
+def describe_shift_confirmer(occasion: Occasion, shifts: Sequence[Presence]) -> str:
+    """Return a sentence that names who can confirm any of these shifts."""
+    return describe_second_person(
+        "activity.run",
+        occasion.activity.place_path,
+        lambda viewer: not list_shifts_to_confirm(occasion, shifts, viewer),
+        way_out=_("如志愿者本人是工作人员，可由其重新保存点名册，再由同事确认。"),
+    )
+
+
 def confirm_helper_shifts(
     *, number: str, order: int, by: Viewer, now: datetime, key: str = "", approves_hours: bool = False
 ) -> None:
@@ -286,15 +323,11 @@ def confirm_helper_shifts(
             return
 
         require(occasion.ends_at <= now, _("服务尚未结束，请在结束后登记。"))
-        # Staff logins are seldom tied to a resident, so nobody may confirm the shift of a namesake either.
-        others_shifts = [
-            shift
-            for shift in unconfirmed_shifts
-            if shift.person and not is_own_record(shift.person, by) and shift.who != by.name
-        ]
-        require(
-            others_shifts and _get_timebank_actor_id(by) != occasion.recorder, _("须由志愿者和记录人以外的人确认。")
-        )
+        others_shifts = list_shifts_to_confirm(occasion, unconfirmed_shifts, by)
+        if not others_shifts:
+            why = _("须由志愿者和记录人以外的人确认。")
+            raise Refusal(f"{why} {describe_shift_confirmer(occasion, unconfirmed_shifts)}")
+
         approver = by.ref if approves_hours and by.grants else ""
         _send_shifts_to_timebank(locked, occasion, others_shifts, _get_timebank_actor_id(by), approver)
 

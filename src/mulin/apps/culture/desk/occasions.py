@@ -24,19 +24,11 @@ from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries import activities
 from mulin.apps.culture.queries import attendance as attendance_queries
 from mulin.core import gate
-from mulin.core.access.second_person import describe_second_person
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.notifications.arrangements_desk import add_dependency_check
-from mulin.core.people.rules.own_record import is_own_record
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, choose_base_template, serve_record
-
-
-def _has_recorded_attendance(viewer: Viewer, occasion: Occasion) -> bool:
-    # The recorder is stored as a resident's UUID or as the part of a login's reference after the colon.
-    _kind, _colon, login_id = viewer.ref.rpartition(":")
-    return occasion.recorder in (viewer.person, login_id)
 
 
 def _build_occasion_actions(
@@ -148,15 +140,12 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
     # Helpers may have signed up on paper in time, so a worker can still enter them after the date is over.
     accepts_paper_sign_ups = is_understaffed and paper_sign_ups.may_enter_paper_sign_ups(activity, viewer)
 
-    def is_barred(confirmer: Viewer) -> bool:
-        are_all_own = all(shift.person and is_own_record(shift.person, confirmer) for shift in unconfirmed_shifts)
-        return are_all_own or _has_recorded_attendance(confirmer, occasion)
-
+    may_confirm = bool(attendance.list_shifts_to_confirm(occasion, unconfirmed_shifts, viewer))
     actions = _build_occasion_actions(
         desk,
         occasion,
         can_record_roll=has_begun,
-        can_confirm_shifts=bool(unconfirmed_shifts) and is_over and not is_barred(viewer),
+        can_confirm_shifts=may_confirm and is_over,
         can_add_helpers=missing_helpers > 0 or accepts_paper_sign_ups,
     )
     hint, next_step = _suggest_next_occasion_step(
@@ -164,8 +153,8 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
         has_unconfirmed_shifts=bool(unconfirmed_shifts),
         missing_helpers=missing_helpers,
     )
-    if next_step == "confirm" and is_barred(viewer):
-        hint += " " + describe_second_person("activity.run", activity.place_path, is_barred)
+    if next_step == "confirm" and not may_confirm:
+        hint += " " + attendance.describe_shift_confirmer(occasion, unconfirmed_shifts)
 
     parent_activity = _choose_breadcrumb_activity(activity, viewer, to_local_date(now))
 

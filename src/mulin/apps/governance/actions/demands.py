@@ -15,6 +15,7 @@ from mulin.apps.governance.actions.numbered_records import (
     save_governance_record,
 )
 from mulin.apps.governance.models import Demand, Signature
+from mulin.core.access.capabilities import SUPERVISE
 from mulin.core.access.past_places import find_home_community, locate_place_on
 from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
@@ -29,6 +30,7 @@ from mulin.core.notifications import direct_recipients
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
+from mulin.core.places.queries import is_community_alone
 from mulin.core.records import idempotency
 from mulin.core.records.act_days import require_day_since
 from mulin.core.records.writing import RegisterWriter, write_to_register
@@ -121,16 +123,24 @@ def withdraw_demand_signature(
             _notify_about_demand(demand, [person], "您的签名已撤回。如非本人意愿，您可以重新签名。", now)
 
 
+def choose_stop_permission() -> str:
+    """Return the permission to stop a demand: the office's, or where there is none the resident supervisor's."""
+    return SUPERVISE if is_community_alone() else "office.see"
+
+
 def stop_meeting_demand(*, number: str, reason: str, by: Viewer, now: datetime) -> None:
-    """Stop an abusive demand and erase its topic; only the sub-district office may, as it addresses the committee."""
+    """Stop an abusive demand and erase its topic; the committee may not, as the demand addresses it."""
     with write_to_register(by=by, now=now) as writer:
         demand = lock_governance_record(Demand, number)
-        require_permission_at(by, "office.see", demand.place.path)
+        require_permission_at(by, choose_stop_permission(), demand.place.path)
         _require_editable_demand(demand, by, people=[])
 
         demand.reason = clean_required_line(reason, 200, _("请填写原因。"))
         # The notification quotes the topic, so it is sent before the topic is erased.
-        _notify_about_demand(demand, queries.list_demand_signers(demand), f"街道已停止本次联名：{demand.reason}", now)
+        stopper = "居务监督员" if is_community_alone() else "街道"
+        _notify_about_demand(
+            demand, queries.list_demand_signers(demand), f"{stopper}已停止本次联名：{demand.reason}", now
+        )
         demand.state = Demand.State.CLOSED
         demand.topic = ""
         save_governance_record(writer, demand, "demand_stopped", demand.state)

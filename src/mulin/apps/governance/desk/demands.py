@@ -19,6 +19,7 @@ from mulin.apps.governance.desk.page_variants import build_public_page_link
 from mulin.apps.governance.forms import ReasonForm, ResidentLookupForm, SignatureSheetForm, SignForm
 from mulin.apps.governance.models import Demand
 from mulin.core import gate
+from mulin.core.access.second_person import describe_second_person
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.eligibility import AgeUnclear
 from mulin.core.people.forms.person_field import resolve_person_field
@@ -32,7 +33,6 @@ from mulin.core.workbench import Action, Link, build_due_cell, serve_record
 ACTION_PERMISSIONS = {
     "sheet": "voice.record",
     "strike": "voice.record",
-    "stop": "office.see",
     "convene": "meeting.call",
 }
 
@@ -136,7 +136,8 @@ def _build_meeting_demand_staff_actions(request: Request, demand: Demand) -> dic
             icon="calendar-days",
         ),
     }
-    return {name: action for name, action in actions.items() if by.can(ACTION_PERMISSIONS[name], demand.place.path)}
+    permissions = ACTION_PERMISSIONS | {"stop": demands.choose_stop_permission()}
+    return {name: action for name, action in actions.items() if by.can(permissions[name], demand.place.path)}
 
 
 def serve_demand_staff_page(
@@ -166,6 +167,11 @@ def serve_demand_staff_page(
     status = build_demand_status_cell(demand)
     due = build_due_cell(demand.due_on if awaits_meeting else None, timezone.localdate())
     staff_context = {"status": status, "due": due, "waits": awaits_meeting, "may_call": may_convene}
+    if is_open and "stop" not in actions:
+        staff_context["stopper"] = describe_second_person(
+            demands.choose_stop_permission(), demand.place.path, lambda _viewer: False
+        )
+
     title = demand.topic or str(status.text)
     record = build_governance_record_page(request, demand, title, name="demand", context={**context, **staff_context})
     return serve_record(request, record, actions, next_step=next_step, links=links)

@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.governance import paper, queries, rules
 from mulin.apps.governance.actions import demands
+from mulin.apps.governance.actions.demands import choose_stop_permission
 from mulin.apps.governance.desk.communities import build_community_action_page_header
 from mulin.apps.governance.desk.demands import (
     build_own_signature_actions,
@@ -96,7 +97,8 @@ def show_meeting_demand(request: Request, number: str) -> HttpResponse:
     }
 
     own_actions = build_own_signature_actions(demand, by, signed=has_signed)
-    if wants_staff_page(request, demand.place):
+    may_stop = by.can(choose_stop_permission(), demand.place.path) and request.GET.get("view") != "public"
+    if may_stop or wants_staff_page(request, demand.place):
         return serve_demand_staff_page(request, demand, own_actions, context | {"people": people})
 
     resident_actions = {name: replace(action, success=_("已提交。")) for name, action in own_actions.items()}

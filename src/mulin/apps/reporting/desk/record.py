@@ -18,11 +18,18 @@ from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.apps.reporting.rules import PROVISIONS
 from mulin.core import gate
 from mulin.core.access.actor_names import get_actor_names_for_data_subject
+from mulin.core.access.second_person import describe_second_person
 from mulin.core.dates import drop_unknown_time, to_act_moment
 from mulin.core.gate import Viewer
 from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_record
+
+
+def _describe_checker(report: Report) -> str:
+    return describe_second_person(
+        CARE_WORK_PERMISSION, report.place.path, lambda viewer: viewer.ref == report.noted_by, hands_over=False
+    )
 
 
 def _build_breadcrumb_parent_link(viewer: Viewer) -> Link:
@@ -89,6 +96,9 @@ def serve_staff_mandatory_report_page(request: Request, report: Report) -> HttpR
             "status": build_report_status_cell(report),
             "history": _list_report_history(report),
             "provisions": PROVISIONS,
+            "checker": _describe_checker(report)
+            if "dismiss" in report_actions and report.noted_by == viewer.ref
+            else "",
         },
         default_post=default_post,
     )

@@ -11,8 +11,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.locks import lock_table
 from mulin.apps.rounds.actions.projection import refresh_stops
-from mulin.apps.rounds.models import Answer, Doubt, Round, Stop
+from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Doubt, Round, Stop
 from mulin.apps.rounds.rules.typed_texts import omit_doubtful_words
+from mulin.core.access.second_person import require_second_person
 from mulin.core.gate import Viewer
 from mulin.core.people.rules.forbidden_topics import find_topic_sign
 from mulin.core.refusals import require
@@ -78,7 +79,13 @@ def settle_doubts(
     with transaction.atomic():
         locked_round = lock_table(round_, by)
         doubts = locked_round.doubts.filter(uuid__in=[*passed, *refused], passed_by="")
-        require(not doubts.filter(made_by=by.ref).exists(), _("本人填写的内容须由另一位同事复核。"))
+        require_second_person(
+            by,
+            ROUND_PERMISSION,
+            locked_round.place_path,
+            is_barred=lambda viewer: doubts.filter(made_by=viewer.ref).exists(),
+            why=_("本人填写的内容须由另一位同事复核。"),
+        )
 
         doubts.filter(uuid__in=passed).update(passed_by=by.ref)
 

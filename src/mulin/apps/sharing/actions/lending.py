@@ -26,6 +26,7 @@ from mulin.apps.sharing.queries import loans
 from mulin.apps.sharing.queries.due_dates import compute_due_date, fit_due_date_around_reservations
 from mulin.apps.sharing.queries.stations import get_lending_terms, require_station_keeper
 from mulin.apps.sharing.rules.lending_terms import LendingTerms, get_requested_loan_period
+from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import end_of_day, start_of_day, to_act_moment, to_deadline_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -226,7 +227,13 @@ def lend_copy(
         lent_at = _compute_lending_time(copy, on, now)
         if not copy.item.is_book and is_own_record(person, by):
             reservation = _find_due_reservation(copy.item, person, open_loans, lent_at)  # somebody else agreed to it
-            require(reservation, _("不能为本人办理借出，请由其他管理员或社工办理。"))
+            require_second_person(
+                by,
+                "things.lend",
+                station.place_path,
+                is_barred=lambda viewer: not reservation and is_own_record(person, viewer),
+                why=_("不能为本人办理借出，请由其他管理员或社工办理。"),
+            )
 
         lend_result = _check_out_copy(
             copy, person, station, open_loans, now, lent_at=lent_at, override=override, condition_note=condition_note

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import date, datetime, time, timedelta
+from functools import partial
 from uuid import uuid4
 
 from django.db import transaction
@@ -30,6 +31,7 @@ from mulin.apps.sharing.rules.lending_terms import (
     get_item_unavailable_period,
     get_requested_loan_period,
 )
+from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import ZONE, end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
@@ -300,7 +302,13 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
     """Approve all open dates of a request; when stock is short, whoever had the item less often goes first."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now)
-        require(not is_actor_this_person(loan.person, by), _("这是您本人的申请，须由其他管理员或社工审核。"))
+        require_second_person(
+            by,
+            "things.lend",
+            loan.station.place_path,
+            is_barred=partial(is_actor_this_person, loan.person),
+            why=_("这是您本人的申请，须由其他管理员或社工审核。"),
+        )
 
         item = loan.item
         today = to_local_date(now)

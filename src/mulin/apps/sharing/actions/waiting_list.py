@@ -24,6 +24,7 @@ from mulin.apps.sharing.queries import loans
 from mulin.apps.sharing.queries.catalogue import GONE_STATES
 from mulin.apps.sharing.queries.stations import LEND_PERMISSION, get_lending_terms, is_station_keeper
 from mulin.apps.sharing.rules.lending_terms import QUEUE_PERIOD
+from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import to_local_date
 from mulin.core.events import BringingCalledOff, BringingWanted, publish_event
 from mulin.core.gate import SYSTEM, Viewer
@@ -260,9 +261,18 @@ def require_no_competing_request(ended_loans: list[Loan], by: Viewer, now: datet
         return
 
     open_loans = loans.list_open_loans(ended_loans[0].item)
-    own_requests = [loan for loan in open_loans if is_actor_this_person(loan.person, by)]
-    is_competing = any(loans.list_competing_requests(loan, own_requests, now) for loan in ended_loans)
-    require(not is_competing, _("您本人也申请了同一天，该申请须由其他人审核。"))
+
+    def is_competing(keeper: Viewer) -> bool:
+        own_requests = [loan for loan in open_loans if is_actor_this_person(loan.person, keeper)]
+        return any(loans.list_competing_requests(loan, own_requests, now) for loan in ended_loans)
+
+    require_second_person(
+        by,
+        "things.lend",
+        ended_loans[0].station.place_path,
+        is_barred=is_competing,
+        why=_("您本人也申请了同一天，该申请须由其他人审核。"),
+    )
 
 
 def cancel_loan_request(*, loan: Loan, by: Viewer, now: datetime, whole_series: bool = False) -> None:

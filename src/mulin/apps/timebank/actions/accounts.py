@@ -16,6 +16,7 @@ from mulin.apps.timebank.rules.account_numbers import REPLACEMENT_CARD_BASE, com
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants
 from mulin.apps.timebank.rules.refusal_text import describe_ledger_refusal
 from mulin.core import gate
+from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.models import Person
@@ -44,11 +45,15 @@ def require_still_resident(person: Person, other: Person | None = None) -> None:
     require(other is None or not other.has_stopped_taking_part, _("对方已不在此居住，无法转赠时长。"))
 
 
-def require_uninvolved_worker(by: Viewer, *people: Person | None) -> None:
+def require_uninvolved_worker(by: Viewer, path: str, *people: Person | None) -> None:
     """Refuse a worker who would decide about their own time-bank card or their own session of help."""
-    require(
-        not is_viewer_among_participants(by, people),
-        _("此事与您本人有关，请交由同事办理。"),
+    require_second_person(
+        by,
+        MANAGE_HOURS_PERMISSION,
+        path,
+        is_barred=lambda viewer: is_viewer_among_participants(viewer, people),
+        why=_("此事与您本人有关，请交由同事办理。"),
+        hands_over=False,
     )
 
 
@@ -64,12 +69,12 @@ def require_redemption_age(person: Person, at: datetime) -> None:
 
 
 def post_ledger_commands(
-    commands: Sequence[Command], *, now: datetime, allow_late: bool = False, allow_burst: bool = False
+    commands: Sequence[Command], *, now: datetime, allow_late: bool = False, waived_holds: Sequence[str] = ()
 ) -> list[Result]:
     """Post ledger commands, all or none; raise the ledger's refusal as a readable message."""
     whole_batch = (0, len(commands))  # a linked range of commands is posted or refused together
     results = ledger_store.post_to_ledger(
-        commands, now=now, linked=[whole_batch], allow_late=allow_late, allow_burst=allow_burst
+        commands, now=now, linked=[whole_batch], allow_late=allow_late, waived_holds=waived_holds
     )
     for result in results:
         # "linked" only means that another command of the batch failed; report that one.
@@ -132,7 +137,7 @@ def freeze_or_thaw_account(*, row: Holder, kind: str, by: Viewer, now: datetime)
     gate.require_permission(by, MANAGE_HOURS_PERMISSION, row)
     if kind == "thaw":
         require_still_resident(row.person)
-        require_uninvolved_worker(by, row.person)
+        require_uninvolved_worker(by, row.place_path, row.person)
 
     with transaction.atomic():
         row = Holder.objects.select_for_update().get(pk=row.pk)

@@ -20,6 +20,7 @@ from mulin.apps.timebank.actions.accounts import (
 from mulin.apps.timebank.models import Application, Relation
 from mulin.apps.timebank.queries.cards import find_carried_minutes
 from mulin.apps.timebank.queries.statement import compute_expired_minutes
+from mulin.apps.timebank.queries.witnesses import match_unwitnessed_application
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
@@ -102,8 +103,12 @@ def _require_resident_unless_card_settlement(kind: str, person: Person, receiver
 
 
 def is_involved_in_application(application: Application, by: Viewer) -> bool:
-    """Return whether the viewer entered an application, made it or would receive its hours."""
-    return is_viewer_among_participants(by, {application.entered_by, application.person, application.to})
+    """Return whether the viewer entered or made an application, would get its hours, or issued the card used for it."""
+    if is_viewer_among_participants(by, {application.entered_by, application.person, application.to}):
+        return True
+    if application.entered_by != str(application.person.uuid):
+        return False
+    return Application.objects.filter(match_unwitnessed_application(by), pk=application.pk).exists()
 
 
 def _lock_application_for_decision(application: Application, by: Viewer) -> Application:

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
+from functools import partial
 from itertools import groupby
 from uuid import UUID
 
@@ -24,14 +25,17 @@ from mulin.apps.timebank.actions.corrections import correct_help_people, correct
 from mulin.apps.timebank.actions.helping import confirm_help, lock_help_session, require_no_objection
 from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.models.helps import ENTERED_AFTERWARDS
-from mulin.apps.timebank.queries.helps import match_staffs_record
+from mulin.apps.timebank.queries.witnesses import match_unwitnessed_help, select_cards_with_issuer
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants, strip_ref_prefix
 from mulin.apps.timebank.rules.refusal_text import describe_ledger_refusal
 from mulin.core import gate
-from mulin.core.access.viewers import get_viewer_by_ref
+from mulin.core.access.capabilities import SUPERVISE
+from mulin.core.access.second_person import require_second_person
+from mulin.core.access.viewers import get_viewer_by_ref, load_staff
 from mulin.core.dates import to_local_date
 from mulin.core.events import HelpConfirmed, HelpGiven
 from mulin.core.gate import Viewer
+from mulin.core.parsing import parse_uuid
 from mulin.core.people.models import Person
 from mulin.core.people.queries.act_places import Act, locate_acts
 from mulin.core.places.queries import get_community_path
@@ -58,7 +62,19 @@ State = Help.State
 _LONGEST_REASON = 200
 
 
-def _build_confirmed_help(visit: HelpGiven, person_ids: dict[str, int], now: datetime) -> Help:
+def _map_card_issuers(visits: Collection[HelpGiven], now: datetime) -> dict[str, str]:
+    """Return who issued the neighbour card of each visit's recorder, by the uuid of the help."""
+    recorders = {parse_uuid(visit.recorder) for visit in visits} - {None}
+    cards = select_cards_with_issuer().filter(person__uuid__in=recorders).order_by("pk")
+    return {
+        visit.help: strip_ref_prefix(issuer)
+        for holder, issued_at, issuer in cards.values_list("person__uuid", "issued_at", "issuer")
+        for visit in visits
+        if issuer and str(holder) == visit.recorder and issued_at <= (visit.recorded_at or now)
+    }
+
+
+def _build_confirmed_help(visit: HelpGiven, person_ids: dict[str, int], issuer: str, now: datetime) -> Help:
     return Help(
         uuid=visit.help,
         state=State.CONFIRMED,
@@ -75,7 +91,8 @@ def _build_confirmed_help(visit: HelpGiven, person_ids: dict[str, int], now: dat
         recorder=strip_ref_prefix(visit.recorder),
         confirmer=strip_ref_prefix(visit.confirmer),
         arranger=strip_ref_prefix(visit.arranger),
-        recorded_at=now,
+        earlier=issuer,
+        recorded_at=visit.recorded_at or now,
         unbooked=visit.unbooked,
         late_why=ENTERED_AFTERWARDS if visit.unbooked else "",
     )
@@ -83,7 +100,9 @@ def _build_confirmed_help(visit: HelpGiven, person_ids: dict[str, int], now: dat
 
 def _requeue_help(help_session: Help, visit: HelpGiven, person_ids: dict[str, int], now: datetime) -> None:
     """Set stored help back to CONFIRMED with the details that are now reported, without saving it."""
-    help_session.remember_participants(help_session.recorder, help_session.confirmer)
+    help_session.remember_participants(
+        help_session.recorder, help_session.confirmer, *_map_card_issuers([visit], now).values()
+    )
     help_session.helper_id = person_ids[visit.helper]
     help_session.served_id = person_ids.get(visit.served)
     help_session.place_path = visit.place_path
@@ -91,7 +110,7 @@ def _requeue_help(help_session: Help, visit: HelpGiven, person_ids: dict[str, in
     help_session.ended = visit.ended
     help_session.recorder = strip_ref_prefix(visit.recorder)
     help_session.confirmer = strip_ref_prefix(visit.confirmer)
-    help_session.recorded_at = now
+    help_session.recorded_at = visit.recorded_at or now
     help_session.state = State.CONFIRMED
     help_session.approver = ""
     help_session.why = ""
@@ -136,8 +155,11 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
     stored_uuids = {str(help_uuid) for help_uuid in stored_sessions.values_list("uuid", flat=True)}
 
     visits = [visit for visit in event.given if visit.helper in person_ids]
+    issuers = _map_card_issuers(visits, event.at)
     Help.objects.bulk_create(
-        _build_confirmed_help(visit, person_ids, event.at) for visit in visits if visit.help not in stored_uuids
+        _build_confirmed_help(visit, person_ids, issuers.get(visit.help, ""), event.at)
+        for visit in visits
+        if visit.help not in stored_uuids
     )
 
     repeated_visits = {visit.help: visit for visit in visits if visit.help in stored_uuids}
@@ -150,6 +172,10 @@ def on_help_confirmed(event: HelpConfirmed) -> None:
 
 def _approve_as_confirmer(visits: Sequence[HelpGiven], confirmer: Viewer, now: datetime) -> None:
     """Credit the visits that their confirmer may approve; the others stay in the queue."""
+    for grant in confirmer.grants:
+        if grant.verb == SUPERVISE:  # a supervisor confirms only the visits that were handed to her
+            confirmer = confirmer.with_grant(MANAGE_HOURS_PERMISSION, grant.path)
+
     switches = get_feature_switches()
     uuids = [
         UUID(visit.help)
@@ -229,15 +255,35 @@ def is_barred_from_approving(help_session: Help, viewer: Viewer) -> bool:
     if not is_viewer_among_participants(viewer, {help_session.arranger, *help_session.earlier.split()}):
         return False
 
-    # A worker issues residents' cards, so a record made with one is no check on the worker who arranged the help.
-    staffs_records = Help.objects.filter(match_staffs_record(), pk=help_session.pk)
-    return _is_helpers_own_record(help_session) or not staffs_records.exists()
+    return Help.objects.filter(match_unwitnessed_help(viewer), pk=help_session.pk).exists()
+
+
+def _list_waived_holds(help_session: Help, by: Viewer, staff: Collection[Viewer]) -> tuple[str, ...]:
+    """Return the ledger's reasons for an audit that do not apply when `by` approves this help.
+
+    Where a colleague had a hand in it too and no third is left to audit, held hours would only lapse.
+    """
+    parties = {help_session.helper, help_session.served}
+    keepers = [viewer for viewer in staff if viewer.can(MANAGE_HOURS_PERMISSION, help_session.place_path)]
+    colleagues = [
+        viewer for viewer in keepers if viewer.ref != by.ref and not is_viewer_among_participants(viewer, parties)
+    ]
+    participants = list_help_participants(help_session)
+    if colleagues and all(is_viewer_among_participants(viewer, participants) for viewer in colleagues):
+        return ("burst", "circle")
+
+    return () if _is_helpers_own_record(help_session) else ("burst",)  # a worker enters a month's sheet at once
 
 
 def _require_uninvolved_approver(help_session: Help, by: Viewer) -> None:
     require_no_objection(help_session)
-    if is_barred_from_approving(help_session, by):
-        raise Refusal(_("您参与过该服务的安排、提供、登记或确认，请交由其他同事审核。"))
+    require_second_person(
+        by,
+        MANAGE_HOURS_PERMISSION,
+        help_session.place_path,
+        is_barred=partial(is_barred_from_approving, help_session),
+        why=_("您参与过该服务的安排、提供、登记或确认，请交由其他同事审核。"),
+    )
 
 
 def _get_or_open_participant_accounts(help_sessions: Sequence[Help], by: Viewer, now: datetime) -> dict[int, int]:
@@ -325,7 +371,7 @@ def approve_help(*, row: Help, by: Viewer, now: datetime, issue_new_hours: bool 
             [command],
             now=now,
             allow_late=_may_approve_help_after_deadline(row),
-            allow_burst=not _is_helpers_own_record(row),
+            waived_holds=_list_waived_holds(row, by, load_staff(to_local_date(now)).viewers.values()),
         )
         _apply_ledger_result(row, result, by, now)
         _set_helpers_homes([row])
@@ -382,9 +428,10 @@ def approve_help_batch(
         # `post_ledger_commands` posts all or none, and raises the refusal. Here one refusal must not stop the others,
         # so `post_to_ledger` is used, which returns a result for each command.
         results: list[Result] = []
-        for is_own_record, run in groupby(pending_credits, lambda credit: _is_helpers_own_record(credit[0])):
+        staff = load_staff(to_local_date(now)).viewers.values()
+        for waived_holds, run in groupby(pending_credits, lambda credit: _list_waived_holds(credit[0], by, staff)):
             commands = [command for _session, command in run]
-            results += ledger_store.post_to_ledger(commands, now=now, allow_burst=not is_own_record)
+            results += ledger_store.post_to_ledger(commands, now=now, waived_holds=waived_holds)
 
         approved_sessions = []
         for (help_session, _command), result in zip(pending_credits, results, strict=True):
@@ -434,7 +481,7 @@ def reject_help(*, row: Help, reason: str, by: Viewer, now: datetime) -> Help:
         if row.state == State.REFUSED:
             return row
 
-        require_uninvolved_worker(by, row.helper, row.served)
+        require_uninvolved_worker(by, row.place_path, row.helper, row.served)
         require_no_objection(row)
         require(reason.strip(), _("请填写原因，志愿者可见。"))
         require(

@@ -19,6 +19,7 @@ from mulin.apps.timebank.actions.helping import lock_help_session, validate_help
 from mulin.apps.timebank.models import Help
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants
 from mulin.core.access.actions.wrong_person import record_wrong_person_correction
+from mulin.core.access.second_person import require_second_person
 from mulin.core.events import HelpMoved, VisitMoved, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -59,7 +60,7 @@ def correct_help_people(*, row: Help, helper: Person, recipient: Person | None, 
     """Correct a help session's helper or recipient; its hours are reversed until confirmed and approved again."""
     with transaction.atomic():
         row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
-        require_uninvolved_worker(by, helper, recipient)
+        require_uninvolved_worker(by, row.place_path, helper, recipient)
         require(helper != recipient, _("志愿者和服务对象不能是同一个人。"))
         require((row.helper, row.served) != (helper, recipient), _("与原记录的人员相同，无需更正。"))
         _reopen_help_for_correction(row, by, now)
@@ -84,7 +85,7 @@ def correct_help_people(*, row: Help, helper: Person, recipient: Person | None, 
 def _reopen_help_for_correction(help_session: Help, by: Viewer, now: datetime) -> None:
     """Reverse a session's hours and put it back to "given", recorded by the actor. The caller saves the row."""
     require(help_session.state in RECORDED, _("该记录目前不能更正。"))
-    require_uninvolved_worker(by, help_session.helper, help_session.served)
+    require_uninvolved_worker(by, help_session.place_path, help_session.helper, help_session.served)
     require_may_end_objection(help_session, by)
 
     reverse_help_credit(help_session, by, now)
@@ -122,7 +123,13 @@ def may_answer_objection(help_session: Help, by: Viewer) -> bool:
 
 def require_impartial_worker(help_session: Help, by: Viewer) -> None:
     """Refuse an actor who may not settle an objection to a session of help."""
-    require(may_answer_objection(help_session, by), _("您参与过该服务，请交由其他同事复核。"))
+    require_second_person(
+        by,
+        MANAGE_HOURS_PERMISSION,
+        help_session.place_path,
+        is_barred=lambda viewer: not may_answer_objection(help_session, viewer),
+        why=_("您参与过该服务，请交由其他同事复核。"),
+    )
 
 
 def require_may_end_objection(help_session: Help, by: Viewer) -> None:
@@ -134,8 +141,14 @@ def require_may_end_objection(help_session: Help, by: Viewer) -> None:
 def reverse_help_credit(help_session: Help, by: Viewer, now: datetime) -> None:
     """Reverse or void whatever the ledger holds for a session of help. The caller saves the row."""
     if help_session.state in {State.CREDITED, State.HELD}:
-        is_approver = is_viewer_among_participants(by, {help_session.approver})
-        require(not is_approver, _("该记录由您审核，请交由其他同事更正。"))
+        require_second_person(
+            by,
+            MANAGE_HOURS_PERMISSION,
+            help_session.place_path,
+            is_barred=lambda viewer: is_viewer_among_participants(viewer, {help_session.approver}),
+            why=_("该记录由您审核，请交由其他同事更正。"),
+            hands_over=False,
+        )
         post_ledger_commands([_build_undo_command(help_session, by, now)], now=now)
 
     # A ledger key can be used only once. `minutes` is set when the help is approved and sent to the ledger, and stays

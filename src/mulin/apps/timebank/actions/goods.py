@@ -61,7 +61,7 @@ def redeem_goods(*, holder: Holder, goods: Goods, quantity: int, on: date, by: V
     """Charge a card for goods that were handed over on a day, and tell its holder."""
     gate.require_permission(by, MANAGE_HOURS_PERMISSION, holder)
     person = holder.person
-    require_uninvolved_worker(by, person)
+    require_uninvolved_worker(by, holder.place_path, person)
     require(key, _("页面已失效，请刷新后重试。"))
 
     was_before_departure = person.left_on is not None and on < person.left_on

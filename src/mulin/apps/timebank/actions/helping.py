@@ -16,6 +16,7 @@ from mulin.apps.timebank.rules.laws import RECORD_DAYS, compute_deadline_to_reco
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
+from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.language import format_short_date
@@ -284,8 +285,13 @@ def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:
 
         require(row.state == State.GIVEN, _("这次服务尚未登记完成。"))
         require_no_objection(row)
-        if is_viewer_among_participants(by, {row.helper, row.recorder}):
-            raise Refusal(_("须由志愿者和记录人以外的人确认。"))
+        require_second_person(
+            by,
+            MANAGE_HOURS_PERMISSION,
+            row.place_path,
+            is_barred=lambda viewer: is_viewer_among_participants(viewer, {row.helper, row.recorder}),
+            why=_("须由志愿者和记录人以外的人确认。"),
+        )
 
         row.state = State.CONFIRMED
         row.confirmer = get_actor_ledger_id(by)

@@ -16,7 +16,7 @@ from mulin.apps.timebank.models import Account, Clearing, Signature
 from mulin.apps.timebank.queries import community_balances
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id, is_viewer_among_participants, strip_ref_prefix
 from mulin.core.access.models import Login
-from mulin.core.access.second_person import require_second_person
+from mulin.core.access.second_person import describe_second_person
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
@@ -70,6 +70,27 @@ def create_settlement(*, by: Viewer, now: datetime) -> Clearing:
     return settlement
 
 
+def is_barred_from_signing(line: Signature, lines: list[Signature], viewer: Viewer) -> bool:
+    """Return whether the viewer works elsewhere, drew the settlement up or signed another of its lines."""
+    if line.place.path not in list_places_viewer_signs_for(viewer):
+        return True
+
+    other_signers = {other_line.signed_by for other_line in lines if other_line != line}
+    return is_viewer_among_participants(viewer, {line.clearing.drawn_by, *other_signers})
+
+
+def describe_signer(line: Signature, lines: list[Signature]) -> str:
+    """Return a sentence that names who can sign a community's line."""
+    is_barred = partial(is_barred_from_signing, line, lines)
+    return describe_second_person(MANAGE_HOURS_PERMISSION, line.place.path, is_barred, hands_over=False)
+
+
+def describe_poster(lines: list[Signature]) -> str:
+    """Return a sentence that names who can post a signed settlement, which only the office does."""
+    signers = {line.signed_by for line in lines}
+    return describe_second_person("office.see", "", lambda viewer: is_viewer_among_participants(viewer, signers))
+
+
 def sign_settlement(*, row: Clearing, path: str, by: Viewer, now: datetime, objection: str = "") -> Signature:
     """Sign a community's own line of a settlement, or record its `objection` instead."""
     with transaction.atomic():
@@ -81,11 +102,15 @@ def sign_settlement(*, row: Clearing, path: str, by: Viewer, now: datetime, obje
             raise Http404
 
         require(row.agreed_at is None, _("已结清并入账。"))
-        require(not is_viewer_among_participants(by, {row.drawn_by}), _("该结算单由您生成，请交由其他同事核对。"))
-        other_signers = set(row.signatures.exclude(pk=signature.pk).values_list("signed_by", flat=True))
-        require(
-            not is_viewer_among_participants(by, other_signers), _("您已代表另一社区签字，本社区须由其他同事签字。")
-        )
+        signatures = list(row.signatures.all())
+        if is_barred_from_signing(signature, signatures, by):
+            is_drafter = is_viewer_among_participants(by, {row.drawn_by})
+            why = (
+                _("该结算单由您生成，请交由其他同事核对。")
+                if is_drafter
+                else _("您已代表另一社区签字，本社区须由其他同事签字。")
+            )
+            raise Refusal(f"{why} {describe_signer(signature, signatures)}")
 
         signature.objection = collapse_whitespace(objection)[:200]
         signature.signed_by = get_actor_ledger_id(by)
@@ -141,16 +166,9 @@ def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Cl
         unsigned_places = _("、").join(signature.place.title for signature in signatures if signature.signed_at is None)
         require(not unsigned_places, _("%(names)s尚未签字，不能结清。") % {"names": unsigned_places})
         signers = {signature.signed_by for signature in signatures}
-        require_second_person(
-            by,
-            MANAGE_HOURS_PERMISSION,
-            "",
-            is_barred=lambda viewer: (
-                is_viewer_among_participants(viewer, signers) or not may_manage_whole_time_bank(viewer)
-            ),
-            why=_("您已代表社区签字，请交由其他同事结清。"),
-            hands_over=False,
-        )
+        if is_viewer_among_participants(by, signers):
+            why = _("您已代表社区签字，请交由其他同事结清。")
+            raise Refusal(f"{why} {describe_poster(signatures)}")
 
         # The communities have checked the figures, so the ledger's two people are a signer and whoever posts.
         signer = signatures[0].signed_by if signatures else row.drawn_by

@@ -16,7 +16,6 @@ from mulin.apps.timebank.actions.accounts import (
     MANAGE_HOURS_PERMISSION,
     post_ledger_commands,
     require_still_resident,
-    require_uninvolved_worker,
 )
 from mulin.apps.timebank.actions.redemptions import redeem_hours, require_redemptions_covered
 from mulin.apps.timebank.models import Account, Holder, Posting
@@ -66,15 +65,14 @@ def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: date
 
     parties = Holder.objects.filter(account__in=[posting.src, posting.dst])
     people = [party.person for party in parties]
-    require_uninvolved_worker(by, *people)
+    is_own_card = is_viewer_among_participants(by, people)
     responsible_id = posting.approved_by or posting.made_by
     require_second_person(
         by,
         MANAGE_HOURS_PERMISSION,
         holder.place_path,
         is_barred=lambda viewer: is_viewer_among_participants(viewer, [responsible_id, *people]),
-        why=_("该记录由您登记，请交由其他同事更正。"),
-        hands_over=False,
+        why=_("此事与您本人有关，请交由同事办理。") if is_own_card else _("该记录由您登记，请交由其他同事更正。"),
     )
 
     # The ledger accepts a reversal only with two different people on it. These are the person responsible for the

@@ -40,6 +40,7 @@ from mulin.core.people.matching.resolver import MatchDoubt, Scope
 from mulin.core.people.matching.typed_person import describe_missing_person, resolve_typed_person
 from mulin.core.people.models import Person
 from mulin.core.people.queries import build_namesake_details
+from mulin.core.people.rules.own_record import is_own_record
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import get_community_title
 from mulin.core.refusals import catch_refusal, require
@@ -60,6 +61,7 @@ from mulin.core.workbench import (
     serve_list,
     serve_record,
 )
+from mulin.core.workbench.handing_over import find_step_side
 
 ROWS = 20
 _MAX_SEARCH_LENGTH = 120
@@ -198,6 +200,7 @@ def _build_card_staff_page(request: Request, person: Person, holder: Holder | No
         parent=Link(_("储蓄卡查询"), reverse("timebank:find")),
         template="timebank/account.html",
         facts="timebank/account_facts.html",
+        may_hand_over=is_own_record(person, request.viewer) or person.work_logins.exists(),
         default_post=_choose_default_post(request, holder),
         context=build_context,
     )
@@ -312,7 +315,12 @@ def _list_card_links(person: Person, account: Account) -> list[Link]:
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION, post=True)
 def show_card_account(request: Request, uuid: UUID) -> HttpResponse:
     """Show a resident's time-bank card with its balance, lines and actions; the access is logged."""
-    person = _get_person_or_404(request.viewer, uuid)
+    side = find_step_side(request)
+    if side and side.is_taker:  # she may open this card, but no resident's record
+        person = gate.get_visible_or_404(Holder.objects.all(), request.viewer, "desk", person__uuid=uuid).person
+    else:
+        person = _get_person_or_404(request.viewer, uuid)
+
     holder = Holder.objects.filter(person=person).select_related("person").first()
     is_resident = not person.has_stopped_taking_part
 

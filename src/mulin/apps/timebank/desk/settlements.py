@@ -120,7 +120,7 @@ def list_settlements(request: Request) -> HttpResponse:
         _("生成结算单"),
         draw_up_settlement,
         offered=bool(debts) and not Clearing.objects.filter(agreed_at=None).exists(),
-        note=_("按各社区目前互欠的时长生成结算单。各社区签字、其他同事结清后才会记账。"),
+        note=_("按各社区目前互欠的时长生成结算单。各社区签字、街道结清后才会记账。"),
         icon="plus",
     )
     listing = Listing(
@@ -194,12 +194,15 @@ def _build_settlement_actions(
         return reverse("timebank:clearings")
 
     if own_signatures:
-        has_signed_all = all(signature.signed_at for signature in own_signatures)
+        may_sign = any(
+            not line.signed_at and not settlements.is_barred_from_signing(line, signatures, viewer)
+            for line in own_signatures
+        )
         actions["sign"] = Action(
             _("核对签字"),
             lambda form: settlements.sign_settlement(**form.cleaned_data, **action_kwargs),
             partial(SignatureForm, lines=own_signatures, objecting=False),
-            offered=is_open and not is_drafter and not has_signed_all,
+            offered=is_open and may_sign,
             icon="pencil-line",
             note=_("代表本社区确认结算单上的时长。"),
         )
@@ -233,6 +236,17 @@ def _build_settlement_actions(
     return actions
 
 
+def _describe_next_actor(signatures: list[Signature], viewer: Viewer) -> str:
+    """Name who can sign for the viewer's community or, once all have signed, who can post."""
+    unsigned_lines = [line for line in signatures if not line.signed_at]
+    if not unsigned_lines:
+        return settlements.describe_poster(signatures)
+
+    own_paths = settlements.list_places_viewer_signs_for(viewer)
+    own_line = next((line for line in unsigned_lines if line.place.path in own_paths), None)
+    return settlements.describe_signer(own_line, signatures) if own_line else ""
+
+
 def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
     settlement = get_object_or_404(_select_visible_settlements(request.viewer), uuid=uuid)
     now = timezone.now()
@@ -247,6 +261,7 @@ def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
             "state": _build_settlement_state_cell(settlement),
             "lines": signatures,
             "unsigned": [signature.place.title for signature in signatures if not signature.signed_at],
+            "second_person": partial(_describe_next_actor, signatures, request.viewer),
             "owing": community_balances.list_settlement_debts(settlement, titles),
             "history": partial(_list_settlement_history, settlement, signatures),
         }

@@ -64,7 +64,8 @@ class Help(models.Model):
     `recorder`, `confirmer` and `approver` are references (a person's or a login's uuid), so that the recorder
     is neither other. With `from_card` the recipient pays with saved hours; otherwise new hours are issued.
     `home_path` is the helper's community on the day of the help. `arranger` planned it; `earlier` keeps the
-    references of those whose plan or record was replaced, because they must not audit it.
+    references of those whose plan or record was replaced, and of who issued the recorder's neighbour card,
+    because they must not audit it.
     """
 
     class State(models.TextChoices):
@@ -104,7 +105,7 @@ class Help(models.Model):
     recorder = models.CharField(max_length=60, blank=True)
     confirmer = models.CharField(max_length=60, blank=True)
     approver = models.CharField(max_length=60, blank=True)
-    recorded_at = models.DateTimeField(null=True, blank=True)  # when its times reached the time bank, if known
+    recorded_at = models.DateTimeField(null=True, blank=True)  # when its times were entered, if known
     decided_at = models.DateTimeField(null=True)
     minutes = models.PositiveIntegerField(default=0)
     # Why it was rejected, or the ledger's code for why it was held for review ("circle" or "burst").

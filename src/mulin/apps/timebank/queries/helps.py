@@ -6,13 +6,10 @@ from collections.abc import Collection
 from datetime import date, datetime
 from typing import Any
 
-from django.db.models import Case, Count, Exists, F, IntegerField, OuterRef, Q, QuerySet, Value, When
-from django.db.models.lookups import Exact
+from django.db.models import Case, Count, F, IntegerField, Q, QuerySet, Value, When
 
 from mulin.apps.timebank.models import Account, Help, Holder
 from mulin.core import gate
-from mulin.core.access.models import Login
-from mulin.core.access.second_person import strip_hyphens
 from mulin.core.gate import Viewer
 from mulin.core.people.availability import BusyPeriod
 from mulin.core.people.models import Person
@@ -105,12 +102,3 @@ def list_volunteer_ids_to_keep(since: datetime) -> QuerySet[Any, Any]:
     holder_ids = Holder.objects.filter(account__in=accounts_with_hours).values("person")
     helper_ids = Help.objects.filter(Q(state__in=WORK_QUEUES) | Q(decided_at__gte=since)).values("helper")
     return Person.with_guests.filter(Q(pk__in=holder_ids) | Q(pk__in=helper_ids)).values("pk")
-
-
-def match_staffs_record() -> Exists:
-    """Return the condition that help was recorded by somebody with a staff account."""
-    recorder = strip_hyphens(OuterRef("recorder"))
-    is_recorder = Q()
-    for column in ("uuid", "resident__uuid", "resident__merged_into__uuid"):
-        is_recorder |= Q(Exact(strip_hyphens(F(column)), recorder))
-    return Exists(Login.objects.filter(is_recorder, kind=Login.Kind.STAFF))

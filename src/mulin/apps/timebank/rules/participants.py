@@ -24,6 +24,11 @@ def get_actor_ledger_id(viewer: Viewer) -> str:
     return viewer.person or strip_ref_prefix(viewer.ref)
 
 
+def list_viewer_actor_ids(viewer: Viewer) -> set[str]:
+    """Return the uuids under which the viewer's steps may be stored: that of the person and that of the login."""
+    return {viewer.guest or get_actor_ledger_id(viewer), strip_ref_prefix(viewer.ref)}
+
+
 def is_viewer_among_participants(viewer: Viewer, participants: Collection[Person | str | None]) -> bool:
     """Return whether the viewer is among these people, each a record or a reference to a person or login."""
     if any(is_own_record(person, viewer) for person in participants if isinstance(person, Person)):

@@ -10,18 +10,16 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.models import Evaluation, Voice
 from mulin.apps.voice.queries.calling import find_departed_speaker
-from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit, is_viewer_in_responsible_unit
+from mulin.apps.voice.queries.conflicts_of_interest import (
+    describe_caller,
+    is_speaker_in_responsible_unit,
+    is_viewer_in_responsible_unit,
+)
 from mulin.apps.voice.queries.voices import needs_other_credential
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.rules.presence import has_departed, require_present
 from mulin.core.refusals import CONFIRMATION_PREFIX, Refusal, Unconfirmed
-
-
-def forbid_evaluation_by_answer_recorder(actor_ref: str, locked: MatterTransaction) -> None:
-    """Refuse to let the worker who recorded a unit's answer also record its evaluation."""
-    if actor_ref in locked.state.answer_authors:
-        raise Refusal(_("您曾代单位录入该事项的签收、承诺或办结，请由其他同事登记回访。"))
 
 
 def require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, channel: str) -> None:
@@ -30,7 +28,7 @@ def require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, ch
         _refuse_unproven_receipt(by, voice, locked)  # first, because the other refusals give their reasons
     _refuse_conflict_of_interest(by, voice, locked)
     _require_access_through_channel(by, voice, channel)
-    _refuse_recorder_of_voice(by, voice, channel)
+    _refuse_recorder_of_voice(by, voice, locked, channel)
 
 
 def _refuse_unproven_receipt(by: Viewer, voice: Voice, locked: MatterTransaction) -> None:
@@ -49,7 +47,9 @@ def _refuse_conflict_of_interest(by: Viewer, voice: Voice, locked: MatterTransac
         raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
     if is_speaker_in_responsible_unit(voice, locked.matter, locked.state):
         raise Refusal(_("反映人在承办单位任职，不参加评价。"))
-    forbid_evaluation_by_answer_recorder(by.ref, locked)
+    if by.ref in locked.state.answer_authors:
+        why = _("您曾代单位录入该事项的签收、承诺或办结，请由其他同事登记回访。")
+        raise Refusal(f"{why} {describe_caller(locked.matter, [voice])}")
     if is_viewer_in_responsible_unit(by, locked.matter, locked.state):
         raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
 
@@ -75,12 +75,13 @@ def _is_viewer_the_speaker(by: Viewer, voice: Voice, channel: str) -> bool:
     return channel in Evaluation.SELF_GIVEN
 
 
-def _refuse_recorder_of_voice(by: Viewer, voice: Voice, channel: str) -> None:
+def _refuse_recorder_of_voice(by: Viewer, voice: Voice, locked: MatterTransaction, channel: str) -> None:
     """Refuse whoever recorded the voice, unless that is the speaker."""
     is_recorder = bool(by.ref) and by.ref == voice.recorded_by
     is_speaker = _is_viewer_the_speaker(by, voice, channel)
     if is_recorder and not is_speaker:
-        raise Refusal(_("该诉求由您登记，请交由其他同事回访。"))
+        why = _("该诉求由您登记，请交由其他同事回访。")
+        raise Refusal(f"{why} {describe_caller(locked.matter, [voice])}")
 
 
 def require_speaker_present(voice: Voice, day: date, by: Viewer) -> None:

@@ -28,6 +28,7 @@ from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
 from mulin.apps.voice.rules.matter import HANDOVER_PHASES, Phase
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core import gate
+from mulin.core.access.second_person import require_second_person
 from mulin.core.events import MatterOpened, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
@@ -210,8 +211,15 @@ def decide_extension_request(
         if by.groups & locked.state.involved_units:
             raise Refusal(_("单位不能审核自己的延期申请。"))
         pending = commitments.find_extension_request(locked, commitment)  # the commitment's state; None for a milestone
-        if agreed and commitments.find_extension_requester(locked, pending) == by.ref:
-            raise Refusal(_("该延期申请由您代单位提交，请由其他同事审核。"))
+        if agreed:
+            requester = commitments.find_extension_requester(locked, pending)
+            require_second_person(
+                by,
+                "matter.open",
+                locked.matter.place_path,
+                is_barred=lambda viewer: viewer.ref == requester,
+                why=_("该延期申请由您代单位提交，请由其他同事审核。"),
+            )
 
         # Moving a commitment's date changes the matter's deadline. The marker makes that the nearest date among its
         # open commitments. Old entries lack the marker, and are still replayed with the farthest date.

@@ -8,7 +8,7 @@ from django.db.models import QuerySet
 from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import evaluation_checks, evaluations, notifying
+from mulin.apps.voice.actions import evaluations, notifying
 from mulin.apps.voice.actions.commitments import create_commitment
 from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_matter_response_class
 from mulin.apps.voice.actions.intake import Speaker, lock_voice, record_voice
@@ -21,6 +21,7 @@ from mulin.apps.voice.queries.routes import build_meeting_assignment_reason
 from mulin.apps.voice.rules.act_times import place_on_day
 from mulin.apps.voice.rules.matter import ANSWERING, JUDGING, LIVE, Phase
 from mulin.core import events
+from mulin.core.access.second_person import require_second_person
 from mulin.core.events import (
     CommitmentAppraised,
     MeetingDecided,
@@ -225,7 +226,14 @@ def _forbid_appraisal_of_own_work(event: CommitmentAppraised, locked: MatterTran
 
     The refusal also undoes the appraisal at the meeting.
     """
-    evaluation_checks.forbid_evaluation_by_answer_recorder(event.by, locked)
+    require_second_person(
+        Viewer(ref=event.by),
+        "meeting.call",
+        locked.matter.place_path,
+        is_barred=lambda viewer: viewer.ref in locked.state.answer_authors,
+        why=_("您曾代单位录入该事项的签收、承诺或办结，请由其他同事登记评议。"),
+    )
+
     # `event.logins` are the appraiser's own logins.
     appraiser_wrote_answer = any(ref in locked.state.answer_authors for ref in event.logins)
     if appraiser_wrote_answer or is_person_in_responsible_unit(event.person, locked.matter, locked.state):

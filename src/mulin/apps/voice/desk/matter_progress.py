@@ -18,9 +18,11 @@ from mulin.apps.voice.models import Matter, VoiceLink
 from mulin.apps.voice.queries.conflicts_of_interest import describe_caller
 from mulin.apps.voice.queries.public_steps import PublicStep
 from mulin.apps.voice.queries.status_labels import get_staff_status
+from mulin.apps.voice.queries.task_bars import exclude_own_extension_requests
 from mulin.apps.voice.queries.timeline import HistoryLine
 from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
 from mulin.apps.voice.rules.matter import JUDGING, Outcome, Phase
+from mulin.core.access.second_person import describe_task_taker
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
@@ -213,7 +215,12 @@ def _find_next_step_for_request(matter: Matter, viewer: Viewer, offered: set[str
     """Return the next step for a pending extension, handover or pause, which precedes the ordinary one."""
     if matter.proposal and "agree" in offered:  # `proposal`: a later deadline that awaits approval
         extension = {"unit": matter.holder.title, "day": format_short_date(matter.proposal)}
-        return NextStep(_("%(unit)s申请延期到 %(day)s。") % extension, "agree", is_viewers_turn=True)
+        text = _("%(unit)s申请延期到 %(day)s。") % extension
+        requests = matter.commitments.filter(wanted_on__isnull=False)
+        if requests.exists() and not exclude_own_extension_requests(requests, viewer).exists():
+            reviewer = describe_task_taker("voice.later_day", matter.thread.number, matter.place_path)
+            return NextStep(f"{text} {reviewer}")
+        return NextStep(text, "agree", is_viewers_turn=True)
     if matter.handover:  # the UUID of the unit that is asked to take over
         units = {"holder": matter.holder.title, "unit": Group.objects.get(uuid=matter.handover).title}
         text = _("%(holder)s申请转派给%(unit)s，对方签收前仍由%(holder)s负责。") % units

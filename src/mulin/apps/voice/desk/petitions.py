@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any
 
 from django import forms
+from django.contrib import messages
 from django.db.models import Q
 from django.http import HttpResponse
 from django.urls import reverse
@@ -24,6 +25,7 @@ from mulin.apps.voice.queries import petitions as queries
 from mulin.apps.voice.rules import petition as rules
 from mulin.apps.voice.views.petitions import build_petition_context, get_petition_or_404
 from mulin.core import gate
+from mulin.core.access.second_person import describe_second_person
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.places.queries import get_community_title
@@ -124,6 +126,14 @@ def register_voice_as_petition(request: Request, number: str) -> HttpResponse:
 
     def save_petition(form: RecusalForm) -> str:
         petition = actions.receive_petition(number=number, by=viewer, now=now, **form.cleaned_data)
+        handler = describe_second_person(
+            queries.HANDLE_PERMISSION,
+            voice.place_path,
+            lambda colleague: not gate.has_permission(colleague, queries.HANDLE_PERMISSION, petition),
+            way_out=_("本系统中无人可以办理，请转上一级信访部门。"),
+        )
+        messages.success(request, _("已登记为信访事项。%(who)s") % {"who": handler})
+
         may_handle = gate.has_permission(viewer, queries.HANDLE_PERMISSION, petition)
         return reverse("voice:petition_desk", args=[number]) if may_handle else reverse("voice:pile")
 
@@ -132,7 +142,7 @@ def register_voice_as_petition(request: Request, number: str) -> HttpResponse:
         save_petition,
         partial(RecusalForm, staff=queries.list_staff_with_permission(voice, "voice.read", timezone.localdate())),
         note=_("信访事项不公开，也不会转给被反映的单位。办理期间不能暂停计时。"),
-        success=_("已登记为信访事项，由街道办书面告知和答复。"),
+        success="",
     )
     return serve_action(
         request,

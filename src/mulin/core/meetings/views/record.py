@@ -309,7 +309,7 @@ def show_meeting(request: Request, number: str) -> HttpResponse:
     record = Record(
         **vars(subject),
         template="meetings/record.html",
-        may_hand_over=bool(progress.state.notices) and meeting.state != Meeting.State.CANCELLED,
+        may_hand_over=meeting.starts_at is not None and meeting.state != Meeting.State.CANCELLED,
         dated=meeting,  # the row whose mistyped days can be corrected on this page
         group_post=number if meeting.thread.public else "",  # offers the button 发到群里 (post to the chat group)
     )
