@@ -29,6 +29,7 @@ from mulin.core.records.tasks import list_open_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.culture.activity_setup import Class
 from tests.browsing import Page
+from tests.core.street_setup import sign_in_with_role
 from tests.mission.installation import SECRETARY, WORKER, Installation
 from tests.mission.second_people import (
     SUPERVISOR,
@@ -112,7 +113,7 @@ def test_the_supervisor_looks_into_the_denial_of_a_visit_that_both_recorded(smal
     assert "可通过“交给他人办理”交给马凤仙。" in denial.text
 
     hand_over(denial, SUPERVISOR)
-    open_only_task(small_site, SUPERVISOR, "steps.handed").follow("登记结果").submit(result="spoke")
+    open_only_task(small_site, SUPERVISOR, "steps.handed").follow("确认未上门").submit()
 
     assert FollowUp.objects.get().done_at
 
@@ -187,6 +188,11 @@ def test_mutual_help_that_both_vouched_for_waits_for_no_third(small_site: Instal
     act_on_all_rows(small_site.open("/desk/hours/", SECRETARY), "approve")
 
     assert list_credited_minutes() == [60, 120]
+
+    sign_in_with_role("office", Place.objects.get(parent=None))  # now somebody is left to audit
+    open_sheet(small_site, WORKER).press("保存", **type_rows("高立群,2026-11-30,9:00,1,贺敏"))
+    act_on_all_rows(small_site.open("/desk/hours/", SECRETARY), "approve")
+    assert Help.objects.latest("pk").state == "held"
 
 
 def test_the_supervisor_reverses_what_one_entered_on_the_others_card(small_site: Installation) -> None:

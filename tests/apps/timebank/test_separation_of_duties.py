@@ -130,7 +130,7 @@ def test_each_community_signs_its_own_line(world: World) -> None:
         with pytest.raises(Http404):
             settlements.sign_settlement(row=settlement, path=world.yx.path, by=viewer_without_permission, now=NOW)
     for viewer_with_a_part in (signer, drawer):
-        with pytest.raises(Refusal, match=r"可由.+（社工）办理"):
+        with pytest.raises(Refusal, match="授予“社工”角色"):
             settlements.sign_settlement(row=settlement, path=world.yx.path, by=viewer_with_a_part, now=NOW)
 
     # An objection is no signature.

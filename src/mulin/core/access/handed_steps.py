@@ -43,7 +43,7 @@ STEPS = {
     "timebank:application": Step(_("审核用卡申请"), "hours.keep", ("agree", "decline")),
     "timebank:account": Step(_("冲正"), "hours.keep", ("undo",)),
     "care:confirming": Step(_("核实走访"), "care.confirm", ("", "confirm"), has_several_forms=True),
-    "care:follow_up": Step(_("跟进帮扶"), "care.work", ("finish", "again")),
+    "care:follow_up": Step(_("跟进帮扶"), "care.work", ("uphold", "again")),
     "voice:judge_desk": Step(_("回访"), "voice.judge", ("", "correct_day"), views=("voice:phone",)),
     "meetings:keep": Step(
         _("登记表决结果"),

@@ -47,6 +47,7 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action, Link, Record, serve_action, serve_record
 from mulin.core.workbench.action_pages import get_requested_action
+from mulin.core.workbench.handing_over import find_step_side
 
 Result = FollowUp.Result
 RECENT_CONTACTS = 6
@@ -213,6 +214,19 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
     def undo_denial(_form: object) -> str:
         visits.undo_visit_denial(visit=visit, by=by, now=now)
         return parent_url
+
+    side = find_step_side(request)
+    if side and side.is_taker:  # a resident supervisor writes no notes
+        actions["uphold"] = Action(
+            _("确认未上门"),
+            lambda form: follow_ups.record_follow_up_result(
+                row=follow_up, result=Result.SPOKE, on=form.cleaned_data["on"], by=by, now=now
+            ),
+            ActDayForm,
+            offered=may_handle,
+            note=_("请先向双方核实。本次走访不计时长。"),
+            frequent=True,
+        )
 
     return actions | {
         # The helper never checked out, so a worker enters the time at which the helper left.
