@@ -18,7 +18,7 @@ _DURATION = re.compile(r"(?:(?P<hours>.+?) ?个?(?:小时|[hH]) ?)?(?:(?P<minute
 def parse_duration(text: str) -> int:
     """Return a duration in whole minutes; a bare number means hours."""
     written = parsing.normalize_for_parsing(text).strip()
-    written = re.sub("^半个?小时$", "30分钟", written).replace("个半小时", "小时30分钟")
+    written = "30分钟" if written in {"半小时", "半个小时"} else written.replace("个半小时", "小时30分钟")
     match = _DURATION.fullmatch(written)
     hours_text, minutes_text = match.groups("0") if match else (written, "0")
 
