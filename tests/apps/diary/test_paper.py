@@ -17,10 +17,11 @@ from mulin.apps.diary.actions.handover import hand_over_diary, revoke_diary_hand
 from mulin.apps.diary.models import DiaryEntry, DiaryHandOver
 from mulin.apps.diary.queries import volumes as diary_volumes
 from mulin.core.access.models import Look
+from mulin.core.dates import start_of_day
 from mulin.core.gate import Viewer
 from tests.browsers import signed_in
 from tests.engines.typeset.pdf_text import extract_pdf_text
-from tests.world import NOON, World, later
+from tests.world import NOON, World, build_jpeg, later
 
 
 def write_entry(by: Viewer, text: str, now: datetime = NOON, **overrides: object) -> DiaryEntry:
@@ -203,3 +204,21 @@ def test_a_neighbour_named_in_the_location_is_hidden_in_the_copy(world: World) -
     text = read_pdf_text(response)
     assert "某人家门口" in text
     assert "李志强" not in text
+
+
+def test_a_note_without_a_time_or_words_is_printed_with_its_result(world: World) -> None:
+    write_entry(
+        world.worker,
+        "",
+        community=world.gh,
+        heard_at=start_of_day(date(2026, 3, 1)),
+        photos=(build_jpeg(),),
+        is_visit=True,
+        visit_result="called",
+        people=(world.wang,),
+    )
+    client = sign_in_author(world)
+
+    text = read_pdf_text(client.get("/desk/diary/volume/2026/"))
+    assert "电话，联系上本人" in text
+    assert "00:00" not in text

@@ -126,7 +126,8 @@ def _build_printed_diary_entry(entry: DiaryEntry) -> typeset.Noted:
     issue_lines = [_describe_diary_issue_resolution(issue) for issue in entry.things.all()]
     # `drawn` links the entry to the residents' reports (voices) that were filed from it.
     report_numbers = [link.voice.thread.number for link in entry.drawn.all()]
-    margin = [names, *issue_lines, *report_numbers]
+    result = entry.get_visit_result_display() if entry.has_words or not entry.text else ""  # else it is the text
+    margin = [names, result, *issue_lines, *report_numbers]
     if entry.follow_on and entry.followed_at:
         margin.append(_("已跟进"))
     elif entry.follow_on:

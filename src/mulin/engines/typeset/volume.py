@@ -27,7 +27,7 @@ class Noted:
     Attributes
     ----------
     day, time
-        When it was; they stand in the order given.
+        When it was; they stand in the order given. An unknown time is empty.
     place
         In the margin, and in the index.
     text
@@ -47,7 +47,7 @@ class Noted:
     later: Sequence[tuple[str, str]] = ()
 
     def __post_init__(self) -> None:
-        document.validate_text("时间", self.time, 20)
+        document.validate_text("时间", self.time, 20, needed=False)
         document.validate_text("地点", self.place, needed=False)
         document.validate_text("正文", self.text, LONGEST, needed=False)
         document.validate_text_list("页边", self.margin, 4_000)

@@ -41,7 +41,7 @@
       set par(justify: false, leading: 0.4em, spacing: 0.55em)
       v(0.16em)
       strong(text(fill: bamboo, note.place))
-      par(note.time)
+      if note.time != "" { par(note.time) }
       for each in note.margin { par(each) }
     },
     {
