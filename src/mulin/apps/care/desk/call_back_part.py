@@ -2,23 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from datetime import datetime, timedelta
-from uuid import UUID
 
 from django import forms
-from django.db.models import Q
 from django.http import QueryDict
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions.contacts import mark_contact_request_answered
-from mulin.apps.care.models import Ask
 from mulin.apps.care.queries.contacts import select_open_contact_requests
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.forms.fields import MomentField
 from mulin.core.gate import Viewer
-from mulin.core.people.changes.contacts import IN_PERSON, Finding
-from mulin.core.people.models import ContactRecord, Person
+from mulin.core.people.changes.contacts import Finding
+from mulin.core.people.models import Person
 from mulin.core.people.note_parts import NotePart, SentNote
 from mulin.core.records.day_corrections import format_date_with_year
 from mulin.core.refusals import Refusal
@@ -59,14 +55,3 @@ def save_call_back_parts(note: SentNote, **_signal: object) -> None:
             note.remarks.append(_("已登记回电。"))
         else:
             note.remarks.append(_("%(name)s仍在等待回电。") % {"name": ask.person.name})
-
-
-def reopen_call_backs(uuid: UUID, contacts: Sequence[ContactRecord], **_signal: object) -> None:
-    """Let a resident wait for her call again once the note that answered her no longer says that she was reached."""
-    reached_ids = [contact.person_id for contact in contacts if contact.is_in_person]
-    for contact in ContactRecord.objects.filter(IN_PERSON, source_uuid=uuid).exclude(person__in=reached_ids):
-        asks = Ask.objects.filter(person=contact.person_id)
-        saved_with_note = Q(answered_at=contact.recorded_at) | Q(answer_recorded_at=contact.recorded_at)
-        for ask in asks.filter(saved_with_note, answered_by=contact.actor):
-            if not asks.filter(contact=ask.contact_id, answered_at=None).exists():  # she may have asked again
-                asks.filter(pk=ask.pk).update(answered_at=None, answer_recorded_at=None, answered_by="")

@@ -44,7 +44,11 @@ def _build_result_field(alarm: FollowUp) -> forms.ChoiceField:
 
     results = [result for result in list_follow_up_results(alarm.kind) if result not in said_by_note]
     choices = [("", _("请选择")), *((result.value, result.label) for result in results)]
-    return forms.ChoiceField(label=_("处理结果"), required=False, choices=choices, help_text=help_text)
+    # The note's script asks for a result that the note itself cannot give.
+    widget = forms.Select(
+        {"data-lack": alarm.kind not in SEARCHES and _("请选择处理结果。尚未办完的，再点一次“保存”。")}
+    )
+    return forms.ChoiceField(label=_("处理结果"), widget=widget, required=False, choices=choices, help_text=help_text)
 
 
 def list_alarm_parts(person: Person, viewer: Viewer, data: QueryDict | None, **_signal: object) -> list[NotePart]:

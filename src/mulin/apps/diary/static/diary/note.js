@@ -136,8 +136,9 @@
     form.elements.on.addEventListener("input", () => { chosenDay = form.elements.on.value; });
     function openNextNote() {
       const isStack = !words.subject && (chosenDay || entrance.entries.some(([name]) => name === "how"));
-      const shared = isStack ? { on: chosenDay, how: form.elements.how.value, community: form.elements.community.value } : {};
-      resume({ ...entrance, entries: [...Object.entries(shared), ...entrance.entries.filter(([name]) => !(name in shared))], recording: null });
+      const isShared = ([name]) => isStack && ["how", "community", "private"].includes(name);
+      const entries = [...note.read().entries.filter(isShared), ...entrance.entries.filter((entry) => !isShared(entry) || entry[0] === "private")];
+      resume({ ...entrance, entries: [...entries, ["on", isStack ? chosenDay : ""]], recording: null });
       if (isStack) form.elements.door.focus();
 
       const done = document.querySelector("[data-arrived]"); // or forty answers would push the form off the screen
@@ -152,7 +153,7 @@
     async function save() {
       await note.waitForFiles();
       note.complain(note.findLack());
-      if (note.findLack()) return;
+      if (note.findLack() || note.askForOutcome()) return;
       if ((isShell || !navigator.onLine) && note.askForResult()) return;
 
       const at = new Date().toISOString();

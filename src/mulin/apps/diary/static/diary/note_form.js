@@ -38,6 +38,16 @@ window.openNoteForm = (form, onChange) => {
     complain(words.resultless);
     return true;
   }
+  // Asks once for the outcome of the task that the note was opened from, which on a phone lies below the screen.
+  function askForOutcome() {
+    const outcome = fields[`alarm-${fields.alarm.value}`];
+    if (!outcome || outcome.value || !outcome.dataset.lack) return false;
+    complain(outcome.dataset.lack);
+    delete outcome.dataset.lack;
+    outcome.focus();
+    outcome.scrollIntoView({ block: "center" });
+    return true;
+  }
 
   // A day stays for the next note, so the button names it.
   function showDay() {
@@ -162,5 +172,5 @@ window.openNoteForm = (form, onChange) => {
   if (recorder.get()) form.dispatchEvent(new Event("recorded")); // given back by the server
   showDay();
 
-  return { read, fill, hasWords, isBlank, findLack, askForResult, complain, sendAsForm, waitForFiles: () => reading };
+  return { read, fill, hasWords, isBlank, findLack, askForResult, askForOutcome, complain, sendAsForm, waitForFiles: () => reading };
 };
