@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping
 from dataclasses import replace
+from datetime import datetime, time
 from functools import partial
 from typing import Any
 
@@ -20,6 +21,7 @@ from django.utils.translation import ngettext
 from mulin.apps.care.actions.past_visits import PastVisit, record_past_visit
 from mulin.apps.care.forms.visit_sheet import VisitSheetForm
 from mulin.apps.care.rules.codes import OUTCOMES
+from mulin.core.dates import ZONE
 from mulin.core.records import idempotency
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, ActionSubject, paper_sheet, serve_action
@@ -29,11 +31,17 @@ _RELEASED_CELL = re.compile(r"^(person|helper|day|clock|minutes|outcome)-(\d\d?)
 _RELEASED_ROWS = 40
 
 
-def _build_visit(form: VisitSheetForm, number: int) -> PastVisit:
+def _build_visit(form: VisitSheetForm, row: paper_sheet.PaperRow) -> PastVisit:
     """Return the visit of a valid row; a helper who is new gets a record."""
-    [person] = [person for _name, person in form.residents[number].list_people() if person]
-    helpers = form.helpers[number].get_or_create_people(person.place_path)
-    return PastVisit(person=person, helper=helpers[0] if helpers else None, **form.details[number])
+    [person] = [person for _name, person in form.residents[row.number].list_people() if person]
+    helpers = form.helpers[row.number].get_or_create_people(person.place_path)
+    return PastVisit(
+        person=person,
+        helper=helpers[0] if helpers else None,
+        began_at=datetime.combine(row.values["day"], row.values["clock"] or time(), ZONE),
+        minutes=row.values["minutes"] or 0,
+        outcome=row.values["outcome"] or "",
+    )
 
 
 def build_visit_sheet_action(request: Request) -> Action:
@@ -47,7 +55,7 @@ def build_visit_sheet_action(request: Request) -> Action:
 
         for row in form.rows:
             with row.blame_cell("person"):
-                record_past_visit(visit=_build_visit(form, row.number), by=request.viewer, now=now)
+                record_past_visit(visit=_build_visit(form, row), by=request.viewer, now=now)
 
         count = len(form.rows)
         messages.success(request, ngettext("已登记 %(n)s 次走访。", "已登记 %(n)s 次走访。", count) % {"n": count})

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date, datetime, time
+from datetime import date
 from typing import Any
 
 from django.utils import timezone
@@ -12,7 +12,6 @@ from django.utils.translation import gettext_lazy, override
 from mulin.apps.care.rules.codes import OUTCOMES
 from mulin.core import parsing
 from mulin.core.access.participants import ParticipantQuestions
-from mulin.core.dates import ZONE
 from mulin.core.gate import Viewer
 from mulin.core.people.matching.name_lists import ListedName, NameQuestions, match_name_list
 from mulin.core.refusals import catch_refusal, require
@@ -55,7 +54,7 @@ def _match_one_name(row: PaperRow, code: str, viewer: Viewer) -> list[ListedName
 
 
 class VisitSheetForm(PaperSheetForm):
-    """The form for helpers' visits. By a row's number, it holds its people and the other `details` of a `PastVisit`."""
+    """The form for helpers' visits; `residents` and `helpers` hold each row's people, by its number."""
 
     needs_helper = True
 
@@ -63,15 +62,14 @@ class VisitSheetForm(PaperSheetForm):
         columns = [
             PaperColumn(_HELPER, max_length=_LONGEST_NAME),
             PaperColumn(_PERSON, max_length=_LONGEST_NAME),
-            PaperColumn(_DAY, example=timezone.localdate().isoformat(), repeats=True),
-            PaperColumn(_CLOCK, example=_("选填")),
-            PaperColumn(_MINUTES, example=_("选填")),
-            PaperColumn(_OUTCOME, example=_("选填"), choices=list(map(str, OUTCOMES.values()))),
+            PaperColumn(_DAY, example=timezone.localdate().isoformat(), repeats=True, parse=parsing.parse_typed_date),
+            PaperColumn(_CLOCK, example=_("选填"), parse=parsing.parse_time_of_day),
+            PaperColumn(_MINUTES, example=_("选填"), parse=_parse_minutes),
+            PaperColumn(_OUTCOME, example=_("选填"), choices=list(map(str, OUTCOMES.values())), parse=_parse_outcome),
         ]
         super().__init__(*args, columns=columns)
         self.residents: dict[int, NameQuestions] = {}
         self.helpers: dict[int, ParticipantQuestions] = {}
-        self.details: dict[int, dict[str, Any]] = {}
 
         # Questions about names are fields, so they must exist before the form is validated.
         for row in self.rows:
@@ -94,11 +92,3 @@ class VisitSheetForm(PaperSheetForm):
             self._check_names(row)
             if row.texts["minutes"] and not row.texts["clock"]:
                 self.add_error(row.get_field_name("clock"), _("登记服务时长须填写开始时间。"))
-
-            day = self.parse_cell(row, "day", parsing.parse_typed_date)
-            clock = self.parse_cell(row, "clock", parsing.parse_time_of_day) or time()
-            self.details[row.number] = {
-                "began_at": datetime.combine(day, clock, ZONE) if day else None,
-                "minutes": self.parse_cell(row, "minutes", _parse_minutes) or 0,
-                "outcome": self.parse_cell(row, "outcome", _parse_outcome) or "",
-            }
