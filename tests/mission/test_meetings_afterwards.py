@@ -21,6 +21,7 @@ from mulin.core.meetings.actions import answer_invitation, invite_to_meeting
 from mulin.core.meetings.models import Meeting
 from tests.browsing import Page
 from tests.mission.installation import FORTY_RESIDENTS, PASSER_BY, SECRETARY, WORKER, Installation
+from tests.mission.second_people import hand_over
 from tests.new_street import read_word_text
 from tests.open_tasks import list_tasks_starting_with
 
@@ -247,3 +248,26 @@ def test_a_day_of_service_is_restored_although_its_hours_now_clash(small_site: I
 
     record.follow("编辑").submit(clock="14:00")
     assert Help.objects.filter(state="given").count() == 2
+
+
+def test_a_secretary_who_moved_the_motion_hands_the_form_to_her_worker(small_site: Installation) -> None:
+    council = call_past_meeting(small_site, "council")
+    form_url = council.follow("补记").url
+    assert small_site.open(form_url, WORKER).status == 404
+    hand_over(council, WORKER)
+
+    vote = fill_row("vote", 1, text="加插座", yes=6, mover=SECRETARY, seconder=SECOND)
+    form = small_site.open(council.url, WORKER).follow("补记")
+    record = form.submit(
+        names=" ".join([SECRETARY, *MEMBERS[:5]]), posted_on="2026-11-25", material_on="2026-11-25", **vote
+    )
+
+    assert "表决通过“加插座”" in read_word_text(record.follow("下载台账").content)
+
+
+def test_a_handed_talk_does_not_list_the_branchs_members(small_site: Installation) -> None:
+    talk = hand_over(call_past_meeting(small_site, "talk"), WORKER)
+    listing = {"group": str(Group.objects.get(kind="branch").uuid), "list_members": "1"}
+
+    assert FIRST in talk.follow("补记").submit(**listing).text
+    assert FIRST not in small_site.open(talk.url, WORKER).follow("补记").submit(**listing).text

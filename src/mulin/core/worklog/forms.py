@@ -468,7 +468,7 @@ class WriteupForm(UploadsForm):
             for group in self.groups.values()
             if group.kind == GroupKind.BRANCH and group.place_path == find_latest_successor(place).path
         ]
-        if not branches:
+        if not branches or self.fields["group"].disabled:
             return
 
         if self.chosen_group is not None or len(branches) > 1:

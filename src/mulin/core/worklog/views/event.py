@@ -125,6 +125,8 @@ def show_event(request: Request, number: str, order: int) -> HttpResponse:
     action_name = get_requested_action(request)
 
     if action_name == "edit" or not event.is_held:
+        if hasattr(request, "menu_viewer"):  # a handed meeting must not open another group's member list
+            event.fixed |= {"group"}
         url = event.url if event.is_held else event.own_url
         subject = ActionSubject(title=event.title, url=url, parent=parent)
         return serve_writeup_form(request, subject, name="edit", event=event)
