@@ -1,4 +1,4 @@
-"""Announce a class, take 30 sign-ups from the group and post the draw: at most ten presses, each visit from 待办.
+"""Announce a class, take 30 sign-ups from the group and post the draw: at most eight presses, each visit from 待办.
 
 A `Walk` starts at the worker's task list (待办). Here each `follow`, `submit` and `copy_post` counts as one press, and
 typing as none. Announcing takes 3 presses and posting the draw 2. The sign-ups take 3 if pasted, and 2 by QR code.
@@ -31,7 +31,6 @@ def copy_post(walk: Walk) -> str:
 
 def paste_the_list(worker: Client, _number: str, people: list[Person]) -> int:
     walk = Walk(worker)
-    walk.follow("系统建议")
     walk.follow("导入群接龙报名")
     lines = [f"{position}. {person.name} 3幢201 {person.phone}" for position, person in enumerate(people, 1)]
     walk.submit("下一步", text="\n".join(["#接龙", "手机课报名", *lines]))
@@ -51,7 +50,7 @@ def sign_up_by_qr_code(worker: Client, number: str, people: list[Person]) -> int
     return walk.presses
 
 
-@pytest.mark.parametrize(("take_sign_ups", "presses"), [(paste_the_list, 10), (sign_up_by_qr_code, 8)])
+@pytest.mark.parametrize(("take_sign_ups", "presses"), [(paste_the_list, 8), (sign_up_by_qr_code, 7)])
 def test_class_is_announced_filled_and_its_draw_posted_in_few_presses(
     take_sign_ups: Any, presses: int, time_machine: Any
 ) -> None:
@@ -63,7 +62,6 @@ def test_class_is_announced_filled_and_its_draw_posted_in_few_presses(
     worker = signed_in("gh-worker", "worker", world.gh)
 
     announcing = Walk(worker)
-    announcing.search("发布活动")
     announcing.follow("发布活动")
     schedule = {"day": str(to_local_date(at_day_hour(days=5))), "starts": "9:00", "ends": "11:00", "spot": "二楼"}
     announcing.submit("发布活动", kind="course", title="手机课", places="20", **schedule)

@@ -96,7 +96,7 @@ def worker(world: World) -> Client:
 
 
 @pytest.mark.parametrize(
-    ("screen", "entry", "presses"), [(DESK, "居民档案", 4), (PHONE, "居民$", 3)], ids=["desk", "phone"]
+    ("screen", "entry", "presses"), [(DESK, "查找居民", 3), (PHONE, "居民$", 3)], ids=["desk", "phone"]
 )
 def test_ring_a_resident(worker: Client, screen: str, entry: str, presses: int) -> None:
     walk = Walk(worker, screen)
@@ -109,7 +109,7 @@ def test_ring_a_resident(worker: Client, screen: str, entry: str, presses: int) 
 
 
 @pytest.mark.parametrize(
-    ("screen", "entry", "presses"), [(DESK, "楼栋", 4), (PHONE, "楼栋$", 3)], ids=["desk", "phone"]
+    ("screen", "entry", "presses"), [(DESK, "查看楼栋", 3), (PHONE, "楼栋$", 3)], ids=["desk", "phone"]
 )
 def test_see_who_lives_in_a_building(worker: Client, screen: str, entry: str, presses: int) -> None:
     walk = Walk(worker, screen)
@@ -281,3 +281,13 @@ def test_write_on_a_running_matter(worker: Client, act: str) -> None:
 
     assert "师傅明天上午来" in walk.page.get_element_by_id("history").text_content()
     assert walk.presses == 4
+
+
+def test_the_shortcuts_open_and_are_offered_only_to_those_who_may(world: World, worker: Client) -> None:
+    links = Walk(worker).page.xpath("//ul[@class='start__acts']//a")
+    titles = ["查找居民", "查看楼栋", "走访逾期名单", "活动报名", "发布活动", "借书还书", "写公告"]
+
+    assert [link.text for link in links] == titles
+    assert {worker.get(link.get("href"), follow=True).status_code for link in links} == {200}
+    for name, role, place in (("unit-gh-property", None, world.gh), ("callback", "callback", world.street)):
+        assert "快捷办理" not in signed_in(name, role, place).get("/desk/").text

@@ -66,6 +66,7 @@ class StaffMenu:
     sections: tuple[MenuSection, ...]
     top: tuple[MenuItem, ...]
     bottom: tuple[MenuItem, ...]
+    shortcuts: tuple[MenuItem, ...] = ()  # the everyday actions at the side of 待办
 
     @property
     def start(self) -> str:
@@ -155,7 +156,8 @@ def build_staff_menu(viewer: Viewer, path: str) -> StaffMenu:
 
     top_bar = collect_menu_items(MenuGroup.TOP_BAR, current="")
     bottom_bar = collect_menu_items(MenuGroup.BOTTOM_BAR, current_in_bar)
-    return StaffMenu(tuple(sections), top_bar, bottom_bar)
+    shortcuts = collect_menu_items(MenuGroup.SHORTCUTS, current="")
+    return StaffMenu(tuple(sections), top_bar, bottom_bar, shortcuts)
 
 
 @declare_page_access(signed_in=True)

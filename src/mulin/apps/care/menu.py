@@ -21,3 +21,13 @@ register(
         verbs=("care.confirm",),
     ),
 )
+register(
+    MenuEntry(
+        "care:desk",
+        pgettext_lazy("menu", "走访逾期名单"),
+        MenuGroup.SHORTCUTS,
+        30,
+        verbs=("care.work",),
+        query="?show=late",
+    )
+)

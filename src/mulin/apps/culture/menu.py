@@ -28,3 +28,5 @@ register(
         verbs=("press.write",),
     ),
 )
+register(MenuEntry("culture:desk", pgettext_lazy("menu", "活动报名"), MenuGroup.SHORTCUTS, 40, verbs=("activity.run",)))
+register(MenuEntry("culture:new", pgettext_lazy("menu", "发布活动"), MenuGroup.SHORTCUTS, 45, verbs=("activity.run",)))

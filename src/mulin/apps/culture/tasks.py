@@ -94,7 +94,10 @@ def _list_activities_with_unverified_sign_ups(viewer: Viewer, now: datetime) -> 
 
 
 def _list_activities_awaiting_chat_list(viewer: Viewer, now: datetime) -> QuerySet[Activity]:
-    """Return activities with open sign-up and free seats for which no group-chat sign-up list (接龙) was pasted."""
+    """Return activities with open sign-up and free seats for which no group-chat sign-up list (接龙) was pasted.
+
+    The task ends when sign-up closes, so it is never overdue.
+    """
     active_sign_ups = SignUp.objects.filter(occasion=None, state__in=ACTIVE)  # a sign-up for one date is a shift
     pasted_sign_ups = SignUp.objects.filter(activity=OuterRef("pk"), occasion=None).exclude(line_key="")
     activities = Activity.objects.filter(
@@ -179,7 +182,6 @@ def register_tasks() -> None:
             text="title",
             key="thread__number",
             url=lambda number: reverse("culture:paste_sign_ups", args=[number]),
-            suggestion=True,
         ),
         tasks.TaskType(
             name="culture.post",

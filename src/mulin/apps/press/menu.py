@@ -29,3 +29,13 @@ register(
     ),
     MenuEntry("press:methods_desk", pgettext_lazy("menu", "工作法"), MenuGroup.CULTURE, 80, verbs=("press.write",)),
 )
+register(
+    MenuEntry(
+        "press:new",
+        pgettext_lazy("menu", "写公告"),
+        MenuGroup.SHORTCUTS,
+        60,
+        verbs=("press.write",),
+        query="?kind=notice",
+    )
+)

@@ -55,6 +55,5 @@ def register_renewal_task() -> None:
             url=lambda key: reverse("rounds:round", args=[UUID(key)], query={"do": "renew"}),
             covers=("rounds.Round.review_due_on",),
             icon="hourglass",
-            suggestion=True,
         )
     )

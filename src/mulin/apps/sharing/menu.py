@@ -14,3 +14,4 @@ register(
         near=("/desk/import/books/",),
     )
 )
+register(MenuEntry("sharing:line", pgettext_lazy("menu", "借书还书"), MenuGroup.SHORTCUTS, 50, verbs=("things.lend",)))

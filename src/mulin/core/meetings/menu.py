@@ -14,3 +14,4 @@ register(
         near=("/desk/resolutions/", "/office/meetings/"),
     )
 )
+register(MenuEntry("meetings:new", pgettext_lazy("menu", "新建会议"), MenuGroup.SHORTCUTS, 70))

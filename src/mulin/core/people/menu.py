@@ -22,3 +22,4 @@ register(
         icon="users-round",
     ),
 )
+register(MenuEntry("people:list", pgettext_lazy("menu", "查找居民"), MenuGroup.SHORTCUTS, 10))

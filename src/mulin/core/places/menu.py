@@ -14,3 +14,4 @@ register(
     ),
     MenuEntry("places:buildings", pgettext_lazy("bar", "楼栋"), MenuGroup.BOTTOM_BAR, 20, icon="building-2"),
 )
+register(MenuEntry("places:buildings", pgettext_lazy("menu", "查看楼栋"), MenuGroup.SHORTCUTS, 20))

@@ -16,7 +16,7 @@ from mulin.core.registry import Registry
 
 
 class MenuGroup(StrEnum):
-    """The position of a menu entry: a sidebar group, the top bar or a phone's bottom bar."""
+    """The position of a menu entry: a sidebar group, the top bar, a phone's bottom bar or the task page."""
 
     WORKBENCH = "workbench"
     REQUESTS = "requests"
@@ -27,7 +27,7 @@ class MenuGroup(StrEnum):
     SETTINGS = "settings"
     TOP_BAR = "top"
     BOTTOM_BAR = "bottom"
-    SHORTCUTS = WORKBENCH  # the panel is gone, but apps written for earlier releases still name it
+    SHORTCUTS = "shortcuts"
 
 
 @dataclass(frozen=True)

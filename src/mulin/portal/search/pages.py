@@ -109,7 +109,7 @@ def _match_destinations(search: Search, destinations: list[Destination]) -> list
 
 def _list_menu_destinations(viewer: Viewer) -> Iterable[Destination]:
     for entry in list_menu_entries():
-        repeats_other_entry = entry.group == MenuGroup.BOTTOM_BAR
+        repeats_other_entry = entry.group in {MenuGroup.BOTTOM_BAR, MenuGroup.SHORTCUTS}
         if not repeats_other_entry and is_menu_entry_permitted(entry, viewer):
             heading, icon = HEADINGS.get(entry.group, ("", entry.icon))
             names = page_names.MENU_NAMES.get(entry.url_name, "")

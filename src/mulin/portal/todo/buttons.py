@@ -47,7 +47,8 @@ _VERBS_AND_TYPES = (
         ),
     ),
     (pgettext_lazy("task", "复核"), "care.emergency press.unreviewed rounds.doubt"),
-    (pgettext_lazy("task", "确认"), "culture.hours resolutions.force rounds.reply"),
+    (pgettext_lazy("task", "确认"), "culture.hours resolutions.force rounds.reply rounds.renewal"),
+    (pgettext_lazy("task", "导入"), "culture.paste"),
     (
         pgettext_lazy("task", "安排"),
         (
