@@ -18,6 +18,7 @@ from mulin.apps.timebank.actions import applications
 from mulin.apps.timebank.actions.accounts import get_account_balance
 from mulin.apps.timebank.actions.opening_balances import enter_opening_balance
 from mulin.apps.timebank.models import Help, Holder
+from mulin.core.access import handed_steps
 from mulin.core.access.actions.cards import get_or_create_resident_login, issue_neighbour_card
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
@@ -30,7 +31,7 @@ from mulin.core.refusals import Refusal
 from tests.apps.culture.activity_setup import Class
 from tests.browsing import Page
 from tests.core.street_setup import sign_in_with_role
-from tests.mission.installation import SECRETARY, WORKER, Installation
+from tests.mission.installation import SECRETARY, VILLAGE_WORKER, WORKER, Installation
 from tests.mission.second_people import (
     SUPERVISOR,
     act_on_all_rows,
@@ -105,14 +106,17 @@ def test_the_supervisor_confirms_in_one_form_the_visits_that_neither_may(
     assert Visit.objects.get(state="ended") == colleagues_visit
 
 
-def test_the_supervisor_looks_into_the_denial_of_a_visit_that_both_recorded(small_site: Installation) -> None:
+def test_the_supervisor_looks_into_the_denial_of_a_visit_that_both_recorded(
+    small_site: Installation, time_machine: TimeMachineFixture
+) -> None:
     appoint_supervisor(small_site)
     visit = record_visit(small_site, "许志远", "高立群", load_viewer(WORKER), load_viewer(SECRETARY))
     visits.confirm_or_deny_visit(visit=visit, happened=False, by=load_viewer(WORKER), now=timezone.now())
     denial = small_site.open(reverse("care:follow_up", args=[FollowUp.objects.get().uuid]), WORKER)
     assert "可通过“交给他人办理”交给马凤仙。" in denial.text
 
-    hand_over(denial, SUPERVISOR)
+    hand_over(hand_over(denial, SUPERVISOR), "收回")
+    small_site.move_to(time_machine, "2026-12-02T09:30")
     open_only_task(small_site, SUPERVISOR, "steps.handed").follow("确认未上门").submit()
 
     assert FollowUp.objects.get().done_at
@@ -255,3 +259,13 @@ def test_a_demand_and_a_mandatory_report_name_who_can_end_them(small_site: Insta
 
     report = small_site.open("/must-report/", WORKER).submit(kind="violence", name="高立群", text="手臂有伤")
     assert f"须由同事核实后撤销。 可由{SECRETARY}" in report.text
+
+
+@pytest.mark.usefixtures("site")
+def test_each_community_has_its_own_taker_of_the_list_of_visits() -> None:
+    now = timezone.now()
+    for name in (WORKER, VILLAGE_WORKER):
+        handed_steps.store_handed_step(CONFIRMING, Login.objects.get(username=name), None, now)
+
+    assert handed_steps.select_page_steps(CONFIRMING, load_viewer(SECRETARY), now).get().login.username == WORKER
+    assert handed_steps.select_own_steps(load_viewer(VILLAGE_WORKER), now).count() == 1

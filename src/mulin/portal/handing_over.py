@@ -94,7 +94,7 @@ class _Giver:
         if not may_hand_over:
             return actions
 
-        steps = handed_steps.select_handed_steps(timezone.now()).filter(page=self.request.path)
+        steps = handed_steps.select_page_steps(self.request.path, self.request.viewer, timezone.now())
         taker_name = steps.values_list("login__display_name", flat=True).first()
         note = _("对方将收到待办，14 天内可打开本页办理“%(step)s”，不会获得其他权限。")
         action = Action(
@@ -113,9 +113,8 @@ class _Giver:
 
     def _save_taker(self, form: TakerForm) -> None:
         taker_ref = form.cleaned_data["taker"]
-        if taker_ref == _NOBODY:
-            TakenTask.objects.filter(page=self.request.path).delete()
-        else:
+        handed_steps.select_page_steps(self.request.path, self.request.viewer, timezone.now()).delete()
+        if taker_ref != _NOBODY:
             giver = _get_login(self.request.viewer.ref)
             handed_steps.store_handed_step(self.request.path, _get_login(taker_ref), giver, timezone.now())
 

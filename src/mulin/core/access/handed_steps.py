@@ -6,12 +6,12 @@ import hashlib
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.access.capabilities import SUPERVISOR
-from mulin.core.access.models import Login, TakenTask
+from mulin.core.access.models import Login, RoleGrant, TakenTask
 from mulin.core.access.viewers import Staff
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
@@ -33,6 +33,7 @@ class Step:
     views: tuple[str, ...] = ()  # further pages with the record's number
     roll_views: tuple[str, ...] = ()  # the same, only for a taker who may look residents up anyway
     has_several_forms: bool = False  # it ends when it is handed back, not with the first form
+    is_list: bool = False  # all communities share its address, and each may have its own taker
 
 
 # By the name of the record's page.
@@ -42,7 +43,7 @@ STEPS = {
     ),
     "timebank:application": Step(_("审核用卡申请"), "hours.keep", ("agree", "decline")),
     "timebank:account": Step(_("冲正"), "hours.keep", ("undo",)),
-    "care:confirming": Step(_("核实走访"), "care.confirm", ("", "confirm"), has_several_forms=True),
+    "care:confirming": Step(_("核实走访"), "care.confirm", ("", "confirm"), has_several_forms=True, is_list=True),
     "care:follow_up": Step(_("跟进帮扶"), "care.work", ("uphold", "again")),
     "voice:judge_desk": Step(_("回访"), "voice.judge", ("", "correct_day"), views=("voice:phone",)),
     "meetings:keep": Step(
@@ -104,9 +105,25 @@ def select_own_steps(viewer: Viewer, now: datetime) -> QuerySet[TakenTask]:
     return select_handed_steps(now).filter(login__uuid=login_uuid)
 
 
+def _is_list(page: str) -> bool:
+    return STEPS[resolve_route(page).view_name].is_list
+
+
+def select_page_steps(page: str, viewer: Viewer, now: datetime) -> QuerySet[TakenTask]:
+    """Return a page's handed steps; of a list, only those whose taker or giver works where the viewer does."""
+    steps = select_handed_steps(now).filter(page=page)
+    if not _is_list(page):
+        return steps
+
+    paths = {grant.path for grant in viewer.grants}
+    nearby_logins = RoleGrant.objects.filter(place__path__in=paths, ended_at=None).values("login")
+    return steps.filter(Q(login__in=nearby_logins) | Q(assigned_by__in=nearby_logins))
+
+
 def store_handed_step(page: str, taker: Login, giver: Login | None, now: datetime) -> None:
     """Give a page's step to one taker; without a `giver`, Mulin passed it on as nobody else may take it."""
-    mark = hashlib.sha256(page.encode()).hexdigest()
+    subject = f"{page}{taker.uuid}" if _is_list(page) else page
+    mark = hashlib.sha256(subject.encode()).hexdigest()
     TakenTask.objects.update_or_create(
         mark=mark, defaults={"page": page, "login": taker, "assigned_by": giver, "at": now}
     )

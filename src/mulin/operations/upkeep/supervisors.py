@@ -8,6 +8,7 @@ from urllib.parse import urlsplit
 from django.db import transaction
 from django.urls import reverse
 
+from mulin.apps.care.models import FollowUp
 from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
 from mulin.core.access import handed_steps
 from mulin.core.access.capabilities import SUPERVISOR
@@ -19,10 +20,19 @@ from mulin.core.notifications.private_notices import PersonalNote, format_arrang
 from mulin.core.records import idempotency, tasks
 
 _FIRST_HOUR = 9
-_TASK_TYPES = ("hours.objection", "hours.approve", "hours.application", "voice.judgement", "care.confirm")
+_TASK_TYPES = (
+    "hours.objection",
+    "hours.approve",
+    "hours.application",
+    "voice.judgement",
+    "care.confirm",
+    "care.follow_up",
+)
 
 
 def _list_task_pages(task: tasks.Task, viewer: Viewer) -> list[str]:
+    if task.kind.name == "care.follow_up" and FollowUp.objects.get(uuid=task.key).kind != FollowUp.Kind.DENIED:
+        return []
     if task.kind.name != "voice.judgement":
         return [urlsplit(task.url).path]
 
@@ -36,7 +46,7 @@ def _find_stranded_pages(grant: RoleGrant, now: datetime) -> set[str]:
     """Return the pages of the tasks that the supervisor could take and that are on nobody's list."""
     today = to_local_date(now)
     viewer = build_login_viewer(grant.login, today=today)
-    for permission in ("hours.keep", "voice.judge", "care.confirm"):
+    for permission in ("hours.keep", "voice.judge", "care.confirm", "care.work"):
         viewer = viewer.with_grant(permission, grant.place.path)
     open_tasks = tasks.list_open_tasks(viewer, now=now, only=_TASK_TYPES)
 
@@ -49,9 +59,10 @@ def _pass_stranded_steps(grants: list[RoleGrant], login: Login, now: datetime) -
     pages = {page for grant in grants if grant.login == login for page in _find_stranded_pages(grant, now)}
     TakenTask.objects.filter(login=login, assigned_by=None).exclude(page__in=["", *pages]).delete()
 
-    handed_pages = handed_steps.select_handed_steps(now).filter(login__is_active=True).values_list("page", flat=True)
-    for page in sorted(pages.difference(handed_pages)):
-        handed_steps.store_handed_step(page, login, None, now)
+    viewer = build_login_viewer(login, today=to_local_date(now))
+    for page in sorted(pages):
+        if not handed_steps.select_page_steps(page, viewer, now).filter(login__is_active=True).exists():
+            handed_steps.store_handed_step(page, login, None, now)
 
 
 def _notify_of_new_steps(login: Login, now: datetime) -> None:

@@ -297,7 +297,7 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
         template="care/follow_up.html",
         facts="care/follow_up_facts.html",
         dated=follow_up,
-        may_hand_over=follow_up.kind == FollowUp.Kind.DENIED and follow_up.done_at is None,
+        may_hand_over=follow_up.kind == FollowUp.Kind.DENIED and follow_up.done_at is None and not may_handle,
         context=build_context,
     )
     links = []
