@@ -64,8 +64,16 @@ def test_how_many_signatures_are_missing(signed, missing):
         ("0001-01-01", "2025-03-01", "2026-12-31"),  # the practice was always on
         ("0001-01-01", "2025-12-31", "2027-12-31"),
         ("2025-03-01", "2027-01-01", "2027-12-31"),  # the community joined later
+        ("2026-12-01", "2025-01-01", "2026-12-31"),
+        ("2026-12-02", "2025-01-01", "2027-12-31"),  # less than 30 days were left
     ],
 )
 def test_a_yearly_meeting_that_was_never_held_stays_owed(since, staffed_on, due):
     days = {"today": iso("2027-01-01"), "since": iso(since), "staffed_on": iso(staffed_on)}
     assert rules.compute_next_meeting_deadline(None, months=12, **days) == iso(due)
+
+
+@pytest.mark.parametrize(("today", "due"), [("2026-12-31", "2026-12-31"), ("2027-01-01", "2027-12-31")])
+def test_an_old_meeting_typed_into_a_new_installation_makes_nothing_overdue(today, due):
+    deadline = rules.compute_next_meeting_deadline(iso("2024-05-01"), 12, iso(today), staffed_on=iso("2026-12-28"))
+    assert deadline == iso(due)

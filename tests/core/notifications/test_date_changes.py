@@ -302,3 +302,13 @@ def test_unreachable_person_becomes_a_task(world: World) -> None:
     actions.record_contact_attempt(numbers=[wangs_number], reached=True, by=world.worker, now=at(13))
     assert list_unreachable_uuids() == {world.li.uuid.hex}
     assert Notification.objects.filter(done_at=None).count() == 2  # Li's two messages
+
+
+def test_the_time_to_find_another_way_starts_with_the_third_failed_try(world: World) -> None:
+    addressee = direct_recipients.build_person_addressee(world.wang)
+    actions.queue_notifications(app=direct_recipients.APP, about="JY-1", text="书到了", drafts=[addressee], now=at(12))
+    for day in (9, 10, 11, 12):
+        actions.record_contact_attempt(numbers=[addressee.number], reached=False, by=world.worker, now=at(12, day=day))
+
+    [task] = records_tasks.list_open_tasks(world.worker, now=at(13, day=12), only="notifications.unreachable")
+    assert task.due.isoformat() == "2026-03-11"

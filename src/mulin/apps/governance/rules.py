@@ -12,6 +12,7 @@ from mulin.core.dates import last_day_of_month, shift_month
 from mulin.core.laws import Provision
 from mulin.core.meetings.rules.statutory import HALF
 
+_TIME_TO_CONVENE = timedelta(days=30)
 CALL_WITHIN = timedelta(days=30)
 TERM_YEARS = 5
 PROCEDURES = {
@@ -75,17 +76,18 @@ def compute_next_meeting_deadline(
 ) -> date:
     """Return the end of the period after the last meeting's, or of the first period if none is on record.
 
-    Periods that ended before `since`, when the practice was switched on, are ignored. The first period is not
-    before `staffed_on`, when the community got its first worker in Mulin; without one it is the current period.
+    Staff could first see the deadline on the later of `since`, when the practice was switched on, and `staffed_on`,
+    when the community got its first worker in Mulin. A period that left them too little time lapses when it ends.
     """
     if not last:
-        first_day = max(since, staffed_on or today)
-        if since == date.min:  # nobody chose to record these meetings here, so nothing is owed for the first year
-            first_day += timedelta(days=366)
+        # If nobody chose to record these meetings here, nothing is owed for the first year.
+        grace = timedelta(days=366) if since == date.min else _TIME_TO_CONVENE
+        first_day = max(since, staffed_on or today) + grace
         return compute_period_end(min(first_day, today), months)
 
+    first_day = max(since, staffed_on or date.min) + _TIME_TO_CONVENE
     next_period_start = compute_period_end(last, months) + timedelta(days=1)
-    return compute_period_end(max(since, next_period_start), months)
+    return compute_period_end(max(min(first_day, today), next_period_start), months)
 
 
 def compute_appraisal_grade(fit: int, unfit: int, present: int) -> str:

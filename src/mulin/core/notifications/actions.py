@@ -384,6 +384,8 @@ def record_contact_attempt(
                 delivery_records.mark_pending_as_delivered(
                     covered, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now
                 )
+            else:  # the time for finding another way starts with the try that asks for one
+                covered.filter(done_at=None, tries=rules.MAX_FAILED_CONTACTS).update(ready_at=now)
 
     if not changed_count:
         raise Http404
