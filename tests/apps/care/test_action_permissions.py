@@ -36,6 +36,7 @@ from mulin.apps.care.actions import (
     pairing_job,
     past_visits,
     portraits,
+    reopening,
     visits,
     weekly_visits,
     wrong_person,
@@ -237,6 +238,7 @@ def test_who_may_plan_record_and_confirm_visits(s: Scene) -> None:
         weekly_visits.record_paper_visit_reports: "care.work but not helper",
         follow_ups.take_over_follow_up: OUTSIDER,
         follow_ups.record_follow_up_result: OUTSIDER,
+        reopening.reopen_follow_up: OUTSIDER,
         wrong_person.reassign_visit: OUTSIDER,
         absence.record_helper_absence: HELPERS_SIDE,
         absence.propose_stand_in: WORKER,
@@ -253,6 +255,7 @@ def test_who_may_record_the_week_on_paper_and_absences(s: Scene) -> None:
     do(weekly_visits.record_paper_visit_reports, slips=[slip])
     do(follow_ups.take_over_follow_up, row=FollowUp.objects.get())
     do(follow_ups.record_follow_up_result, row=FollowUp.objects.get(), result="spoke")
+    do(reopening.reopen_follow_up, row=FollowUp.objects.get())
 
     other_helper = enlist_as_helper(add_neighbour(s.world, "赵义工"), s.worker)
     do(wrong_person.reassign_visit, visit=visit, helper=other_helper.person, person=s.world.wang)

@@ -34,10 +34,10 @@ class CareConfig(AppConfig):
             notices,
             pair_ending,
             pairing_job,
+            reopening,
             visits,
             wrong_person,
         )
-        from mulin.apps.care.actions.contacts import reopen_call_backs
         from mulin.apps.care.desk import call_back_part, note_part
         from mulin.apps.care.imports import import_types
         from mulin.apps.care.queries import pairs, weekly_visits
@@ -63,7 +63,8 @@ class CareConfig(AppConfig):
         note_parts.note_sent.connect(note_part.save_alarm_parts)
         note_parts.parts_wanted.connect(call_back_part.list_call_back_parts)
         note_parts.note_sent.connect(call_back_part.save_call_back_parts)
-        note_parts.contacts_noted.connect(reopen_call_backs)
+        note_parts.note_retracted.connect(reopening.reopen_noted_follow_ups)
+        note_parts.note_retracted.connect(reopening.reopen_noted_call_backs)
         events.subscribe(events.HelpReviewed, visits.on_timebank_hours_reviewed)
         events.subscribe(events.HelpMoved, wrong_person.on_timebank_hours_corrected)
         events.subscribe(events.ContactsChanged, alarms.on_contacts_changed)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
@@ -22,6 +22,8 @@ parts_wanted = Signal()
 note_sent = Signal()
 # Sent with a note's `uuid`, its unsaved `contacts` and `now`, whenever it is written, corrected or taken back.
 contacts_noted = Signal()
+# Sent with a `RetractedNote` as `note`, after its contacts were rewritten.
+note_retracted = Signal()
 
 
 @dataclass(frozen=True)
@@ -50,6 +52,16 @@ class SentNote:
     remarks: list[str] = field(default_factory=list)
     next_url: str = ""
     is_warning: bool = False
+
+
+@dataclass(frozen=True, kw_only=True)
+class RetractedNote:
+    """A note about these people that is deleted, or else no longer says that they were reached."""
+
+    person_ids: Collection[int]
+    saved_at: datetime  # the `now` of its `SentNote`, by which a receiver knows what it saved with it
+    is_deleted: bool
+    now: datetime
 
 
 def list_note_parts(person: Person, viewer: Viewer, data: QueryDict | None) -> list[NotePart]:

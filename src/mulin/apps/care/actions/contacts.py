@@ -6,12 +6,9 @@ community). `queries.contacts.list_grid_workers_as_contacts` builds the latter a
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from datetime import datetime
-from uuid import UUID
 
 from django.db import transaction
-from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import portraits
@@ -20,8 +17,7 @@ from mulin.apps.care.models import Ask, Contact
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people.changes.contacts import IN_PERSON
-from mulin.core.people.models import ContactRecord, Person
+from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
@@ -137,14 +133,3 @@ def mark_contact_request_answered(*, asked: Ask, by: Viewer, now: datetime, at: 
     Ask.objects.filter(pk=asked.pk, answered_at=None).update(
         answered_at=at or now, answer_recorded_at=now if at else None, answered_by=by.ref
     )
-
-
-def reopen_call_backs(uuid: UUID, contacts: Sequence[ContactRecord], **_signal: object) -> None:
-    """Let a resident wait for her call again once the note that answered her no longer says that she was reached."""
-    reached_ids = [contact.person_id for contact in contacts if contact.is_in_person]
-    for contact in ContactRecord.objects.filter(IN_PERSON, source_uuid=uuid).exclude(person__in=reached_ids):
-        asks = Ask.objects.filter(person=contact.person_id)
-        saved_with_note = Q(answered_at=contact.recorded_at) | Q(answer_recorded_at=contact.recorded_at)
-        for ask in asks.filter(saved_with_note, answered_by=contact.actor):
-            if not asks.filter(contact=ask.contact_id, answered_at=None).exists():  # she may have asked again
-                asks.filter(pk=ask.pk).update(answered_at=None, answer_recorded_at=None, answered_by="")

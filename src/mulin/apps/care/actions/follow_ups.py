@@ -34,6 +34,7 @@ from mulin.core.refusals import require
 Kind = FollowUp.Kind
 Result = FollowUp.Result
 KIND_BY_OUTCOME = dict.fromkeys(FOLLOW_UP_OUTCOMES, Kind.FOUND) | {DANGER: Kind.DANGER, NOT_MET: Kind.NOT_MET}
+URGENT_REPORTS = (Kind.DANGER, Kind.NOT_MET, Kind.MISSING)  # the helper who made one is told when it is done
 
 
 def is_involved_in_follow_up(follow_up: FollowUp, by: Viewer) -> bool:
@@ -191,11 +192,9 @@ def record_follow_up_result(
 
         # These two kinds ask a worker to tell both sides that their pair has ended or resumed; SPOKE says it was done.
         was_news_passed_on = row.kind in {Kind.ENDED, Kind.RESUMED} and result == Result.SPOKE
-        # A visit's other findings (`Kind.FOUND`) are not urgent, and closing them sends no message.
-        is_urgent_report = row.kind in {Kind.DANGER, Kind.NOT_MET, Kind.MISSING}
         if row.pair and was_news_passed_on:
             notices.record_pair_notified_in_person(row.pair, by, now)
-        elif row.visit is not None and is_urgent_report:
+        elif row.visit is not None and row.kind in URGENT_REPORTS:
             notices.notify_follow_up_done(row.visit, now)
 
     return row

@@ -282,6 +282,12 @@ def notify_follow_up_done(visit: Visit, now: datetime) -> None:
         _notify_helper_only(visit, _("您反映的%(name)s家的情况，社区已处理，谢谢您。"), now)
 
 
+def notify_follow_up_reopened(visit: Visit, now: datetime) -> None:
+    """Correct the message that a reported problem was dealt with."""
+    with override("zh-hans"):
+        _notify_helper_only(visit, _("更正：您反映的%(name)s家的情况，社区仍在处理。"), now)
+
+
 def notify_partner_erased(pair: Pair, person: int, now: datetime) -> None:
     """Tell the remaining side that a pair has ended, without naming the person whose data is being erased."""
     with override("zh-hans"):

@@ -50,7 +50,8 @@ def save_call_back_parts(note: SentNote, **_signal: object) -> None:
 
     for ask in select_open_contact_requests(note.by).filter(person__in=note.people):
         typed_at = parse_call_back_time(note.data.get(f"ask-{ask.uuid}", ""))
-        if typed_at or (was_reached and knows_hour and note.at >= ask.asked_at):
+        was_called_earlier = typed_at and note.finding != Finding.MISSED  # else it is the time of a failed try
+        if was_called_earlier or (was_reached and knows_hour and note.at >= ask.asked_at):
             mark_contact_request_answered(asked=ask, at=typed_at or earlier_time, by=note.by, now=note.now)
             note.remarks.append(_("已登记回电。"))
         else:

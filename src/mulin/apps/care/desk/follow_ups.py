@@ -15,7 +15,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.care.actions import follow_up_outcomes, follow_ups, visits
+from mulin.apps.care.actions import follow_up_outcomes, follow_ups, reopening, visits
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.actions.wrong_person import reassign_visit
 from mulin.apps.care.desk.action_subjects import build_pair_action_page_header, format_pair_title, log_care_access
@@ -106,7 +106,8 @@ def _choose_note_subject(follow_up: FollowUp, viewer: Viewer) -> Person:
     """Return the resident, or her helper if only he is left to talk to."""
     if follow_up.pair and follow_up.kind not in URGENT and has_departed(follow_up.person):
         helper = follow_up.pair.helper.person
-        if gate.has_permission(viewer, "read", helper):
+        is_on_roll = not (helper.guest or has_departed(helper))  # a note cannot be about a guest
+        if is_on_roll and gate.has_permission(viewer, "read", helper):
             return helper
     return follow_up.person
 
@@ -198,6 +199,14 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
             lambda _form: follow_ups.take_over_follow_up(row=follow_up, by=by, now=now),
             offered=may_handle and not is_owner,
             note=_("该待办将转到您名下。"),
+        ),
+        "reopen": Action(
+            _("撤销处理结果"),
+            lambda _form: reopening.reopen_follow_up(row=follow_up, by=by, now=now),
+            offered=is_uninvolved and reopening.can_reopen_follow_up(follow_up),
+            note=_("该待办将恢复为未处理。已有联系上本人的记录时，不再重新查找。"),
+            success=_("已撤销。"),
+            icon="undo-2",
         ),
     }
 

@@ -14,6 +14,7 @@ from mulin.apps.diary.actions.visit_contacts import update_entry_contacts
 from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.diary.search import DIARY
 from mulin.core.gate import Viewer
+from mulin.core.people.note_parts import RetractedNote, note_retracted
 from mulin.core.records import search
 from mulin.core.refusals import require
 
@@ -32,11 +33,16 @@ def can_delete_note(entry: DiaryEntry, now: datetime) -> bool:
 
 
 def delete_note(*, uuid: UUID, by: Viewer, now: datetime) -> None:
-    """Delete a note with its contacts; a request that was made from it stays."""
+    """Delete a note with its contacts, and reopen the tasks that it ended; a request that was made from it stays."""
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
         require(can_delete_note(entry, now), _("保存已超过一天，不能再修改，请使用补记。"))
         entry.visit_result = ""
         update_entry_contacts(entry, now)
+
+        person_ids = list(entry.people.values_list("pk", flat=True))
+        note = RetractedNote(person_ids=person_ids, saved_at=entry.received_at, is_deleted=True, now=now)
+        note_retracted.send(sender=None, note=note)
+
         search.remove_from_search_index(DIARY, [entry.pk])
         entry.delete()

@@ -11,7 +11,7 @@ from mulin.apps.diary.models import DiaryEntry, VisitResult
 from mulin.core.dates import to_local_date
 from mulin.core.people.changes.contacts import IN_PERSON, Channel, Finding, choose_channel, replace_contacts
 from mulin.core.people.models import ContactRecord, Person
-from mulin.core.people.note_parts import contacts_noted
+from mulin.core.people.note_parts import RetractedNote, contacts_noted, note_retracted
 from mulin.core.people.past.roll import PastRoll
 from mulin.core.people.queries.act_places import locate_act
 from mulin.core.places.models import Kind
@@ -54,13 +54,15 @@ def update_entry_contacts(entry: DiaryEntry, now: datetime, named: Sequence[Pers
     The finding NEEDS_HELP raises an alarm, and a household should raise only one. So the eldest person whose age is
     known gets that finding. Somebody who was met in person stays so when others are tagged afterwards.
     """
+    earlier_contacts = ContactRecord.objects.filter(IN_PERSON, source_uuid=entry.uuid)
+    earlier_met_ids = set(earlier_contacts.values_list("person", flat=True))
+
     records = []
     if entry.visit_result:
         way, visit_finding = CONTACTS[entry.visit_result]
         finding_for_others = Finding.REACHED if visit_finding == Finding.NEEDS_HELP else visit_finding
         oldest_first = list(entry.people.order_by(F("birth_year").asc(nulls_last=True), "pk"))
-        met_ids = set(ContactRecord.objects.filter(IN_PERSON, source_uuid=entry.uuid).values_list("person", flat=True))
-        met_ids.update(person.pk for person in named)
+        met_ids = earlier_met_ids | {person.pk for person in named}
         eldest_by_home = {person.place_id: person for person in reversed(oldest_first)}
         shared_channel = choose_channel(way, is_stated=True, people_count=len(oldest_first))
 
@@ -81,3 +83,7 @@ def update_entry_contacts(entry: DiaryEntry, now: datetime, named: Sequence[Pers
 
     contacts_noted.send(sender=None, uuid=entry.uuid, contacts=records, now=now)
     replace_contacts([entry.uuid], records, now)
+
+    if unmet_ids := earlier_met_ids - {record.person_id for record in records if record.is_in_person}:
+        note = RetractedNote(person_ids=unmet_ids, saved_at=entry.received_at, is_deleted=False, now=now)
+        note_retracted.send(sender=None, note=note)

@@ -223,7 +223,7 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
             _("撤销记录"),
             take_back,
             offered=can_delete_note(entry, now),
-            note=_("将删除这条记录及其联系结果，无法恢复。一并保存的诉求、登记表内容和待办处理结果不变。"),
+            note=_("将删除这条记录及其联系结果，无法恢复。由它办结的待办将重新打开，诉求和登记表内容不变。"),
             success=_("已撤销。"),
         ),
     }
