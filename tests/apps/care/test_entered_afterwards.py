@@ -142,7 +142,9 @@ def test_the_sheet_takes_no_visit_without_a_helper(street: NewStreet) -> None:
 
 def test_the_released_address_opens_the_note_and_still_takes_its_fields(street: NewStreet) -> None:
     url = "/desk/care/visits/?do=past"
-    assert street.open(url, "worker").url == "/desk/diary/note/?how=visit"
+    note = street.open(url, "worker")
+    assert note.url == "/desk/diary/note/?how=visit"
+    assert note.follow("录入帮扶记录表").url == "/desk/care/visits/?do=sheet"
 
     # A line without a helper is the worker's own visit. The outcome "thing" means that the community has to act.
     fields = {"key": "k", "person-0": "王建国", "day-0": "2026-12-02", "outcome-0": "thing", "outcome-9": "well"}

@@ -30,6 +30,7 @@ from mulin.core.people.access_log import log_person_access
 from mulin.core.people.desk.cells import describe_age
 from mulin.core.people.note_parts import list_note_parts
 from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.practices.state import get_feature_switches
 from mulin.core.refusals import Refusal
 from mulin.core.web import offline
 from mulin.core.web.pages import Request, declare_page_access
@@ -136,12 +137,20 @@ def _answer_phone(request: Request, *, is_released: bool) -> HttpResponse:
     return JsonResponse({"uuid": form.cleaned_data["uuid"], "said": note.message, "url": note.url, "next": next_url})
 
 
+def _offers_helpers_sheet(form: NoteForm, viewer: Viewer) -> bool:
+    """Return whether the note was opened as 补记走访 by somebody whose slips may be those of helpers."""
+    if form["how"].value() != "visit" or form["visit"].value():
+        return False
+    return viewer.can_somewhere("care.work") and get_feature_switches().is_enabled_for("care:visits", viewer)
+
+
 def serve_note(request: Request, *, is_released: bool, next_url: str = "") -> HttpResponse:
     """Show the note, or take it as a plain form."""
     viewer = request.viewer
     if request.method != "POST":
         form = build_blank_note_form(viewer, request.GET, private=is_released)
-        return render(request, "diary/note.html", build_note_context(form, viewer))
+        context = build_note_context(form, viewer) | {"offers_helpers_sheet": _offers_helpers_sheet(form, viewer)}
+        return render(request, "diary/note.html", context)
 
     form, note = _receive_note(request, is_released=is_released)
     if note is None:
