@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from datetime import date, datetime
 from functools import partial
 
 from django.db import transaction
 from django.db.models import QuerySet
+from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import notices
@@ -19,7 +21,7 @@ from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_pe
 from mulin.core import gate
 from mulin.core.access.absences import load_absences
 from mulin.core.access.capabilities import ROLES
-from mulin.core.access.models import Login, RoleGrant
+from mulin.core.access.models import Login, RoleGrant, TakenTask
 from mulin.core.access.second_person import require_second_person
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.dates import to_local_date
@@ -126,8 +128,16 @@ def create_follow_up_for_outcome(visit: Visit, now: datetime) -> None:
         create_follow_up(KIND_BY_OUTCOME[visit.outcome], visit.pair, now, visit)
 
 
+def _end_handed_steps(follow_ups: Iterable[FollowUp]) -> None:
+    """Take follow-ups off the list of whoever they were handed to: they can be closed on pages other than their own."""
+    denials = [follow_up for follow_up in follow_ups if follow_up.kind == Kind.DENIED]
+    if pages := [reverse("care:follow_up", args=[denial.uuid]) for denial in denials]:
+        TakenTask.objects.filter(page__in=pages).delete()
+
+
 def close_obsolete_follow_ups(follow_ups: QuerySet[FollowUp], now: datetime) -> int:
     """Close follow-ups whose cause no longer exists and return how many were still open."""
+    _end_handed_steps(follow_ups)
     return follow_ups.filter(done_at=None).update(done_at=now, done_by=SYSTEM.ref, result=Result.MOOT)
 
 
@@ -167,6 +177,7 @@ def close_follow_up(follow_up: FollowUp, result: str, by: Viewer, now: datetime,
     follow_up.done_by = get_actor_uuid(by)
     follow_up.result = result
     follow_up.save(update_fields=["done_at", "done_on", "done_by", "result"])
+    _end_handed_steps([follow_up])
 
     follows_visit_outcome = follow_up.kind in {*KIND_BY_OUTCOME.values(), Kind.MISSING}
     is_still_missing = result in {Result.MISSING, Result.ESCALATED}

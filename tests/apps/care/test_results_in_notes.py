@@ -1,4 +1,4 @@
-"""A follow-up or a call back that a note ended by mistake comes back."""
+"""Follow-ups and calls back that a note ends, and that come back if it was a mistake."""
 
 from __future__ import annotations
 
@@ -6,8 +6,11 @@ from datetime import date, timedelta
 
 from django.utils import timezone
 
+from mulin.apps.care.actions.visits import confirm_or_deny_visit
 from mulin.apps.care.models import Ask, Contact, FollowUp, Visit
 from mulin.apps.diary.models import DiaryEntry
+from mulin.core.access import handed_steps
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions.moves import record_departure
@@ -93,3 +96,18 @@ def test_a_typed_time_answers_no_call_that_failed_or_was_taken_back(street: NewS
 
     open_last_note(street, "撤销记录").submit()
     assert Ask.objects.get().answered_at is None
+
+
+def test_a_denial_that_a_colleague_ends_in_the_note_leaves_its_takers_list(street: NewStreet) -> None:
+    report_visit(street, "")
+    now = timezone.now()
+    worker = build_login_viewer(street.logins["worker"], today=timezone.localdate())
+    confirm_or_deny_visit(visit=Visit.objects.get(), happened=False, by=worker, now=now)
+    url = f"/desk/care/follow-ups/{FollowUp.objects.get().uuid}/"
+    handed_steps.store_handed_step(url, street.logins["secretary"], street.logins["worker"], now)
+    assert handed_steps.select_handed_steps(now).exists()
+
+    form = street.open(url, "colleague").follow("登记结果")
+    form.submit(**{form.find_field("处理结果"): "已核实"})
+
+    assert not handed_steps.select_handed_steps(now).exists()
