@@ -53,7 +53,7 @@ def format_minutes_in_chinese(minutes: int) -> str:
 def _list_given_help(span: NewsPeriod, state: str) -> QuerySet[Help]:
     """Return the help in a state that began in the period, whenever it was typed and decided."""
     local_help = Help.objects.filter(state=state, place_path__below=span.path)
-    return local_help.filter(began__gt=span.since, began__lte=span.until).order_by()
+    return local_help.filter(began__gte=span.since, began__lt=span.until).order_by()
 
 
 def build_timebank_stories(span: NewsPeriod) -> Iterator[Story]:

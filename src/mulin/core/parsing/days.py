@@ -46,6 +46,7 @@ _ENGLISH_DATE_FORMS = (
 _YEAR_LAST = re.compile(r"\d{1,2} ?[-./ ] ?\d{1,2} ?[-./ ] ?\d{4}(?!\d).*")  # 3/11/2026
 _YEAR_SHORT = re.compile(r"\d\d(?: ?[-./] ?\d{1,2} ?[-./] ?\d{1,2}| ?年.*)")  # 26-11-3
 _YEAR_MISSING = re.compile(r"\d{1,2} ?[-./月] ?\d{1,2} ?[日号]?(?: .*)?")  # 11月3日
+_MONTH_AND_DAY = re.compile(r"(0?[1-9]|1[0-2]) ?[-./月] ?(\d\d?) ?[日号]?(?: ?\(?(?:周|星期)[一二三四五六日天]\)?)?")
 
 # Such as 08:05, 8点许 or t08:05:00+08:00.
 _TIME_WITH_ZONE = re.compile(r"(?P<iso>t)?(?P<clock>.*?)(?: ?(?P<zone>z|utc|[+-]\d\d:?\d\d)|许)?")
@@ -201,6 +202,28 @@ def parse_typed_date(text: str) -> date:
 
     _parsed_time, zone = time_and_zone
     return day if zone is ZONE else parse_typed_datetime(text).date()
+
+
+def parse_month_and_day(text: str) -> tuple[int, int] | None:
+    """Return the two figures of a text such as 1月5日 or 1/5, or None."""
+    match = _MONTH_AND_DAY.fullmatch(normalize_for_parsing(text, longest=len(text)))
+    return (int(match[1]), int(match[2])) if match else None
+
+
+def parse_past_date(text: str, today: date) -> date:
+    """Parse a date that has come; one without its year lies in the last twelve months.
+
+    >>> [str(parse_past_date(text, date(2027, 3, 5))) for text in ("3月5日", "3/6 周五", "2024.3.5")]
+    ['2027-03-05', '2026-03-06', '2024-03-05']
+    """
+    month_and_day = parse_month_and_day(text)
+    if month_and_day is None:
+        return parse_typed_date(text)
+
+    year = today.year if month_and_day <= (today.month, today.day) else today.year - 1
+    month, day = month_and_day
+    weekday = _WEEKDAY.search(text)
+    return parse_typed_date(f"{year}年{month}月{day}日{weekday[0] if weekday else ''}")
 
 
 def parse_rough_date(text: str) -> date:

@@ -14,6 +14,7 @@ from mulin.apps.rounds.rules.option_lists import SEPARATOR, find_spelled_out_opt
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, RoundQuestion
 from mulin.apps.rounds.rules.typed_texts import require_allowed_subject, require_no_card_number
 from mulin.core import parsing
+from mulin.core.parsing.days import parse_month_and_day
 from mulin.core.parsing.numerals import parse_number
 from mulin.core.people.queries.personal_details import clean_unencrypted_text
 from mulin.core.places.normalization import collapse_whitespace
@@ -23,19 +24,12 @@ from mulin.core.refusals import Refusal, require
 LONGEST_ANSWER = 200
 _LONGEST_QUOTE = 20
 _SIGN = re.compile("^¥?[-−负]")
-_MONTH_AND_DAY = re.compile(r"(0?[1-9]|1[0-2]) ?[-./月] ?(\d\d?) ?[日号]?(?: ?\(?(?:周|星期)[一二三四五六日天]\)?)?")
 _BIRTH = re.compile("出生|生日|birth", re.IGNORECASE)
 
 
 def asks_for_birth(question: RoundQuestion) -> bool:
     """Return whether a column's days are births, which need not be near today."""
     return bool(_BIRTH.search(f"{question.label} {question.fact}"))
-
-
-def parse_month_and_day(text: str) -> tuple[int, int] | None:
-    """Return the two figures of a text such as 1月5日 or 1/5, or None."""
-    match = _MONTH_AND_DAY.fullmatch(parsing.normalize_for_parsing(text, longest=len(text)))
-    return (int(match[1]), int(match[2])) if match else None
 
 
 def find_yearless_day(question: RoundQuestion, typed: str, today: date) -> date | None:

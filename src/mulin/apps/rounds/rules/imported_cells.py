@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, asks_for_birth, parse_answer, parse_month_and_day
+from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, asks_for_birth, parse_answer
 from mulin.apps.rounds.rules.column_types import (
     CHOICE_TYPES,
     DATE,
@@ -25,6 +25,7 @@ from mulin.apps.rounds.rules.option_lists import SEPARATOR, find_spelled_out_opt
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, RoundQuestion
 from mulin.apps.rounds.rules.typed_texts import mask_secret_numbers, require_allowed_subject
 from mulin.apps.rounds.rules.yearless_days import YearSpan, complete_days
+from mulin.core.parsing.days import parse_month_and_day
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.questions import MANY, MOST_OPTIONS, NUMBER, ONE, TEXT
 from mulin.core.refusals import Refusal, require

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.rules.answer_parsing import parse_month_and_day
+from mulin.core.parsing.days import parse_month_and_day
 
 _YEAR = re.compile(r"(?<!\d)20\d\d(?!\d)")
 _TITLE_YEAR = re.compile(r"(?<!\d)(20\d\d) ?年(?! ?\d+ ?月 ?\d+ ?日)")  # not that of the day on which it was signed

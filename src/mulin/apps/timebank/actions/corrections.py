@@ -40,7 +40,7 @@ def correct_help_times(*, row: Help, began: datetime, ended: datetime, by: Viewe
             return row
 
         _reopen_help_for_correction(row, by, now)
-        record_date_correction(row, gettext_noop("开始时间"), row.began, began, ref=by.ref, now=now)
+        record_date_correction(row, gettext_noop("开始时间"), row.known_start, began, ref=by.ref, now=now)
         record_date_correction(row, gettext_noop("结束时间"), row.ended, ended, ref=by.ref, now=now)
         row.began = began
         row.ended = ended

@@ -9,7 +9,6 @@ from operator import attrgetter
 from typing import cast
 
 from django.db import transaction
-from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.timebank import ledger_store
@@ -19,7 +18,7 @@ from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.models.helps import ENTERED_AFTERWARDS
 from mulin.apps.timebank.rules.participants import get_actor_ledger_id
 from mulin.core import events
-from mulin.core.dates import to_local_date
+from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import require_not_departed
@@ -44,9 +43,19 @@ class PastHelp:
     recipient: Person | None = None
 
 
-def _list_helps_at_the_time(past: PastHelp) -> QuerySet[Help]:
+def _require_free_helpers(past: PastHelp) -> None:
+    """Refuse hours that overlap recorded ones, as the ledger would."""
+    day = to_local_date(past.began)
     helps = Help.objects.filter(helper__in=past.helpers, state__in=COUNTING_STATES)
-    return helps.filter(began__lt=past.ended, ended__gt=past.began)
+    clashes = list(helps.filter(began__lt=past.ended, ended__gt=past.began).select_related("helper"))
+    if not clashes:
+        return
+
+    message = _("%(names)s在该时段已有服务记录，请核对。")
+    if past.began == start_of_day(day) or any(clash.is_untimed for clash in clashes):
+        message = _("%(names)s当天已有服务记录，缺少开始时间，无法区分是否重复。请补填开始时间，或合并为一条。")
+    names = sorted({cast("Person", clash.helper).name for clash in clashes})
+    raise Refusal(message % {"names": _("、").join(names)})
 
 
 def _create_unbooked_helps(past: PastHelp, by: Viewer, now: datetime, occasion: str = "") -> list[Help]:
@@ -55,9 +64,7 @@ def _create_unbooked_helps(past: PastHelp, by: Viewer, now: datetime, occasion: 
     policy = in_force(ledger_store.list_ledger_policies(), began_timestamp)
     require(policy is not None, _("当天没有适用的时长规则，无法入账。请先设置规则，或不登记时长。"))
 
-    busy_names = sorted(set(_list_helps_at_the_time(past).values_list("helper__name", flat=True)))
-    if busy_names:
-        raise Refusal(_("%(names)s在该时段已有服务记录，请核对。") % {"names": _("、").join(busy_names)})
+    _require_free_helpers(past)
 
     helps = [
         Help(

@@ -72,9 +72,8 @@ def format_helper_and_recipient(help_session: Help) -> str:
 
 
 def _build_help_start_time_cell(help_session: Help) -> Cell:
-    if help_session.began and help_session.ended:
-        minutes = int((help_session.ended - help_session.began).total_seconds()) // 60
-        return Cell(help_session.began, note=format_minutes(minutes))
+    if help_session.known_start:
+        return Cell(help_session.known_start, note=format_minutes(help_session.served_minutes))
     return Cell(help_session.planned_from or "")
 
 

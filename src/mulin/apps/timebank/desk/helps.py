@@ -128,7 +128,7 @@ def _list_help_timeline(help_session: Help) -> list[TimelineItem]:
     if help_session.ended:
         items.append(
             TimelineItem(
-                help_session.ended,
+                help_session.known_end or help_session.known_start,
                 mark_late_entry(_("服务结束"), help_session.ended, help_session.recorded_at),
                 names.get(help_session.recorder, ""),
                 help_session.late_why,

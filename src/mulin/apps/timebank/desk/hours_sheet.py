@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import datetime
 from functools import partial
 
+from django.contrib import messages
 from django.db import transaction
 from django.urls import reverse
 from django.utils import timezone
@@ -47,13 +48,18 @@ def build_hours_sheet_action(request: Request) -> Action:
                     help_sessions += _record_line(line, request.viewer, now)
 
         report_recorded_help(request, help_sessions)
+        if form.added_years:
+            years = _("、").join(map(str, sorted(form.added_years)))
+            messages.warning(request, _("未写年份的日期已按 %(year)s 年保存，请核对。") % {"year": years})
         return reverse("timebank:desk")
 
     return Action(
         _("录入时长表"),
         save_sheet,
         partial(HoursSheetForm, viewer=request.viewer),
-        note=_("结束时间和小时数填一项即可。由一位同事审核后入账，没有储蓄卡的自动开卡。"),
+        note=_(
+            "结束时间和小时数填一项即可。没记开始时间的只填小时数；上方的行有开始时间的，本行填“不详”。由一位同事审核后入账，没有储蓄卡的自动开卡。"
+        ),
         success="",
         icon="list-checks",
         fields=paper_sheet.FIELDS_TEMPLATE,

@@ -53,7 +53,7 @@ def list_unreported_hours(request: Request) -> HttpResponse:
                 sort="helper__name",
             ),
             Column(_("服务内容"), lambda help_session: help_session.get_service_display()),
-            Column(_("服务时间"), "began", sort="began"),
+            Column(_("服务时间"), "known_start", sort="began"),
             Column(_("记入时长"), _format_credited_minutes),
             Column(
                 _("已上报时长"),

@@ -51,7 +51,10 @@ class HelpTimesForm(forms.Form):
 
         local_start = starts.astimezone(ZONE)
         local_end = ends.astimezone(ZONE)
-        return cls(data, initial={"day": local_start.date(), "starts": local_start.time(), "ends": local_end.time()})
+        form = cls(data, initial={"day": local_start.date(), "starts": local_start.time(), "ends": local_end.time()})
+        if row.is_untimed:
+            form.fields["starts"].help_text = _("00:00 表示未记开始时间，此时结束时间即为时长")
+        return form
 
     def get_start_and_end(self) -> tuple[datetime, datetime]:
         """Return the start and end datetimes; 20:00 to 06:00 ends next morning, but 10:00 to 09:00 is a typo."""

@@ -16,8 +16,9 @@ from mulin.apps.timebank.models import Service
 from mulin.apps.timebank.rules.durations import OTHER_UNITS, parse_duration
 from mulin.core import parsing
 from mulin.core.access.participants import ParticipantQuestions
-from mulin.core.dates import ZONE
+from mulin.core.dates import ZONE, start_of_day
 from mulin.core.gate import Viewer
+from mulin.core.parsing.days import parse_month_and_day, parse_past_date
 from mulin.core.people.matching.name_lists import NameQuestions, match_name_list
 from mulin.core.refusals import catch_refusal, require
 from mulin.core.spreadsheet import vocabulary
@@ -28,7 +29,7 @@ _MOST_HOURS = 12
 _HELPER = ImportField("helper", gettext_lazy("志愿者"), ("志愿者姓名", "义工", "义工姓名", "姓名"), required=True)
 _DOOR = ImportField("door", gettext_lazy("门牌"), tuple(vocabulary.ADDRESS), numbered=True)
 _DAY = ImportField("day", gettext_lazy("日期"), ("服务日期", "活动日期"), required=True)
-_BEGAN = ImportField("began", gettext_lazy("开始时间"), ("签到时间", "服务时间", "起止时间"), required=True)
+_BEGAN = ImportField("began", gettext_lazy("开始时间"), ("签到时间", "服务时间", "起止时间"))
 _ENDED = ImportField("ended", gettext_lazy("结束时间"), ("签退时间",))
 _HOURS = ImportField("hours", gettext_lazy("小时数"), ("时长", "服务时长"))
 _SERVICE = ImportField("service", gettext_lazy("服务项目"), ("服务内容",))
@@ -60,6 +61,10 @@ def _list_columns() -> list[PaperColumn]:
     ]
 
 
+def _parse_day(text: str) -> date:
+    return parse_past_date(text, timezone.localdate())
+
+
 def _parse_hours(text: str) -> timedelta:
     minutes = 0
     with catch_refusal():  # its message names the limit of a balance
@@ -68,8 +73,11 @@ def _parse_hours(text: str) -> timedelta:
     return timedelta(minutes=minutes)
 
 
-def _parse_start_and_end(text: str) -> tuple[time, time | None]:
+def _parse_start_and_end(text: str) -> tuple[time | None, time | None]:
     """Parse a start, which a sheet may give together with its end, as in 9:00-11:00."""
+    if text.lower() in {"不详", "unknown"}:  # an empty cell would repeat the start above
+        return None, None
+
     span = re.fullmatch("(.+?)[-—－–~～至到]+(.+)", text)
     if span is None:
         return parsing.parse_time_of_day(text), None
@@ -86,6 +94,7 @@ class HoursSheetForm(PaperSheetForm):
     def __init__(self, *args: Any, viewer: Viewer) -> None:
         super().__init__(*args, columns=_list_columns())
         self.lines: list[HoursLine] = []
+        self.added_years: set[int] = set()
         self._people: dict[int, tuple[ParticipantQuestions, NameQuestions]] = {}
         self._name_faults: dict[int, str] = {}
 
@@ -98,7 +107,7 @@ class HoursSheetForm(PaperSheetForm):
     def _ask_about_people(self, row: PaperRow, viewer: Viewer) -> tuple[ParticipantQuestions, NameQuestions]:
         day: date | None = None
         with catch_refusal():  # `clean` reports it
-            day = parsing.parse_typed_date(row.texts["day"])
+            day = _parse_day(row.texts["day"])
 
         match_names = partial(match_name_list, viewer=viewer, within="", on=day, with_moved=True)
         helpers = match_names(f"{row.texts['helper']} {row.texts['door']}", with_guests=True)
@@ -116,21 +125,33 @@ class HoursSheetForm(PaperSheetForm):
             NameQuestions(self, recipients, prefix=f"whom{row.number}", residents_only=True),
         )
 
+    def _read_day(self, row: PaperRow) -> date | None:
+        day = self.parse_cell(row, "day", _parse_day)
+        if day and parse_month_and_day(row.texts["day"]):
+            self.fields[row.get_field_name("day")].help_text = day.isoformat()
+            self.added_years.add(day.year)
+        return day
+
     def _read_times(self, row: PaperRow) -> tuple[datetime, datetime] | None:
-        day = self.parse_cell(row, "day", parsing.parse_typed_date)
+        day = self._read_day(row)
         start, span_end = self.parse_cell(row, "began", _parse_start_and_end) or (None, None)
         end = self.parse_cell(row, "ended", parsing.parse_time_of_day) or span_end
         length = self.parse_cell(row, "hours", _parse_hours)
         if not (span_end or row.texts["ended"] or row.texts["hours"]):
             self.add_error(row.get_field_name("hours"), _("请填写结束时间或小时数。"))
-        if day is None or start is None:
+        elif start is None and not row.texts["hours"] and not self.has_error(row.get_field_name("began")):
+            self.add_error(row.get_field_name("hours"), _("请填写开始时间或小时数。"))
+        if day is None:
             return None
 
-        began = datetime.combine(day, start, ZONE)
+        # Midnight stands for a time that was not recorded.
+        began = start_of_day(day) if start is None else datetime.combine(day, start, ZONE)
         if end is None:
             return None if length is None else (began, began + length)
 
         ended = datetime.combine(day, end, ZONE)
+        if start is None and length is not None:
+            began = max(began, ended - length)
         if length is not None and ended - began != length:
             self.add_error(row.get_field_name("hours"), _("与开始、结束时间不符，请核对。"))
         return began, ended

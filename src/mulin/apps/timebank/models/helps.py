@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import uuid
+from datetime import date, datetime
 
 from django.db import models
 from django.utils.translation import gettext_lazy as _
 
+from mulin.core.dates import drop_unknown_time
 from mulin.core.db.choices import CurrentChoices
 
 ENTERED_AFTERWARDS = "事后补记"  # the `late_why` of help that was never booked
@@ -140,6 +142,26 @@ class Help(models.Model):
     def is_denied_by_attendance(self) -> bool:
         """Return whether the objection comes from corrected attendance; a shift has no recipient who could object."""
         return bool(self.objection) and self.service == Service.ACTIVITY and self.served_id is None
+
+    @property
+    def known_start(self) -> date | None:
+        """Return the start, or only its day if the hours were entered without one; they are stored from midnight."""
+        return drop_unknown_time(self.began) if self.began and self.unbooked else self.began
+
+    @property
+    def is_untimed(self) -> bool:
+        """Return whether only the help's day and length are known."""
+        return self.began is not None and not isinstance(self.known_start, datetime)
+
+    @property
+    def known_end(self) -> datetime | None:
+        """Return the end, unless it is stored only to give the length."""
+        return None if self.is_untimed else self.ended
+
+    @property
+    def served_minutes(self) -> int:
+        """Return how long the help lasted, whatever was credited for it."""
+        return int((self.ended - self.began).total_seconds()) // 60 if self.began and self.ended else 0
 
     @property
     def was_asked_for(self) -> bool:
