@@ -11,17 +11,23 @@ from __future__ import annotations
 
 import pytest
 from django.urls import reverse
+from django.utils import timezone
 from time_machine import TimeMachineFixture
 
+from mulin.core.gate import SYSTEM
+from mulin.core.people.actions import record_departure
+from mulin.core.people.models import Person
 from tests.mission.installation import (
     OFFICE,
     PARTY_MEMBERS,
     PASSER_BY,
     RESIDENTS,
     SECRETARY,
+    WORKER,
     Installation,
     finish_job,
 )
+from tests.mission.second_people import hand_over
 from tests.new_street import read_word_text
 
 
@@ -122,8 +128,17 @@ def test_the_service_centre_goes_from_a_members_words_to_an_appraisal_in_eleven_
 
     # Two slips were mistyped: one said 满意, and one was blank.
     form = appraisal.open(appraisal.url).follow("更正评议结果")
+    hand_over(appraisal, WORKER)
+    colleagues_form = site.open(form.url, WORKER)
     form.submit(**{form.find_field("许志远"): "满意", form.find_field("贺敏"): ""})
     assert "5人参加评议，5人满意。" in record.open(record.url).text
+
+    # A colleague had the form open meanwhile, and reads the first slip otherwise. Its writer has died since.
+    record_departure(person=Person.objects.get(name="许志远"), died=True, by=SYSTEM, now=timezone.now())
+    question = colleagues_form.send(**{form.find_field("许志远"): "不满意"})
+    assert "同事刚将此项改为“满意”，您填写的是“不满意”" in question.text
+    question.submit()
+    assert "5人参加评议，4人满意。" in record.open(record.url).text
 
 
 @pytest.mark.main_path("basics")

@@ -22,7 +22,7 @@ from mulin.core.meetings.models import Meeting
 from tests.browsing import Page
 from tests.mission.installation import FORTY_RESIDENTS, PASSER_BY, SECRETARY, WORKER, Installation
 from tests.mission.second_people import hand_over
-from tests.new_street import read_word_text
+from tests.new_street import build_photo, read_word_text
 from tests.open_tasks import list_tasks_starting_with
 
 MEMBERS = FORTY_RESIDENTS[:9]
@@ -271,3 +271,19 @@ def test_a_handed_talk_does_not_list_the_branchs_members(small_site: Installatio
 
     assert FIRST in talk.follow("补记").submit(**listing).text
     assert FIRST not in small_site.open(talk.url, WORKER).follow("补记").submit(**listing).text
+
+
+def test_a_form_outlives_the_deletion_of_its_record(small_site: Installation) -> None:
+    form = small_site.open("/desk/worklog/new/", WORKER)
+    record = form.submit(category="talk", title="车棚", day="2026-11-30", names=f"{FIRST} {SECOND}")
+    form = record.follow("编辑")
+    small_site.open(record.url, SECRETARY).follow("删除").submit()
+
+    question = form.send(agreed="多装插座\n年底完工", photo=build_photo())
+    assert "该记录已被删除" in question.text
+    assert record.open(record.url).status == 404
+
+    record = question.press("恢复并保存")
+    assert all(text in record.text for text in ("多装插座 年底完工", FIRST, SECOND))
+    assert len(record.main.xpath(".//img")) == 1
+    assert "未重复保存" in question.press("恢复并保存").text

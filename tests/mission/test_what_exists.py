@@ -238,3 +238,16 @@ def test_lists_come_in_as_people_write_them(small_site: Installation) -> None:
     hours = build_csv("姓名,服务日期,服务时间", "贺敏,2026.5.6,下午2点-3点半")
     saved = small_site.open(reverse("timebank:desk", query={"do": "sheet"}), WORKER).send(file=hours).submit()
     assert "14:00 1 小时 30 分钟" in saved.text
+
+
+def test_the_second_to_correct_a_party_is_shown_the_first_correction(small_site: Installation) -> None:
+    form = small_site.open("/mediation/", WORKER).follow("登记纠纷")
+    case = form.submit(first="高立群", second="贺敏", text="漏水")
+    form = small_site.open(case.url, SECRETARY).follow("更正当事人")
+    case.follow("更正当事人").submit(party=2, who="程嘉敏")
+
+    question = form.send(party=2, who="陆文华")
+
+    assert "现为“程嘉敏 · 2幢104”" in question.text
+    assert "陆文华" not in case.open(case.url).text
+    assert "陆文华" in question.submit().text

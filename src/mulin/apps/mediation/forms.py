@@ -103,6 +103,16 @@ class CorrectPartyForm(StepForm):
     def __init__(self, *args: Any, parties: list[tuple[int, str]], **kwargs: Any) -> None:
         super().__init__(*args, parties=parties, **kwargs)
         self.fields["who"].required = len(parties) <= 2
+        self.party_labels = dict(parties)
+
+    def clean(self) -> dict[str, Any]:
+        """Ask once before replacing a party whom a colleague has corrected since the form was opened."""
+        order = self.cleaned_data.get("party", 0)
+        label = self.party_labels.get(order)
+        if label and self.data.get(f"shown-{order}", label) != label:
+            message = _("该当事人的信息刚有变动，现为“%(party)s”。请核对；再次保存将以您填写的为准。")
+            self.add_error("party", message % {"party": label})
+        return self.cleaned_data
 
 
 class UndoStepForm(StepForm):

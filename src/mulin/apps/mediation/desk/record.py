@@ -238,6 +238,7 @@ def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
             note=undo_note if name == "step_undone" else step.note,
             icon=step.icon,
             group=_("办理"),
+            fields="mediation/shown_parties.html" if name == "party_corrected" else "",
             edits=name in {"agreement_drafted", "party_corrected"},
         )
 

@@ -23,6 +23,7 @@ from mulin.core.worklog.forms import EventFilesForm
 from mulin.core.worklog.models import Note
 from mulin.core.worklog.periods import MONTH, get_period_of_day
 from mulin.core.worklog.sources import Event, build_registered_actions
+from mulin.core.worklog.views.restoring import offer_restoring
 from mulin.core.worklog.views.writeup import TITLE, hold_posted_uploads, serve_writeup_form
 
 
@@ -114,7 +115,9 @@ def show_event(request: Request, number: str, order: int) -> HttpResponse:
         event = queries.get_event_or_404(f"{number}/{order}", viewer)
     except Http404:
         successor = queries.find_unannounced_event(number, viewer)
-        if successor is None or successor.thread.number == number:
+        if successor is None:
+            return offer_restoring(request, number)
+        if successor.thread.number == number:
             raise
         messages.info(request, _("该记录的编号已改为 %(number)s。") % {"number": successor.thread.number})
         # 307 sends a form on, so that nothing typed under the old number is lost.

@@ -7,7 +7,6 @@ from dataclasses import replace
 from datetime import date
 from functools import partial
 
-from django.contrib import messages
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -28,7 +27,7 @@ from mulin.core.workbench.action_pages import Link
 from mulin.core.workbench.columns import Cell, Column
 from mulin.core.workbench.filters import Filter
 from mulin.core.workbench.list_request import ListRequest
-from mulin.core.worklog import actions, archive, deleted, queries
+from mulin.core.worklog import archive, deleted, queries
 from mulin.core.worklog.forms import RestoreForm, list_organising_groups
 from mulin.core.worklog.models import Category, PartyForm
 from mulin.core.worklog.periods import (
@@ -42,6 +41,7 @@ from mulin.core.worklog.periods import (
     parse_requested_period,
 )
 from mulin.core.worklog.sources import PARTY_DAY, Event, EventQuery
+from mulin.core.worklog.views.restoring import restore_and_report
 from mulin.core.worklog.views.writeup import TITLE
 
 SHOWN_PERIODS = ("week", "month", "last_month", "quarter", "year")
@@ -135,17 +135,10 @@ def _build_download_action(request: Request, events: Sequence[Event], period: Pe
 
 
 def _build_restore_action(request: Request) -> Action:
-    def restore_event(form: RestoreForm) -> str:
-        number = form.cleaned_data["number"]
-        key, obstacle = actions.restore_deleted_event(number=number, by=request.viewer, now=timezone.now())
-        if obstacle:
-            messages.warning(request, _("服务时长未恢复，请“编辑”更正后保存：%(why)s") % {"why": obstacle})
-        return reverse("worklog:event", args=key.split("/"))
-
     writeups = deleted.list_deleted_writeups(request.viewer)
     return Action(
         _("恢复已删除的记录"),
-        restore_event,
+        lambda form: restore_and_report(request, form.cleaned_data["number"]),
         partial(RestoreForm, writeups=writeups),
         offered=bool(writeups),
         note=_("参加人员、内容、照片和签到表一并恢复，编号不变。"),
