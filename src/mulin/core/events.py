@@ -139,6 +139,14 @@ class SittingChanged:
 
 
 @dataclass(frozen=True)
+class AgendaClassified:
+    """Event: a meeting's write-up has set the topic categories of the items that were voted on."""
+
+    meeting: str
+    at: datetime
+
+
+@dataclass(frozen=True)
 class MeetingClosing:
     """Event: a meeting is about to end; a subscriber with unfinished business there raises a refusal."""
 

@@ -32,7 +32,7 @@ from mulin.core.meetings.rules.material import list_items_awaiting_material
 from mulin.core.meetings.rules.powers import awaits_party_discussion
 from mulin.core.meetings.rules.recording import can_record_afterwards, is_binding_sitting_due
 from mulin.core.meetings.rules.state import MeetingState
-from mulin.core.meetings.rules.validity import SIGN_IN_LEAD_TIME
+from mulin.core.meetings.rules.validity import SIGN_IN_LEAD_TIME, list_roll_violations
 from mulin.core.people.models import Person
 from mulin.core.places.permission import require_permission_at
 from mulin.core.publications.news import format_chinese_date
@@ -41,7 +41,7 @@ from mulin.core.web.pages import Request
 from mulin.core.workbench.action_pages import Link
 from mulin.core.worklog import sources
 from mulin.core.worklog.models import Category, PartyForm
-from mulin.core.worklog.proceedings import SittingQuestions, WrittenOpinion
+from mulin.core.worklog.proceedings import SittingQuestions, StepElsewhere, WrittenOpinion
 from mulin.core.worklog.queries import PERMISSION
 from mulin.core.worklog.sources import Attendee, Event, EventDetails, EventFacts, EventQuery, EventSource, OpenItem
 
@@ -192,6 +192,17 @@ def _list_motions(state: MeetingState) -> dict[int, str]:
     return motions
 
 
+def _list_steps_elsewhere(meeting: Meeting, state: MeetingState) -> Iterator[StepElsewhere]:
+    procedure = state.procedure or NO_PROCEDURE
+    if faults := " ".join(violation.words for violation in list_roll_violations(procedure, state)):
+        text = _("按规程登记前，须先补齐应到名单：%(faults)s") % {"faults": faults}
+        yield StepElsewhere(text, _("应到名单"), reverse("meetings:roll", args=[meeting.thread.number]))
+
+    if procedure.powers == "delegated" and any(not item.mandate for item in state.unsettled):
+        text = _("表决日常事务以外的议题，须有居（村）民会议的授权；已登记的授权自动适用。")
+        yield StepElsewhere(text, _("登记授权"), reverse("governance:grant", args=[meeting.place.code]))
+
+
 def _build_questions(meeting: Meeting, state: MeetingState) -> SittingQuestions:
     publishes_opinions = state.kind == Meeting.Kind.HEARING and state.items
     questions = SittingQuestions(
@@ -205,6 +216,7 @@ def _build_questions(meeting: Meeting, state: MeetingState) -> SittingQuestions:
     procedure = state.procedure or NO_PROCEDURE
     motions = _list_motions(state) if procedure.majority else {}
     lacks_party_day = any(awaits_party_discussion(procedure, state.items[order]) for order in motions)
+    unclassified = [order for order in motions if not state.items[order].subject]
     is_asked = {
         "postponed": state.unsettled,
         "posted_on": procedure.notice_days and not state.notices,
@@ -218,7 +230,10 @@ def _build_questions(meeting: Meeting, state: MeetingState) -> SittingQuestions:
         questions,
         motions=motions,
         formalities=[name for name in is_asked if is_asked[name]],
-        counts_named_as_voters=bool(recording.get_capacity_without_roll(state)),
+        unclassified=unclassified if procedure.powers == "delegated" else (),
+        steps_elsewhere=list(_list_steps_elsewhere(meeting, state)),
+        counts_named_as_voters=bool(recording.get_capacity_without_roll(state))
+        and not any(list_roll_violations(procedure, state)),
     )
 
 
@@ -304,13 +319,20 @@ def _list_attended_threads(person: Person) -> QuerySet[Any, Any]:
     return Attendance.objects.filter(person=person).values("meeting__thread")
 
 
-def _build_follow_up_link(request: Request, event: Event) -> dict[str, Link]:
+def _build_follow_up_links(request: Request, event: Event) -> dict[str, Link]:
     is_talk = event.source == SOURCE and event.category == Category.TALK
     if not (is_talk and request.viewer.can("meeting.call", event.place.path)):
         return {}
 
     url = reverse("meetings:keep", args=[event.thread.number], query={"do": "carry"})
-    return {"carry": Link(_("召开后续会议"), url, "calendar-days")}
+    links = {"carry": Link(_("召开后续会议"), url, "calendar-days")}
+
+    meeting = Meeting.objects.filter(thread=event.thread, kind=Meeting.Kind.DELEGATES).first()
+    procedure = load_meeting_state(meeting).procedure if meeting else None
+    if procedure and procedure.supervisor_chairs:  # a form of its own, as those appraised may not enter the votes
+        count_url = reverse("governance:rate", args=[event.thread.number])
+        links["rate"] = Link(_("民主评议计票"), count_url, "vote", frequent=True)
+    return links
 
 
 def register_work_log() -> None:
@@ -325,4 +347,4 @@ def register_work_log() -> None:
             list_attended=_list_attended_threads,
         )
     )
-    sources.register_event_actions(SOURCE, _build_follow_up_link)
+    sources.register_event_actions(SOURCE, _build_follow_up_links)

@@ -13,7 +13,7 @@ class GovernanceConfig(AppConfig):
     verbose_name = "居民自治"
 
     def ready(self) -> None:
-        """Register the app's checks, policies, tasks, meeting audience and event handler with core."""
+        """Register the app's checks, policies, tasks, meeting audience and event handlers with core."""
         from mulin.apps.governance import checks, entry_text, policies, tasks
         from mulin.apps.governance.actions import demands, mandates
         from mulin.core import events
@@ -24,4 +24,5 @@ class GovernanceConfig(AppConfig):
         policies.register_policies()
         entry_text.register_entry_text()
         audience.register(self.label, demands.list_demand_signer_recipients)
+        events.subscribe(events.AgendaClassified, mandates.on_agenda_classified)
         events.subscribe(events.ResolutionRevoked, mandates.on_resolution_revoked)

@@ -42,16 +42,20 @@ class ServingMember:
 
 def list_serving_members(kind: str, path: str, day: date, until: date | None = None) -> list[ServingMember]:
     """Return everybody, once each, in a community's groups of a kind on a day, or up to `until`."""
-    is_serving = Q(group__kind=kind, group__place_path__startswith=path, starts_on__lte=until or day)
+    is_serving = Q(group__kind=kind, group__place_path__startswith=path)
     is_serving &= Q(ends_on=None) | Q(ends_on__gte=day)
-    offices = Office.objects.filter(is_serving).select_related("person").order_by("pk")
+    has_begun = Q(starts_on__lte=until or day)
+    offices = Office.objects.filter(is_serving, has_begun).select_related("person").order_by("pk")
+
+    # An unknown day of joining counts for a meeting that is typed late, but proves no overlap with a past term.
+    has_joined = has_begun if until else has_begun | Q(start_unknown=True)
 
     # An office holder's name may have a note that tells namesakes apart, as in 王芳（3幢）; use it for the member too.
     # This is the name as stored, so its brackets are still full-width.
     names_with_note = {office.person_id: office.holder_name for office in offices if "（" in office.holder_name}
     candidates = [
         ServingMember(membership.person, names_with_note.get(membership.person_id, membership.person.name))
-        for membership in Membership.objects.filter(is_serving).select_related("person").order_by("pk")
+        for membership in Membership.objects.filter(is_serving, has_joined).select_related("person").order_by("pk")
     ]
     candidates += [ServingMember(office.person, office.holder_name) for office in offices]
 

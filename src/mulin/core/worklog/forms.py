@@ -452,6 +452,15 @@ class WriteupForm(UploadsForm):
 
         if category == Category.PARTY_MEETING and not self.cleaned_data.get("counts_as"):
             self._read_counts_as_from_title()
+        if self.event and self.cleaned_data.get("is_informal"):
+            self._drop_party_forms(self.event.default_counts_as)
+
+    def _drop_party_forms(self, called_as: tuple[str, ...]) -> None:
+        """Keep a meeting that missed its procedure from counting as the kind that it was called as."""
+        codes = [code for code in self.cleaned_data.get("counts_as", ()) if code not in called_as]
+        self.cleaned_data["counts_as"] = codes
+        if not codes and self.cleaned_data.get("category") == Category.PARTY_MEETING:
+            self.cleaned_data["category"] = Category.WORK.value
 
     def _read_counts_as_from_title(self) -> None:
         """Set `counts_as` to the kinds of meeting that the title names; a Party meeting must count as at least one."""

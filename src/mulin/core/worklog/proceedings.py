@@ -62,6 +62,7 @@ class WrittenVote:
     area_yes: int = 0
     area_all: int = 0
     item: int = 0
+    subject: str = ""  # the topic category of an item that had none
     verdict: str = ""  # kept as a sentence, so that a later change of the procedure does not alter the record
 
     @property
@@ -125,6 +126,15 @@ class Proceedings:
         return json.dumps(values, ensure_ascii=False) if any(values.values()) else ""
 
 
+@dataclass(frozen=True)
+class StepElsewhere:
+    """What a meeting's procedure needs and the form does not take, with a link to the page that does."""
+
+    text: str
+    label: str
+    url: str
+
+
 @dataclass(frozen=True, kw_only=True)
 class SittingQuestions:
     """What the form asks about a meeting that was called in Mulin, for its public record."""
@@ -134,6 +144,8 @@ class SittingQuestions:
     opinions: Sequence[WrittenOpinion] | None = None  # None where opinions are not published
     motions: Mapping[int, str] = field(default_factory=dict)  # each item to vote on, with its draft's text if any
     formalities: Collection[str] = ()  # the further fields of `Sitting` that are asked
+    unclassified: Collection[int] = ()  # the items whose topic category is asked
+    steps_elsewhere: Sequence[StepElsewhere] = ()
     counts_named_as_voters: bool = False
 
 

@@ -14,6 +14,7 @@ from mulin.core.forms.fields import AreaField, DayField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.meetings.forms.scheduling import group_procedure_choices
 from mulin.core.meetings.rules import NO_PROCEDURE, Procedure
+from mulin.core.meetings.rules.powers import SUBJECTS
 from mulin.core.meetings.rules.procedure_text import CHANNEL
 from mulin.core.worklog.proceedings import (
     ANSWERS,
@@ -120,7 +121,9 @@ class ProceedingsFields:
             "is_informal": forms.BooleanField(
                 label=_("未按规程召开"),
                 required=False,
-                help_text=_("通知期或人数不足时勾选：如实记录，表决不形成决议；法定会议改记为恳谈会"),
+                help_text=_(
+                    "通知期或人数不足时勾选：如实记录，表决不形成决议；法定会议改记为恳谈会，党员大会和支委会不计次数"
+                ),
             ),
         }
         self.form.fields.update({name: fields[name] for name in self.questions.formalities})
@@ -203,6 +206,9 @@ class ProceedingsFields:
         for order, draft_text in self.questions.motions.items():
             fields = self._build_vote_fields()
             fields["item"] = forms.IntegerField(disabled=True, widget=forms.HiddenInput)
+            if order in self.questions.unclassified:
+                subjects = [("", _("请选择")), *SUBJECTS.items()]
+                fields["subject"] = forms.ChoiceField(label=_("议题类别"), required=False, choices=subjects)
             if draft_text:
                 fields["text"] = forms.CharField(
                     disabled=True, max_length=len(draft_text), widget=fields["text"].widget
@@ -224,6 +230,8 @@ class ProceedingsFields:
 
         rows = self._add_rows("rating", build_fields, self.stored.ratings)
         hint = _("只填各档人数，不记姓名，也不代替反映人本人的评价。")
+        if self.questions.procedure and self.procedure.supervisor_chairs:
+            hint = _("各位成员的称职票数不在此填写。保存后，请由被评议人以外的人在“民主评议计票”中登记。")
         return Section(_("评议情况"), hint, rows, is_expected=self.procedure.phase == "appraise")
 
     def _read_row(self, row: Row) -> dict[str, Any]:
@@ -249,21 +257,27 @@ class ProceedingsFields:
             if values.keys() & {"answer", "reason"}:
                 self._require_columns(row, "answer", "reason")
 
-    def validate(self) -> None:
-        """Add an error to each field that a begun row lacks."""
-        self._validate_opinions()
-
+    def _refuse_outdated_answers(self) -> None:
+        """Point out what was sent for a field that a colleague's step has since removed."""
         unasked_names = self.form.data.keys() - self.form.fields.keys()
+        if "is_informal" in unasked_names and self.questions.procedure:
+            message = _("会议记录已有变化，不能再记为“未按规程召开”。请先到会议详情页核对；再次保存将按规程登记。")
+            self.form.add_error(None, message)
         if any(name.startswith("vote-yes-") and self.form.data[name] for name in unasked_names):
             self.form.add_error(None, _("该议题已有结果，本次填写的票数未保存，请到会议详情页核对。"))
         for name in sorted(unasked_names):
             if name.startswith("result-") and (text := self.form.data[name]):
                 self.form.add_error(None, _("该议题已有结果，本次填写的“%(text)s”未保存。") % {"text": text[:200]})
 
+    def validate(self) -> None:
+        """Add an error to each field that a begun row lacks."""
+        self._validate_opinions()
+        self._refuse_outdated_answers()
+
         for row, values in self._iter_filled_rows(self.votes):
             self._require_columns(row, "text", "area", "area_all")
             if not self.form.cleaned_data.get("is_informal"):
-                self._require_columns(row, "mover", "seconder")
+                self._require_columns(row, "mover", "seconder", "subject")
             if values.keys().isdisjoint(_FIGURES):
                 self._require_columns(row, "yes")
             if any(name[0].isdigit() or len(name) == 1 for name in WrittenVote(**values).recused_names):

@@ -12,13 +12,15 @@ from django.utils.translation import gettext as _
 from mulin.apps.deliberation.actions import opinions, paper_votes
 from mulin.apps.deliberation.models import Opinion
 from mulin.apps.deliberation.rules.vote_counts import get_meeting_procedure
-from mulin.core.dates import start_of_day
+from mulin.core.dates import start_of_day, to_local_date
+from mulin.core.events import AgendaClassified, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import rules
 from mulin.core.meetings.actions import recording
 from mulin.core.meetings.actions.conditions import classify_agenda_item
 from mulin.core.meetings.actions.convening import CallDetails
+from mulin.core.meetings.actions.eligibility import require_supervisor_in_chair
 from mulin.core.meetings.actions.scheduling import clean_long_text
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.meetings.rules.material import list_items_awaiting_material
@@ -95,16 +97,21 @@ class _MeetingWriteup:
                     order=order, text="已发放纸质材料。", handed_at=start_of_day(sitting.material_on), **self.arguments
                 )
 
-    def record_party_discussion(self, order: int, sitting: Sitting) -> None:
+    def classify_item(self, vote: WrittenVote, sitting: Sitting) -> None:
+        """Record the topic category and the Party body's discussion of a vote's item, where it lacks them."""
         state = self.state
         procedure = get_meeting_procedure(state)
-        item = state.items[order]
+        stored_item = state.items[vote.item]
+        item = replace(stored_item, subject=stored_item.subject or vote.subject)
         if sitting.party_on and awaits_party_discussion(procedure, item):
+            item = replace(item, party_on=sitting.party_on, party_record=sitting.party_record)
+
+        if item != stored_item:
             classify_agenda_item(
-                order=order,
+                order=vote.item,
                 subject=get_agenda_item_category(procedure, item),
-                party_on=sitting.party_on,
-                party_record=sitting.party_record,
+                party_on=item.party_on,
+                party_record=item.party_record,
                 mandate=item.mandate,
                 mandate_until=item.mandate_until,
                 **self.arguments,
@@ -130,13 +137,21 @@ class _MeetingWriteup:
         at = self.state.latest_known_time or past.starts_at
         if sitting.chair:
             meetings.record_meeting_chair(seat=self.find_seat(sitting.chair).uuid, at=at, **self.arguments)
+        if get_meeting_procedure(self.state).supervisor_chairs:  # or the closed meeting's votes could never be entered
+            require_supervisor_in_chair(self.state, to_local_date(at))
         if self.state.phase is not rules.MeetingPhase.OPEN:
             meetings.open_meeting_sitting(at=at, **self.arguments)
+            if self.state.kind == Meeting.Kind.ASSEMBLY:  # it meets a statutory duty even if nothing is voted on
+                shortfall = rules.describe_missing_quorum(get_meeting_procedure(self.state), self.state, at)
+                require(not shortfall, shortfall)
+
+        for vote in sitting.votes:
+            self.classify_item(vote, sitting)
+        publish_event(AgendaClassified(self.arguments["number"], self.arguments["now"]))
 
         results = dict.fromkeys(sitting.postponed, "本次未议定。") | dict(past.results)
         for vote in sitting.votes:
             require(vote.item not in results, _("已表决的议题以票数为准，请勿再填写结果或勾选“留待下次”。"))
-            self.record_party_discussion(vote.item, sitting)
             self.record_vote(vote, at)
         for order, text in results.items():
             meetings.record_agenda_item_result(

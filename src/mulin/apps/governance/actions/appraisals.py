@@ -15,6 +15,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import end_group_membership, end_office_term
 from mulin.core.groups.models import Group, GroupKind, Membership, Office
 from mulin.core.groups.office_holders import ServingMember
+from mulin.core.groups.queries import filter_memberships_on
 from mulin.core.meetings import audience, rules
 from mulin.core.meetings.actions.eligibility import require_supervisor_in_chair
 from mulin.core.meetings.actions.transition import MeetingTransaction, meeting_transaction
@@ -134,14 +135,13 @@ def _dismiss_committee_member(review: Review, member: ServingMember, day: date, 
     committee_lookups = {
         "group__kind": GroupKind.COMMITTEE,
         "group__place_path__startswith": review.place.path,
-        "starts_on__lte": day,
     }
-    for office in Office.objects.filter(**committee_lookups).exclude(ends_on__lte=day):
+    for office in Office.objects.filter(**committee_lookups, starts_on__lte=day).exclude(ends_on__lte=day):
         if member.is_same_person(office.person_id, office.holder_name):
             last_day = max(day, office.starts_on + timedelta(days=1))  # a term must end after its first day
             end_office_term(office=office, on=last_day, by=SYSTEM, now=now)
 
-    for membership in Membership.objects.filter(**committee_lookups, ends_on=None):
+    for membership in filter_memberships_on(Membership.objects.filter(**committee_lookups, ends_on=None), day):
         if member.is_same_person(membership.person_id, membership.person.name):
             end_group_membership(group=membership.group, person=membership.person, on=day, by=SYSTEM, now=now)
 

@@ -13,7 +13,7 @@ from mulin.apps.governance.actions import numbered_records
 from mulin.apps.governance.models import Mandate
 from mulin.core import parsing
 from mulin.core.dates import start_of_day, to_local_date
-from mulin.core.events import ResolutionRevoked
+from mulin.core.events import AgendaClassified, ResolutionRevoked
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings import queries
 from mulin.core.meetings.actions import conditions
@@ -165,20 +165,32 @@ def _refresh_agenda_item_mandates(place: Place, by: Viewer, now: datetime) -> No
     """Look up the mandate again for every undecided agenda item of the representatives' meetings."""
     meetings = Meeting.objects.filter(place=place, kind=Meeting.Kind.DELEGATES).order_by("pk")
     for meeting in meetings.exclude(state__in=[*queries.HELD_STATES, Meeting.State.CANCELLED]):
-        for order, item in queries.load_meeting_state(meeting).items.items():
-            if item.disposition:
-                continue  # its outcome is recorded
+        _attach_mandates(meeting, by, now)
 
-            mandate = _find_mandate_covering_agenda_item(meeting, item.subject, now)
-            mandate_number = mandate.thread.number if mandate else ""
-            # Setting the same category again attaches the mandate that now covers it.
-            if item.mandate != mandate_number:
-                set_agenda_item_topic_category(
-                    number=meeting.thread.number,
-                    order=order,
-                    subject=item.subject,
-                    party_on=item.party_on,
-                    party_record=item.party_record,
-                    by=by,
-                    now=now,
-                )
+
+def on_agenda_classified(event: AgendaClassified) -> None:
+    """Attach the mandates that cover a meeting's agenda."""
+    _attach_mandates(Meeting.objects.get(thread__number=event.meeting), SYSTEM, event.at)
+
+
+def _attach_mandates(meeting: Meeting, by: Viewer, now: datetime) -> None:
+    with meeting_transaction(meeting.thread.number, by=by, now=now) as locked:
+        items = locked.state.items  # with what the caller's transaction has not yet appended to the register
+
+    for order, item in items.items():
+        if item.disposition:
+            continue  # its outcome is recorded
+
+        mandate = _find_mandate_covering_agenda_item(meeting, item.subject, now)
+        mandate_number = mandate.thread.number if mandate else ""
+        # Setting the same category again attaches the mandate that now covers it.
+        if item.mandate != mandate_number:
+            set_agenda_item_topic_category(
+                number=meeting.thread.number,
+                order=order,
+                subject=item.subject,
+                party_on=item.party_on,
+                party_record=item.party_record,
+                by=by,
+                now=now,
+            )

@@ -229,4 +229,7 @@ def require_supervisor_in_chair(state: rules.MeetingState, day: date) -> None:
     chair = Attendance.objects.filter(uuid=state.chair).first() if state.chair else None
     supervisors = list_serving_members(GroupKind.SUPERVISORS, state.place, day)
     is_supervisor = chair and any(supervisor.is_same_person(chair.person_id, chair.name) for supervisor in supervisors)
-    require(is_supervisor, _("民主评议须由居（村）务监督委员会成员主持。请先为其签到，再设为主持人。"))
+    require(
+        is_supervisor,
+        _("民主评议须由居（村）务监督委员会成员主持。请核对其已登记为该委员会成员、已到会，并设为主持人。"),
+    )

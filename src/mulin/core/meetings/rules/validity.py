@@ -78,7 +78,8 @@ def describe_late_meeting_notice(procedure: Procedure, meeting: MeetingState, po
     return describe_short_notice_period(procedure, meeting.starts_at, posted_at)
 
 
-def _check_representatives_on_roll(procedure: Procedure, meeting: MeetingState) -> Iterator[ProcedureViolation]:
+def list_roll_violations(procedure: Procedure, meeting: MeetingState) -> Iterator[ProcedureViolation]:
+    """Yield what the roll lacks for the meeting to be announced or opened."""
     for words in list_representative_roll_violations(procedure, meeting):
         yield ProcedureViolation("representatives", words)
 
@@ -111,7 +112,7 @@ def _check_notice_may_be_posted(
         yield ProcedureViolation("time", _("尚未确定会议的时间和地点。"))
     elif words := describe_late_meeting_notice(procedure, meeting, at):
         yield ProcedureViolation("notice", words, blocks=procedure.is_binding)
-    yield from _check_representatives_on_roll(procedure, meeting)
+    yield from list_roll_violations(procedure, meeting)
 
 
 def _check_notice_was_posted(procedure: Procedure, meeting: MeetingState) -> Iterator[ProcedureViolation]:
@@ -145,7 +146,7 @@ def _check_meeting_may_open(
     yield from (ProcedureViolation("call", words) for words in list_meeting_announcement_faults(procedure, meeting))
 
     yield from _check_material_was_sent(procedure, meeting)
-    yield from _check_representatives_on_roll(procedure, meeting)
+    yield from list_roll_violations(procedure, meeting)
 
     if procedure.quorum is not None and not count_entitled_voters(meeting):
         yield ProcedureViolation("entitled", _("尚未填写应到人数，无法计算法定人数。"))
