@@ -1,4 +1,4 @@
-"""Pages of activities: a course that was drawn and has met once, and a festival that is still to come.
+"""Pages of activities: a course that was drawn and has met once, a finished campaign, and a festival still to come.
 
 `page` registers a URL name for the tests that open every page, and `not_a_page` one that gives no HTML. The second
 argument of `page` is a function that returns the URL's kwargs when the page is opened. A `@world` function runs once
@@ -30,6 +30,7 @@ from tests.pages.samples_voice import as_office
 
 COURSE = "学用智能手机"
 FESTIVAL = "桂花睦邻节"
+CAMPAIGN = "清理楼道"
 
 
 @world
@@ -50,6 +51,9 @@ def create_activities() -> None:
     for name in (helper.name, "马兰"):
         details = {"name": name, "door": "3 幢 201", "phone": "00000001077"}
         cardless.sign_up_without_card(number=course.number, by=ANONYMOUS, now=now, **details)
+
+    campaign = Class(community, day=-6, kind="campaign", helpers=2, leader=leader, words=ActivityDescription(CAMPAIGN))
+    sign_ups.sign_up_helpers(order=1, people=[helper], **campaign.build_arguments())
 
     # `hoped` is the expected attendance.
     description = ActivityDescription(FESTIVAL, rain_plan="搬进活动室", hope="新老邻居认识一下", hoped=200)
@@ -76,11 +80,19 @@ def name_activity(title, **more):
     return lambda: {"number": Activity.objects.get(title=title).number, **more}
 
 
-def as_pupil(client: Client) -> None:
-    """Sign in as the grandparent, who signed up for the course together with her granddaughter."""
-    issued = issue_neighbour_card(Person.objects.get(name=NAMES[2]), by=SYSTEM, now=timezone.now())
+def sign_in_neighbour(client: Client, name: str) -> None:
+    issued = issue_neighbour_card(Person.objects.get(name=name), by=SYSTEM, now=timezone.now())
     response = client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
     assert response.status_code == 302
+
+
+def as_leader(client: Client) -> None:
+    sign_in_neighbour(client, NAMES[0])
+
+
+def as_pupil(client: Client) -> None:
+    """Sign in as the grandparent, who signed up for the course together with her granddaughter."""
+    sign_in_neighbour(client, NAMES[2])
 
 
 def with_receipt(client: Client) -> None:
@@ -108,6 +120,7 @@ office("culture:desk")
 office("culture:new")
 office("culture:keep", name_activity(COURSE))
 office("culture:keep", name_activity(FESTIVAL), query="?festival")
+page("culture:keep", name_activity(CAMPAIGN), query="?do=report", sign_in=as_leader)
 office("culture:occasion", name_activity(COURSE, order=1))
 office("culture:occasion", name_activity(COURSE, order=4), query="?coming")
 office("culture:occasion", name_activity(COURSE, order=1), query="?do=roll")

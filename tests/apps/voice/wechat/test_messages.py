@@ -348,3 +348,15 @@ def test_an_account_without_a_template_receives_and_answers_with_a_receipt(setti
     assert "路灯坏了" in slip_page.text
     assert phone.browser.get("/in/wechat/").status_code == 404
     assert "wechat" not in dict(backends.list_available_channels())
+
+
+def test_the_acknowledgement_gives_a_telephone_only_over_a_holiday(world, time_machine):
+    Place.objects.filter(pk=world.gh.pk).update(phone="0571-88001234")
+    phone = Phone()
+
+    time_machine.move_to("2027-02-06T10:00+08:00")
+    reply = phone.deliver(phone.compose("text", Content="桂花新村社区停水了"))
+    assert "请直接打电话：\n社区值班 0571-88001234" in reply
+
+    time_machine.move_to("2027-02-17T10:00+08:00")
+    assert "节假日" not in phone.deliver(phone.compose("text", Content="桂花新村社区停电了"))
