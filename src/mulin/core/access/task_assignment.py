@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import defaultdict
-from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Container, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from enum import Enum, auto
@@ -31,6 +31,8 @@ from mulin.core.parsing import parse_uuid
 from mulin.core.places.grids import GridMap
 from mulin.core.records.models import Entry
 from mulin.core.records.tasks import Task, TaskType, find_listed_tasks
+
+_MOST_HASHES_TO_SEND = 500  # few tasks are claimed, so beyond this it is cheaper to read every claimed hash
 
 
 @dataclass(frozen=True)
@@ -153,11 +155,12 @@ def _normalize_login_ref(ref: str) -> str:
     return f"login:{uuid}" if uuid else ""
 
 
-def _load_claims(task_hashes: Iterable[str]) -> dict[str, _Claim]:
+def _load_claims(task_hashes: Collection[str]) -> dict[str, _Claim]:
     """Return the claim on each task that has one, by task hash."""
-    # Few tasks are claimed, so reading every hash is cheaper than sending thousands.
-    claimed_hashes = _load_claimed_hashes().intersection(task_hashes)
-    claims = TakenTask.objects.filter(mark__in=claimed_hashes)
+    if len(task_hashes) > _MOST_HASHES_TO_SEND:
+        task_hashes = _load_claimed_hashes().intersection(task_hashes)
+
+    claims = TakenTask.objects.filter(mark__in=task_hashes)
     rows = claims.values_list("mark", "login__uuid", "assigned_by__display_name", "acknowledged", "at")
     return {
         task_hash: _Claim(f"login:{login_uuid}", assigner_name or "", acknowledged, to_local_date(at))
@@ -351,7 +354,7 @@ def _list_preferred_candidates(kind: TaskType, circumstances: _Circumstances) ->
 
 def _group_tasks_into_batches(tasks_by_hash: Mapping[str, Task], roster: _Roster, grids: GridMap) -> list[_Batch]:
     """Group tasks by their circumstances, so that the candidates are worked out once for each group."""
-    claims = _load_claims(tasks_by_hash)
+    claims = _load_claims(list(tasks_by_hash))
     authors = _find_last_staff_authors(tasks_by_hash.values(), roster.staff.viewers)
 
     tasks_by_circumstances = defaultdict[_Circumstances, dict[str, Task]](dict)
