@@ -130,7 +130,8 @@ def show_todo_page(request: Request) -> HttpResponse:
     may_read_voices = viewer.can_somewhere("voice.read")
     appointments = agenda.list_todays_appointments(viewer, items, now)
     next_appointment = next((appointment for appointment in appointments if appointment.at >= now), None)
-    has_buttons = viewer.grants and any(row.can_be_claimed or row.can_be_released for row in rows)
+    rows_with_handler = [row for row in rows if view != "mine" or row.is_urgent_for_others]
+    has_buttons = viewer.grants and any(row.can_be_claimed or row.can_be_released for row in rows_with_handler)
     type_counts = Counter(item.task.kind.name for item in items)
     shows_topics = may_read_voices and view == "all"
     by_community = works_in_several_communities(viewer)

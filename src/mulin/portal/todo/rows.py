@@ -353,6 +353,11 @@ class TaskRow:
         return all(item.is_mine for item in self.items)
 
     @property
+    def is_urgent_for_others(self) -> bool:
+        """Return whether the row stands under 我的 only because it is urgent."""
+        return self.kind.urgent and not self.is_mine
+
+    @property
     def late_count(self) -> int:
         """Count the row's overdue tasks."""
         return sum(item.is_late for item in self.items)
