@@ -129,7 +129,7 @@ def test_author_of_the_units_answer_can_neither_record_nor_give_an_appraisal(wor
 
     # The appraiser is no resident, so this would be no evaluation anyway. It is refused all the same, both when the
     # writer enters it and when the writer is the appraiser.
-    with pytest.raises(Refusal, match="请由其他同事登记回访"):
+    with pytest.raises(Refusal, match="请由其他同事登记评议"):
         publish_appraisal(world, number, by=writer.ref, person="")
 
     with pytest.raises(Refusal, match="不能参加评议"):
