@@ -22,6 +22,13 @@ from mulin.core.people.rules.presence import has_departed, require_present
 from mulin.core.refusals import CONFIRMATION_PREFIX, Refusal, Unconfirmed
 
 
+def forbid_evaluation_by_answer_recorder(actor_ref: str, locked: MatterTransaction, *voices: Voice) -> None:
+    """Refuse to let the worker who recorded a unit's answer also record its evaluation; name who may for `voices`."""
+    if actor_ref in locked.state.answer_authors:
+        why = _("您曾代单位录入该事项的签收、承诺或办结，请由其他同事登记回访。")
+        raise Refusal(f"{why} {describe_caller(locked.matter, list(voices))}" if voices else why)
+
+
 def require_may_evaluate(by: Viewer, voice: Voice, locked: MatterTransaction, channel: str) -> None:
     """Refuse an evaluation that this viewer may not give or record for this voice."""
     if channel in Evaluation.SELF_GIVEN:
@@ -47,9 +54,7 @@ def _refuse_conflict_of_interest(by: Viewer, voice: Voice, locked: MatterTransac
         raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
     if is_speaker_in_responsible_unit(voice, locked.matter, locked.state):
         raise Refusal(_("反映人在承办单位任职，不参加评价。"))
-    if by.ref in locked.state.answer_authors:
-        why = _("您曾代单位录入该事项的签收、承诺或办结，请由其他同事登记回访。")
-        raise Refusal(f"{why} {describe_caller(locked.matter, [voice])}")
+    forbid_evaluation_by_answer_recorder(by.ref, locked, voice)
     if is_viewer_in_responsible_unit(by, locked.matter, locked.state):
         raise Refusal(_("承办单位不能评价，也不能代他人登记评价。"))
 
