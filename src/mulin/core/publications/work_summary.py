@@ -69,6 +69,11 @@ def register(name: str, source: SummarySource) -> None:
     _sources.add(name, source)
 
 
+def map_summary_parts(scope: SummaryScope) -> dict[str, list[SummaryPart]]:
+    """Return what each registered app says, by its name."""
+    return {name: list(source(scope)) for name, source in _sources.items()}
+
+
 def list_summary_parts(scope: SummaryScope) -> list[SummaryPart]:
     """Return what all apps say, in the order of the paragraphs."""
     parts = [part for source in _sources.values() for part in source(scope)]
