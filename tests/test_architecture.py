@@ -108,6 +108,7 @@ NO_POLICY = {
     "district.WitnessedCode": "reached only from its street, which has a policy",
     "imports.Changed": "reached only from its import, which has a policy",
     "imports.Made": "reached only from its import, which has a policy",
+    "imports.RememberedLayout": "never listed; it only presets the choices on the preview of a file",
     "meetings.AgendaItem": "reached only from its meeting, which has a policy",
     "meetings.Minutes": "reached only from its meeting, which has a policy",
     "meetings.LocalFigures": "a community's own figures with their sources, shown to everybody",

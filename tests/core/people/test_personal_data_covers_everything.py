@@ -143,6 +143,7 @@ NOBODY = {
     "voice.Commitment": "what a unit promised, in public",
     "imports.Import": "names of files, who brought them, and figures",
     "imports.Made": "keys of rows that a list made; nobody is found in it without them",
+    "imports.RememberedLayout": "codes of choices, under keyed digests of headings and values",
     "checklist.Setup": "when setting up began and ended",
     "district.Street": "a street's name, address and counts",
     "district.WitnessedCode": "the check codes of days",

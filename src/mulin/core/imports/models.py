@@ -80,3 +80,17 @@ class Changed(models.Model):
     old = models.TextField()
     new = models.TextField()
     why = models.CharField(max_length=200, blank=True)
+
+
+class RememberedLayout(models.Model):
+    """The choices made in a place for a file with certain headings; see `choice_memory.py`.
+
+    `headings` is a digest, and `choices` is JSON whose keys are digests. Undoing `source` deletes the row.
+    """
+
+    purpose = models.CharField(max_length=60)
+    place_path = models.CharField(max_length=120, blank=True)
+    headings = models.CharField(max_length=64)
+    choices = models.TextField()
+    at = models.DateTimeField()
+    source = models.ForeignKey(Import, on_delete=models.SET_NULL, null=True, related_name="layouts")

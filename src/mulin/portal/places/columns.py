@@ -226,7 +226,7 @@ STAYING = {
     """,
     "it is a collective's property": "collective.Books collective.Asset collective.Contract collective.Stake",
     "it is a setting, and the other community has its own": """
-        meetings.LocalFigures voice.EmergencyPhones voice.WeChatMessage press.Identity
+        meetings.LocalFigures voice.EmergencyPhones voice.WeChatMessage press.Identity imports.RememberedLayout
     """,
     "its path is that of a file": "records.Attachment",
 }

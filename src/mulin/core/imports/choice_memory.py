@@ -1,0 +1,52 @@
+"""What a community has said that headings and values mean, kept for its next file."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable, Mapping
+from datetime import datetime
+
+from django.db.models import Q
+from django.utils.crypto import salted_hmac
+
+from mulin.core.imports.models import Import, RememberedLayout
+
+_MAX_LAYOUTS = 200  # the latest ones, in which a heading is looked for
+
+
+def _hash_key(parts: Iterable[str]) -> str:
+    """Hash a key, because it may quote a cell. Spaces and line breaks make no difference."""
+    text = "\0".join("".join(part.split()) for part in parts)
+    return salted_hmac("remembered choice", text, algorithm="sha256").hexdigest()[:24]
+
+
+class ChoiceMemory:
+    """The choices made in a place for one purpose, such as a type of import, as they apply to a file's headings.
+
+    A key is a heading, or a heading with whatever narrows it, such as one of its values. What was said about a file
+    with the same headings comes first, then the latest word about any other. An empty path is the whole sub-district.
+    """
+
+    def __init__(self, purpose: str, place_path: str, headings: Iterable[str]) -> None:
+        digest = _hash_key(headings)
+        self._identity = {"purpose": purpose, "place_path": place_path, "headings": digest}
+        self._choices: dict[str, str] = {}
+        self._same_layout_choices: dict[str, str] = {}
+
+        is_in_place = Q(place_path__startswith=place_path) | Q(place_path="")
+        layouts = RememberedLayout.objects.filter(is_in_place, purpose=purpose).order_by("-at", "-pk")[:_MAX_LAYOUTS]
+        for layout in sorted(layouts, key=lambda layout: (layout.place_path == place_path, layout.at, layout.pk)):
+            choices = self._same_layout_choices if layout.headings == digest else self._choices
+            choices.update(json.loads(layout.choices))
+        self._choices |= self._same_layout_choices
+
+    def recall(self, *key: str, same_layout: bool = False) -> str | None:
+        """Return the choice under a key; with `same_layout`, only one made for a file with these very headings."""
+        choices = self._same_layout_choices if same_layout else self._choices
+        return choices.get(_hash_key(key))
+
+    def remember(self, choices: Mapping[tuple[str, ...], str], *, now: datetime, source: Import | None = None) -> None:
+        """Add or replace choices, which are stored as they are and must say nothing about a resident."""
+        all_choices = self._same_layout_choices | {_hash_key(key): choice for key, choice in choices.items()}
+        RememberedLayout.objects.filter(**self._identity, source=None).delete()
+        RememberedLayout.objects.create(**self._identity, choices=json.dumps(all_choices), at=now, source=source)
