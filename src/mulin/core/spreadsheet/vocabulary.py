@@ -9,6 +9,7 @@ import re
 
 from mulin.core.places.normalization import build_name_key
 from mulin.core.spreadsheet.column_owners import BRACKETED_TEXT
+from mulin.engines.workbook.hints import strip_heading_number
 
 NAME = ("姓名", "名字", "居民姓名", "成员姓名", "家庭成员姓名", "人员姓名", "本人姓名")
 HEAD_NAME = ("户主姓名", "户主")
@@ -43,15 +44,9 @@ _TEMPLATE_HINT = re.compile(r"(?:（写法：| \(what to write: ).*", re.DOTALL)
 # A unit of money or area at the end of a heading, as in 原值/万元. It is matched only after a word
 # for a value (值), an amount (额), money (金) or an area (积), so that the 元 of 单元 (a building's entrance) stays.
 _TRAILING_UNIT = re.compile(r"(?<=[值额金积])[ /／]?(?:[万千]?元|亩|平方米|㎡)$")
-_SYMBOLS_AND_SPACES = re.compile(r"[*＊★※:：/、\s]+")
-# What forms put around a head: "2. 您的手机号 必填"
-_DECORATION = re.compile(
-    r"^[*＊★※\s]*"  # at the start, each of them optional: stars that mark a required field,
-    r"(?:\d{1,2}\s*[.、．]\s*)?"  # the question's number, such as "2.",
-    r"(?:请(?:填写|输入))?"  # "please fill in" or "please enter",
-    r"(?:您的)?"  # and "your"
-    r"|[-—]?[必选]填项?[*＊\s]*$"  # at the end: "required" (必填) or "optional" (选填)
-)
+_SYMBOLS_AND_SPACES = re.compile(r"[*★☆※:/、\s]+")
+# What online forms put around a heading: "请填写您的手机号 必填"
+_DECORATION = re.compile(r"^(?:请(?:填写|输入))?(?:您的)?|[-—]?[必选]填项?$")
 
 
 def strip_heading_hint(head: str) -> str:
@@ -60,7 +55,7 @@ def strip_heading_hint(head: str) -> str:
 
 
 def normalize_heading(head: str) -> str:
-    r"""Normalise a column heading for comparison, dropping symbols, line breaks and bracketed text.
+    r"""Normalise a column heading for comparison, dropping its number, symbols, line breaks and bracketed text.
 
     >>> normalize_heading("* 姓 名\n（必填）："), normalize_heading("社区(村)")
     ('姓名', '社区')
@@ -69,5 +64,5 @@ def normalize_heading(head: str) -> str:
     """
     without_brackets = BRACKETED_TEXT.sub("", strip_heading_hint(head))
     without_unit = _TRAILING_UNIT.sub("", " ".join(without_brackets.split()))
-    bare_heading = _SYMBOLS_AND_SPACES.sub("", _DECORATION.sub("", without_unit))
+    bare_heading = _DECORATION.sub("", _SYMBOLS_AND_SPACES.sub("", strip_heading_number(without_unit)))
     return build_name_key(bare_heading or head)

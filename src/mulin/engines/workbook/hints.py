@@ -17,8 +17,18 @@ _QUALIFIER = re.compile(
 )
 _PLACE_WORD = re.compile(r"社区|居|居委|居委会|村|镇|乡|乡镇|街道|区|市|县")  # 村（社区） is one word
 _AGE_BAND_BOUND = re.compile(r"不?含\d*(?:周?岁)?")  # says on which side of a band its last year falls
-# The number before a heading: "(一)", "二、", "3.".
-_NUMBERING = re.compile(r"^(?:\([一二三四五六七八九十]\)|[一二三四五六七八九十]{1,3}[、.]|\d{1,2}(?:、|\.(?!\d)))")
+# What a bare number counts or names, so that it belongs to the heading: 18岁以下, 3月份, 1号楼.
+_COUNTED_WORD = (
+    "[岁周天季号幢栋层队级档型期届批次位寸孩胎元万至到及以]|[年月日组类楼](?![龄收期别型栋号])"
+    "|[人户](?:户|及|以|家庭)|个月|单元|网格|社区|小时|分钟"
+)
+# The number before a heading: with a mark, as in "(一)", "二、" and "3.", or bare, as in "01", "2.1" and "R3".
+_NUMBERING = re.compile(
+    r"^[*★☆※\s]*(?:"
+    r"\(?(?:[一二三四五六七八九十]{1,3}|[A-Z]?\d{1,2}|[A-Z](?=.\s*[\u4e00-\u9fff]))\s*(?:[)、]|\.(?!\d))"
+    rf"|[A-Z]?[0-4]?\d(?:\.\d\d?)?[-_:\s]*(?!{_COUNTED_WORD})(?=[\u4e00-\u9fff]\s*[\u4e00-\u9fff])"
+    r")"
+)
 # "1.男", "A-是"; the groups are code, separator and word.
 _CODE_THEN_WORD = re.compile(r"(?<![\d.-])(\d{1,3}|[A-Z])\s*([-.、=:)]|为|表示|代表)?\s*([\u4e00-\u9fff]{1,12})")
 # "男填1", "是=1"; the groups are word and code.
@@ -60,6 +70,18 @@ _CODES_BEFORE_LIST = re.compile(r"\d+(?:[或、/]\d+)+(?=[,;:]\s*\d)")
 def remove_spaces_nfkc(text: str) -> str:
     """Return a text in NFKC (half-width) form, with all whitespace removed."""
     return "".join(unicodedata.normalize("NFKC", text).split())
+
+
+def strip_heading_number(heading: str) -> str:
+    """Return a heading in NFKC form, without the number that a form puts before it.
+
+    Examples
+    --------
+    >>> [strip_heading_number(heading) for heading in ("01姓名", "（二）性别", "③住址", "18岁以下")]
+    ['姓名', '性别', '住址', '18岁以下']
+
+    """
+    return _NUMBERING.sub("", unicodedata.normalize("NFKC", heading))
 
 
 def measure_text_width(text: str) -> int:
@@ -116,7 +138,7 @@ def split_column_heading_and_notes(text: str, *, asides: bool = False) -> tuple[
             notes.append(" ".join(choice_list.split()))
             heading = heading[: first_code.start()]
 
-    heading = _NUMBERING.sub("", remove_spaces_nfkc(heading).strip(f"{_STARS}:"))
+    heading = strip_heading_number(remove_spaces_nfkc(heading)).strip(f"{_STARS}:")
     if not heading:  # nothing was left, so the whole text is the heading
         heading = remove_spaces_nfkc(whole_text).strip(_STARS)
     return heading, " ".join(notes), _is_starred(whole_text)
