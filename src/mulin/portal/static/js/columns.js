@@ -4,7 +4,7 @@
   const SHORT_LIST = 15;
   const create = (tag, properties) => Object.assign(document.createElement(tag), properties);
   const isLong = (target) => target.matches("[data-columns] select") && target.length > SHORT_LIST;
-  const close = () => document.querySelectorAll(".columns__options").forEach((panel) => panel.remove());
+  const close = () => document.querySelectorAll(".mapping__options").forEach((panel) => panel.remove());
 
   function listOptions(select, list, words) {
     list.textContent = "";
@@ -30,7 +30,7 @@
     event.preventDefault();
     close();
     const select = event.target, table = select.closest("[data-columns]");
-    const panel = create("div", { className: "columns__options field" }), list = create("div");
+    const panel = create("div", { className: "mapping__options field" }), list = create("div");
     const search = create("input", { type: "search", placeholder: table.dataset.columns });
     search.setAttribute("aria-label", search.placeholder);
     search.addEventListener("input", () => listOptions(select, list, search.value.trim().toLowerCase()));
@@ -50,7 +50,7 @@
     panel.scrollIntoView({ block: "nearest" });
   }
 
-  const closeFromOutside = (event) => event.target.closest(".columns__options") || close();
+  const closeFromOutside = (event) => event.target.closest(".mapping__options") || close();
   document.addEventListener("focusin", closeFromOutside);
   document.addEventListener("mousedown", (event) => isLong(event.target) ? open(event) : closeFromOutside(event));
   document.addEventListener("keydown", (event) => {
