@@ -7,7 +7,7 @@ from datetime import datetime
 import pytest
 from django.utils import timezone, translation
 
-from mulin.core.i18n import language
+from mulin.core.i18n.date_formats import format_chinese_date, format_chinese_datetime, format_deadline
 from mulin.core.places.opening_hours_parser import translate_opening_hours
 from mulin.core.publications import news
 
@@ -22,10 +22,10 @@ from mulin.core.publications import news
 )
 def test_deadline_shows_its_time_unless_it_is_the_end_of_a_day(end: str, chinese: str, english: str) -> None:
     moment = timezone.make_aware(datetime.fromisoformat(end))
-    assert language.format_deadline(moment) == chinese
+    assert format_deadline(moment) == chinese
 
     with translation.override("en"):
-        assert language.format_deadline(moment) == english
+        assert format_deadline(moment) == english
 
 
 def test_recognised_opening_hours_and_section_titles_are_translated() -> None:
@@ -36,3 +36,19 @@ def test_recognised_opening_hours_and_section_titles_are_translated() -> None:
         assert translate_opening_hours("逢集上午") == "逢集上午"
         assert news.translate_section_title("来信") == "Letters"
         assert news.translate_section_title("桂花小记") == "桂花小记"
+
+
+@pytest.mark.parametrize(
+    ("moment", "day", "spoken"),
+    [
+        ("2026-06-30T09:00+08:00", "6月30日", "6月30日（星期二）上午9点"),
+        ("2029-06-30T09:00+08:00", "2029年6月30日", "2029年6月30日（星期六）上午9点"),
+        ("2026-12-31T23:30+00:00", "2027年1月1日", "2027年1月1日（星期五）上午7点半"),
+    ],
+)
+def test_chinese_date_names_any_other_year_in_either_language(time_machine, moment, day, spoken) -> None:
+    time_machine.move_to("2026-12-22T12:00+08:00")
+    at = datetime.fromisoformat(moment)
+
+    with translation.override("en"):
+        assert (format_chinese_date(at), format_chinese_datetime(at)) == (day, spoken)

@@ -6,7 +6,7 @@ import pytest
 from openpyxl.utils.datetime import WINDOWS_EPOCH
 
 from mulin.core.dates import format_iso_date
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.parsing.days import parse_rough_date
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet.cells import build_number_cell

@@ -9,7 +9,7 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.demo import build
 from mulin.demo.staff import PASSWORD
 from mulin.demo.start_page import ROLES, choose_story_for_demo_receipt, find_demo_card_and_pin, get_story_receipt

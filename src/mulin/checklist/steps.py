@@ -18,7 +18,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind
 from mulin.core.groups.queries import list_responsible_units
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.jobs.models import Job, State
 from mulin.core.notifications import backends
 from mulin.core.notifications.models import Channel

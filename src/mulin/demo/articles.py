@@ -26,6 +26,7 @@ from mulin.apps.press.queries import article_display
 from mulin.apps.press.rules import article_markup
 from mulin.core.dates import start_of_day
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_brief_time
 from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.people.models import Person, Purpose
 from mulin.demo import stories
@@ -68,7 +69,7 @@ def fill_article_placeholders(text: str, published: date) -> str:
             return get_story_reference_number(placeholder.removeprefix("#"))
         if placeholder.startswith("周"):
             day = compute_next_weekday(placeholder, published)
-            return f"{day.month}月{day.day}日星期{placeholder[-1]}"
+            return f"{format_brief_time(day)}星期{placeholder[-1]}"
         last_day = published - timedelta(days=1)
         first_day = last_day - timedelta(days=int(placeholder) - 1)
         return f"{first_day} 到 {last_day}"

@@ -22,6 +22,7 @@ from django.utils.translation import gettext_lazy
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.i18n.date_formats import format_year_month
 from mulin.core.i18n.language import is_english_active
 from mulin.core.indicators import compute
 from mulin.core.indicators.queries import LANDLESS, NEWCOMERS, IndicatorCell, IndicatorCount, IndicatorHistory
@@ -45,7 +46,6 @@ from mulin.portal.indicator_text import (
     IndicatorSection,
     IndicatorText,
     format_indicator_value,
-    format_year_month,
     join_sentences,
     list_indicator_sections,
 )

@@ -17,7 +17,7 @@ from django.utils.translation import gettext_noop
 from mulin.core.dates import to_local_time
 from mulin.core.exports.disclosure import NOBODY, Disclosure, mark_as_download
 from mulin.core.exports.pdf_response import build_pdf_unavailable_response, find_print_theme
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
 from mulin.core.publications import group_posts

@@ -4,29 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
-from datetime import date
 from functools import cached_property
 
-from django.utils import dateformat
 from django.utils.html import conditional_escape, format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import to_local_date
-from mulin.core.i18n.language import format_short_date, is_english_active
+from mulin.core.i18n.date_formats import format_full_date, format_short_date, format_year_month
+from mulin.core.i18n.language import is_english_active
 from mulin.core.indicators.queries import IndicatorCell, IndicatorCount, IndicatorHistory
 from mulin.core.records import indicator_definitions
 from mulin.core.records.indicator_definitions import DISTANCES, OUTCOMES, Aggregation, IndicatorDefinition, Text
 from mulin.core.records.rates import MIN_SAMPLE_SIZE, Rate
-
-
-def format_year_month(month: date) -> str:
-    """Format a month as "November 2026" or "2026年11月", by the active language."""
-    return dateformat.format(month, "F Y" if is_english_active() else "Y年n月")
-
-
-def _format_full_date(day: date) -> str:
-    return dateformat.format(day, "j M Y" if is_english_active() else "Y年n月j日")
 
 
 def join_sentences(sentences: list[str]) -> str:
@@ -157,7 +147,7 @@ class IndicatorText:
             return ""
 
         # A survey runs from one day to another, whereas the other indicators are counted by month.
-        format_day = _format_full_date if self._is_from_survey else format_year_month
+        format_day = format_full_date if self._is_from_survey else format_year_month
         first = format_day(self.stored_figures.first)
         last = format_day(self.stored_figures.last)
         if first == last:

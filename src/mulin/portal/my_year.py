@@ -22,7 +22,7 @@ from mulin.apps.care.models import Helper, Pair, Visit
 from mulin.apps.culture.queries import attendance
 from mulin.apps.sharing.models import Loan
 from mulin.apps.timebank.models import Help, Service
-from mulin.apps.timebank.paper import build_letterhead, format_local_date, format_print_date
+from mulin.apps.timebank.paper import build_letterhead
 from mulin.apps.timebank.queries.helps import parse_year
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
@@ -31,7 +31,7 @@ from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.groups.models import Membership, Office
 from mulin.core.i18n.begun_periods import mark_begun_year
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_full_date, format_short_date
 from mulin.core.meetings.models import Attendance, Meeting
 from mulin.core.people.models import Person, Proof
 from mulin.core.people.queries import get_signed_in_resident
@@ -105,7 +105,7 @@ def _format_attended_activities(attended_activities: list[attendance.AttendedAct
 
 
 def _format_attended_meetings(attendances: Iterable[Any]) -> list[tuple[str, str]]:
-    return [(attended.meeting.title, format_local_date(attended.meeting.starts_at)) for attended in attendances]
+    return [(attended.meeting.title, format_full_date(attended.meeting.starts_at)) for attended in attendances]
 
 
 def _list_visits_made_and_received(summary: dict[str, Any]) -> list[tuple[str, str]]:
@@ -114,7 +114,7 @@ def _list_visits_made_and_received(summary: dict[str, Any]) -> list[tuple[str, s
 
 
 def _format_start(day: date) -> str:
-    return format_short_date(day) if get_precision(day) else format_print_date(day)
+    return format_short_date(day) if get_precision(day) else format_full_date(day)
 
 
 def _list_role_lines(summary: dict[str, Any]) -> list[tuple[str, str]]:
@@ -130,7 +130,7 @@ def _list_role_lines(summary: dict[str, Any]) -> list[tuple[str, str]]:
 def _list_learning_lines(summary: dict[str, Any]) -> list[tuple[str, str]]:
     lines: list[tuple[str, str]] = []
     if helper := summary["helper"]:
-        lines.append((_("帮扶培训，有效期至"), format_print_date(helper.trained_until)))
+        lines.append((_("帮扶培训，有效期至"), format_full_date(helper.trained_until)))
     return lines + _format_attended_activities(summary["courses"]) + _format_attended_meetings(summary["party"])
 
 

@@ -18,6 +18,7 @@ from mulin.apps.collective import board_text
 from mulin.apps.collective.actions import assets, rent_payments, resolutions, statements
 from mulin.apps.collective.desk.components import get_staff_url
 from mulin.core.access.models import Look
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.records.checks import run_integrity_checks
 from tests.apps.collective.village import Village, as_system, day, sign_village_contract
 from tests.browsing import Page
@@ -177,8 +178,8 @@ def test_a_statement_shows_each_assets_use_at_the_periods_end(village, keeper):
     assets.add_or_update_asset(books=village.books, said=said | {"state": "idle"}, **now)
 
     heading, uses = read_uses(draw_up(ago=11))
-    assert heading == f"使用情况（{board_text.format_full_date(day(ago=11))}）"
-    assert (uses["水泵"], uses["磨坊"]) == ("闲置", f"自用（{board_text.format_full_date(day(ago=0))}）")
+    assert heading == f"使用情况（{format_full_date(day(ago=11))}）"
+    assert (uses["水泵"], uses["磨坊"]) == ("闲置", f"自用（{format_full_date(day(ago=0))}）")
     assert read_uses(draw_up(ago=10))[1]["水泵"] == "已处置 已报废"
 
     Page(keeper, get_staff_url(village.books)).follow("更正日期").submit(assets_answered_1=day(ago=8).isoformat())

@@ -6,6 +6,7 @@ import pytest
 from django.utils.translation import override
 
 from mulin.apps.culture.rules import formatting
+from mulin.core.i18n.date_formats import format_full_date, format_time_range, format_weekday_and_time
 from tests import boundary_values
 
 
@@ -14,15 +15,15 @@ def test_times_are_those_of_shanghai(time_machine) -> None:
     ends = boundary_values.moment("2027-03-02 13:30")
     time_machine.move_to(starts)  # dates outside the current year are formatted with their year
 
-    assert formatting.format_time_range(starts, ends) == "07:05–13:30"
-    assert formatting.format_weekday_and_time(starts) == "3月2日 星期二 07:05"
-    assert formatting.format_day_and_hours(starts, ends) == "3月2日 星期二 07:05–13:30"
+    assert format_time_range(starts, ends) == "07:05–13:30"
+    assert format_weekday_and_time(starts) == "3月2日 星期二 07:05"
+    assert format_weekday_and_time(starts, ends) == "3月2日 星期二 07:05–13:30"
 
 
 def test_date_with_year_is_formatted_in_both_languages() -> None:
-    assert formatting.format_date_with_year(boundary_values.day("2027-03-02")) == "2027年3月2日"
+    assert format_full_date(boundary_values.day("2027-03-02")) == "2027年3月2日"
     with override("en"):
-        assert formatting.format_date_with_year(boundary_values.day("2027-03-02")) == "2 March 2027"
+        assert format_full_date(boundary_values.day("2027-03-02")) == "2 Mar 2027"
 
 
 @pytest.mark.parametrize(

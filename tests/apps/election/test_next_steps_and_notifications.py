@@ -26,7 +26,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office
 from mulin.core.groups.models import Group
 from mulin.core.groups.office_holders import list_serving_members
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.meetings import actions as meetings
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import add_person

@@ -9,7 +9,7 @@ import pytest
 from django.utils import timezone
 
 from mulin.apps.voice.actions import intake
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from tests.browsers import signed_in
 from tests.world import build_world
 

@@ -13,10 +13,10 @@ from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.models import Ask, Visit
 from mulin.core import gate
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_full_moment
 from mulin.core.people import history
 from mulin.core.people.history import HistoryItem
 from mulin.core.people.models import Person
-from mulin.core.records.day_corrections import format_date_with_year
 from mulin.core.workbench.day_pages import CORRECT_DAY
 
 
@@ -49,7 +49,7 @@ def _list_calls_back(person: Person, viewer: Viewer, limit: int) -> Iterator[His
             at=ask.answered_at or ask.asked_at,
             what=_("已回电"),
             text=ask.contact.name,
-            stands=_("%(day)s补记") % {"day": format_date_with_year(typed_at)} if typed_at else "",
+            stands=_("%(day)s补记") % {"day": format_full_moment(typed_at)} if typed_at else "",
             url=f"{reverse('care:asks')}?do={CORRECT_DAY}&ask={ask.uuid}" if may_correct else "",
             icon="phone",
         )

@@ -6,10 +6,11 @@ from collections.abc import Iterator
 
 from mulin.apps.care.models import Assessment, Pair, Visit
 from mulin.core.dates import to_local_date
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_duty_phone
 from mulin.core.publications import news
-from mulin.core.publications.news import HELP, NewsPeriod, Story, format_chinese_date
+from mulin.core.publications.news import HELP, NewsPeriod, Story
 
 MIN_PUBLIC_PAIRS = 10  # fewer pairs could be identified
 

@@ -21,7 +21,8 @@ from mulin.apps.care.rules.codes import NEEDS, OUTCOMES, POOR_EYESIGHT, TIPS, li
 from mulin.core import storage
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
-from mulin.core.i18n.language import format_short_date, is_english_active
+from mulin.core.i18n.date_formats import format_short_date
+from mulin.core.i18n.language import is_english_active
 from mulin.core.people.models import Person
 from mulin.core.people.queries import get_phone_for_calls
 from mulin.core.places.models import Place

@@ -16,7 +16,7 @@ from mulin.apps.care.rules import codes
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people import profile
 from mulin.core.people.access_log import log_person_access
 from mulin.core.people.models import Person

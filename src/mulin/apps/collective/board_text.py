@@ -12,14 +12,14 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import date
-from functools import lru_cache
 from typing import Any
 
-from django.utils.translation import get_language, gettext_lazy, ngettext
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.apps.collective.models import KINDS, Asset, Contract, Payout, Portion
 from mulin.apps.collective.rules import rent
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.parsing import amounts
 from mulin.rounding import divide_half_up
 
@@ -28,26 +28,12 @@ Pairs = list[tuple[str, str]]
 Ground = Contract.Ground
 MONTHS = dict(Contract.MONTHS)
 FOUND = {choice.value: choice.label for choice in Contract.Found}
-_ENGLISH_MONTH_NAMES = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 _PAYOUT_SENTENCES = {
     "draft": gettext_lazy("%(title)s：拟于%(day)s向成员分配 %(sum)s，待会议表决。"),
     "decided": gettext_lazy("%(title)s：已通过，定于%(day)s向成员发放 %(sum)s。"),
     "partly": gettext_lazy("%(title)s：已向成员发放 %(sum)s，尚有 %(unpaid)s 待发放。"),
     "paid": gettext_lazy("%(title)s：已于%(day)s向成员发放 %(sum)s。"),
 }
-
-
-@lru_cache(maxsize=1024)
-def _format_date_in_language(value: date | str, language: str) -> str:
-    day = date.fromisoformat(value) if isinstance(value, str) else value
-    if language == "en":
-        return f"{day.day} {_ENGLISH_MONTH_NAMES[day.month - 1]} {day.year}"
-    return f"{day.year}年{day.month}月{day.day}日"
-
-
-def format_full_date(value: date | str) -> str:
-    """Format a date with its year, since contracts run for many years."""
-    return _format_date_in_language(value, get_language())
 
 
 def format_date_range(first: date | str, last: date | str) -> str:

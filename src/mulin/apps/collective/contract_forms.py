@@ -28,6 +28,7 @@ from mulin.core import parsing
 from mulin.core.forms.fields import AmountField, DayField, ParsedTextField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.queries import list_office_holders
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.parsing import amounts
 from mulin.core.records.models import Thread
 from mulin.core.records.numbering import parse_register_number
@@ -69,7 +70,7 @@ def _parse_public_thread_number(text: str) -> str:
 def format_rent_due_choice_label(contract: Contract, due: rent.Instalment) -> str:
     """Return a rent due date and its amount as the label of a choice."""
     is_arrears = due.day == queries.get_arrears_due_date(contract)
-    day = gettext("历史欠租") if is_arrears else board_text.format_full_date(due.day)
+    day = gettext("历史欠租") if is_arrears else format_full_date(due.day)
     return f"{day} {board_text.format_yuan(due.fen)}"
 
 
@@ -188,7 +189,7 @@ class RentForm(PaymentForm):
         sent_due = self.data.get("due")
         for day in paid:
             if str(day) == sent_due and sent_due not in due_labels:
-                due_labels[str(day)] = board_text.format_full_date(day)
+                due_labels[str(day)] = format_full_date(day)
         set_field_choices(self, "due", due_labels.items())
 
     def clean(self) -> dict[str, Any]:

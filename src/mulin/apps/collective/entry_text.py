@@ -7,8 +7,9 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.collective.board_text import format_full_date, format_yuan
+from mulin.apps.collective.board_text import format_yuan
 from mulin.apps.collective.rules import rent
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.records import entry_text
 from mulin.core.records.act_days import read_day_fact
 from mulin.core.records.day_corrections import mark_late_entry

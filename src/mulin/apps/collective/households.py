@@ -14,6 +14,7 @@ from mulin.apps.collective import board_text, queries
 from mulin.apps.collective.models import Books, Payout, Portion, Stake
 from mulin.apps.collective.rules import law
 from mulin.core.groups.office_holders import ServingMember
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.people.models import Person
 
 
@@ -114,10 +115,10 @@ def list_members_excluded_from_payout(books: Books, day: date) -> list[tuple[Sta
         if is_current_member or continues_in_another_row:
             continue
         if stake.starts_on > day:
-            reason = _("%(day)s起取得成员身份") % {"day": board_text.format_full_date(stake.starts_on)}
+            reason = _("%(day)s起取得成员身份") % {"day": format_full_date(stake.starts_on)}
             exclusions.append((stake, reason))
         elif stake.ends_on and stake.ends_on.year >= day.year - 1:  # the gain of last year is shared in this one
-            reason = _("成员身份已于%(day)s终止") % {"day": board_text.format_full_date(stake.ends_on)}
+            reason = _("成员身份已于%(day)s终止") % {"day": format_full_date(stake.ends_on)}
             exclusions.append((stake, reason))
 
     return exclusions

@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.collective import queries
 from mulin.apps.collective.models import Amendment, Contract, Payout
+from mulin.core.i18n.date_formats import format_full_chinese_date
 from mulin.core.meetings import drafts
 from mulin.core.meetings.rules.statutory import MEMBER_ASSEMBLY, MEMBER_DELEGATES
 from mulin.core.parsing import amounts
@@ -41,10 +42,6 @@ def list_deciding_procedures(draft: Draft) -> tuple[str, ...]:
     return PROCEDURES[get_draft_decision_category(draft)]
 
 
-def _format_chinese_date(day: date) -> str:
-    return f"{day.year}年{day.month}月{day.day}日"
-
-
 def _format_chinese_amount(fen: int) -> str:
     return f"{amounts.format_hundredths(fen)}元"
 
@@ -65,7 +62,7 @@ def _format_lease_motion(contract: Contract) -> str:
         rise = ""
 
     rise_clause = f"，每{contract.rise_years}年涨{rise}" if rise else ""
-    term = f"{_format_chinese_date(contract.starts_on)}至{_format_chinese_date(contract.ends_on)}"
+    term = f"{format_full_chinese_date(contract.starts_on)}至{format_full_chinese_date(contract.ends_on)}"
     yearly_rent = _format_chinese_amount(contract.yearly)
     return f"同意把{contract.what}租给{contract.tenant}：{term}，首年租金{yearly_rent}，{payment_interval}{rise_clause}"
 
@@ -90,7 +87,7 @@ def _format_amendment_start(amendment: Amendment) -> str:
     if starts_with_old_arrears:
         return "从旧账欠租起"
     if amendment.first:
-        return f"从{_format_chinese_date(amendment.first)}那一期起"
+        return f"从{format_full_chinese_date(amendment.first)}那一期起"
     return ""
 
 
@@ -107,7 +104,7 @@ def _format_amendment_motion(amendment: Amendment) -> str:
     if changes_rent:
         changes.append(f"{since}年租金改为{_format_chinese_amount(amendment.fen)}")
     if amendment.ends_on:
-        changes.append(f"租期改到{_format_chinese_date(amendment.ends_on)}")
+        changes.append(f"租期改到{format_full_chinese_date(amendment.ends_on)}")
     return f"同意变更{lease}的合同：{'，'.join(changes)}"
 
 

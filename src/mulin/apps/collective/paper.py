@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.collective import board_text, households, queries
 from mulin.apps.collective.models import KINDS, LocalRule, Payout, Portion, Stake, Statement
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
 from mulin.core.records import money
@@ -73,7 +74,7 @@ def _build_money_lines_table(lines: Iterable[Money]) -> Table:
         signed_fen = line.fen if line.incoming else -line.fen
         rows.append(
             [
-                board_text.format_full_date(line.day),
+                format_full_date(line.day),
                 f"{category} · {line.what}".rstrip(" ·"),
                 board_text.format_yuan(signed_fen),
                 _("有") if line.receipt else "",
@@ -172,7 +173,7 @@ def build_member_list_notice(statement: Statement, day: date, link: str) -> type
     member_count = content.get("members", len(content["stakes"]))
     summary = template % {"members": member_count, "shares": board_text.format_shares(content["shares"])}
     blocks: list[typeset.Block] = [Paragraph(summary), Table([Column(_("姓名"))] * MEMBERS_PER_ROW, rows)]
-    return _build_wall_notice(statement, blocks, day, link, board_text.format_full_date(statement.last))
+    return _build_wall_notice(statement, blocks, day, link, format_full_date(statement.last))
 
 
 def _select_payments_to_print(payout: Payout, portions: Sequence[Portion]) -> list[households.HouseholdPayment]:

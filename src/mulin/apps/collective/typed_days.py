@@ -14,12 +14,12 @@ from mulin.apps.collective.actions.assets import require_state_changes_in_order
 from mulin.apps.collective.actions.contracts import require_actor_not_tenant
 from mulin.apps.collective.actions.members import validate_stake_start
 from mulin.apps.collective.actions.transaction import BooksTransaction
-from mulin.apps.collective.board_text import format_full_date
 from mulin.apps.collective.models import Books, Contract, LocalRule, Stake, Statement
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.apps.collective.rules.law import CHANGED
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.records.day_corrections import (
     CorrectableDate,
     CorrectableDateSource,

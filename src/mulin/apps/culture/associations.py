@@ -22,7 +22,7 @@ from mulin.core import gate
 from mulin.core.dates import get_precision, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import list_groups_managed_by, may_manage_group
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.records import checks, entry_text, tasks
 from mulin.core.records.day_corrections import describe_late_entry, parse_iso_date_or_datetime
 from mulin.core.records.models import Entry

@@ -18,9 +18,10 @@ from typing import NamedTuple
 from mulin.apps.culture.actions.date_notices import list_participants_and_helpers
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.core.dates import to_local_date
+from mulin.core.i18n.date_formats import format_brief_time
 from mulin.core.notifications.arrangement_checks import Arrangement, Cause, Obstacle
 from mulin.core.notifications.kinds import MessageWording
-from mulin.core.notifications.template_fields import ShortMessage, format_brief_time
+from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.records.models import SHOWN_PAYLOAD, Entry
 
 SCHEDULE_EVENTS = ("activity_announced", "occasions_added", "occasion_moved", "occasion_cancelled")

@@ -13,9 +13,9 @@ from mulin.apps.culture.draw_posts import build_result_posts_for_group
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import ActivityDetails
-from mulin.apps.culture.rules import formatting
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_day_with_weekday, format_time_range, format_weekday_and_time
 from mulin.core.publications import group_posts
 from mulin.core.publications.group_posts import GroupPost, shorten_text
 from mulin.core.records.models import Thread
@@ -30,17 +30,17 @@ def _list_time_lines(occasions: Sequence[Occasion]) -> list[str]:
     """Return a line for each of the first dates, with its room if the rooms differ, and how many more follow."""
     shown_occasions = occasions[:MOST_DATES]
     rooms = {occasion.where for occasion in occasions}
-    hours = {formatting.format_time_range(occasion.starts_at, occasion.ends_at) for occasion in occasions}
+    hours = {format_time_range(occasion.starts_at, occasion.ends_at) for occasion in occasions}
 
     lines = []
     if len(occasions) > 1 and len(hours) == 1 and len(rooms) == 1:
         # State the hours once, so that each date fits one line of the picture.
         lines.append(_("每次 %(hours)s") % {"hours": hours.pop()})
-        lines += [formatting.format_day_with_weekday(to_local_date(occasion.starts_at)) for occasion in shown_occasions]
+        lines += [format_day_with_weekday(to_local_date(occasion.starts_at)) for occasion in shown_occasions]
     else:
         for occasion in shown_occasions:
             location = occasion.where if len(rooms) > 1 else ""
-            lines.append(f"{formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at)} {location}")
+            lines.append(f"{format_weekday_and_time(occasion.starts_at, occasion.ends_at)} {location}")
 
     if hidden_count := len(occasions) - len(shown_occasions):
         lines.append(_("之后还有 %(n)s 次") % {"n": hidden_count})
@@ -63,7 +63,7 @@ def _list_activity_date_lines(details: ActivityDetails) -> Iterator[tuple[str, s
     cancelled_occasions = [occasion for occasion in upcoming_occasions if occasion.cancelled]
     if live_occasions and cancelled_occasions:
         cancelled_lines = [
-            formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at) for occasion in cancelled_occasions
+            format_weekday_and_time(occasion.starts_at, occasion.ends_at) for occasion in cancelled_occasions
         ]
         yield _("已取消"), shorten_text("\n".join(cancelled_lines))
 
@@ -81,7 +81,7 @@ def _describe_how_to_sign_up(details: ActivityDetails) -> str:
     if activity.places and activity.closes_at:
         return _("共 %(n)s 个名额，%(until)s 截止报名") % {
             "n": activity.places,
-            "until": formatting.format_weekday_and_time(activity.closes_at),
+            "until": format_weekday_and_time(activity.closes_at),
         }
 
     if activity.traits.signs_up:

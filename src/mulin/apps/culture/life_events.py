@@ -19,12 +19,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import date_notices, lottery, sign_up_restoration
-from mulin.apps.culture.actions.locking import (
-    ActivityTransaction,
-    activity_transaction,
-    format_leader_vacancy_key,
-    format_spoken_time,
-)
+from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction, format_leader_vacancy_key
 from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.models import Activity, Association, Occasion, Presence, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
@@ -33,6 +28,7 @@ from mulin.apps.culture.queries.cardless_review import list_unverified_guest_ids
 from mulin.core.gate import SYSTEM
 from mulin.core.groups import life_events as groups
 from mulin.core.groups.models import Group
+from mulin.core.i18n.date_formats import format_chinese_datetime
 from mulin.core.notifications import private_notices
 from mulin.core.people import guests
 from mulin.core.people.life_events import DepartureContext, DepartureUndoContext
@@ -60,7 +56,7 @@ def _notify_leader_of_lost_helper(work: DepartureContext, activity: Activity, si
     leader = activity.leader
     if leader is None and activity.parent:
         leader = activity.parent.leader
-    shift_text = f"“{activity.title}”：{format_spoken_time(shift.starts_at)}的场次"
+    shift_text = f"“{activity.title}”：{format_chinese_datetime(shift.starts_at)}的场次"
     text = f"{shift_text}有一名志愿者退出，需安排替补。"
     undo_text = f"{shift_text}，该志愿者仍会参加。"
     work.notify_affected([leader] if leader else [], text, undone=undo_text, subject=str(sign_up.uuid))

@@ -9,12 +9,12 @@ from django.db.models import Q
 from django.urls import reverse
 from django.utils import translation
 
-from mulin.apps.culture.actions.locking import format_spoken_time
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import ActivityDetails, ProgrammeSlot
 from mulin.apps.culture.rules import formatting, kinds
 from mulin.core.dates import to_local_date
+from mulin.core.i18n.date_formats import format_chinese_date, format_chinese_datetime
 from mulin.core.parsing import amounts
 from mulin.core.publications import news
 from mulin.core.records import money
@@ -66,9 +66,7 @@ def _list_draw_and_helper_paragraphs(details: ActivityDetails, held_slots: list[
 def _list_cancellation_paragraphs(slots: list[ProgrammeSlot]) -> list[str]:
     """Return a paragraph for each distinct day and reason among the cancelled dates."""
     cancellations = [
-        (news.format_chinese_date(to_local_date(slot.row.starts_at)), slot.row.why)
-        for slot in slots
-        if slot.row.cancelled
+        (format_chinese_date(to_local_date(slot.row.starts_at)), slot.row.why) for slot in slots if slot.row.cancelled
     ]
     return [f"{day}的场次已取消：{why}" for day, why in dict.fromkeys(cancellations)]
 
@@ -80,8 +78,8 @@ def _build_past_activity_news_story(details: ActivityDetails, span: news.NewsPer
     held_slots = [slot for slot in period_slots if slot.row.came]  # `came` is the attendance
     covers_all_dates = len(period_slots) == len(details.slots)
 
-    first_day = news.format_chinese_date(to_local_date(held_slots[0].row.starts_at))
-    last_day = news.format_chinese_date(to_local_date(held_slots[-1].row.starts_at))
+    first_day = format_chinese_date(to_local_date(held_slots[0].row.starts_at))
+    last_day = format_chinese_date(to_local_date(held_slots[-1].row.starts_at))
     days = first_day if first_day == last_day else f"{first_day}到{last_day}"
     attendance = sum(slot.row.came for slot in held_slots)
     occasion_count = len(held_slots)
@@ -112,10 +110,10 @@ def _build_past_activity_news_story(details: ActivityDetails, span: news.NewsPer
 def _build_upcoming_activity_news_story(details: ActivityDetails) -> news.Story:
     activity = details.row
     next_occasion = next(slot.row for slot in details.slots if slot.open)
-    paragraphs = [f"{format_spoken_time(next_occasion.starts_at)}，{next_occasion.where}", activity.text]
+    paragraphs = [f"{format_chinese_datetime(next_occasion.starts_at)}，{next_occasion.where}", activity.text]
     if activity.closes_at and activity.closes_at > details.now:
         paragraphs.append(
-            f"{activity.places}个名额，{format_spoken_time(activity.closes_at)}前可到窗口或致电报名。报名不分先后，人数超出则抽签"
+            f"{activity.places}个名额，{format_chinese_datetime(activity.closes_at)}前可到窗口或致电报名。报名不分先后，人数超出则抽签"
         )
     elif activity.traits.signs_up:
         paragraphs.append("报名已截止，如有空位仍可补报" if activity.closes_at else "请提前到窗口或致电报名")

@@ -16,8 +16,8 @@ from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.attendance import list_attendance_rows
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.people.models import Person
-from mulin.core.publications.news import format_chinese_date
 from mulin.core.records.models import Thread
 from mulin.core.worklog import sources
 from mulin.core.worklog.models import Category

@@ -9,7 +9,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.meetings import entry_text as meetings_entry_text
 from mulin.core.parsing import amounts
 from mulin.core.records import entry_text

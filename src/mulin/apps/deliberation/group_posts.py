@@ -12,7 +12,7 @@ from mulin.apps.deliberation.paper.page_layout import format_meeting_time
 from mulin.apps.deliberation.paper.pre_meeting import describe_who_may_attend
 from mulin.apps.deliberation.queries.meeting import build_meeting_page, load_meeting_record
 from mulin.core.gate import ANONYMOUS
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.meetings.models import Meeting
 from mulin.core.publications import group_posts

@@ -16,6 +16,7 @@ from mulin.apps.deliberation.queries.meeting import (
 from mulin.core import gate
 from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import ANONYMOUS
+from mulin.core.i18n.date_formats import format_chinese_date, format_chinese_datetime
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.publications import news
@@ -26,8 +27,6 @@ from mulin.core.publications.news import (
     choose_wording,
     ensure_full_stop,
     format_chinese_count,
-    format_chinese_date,
-    format_chinese_datetime,
 )
 from mulin.core.records.models import Attachment
 

@@ -23,6 +23,7 @@ from mulin.apps.deliberation.queries.meeting import describe_vote_and_validity, 
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind
+from mulin.core.i18n.date_formats import format_chinese_date, format_full_chinese_date
 from mulin.core.meetings import drafts
 from mulin.core.meetings.actions import recording
 from mulin.core.meetings.models import ERASED_NAME, Attendance, Meeting
@@ -35,7 +36,6 @@ from mulin.core.meetings.rules.state import MeetingState
 from mulin.core.meetings.rules.validity import SIGN_IN_LEAD_TIME, list_roll_violations
 from mulin.core.people.models import Person
 from mulin.core.places.permission import require_permission_at
-from mulin.core.publications.news import format_chinese_date
 from mulin.core.records.models import Thread
 from mulin.core.web.pages import Request
 from mulin.core.workbench.action_pages import Link
@@ -176,7 +176,7 @@ def _list_results(meeting: Meeting, state: MeetingState) -> Iterator[str]:
 
     duties = Duty.objects.filter(resolution__meeting=meeting).exclude(resolution__state="revoked")
     for duty in duties.select_related("owner").order_by("pk"):
-        yield f"由{duty.owner.name}在{duty.due_on.year}年{format_chinese_date(duty.due_on)}前完成：{duty.what}"
+        yield f"由{duty.owner.name}在{format_full_chinese_date(duty.due_on)}前完成：{duty.what}"
 
     if state.summary:
         yield state.summary

@@ -14,12 +14,12 @@ from mulin.apps.diary.personal_data import REDACTED_NAME
 from mulin.core.dates import ZONE, drop_unknown_time, to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
-from mulin.core.i18n.language import format_short_date, is_english_active
+from mulin.core.i18n.date_formats import format_full_date, format_short_date
+from mulin.core.i18n.language import is_english_active
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path, list_communities
 from mulin.engines import typeset
-from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 
 _LONGEST_LINE = 120  # characters of a heading or a place; the typesetter refuses more
 
@@ -75,7 +75,7 @@ def render_diary_excerpts_for_person(
         ]
         heard_on = entry.heard_at.astimezone(ZONE).date()
         place_name = redact_names(_format_diary_entry_place(entry), other_names)
-        heading = f"{_format_full_date(heard_on)}　{place_name}"
+        heading = f"{format_full_date(heard_on)}　{place_name}"
         blocks.append(typeset.Heading(heading[:_LONGEST_LINE]))
         blocks.append(typeset.Paragraph(redact_names(entry.text, other_names)))
 
@@ -113,10 +113,6 @@ def redact_names(text: str, names: Iterable[str]) -> str:
     for name in sorted(names, key=len, reverse=True):
         text = text.replace(name, REDACTED_NAME)
     return text
-
-
-def _format_full_date(day: date) -> str:
-    return format_english_date(day) if is_english_active() else format_chinese_date(day)
 
 
 def _build_printed_diary_entry(entry: DiaryEntry) -> typeset.Noted:

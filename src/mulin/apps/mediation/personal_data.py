@@ -17,8 +17,8 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.mediation.models import Case, Note, Party
 from mulin.apps.mediation.retention import list_expired_cases
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.i18n.date_formats import format_brief_time
 from mulin.core.meetings.models import ERASED_NAME, Meeting
-from mulin.core.notifications.template_fields import format_brief_time
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.life_events import DepartureContext
 from mulin.core.people.merging import MergeContext, MergeRules

@@ -10,18 +10,12 @@ from django.urls import reverse
 from mulin.apps.nearby.models import HomeService
 from mulin.apps.nearby.queries.coverage import LISTED_AS_CLOSED
 from mulin.core.dates import to_local_date
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.places import opening_hours
 from mulin.core.places.models import Facility, StepFree
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.publications import news
-from mulin.core.publications.news import (
-    NEARBY,
-    NewsPeriod,
-    Story,
-    choose_wording,
-    format_chinese_count,
-    format_chinese_date,
-)
+from mulin.core.publications.news import NEARBY, NewsPeriod, Story, choose_wording, format_chinese_count
 
 MAX_LINES = 10
 

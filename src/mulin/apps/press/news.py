@@ -7,8 +7,9 @@ from collections.abc import Iterator
 from mulin.apps.press.models import Article, Kind
 from mulin.apps.press.queries.articles import list_published_articles
 from mulin.apps.press.rules.blocks import Block, Facts, Heading, LiveFigure, Paragraph, Picture, Points, Quote
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.publications import news
-from mulin.core.publications.news import DEEDS, NewsPeriod, Story, format_chinese_date
+from mulin.core.publications.news import DEEDS, NewsPeriod, Story
 from mulin.core.records.figures import find_quotable_figure
 from mulin.core.records.models import Attachment
 

@@ -14,11 +14,11 @@ from mulin.apps.press.queries.working_methods import MethodFigure
 from mulin.apps.press.rules.working_methods import PARTS
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines import typeset
 from mulin.engines.typeset.blocks import Block
-from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 
 
 def render_working_method_pdf(
@@ -26,7 +26,6 @@ def render_working_method_pdf(
 ) -> HttpResponse:
     """Render a working method as an A4 PDF: problem, steps, people, cost and result."""
     card = method.card
-    format_date = format_english_date if is_english_active() else format_chinese_date
     requirements = []
     for name in ("people", "cost"):
         label, _max_length = PARTS[name]
@@ -44,7 +43,7 @@ def render_working_method_pdf(
 
     figure_texts = [f"{figure.title} {figure.value}" for figure in figures if figure.value]
     if figure_texts:
-        period = _("截至%(day)s的一年内") % {"day": format_date(figures[0].until)}
+        period = _("截至%(day)s的一年内") % {"day": format_full_date(figures[0].until)}
         blocks.append(typeset.Facts([(period, " · ".join(figure_texts))]))
     if method.came_from:
         origin = _("借鉴自%(place)s的“%(title)s”。") % {"place": method.came_from.whose, "title": method.came_from}

@@ -4,10 +4,8 @@ from __future__ import annotations
 
 import io
 from collections.abc import Sequence
-from datetime import datetime
 
 from django.urls import reverse
-from django.utils import dateformat
 from django.utils.http import urlencode
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext, pgettext
@@ -22,7 +20,6 @@ from mulin.apps.reports.queries.submissions import Correction, list_month_correc
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import RateKind
-from mulin.core.dates import to_local_date
 from mulin.core.exports.word import (
     CENTER,
     IN_TABLES,
@@ -35,6 +32,7 @@ from mulin.core.exports.word import (
     create_official_document,
     save_document,
 )
+from mulin.core.i18n.date_formats import format_full_date, format_year_month
 from mulin.core.i18n.language import is_english_active
 from mulin.core.i18n.numerals import format_chinese_numeral
 from mulin.core.places.queries import get_community_title
@@ -91,7 +89,7 @@ def render_month_report_docx(report: MonthReport, *, place_name: str, site: str)
 def _format_report_title(report: MonthReport, place_name: str) -> str:
     return _("%(where)s %(month)s 月报") % {
         "where": place_name,
-        "month": dateformat.format(report.month.first, _("Y年n月")),
+        "month": format_year_month(report.month.first),
     }
 
 
@@ -124,7 +122,7 @@ def _add_community_table(document: Document, report: MonthReport, site: str) -> 
 def add_month_report(document: Document, report: MonthReport, *, place_name: str, site: str) -> None:
     """Add the monthly report, from its title on, to a document."""
     document.add_heading(_format_report_title(report, place_name), level=0)
-    placeholders = {"day": _format_full_date(report.made_at)}
+    placeholders = {"day": format_full_date(report.made_at)}
     source = document.add_paragraph(_("数据来源：公开台账（%(day)s统计）") % placeholders, style=IN_TABLES)
     source.alignment = CENTER
     source.paragraph_format.space_after = Pt(16)
@@ -157,7 +155,7 @@ def add_month_report(document: Document, report: MonthReport, *, place_name: str
 def _add_correction_table(document: Document, correction: Correction) -> None:
     """Add the figures that changed after the report was handed in, with the records that account for it."""
     document.add_paragraph(style=SMALL)
-    document.add_heading(_("%(day)s上报后的更正") % {"day": _format_full_date(correction.since)}, level=1)
+    document.add_heading(_("%(day)s上报后的更正") % {"day": format_full_date(correction.since)}, level=1)
 
     rows = []
     for change in correction.changes:
@@ -183,10 +181,6 @@ def _add_report_section_details(document: Document, report: MonthReport, code: s
         _add_overdue_table(document, report.overdue_matters, site)
     elif code == "topics":
         _add_hot_topics(document, report, site)
-
-
-def _format_full_date(moment: datetime) -> str:
-    return dateformat.format(to_local_date(moment), _("Y年n月j日"))
 
 
 def _add_rates_table(document: Document, report: MonthReport, site: str) -> None:
@@ -216,7 +210,7 @@ def _add_rates_table(document: Document, report: MonthReport, site: str) -> None
 
 def _add_meeting_decisions(document: Document, report: MonthReport) -> None:
     for item in report.decided_items:
-        day = _format_full_date(item.meeting.starts_at or report.made_at)
+        day = format_full_date(item.meeting.starts_at or report.made_at)
         placeholders = {"day": day, "where": get_community_title(item.meeting.place_path), "title": item.title}
         opening = _("%(day)s，%(where)s商议“%(title)s”：") % placeholders
         add_body_paragraph(document, opening + " ".join(item.disposition.split()))
@@ -228,7 +222,7 @@ def _add_overdue_table(document: Document, late: Sequence[Matter], site: str) ->
             DocxCell(matter.thread.number, site + reverse("voice:matter_desk", args=[matter.thread.number])),
             DocxCell(matter.title),
             DocxCell(" · ".join(filter(None, (matter.holder.title, summary.describe_office_follow_up(matter))))),
-            DocxCell(_format_full_date(matter.due_at)),
+            DocxCell(format_full_date(matter.due_at)),
         )
         for matter in late
         if matter.due_at

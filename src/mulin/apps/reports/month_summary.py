@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from django.utils import dateformat
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
@@ -14,7 +13,7 @@ from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import Rate
 from mulin.core.dates import to_local_date
 from mulin.core.i18n.begun_periods import mark_begun_month
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date, format_year_month
 from mulin.core.places.queries import is_community_alone
 from mulin.core.practices.state import get_feature_switches
 
@@ -142,7 +141,7 @@ def _describe_units_with_overdue_matters(report: MonthReport) -> str:
 def build_summary_sentences(report: MonthReport, place_name: str) -> list[str]:
     """Summarise a monthly report in ten self-contained sentences."""
     month = report.month
-    month_name = mark_report_month(dateformat.format(month.first, _("Y年n月")), report)
+    month_name = mark_report_month(format_year_month(month.first), report)
 
     measure_words = {
         "heard": pgettext("earlier requests", "%(n)s条"),

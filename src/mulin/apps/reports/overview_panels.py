@@ -7,7 +7,6 @@ from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from django.urls import reverse
-from django.utils import dateformat
 from django.utils.functional import Promise
 from django.utils.http import urlencode
 from django.utils.safestring import SafeString
@@ -21,6 +20,7 @@ from mulin.apps.voice.queries.matters import to_last_second
 from mulin.apps.voice.rules.rates import Rate
 from mulin.core.dates import choose_default_month, to_local_date
 from mulin.core.i18n.begun_periods import format_so_far, mark_begun_month
+from mulin.core.i18n.date_formats import format_month, format_year_month
 from mulin.core.i18n.language import choose_localized_name
 from mulin.core.places.queries import is_community_alone
 from mulin.core.practices.state import get_feature_switches
@@ -180,7 +180,7 @@ class OverviewPanels:
         """Return the twelve-month trend chart with its data as table headings and rows."""
         months = self.overview.year.months
         series = [self.overview.list_monthly_counts(name) for name in TREND]
-        labels = [dateformat.format(month.first, pgettext("month of a chart", "n月")) for month in months]
+        labels = [format_month(month.first) for month in months]
         headings = [pgettext("overview", "受理"), _("单位办结"), _("居民确认解决")]
         rows = []
         for month, *counts in zip(months, *series, strict=True):
@@ -188,7 +188,7 @@ class OverviewPanels:
             figures = [
                 LinkedFigure(heading, count, link) for heading, count, link in zip(headings, counts, links, strict=True)
             ]
-            name = dateformat.format(month.first, _("Y年n月"))
+            name = format_year_month(month.first)
             rows.append((mark_begun_month(name, month.first, self.today), figures))
 
         description = _("每月受理、办结、解决的数量；数字见下方数据表")

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from datetime import date, datetime
+from datetime import datetime
 
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
-from django.utils import dateformat, timezone
+from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext, pgettext
 
@@ -20,7 +20,8 @@ from mulin.apps.voice.views.rates import format_month_so_far
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
-from mulin.core.i18n.language import format_short_date, is_english_active
+from mulin.core.i18n.date_formats import format_full_date, format_short_date
+from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines import typeset
 
@@ -28,10 +29,6 @@ MAX_QUOTE_LENGTH = 300
 QUOTES = 8
 MAX_TIMELINE_EVENTS = 24
 PRINTED_HASH_LENGTH = 12
-
-
-def _format_full_date(day: date) -> str:
-    return dateformat.format(day, _("Y年n月j日"))
 
 
 def _describe_round_result(result: str) -> str:
@@ -90,7 +87,7 @@ def _truncate_quote(words: str) -> str:
 
 
 def _format_quote_source(voice: Voice) -> str:
-    return f"{voice.get_channel_display()} · {_format_full_date(to_local_date(voice.heard_at))} · {voice.thread.number}"
+    return f"{voice.get_channel_display()} · {format_full_date(to_local_date(voice.heard_at))} · {voice.thread.number}"
 
 
 def _format_voice_count(count: int) -> str:
@@ -124,7 +121,7 @@ def _build_brief_sections(brief: Brief, evidence: BriefEvidence) -> Iterator[typ
 
     if evidence.events:
         rows = [
-            [_format_full_date(event.day), _describe_timeline_event(event)]
+            [format_full_date(event.day), _describe_timeline_event(event)]
             for event in evidence.events[:MAX_TIMELINE_EVENTS]
         ]
         yield typeset.Section(_("办理经过"), "events", rows)
@@ -162,7 +159,7 @@ def _build_brief_sections(brief: Brief, evidence: BriefEvidence) -> Iterator[typ
 def _format_brief_status_line(brief: Brief) -> str:
     parts = [brief.place.title]
     if brief.published_at:
-        parts.append(_("%(day)s公布") % {"day": _format_full_date(to_local_date(brief.published_at))})
+        parts.append(_("%(day)s公布") % {"day": format_full_date(to_local_date(brief.published_at))})
     return " · ".join([*parts, str(brief.get_state_display())])
 
 
@@ -170,7 +167,7 @@ def build_brief_document(brief: Brief, evidence: BriefEvidence, *, link: str, no
     """Build the typesetter's input for a printed brief."""
     answered = ""
     if brief.answered_on:
-        answered = _("%(asked)s %(day)s答复") % {"asked": brief.asked, "day": _format_full_date(brief.answered_on)}
+        answered = _("%(asked)s %(day)s答复") % {"asked": brief.asked, "day": format_full_date(brief.answered_on)}
 
     hashes = {"head": brief.head[:PRINTED_HASH_LENGTH], "digest": brief.digest[:PRINTED_HASH_LENGTH]}
     return typeset.Brief(

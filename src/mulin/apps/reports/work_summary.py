@@ -19,12 +19,12 @@ from mulin.core.dates import to_local_date
 from mulin.core.exports import word
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
+from mulin.core.i18n.date_formats import format_full_chinese_date
 from mulin.core.i18n.numerals import format_chinese_numeral
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.publications.work_summary import SummaryScope, list_summary_parts
 from mulin.core.worklog.periods import MONTH, QUARTER, WEEK, YEAR, Period, format_day_range
-from mulin.engines.typeset.dates import format_chinese_date
 
 PERIOD_WORDS = {
     WEEK: ("本周", "上周"),
@@ -150,7 +150,7 @@ def _add_work_paragraphs(document: Document, summary: WorkSummary) -> None:
 
 
 def _add_signature(document: Document, summary: WorkSummary) -> None:
-    for position, text in enumerate((summary.author, format_chinese_date(summary.day))):
+    for position, text in enumerate((summary.author, format_full_chinese_date(summary.day))):
         paragraph = document.add_paragraph(word.clean_document_text(text))
         paragraph.alignment = WD_ALIGN_PARAGRAPH.RIGHT
         paragraph.paragraph_format.right_indent = Pt(64)

@@ -28,6 +28,7 @@ from mulin.apps.sharing.rules.lending_terms import (
 )
 from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.groups.models import Group, GroupKind, Office
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.notifications import arrangement_checks
 from mulin.core.notifications.arrangement_checks import Arrangement, Cause, Obstacle
 from mulin.core.notifications.kinds import MessageWording
@@ -35,7 +36,6 @@ from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.places.open_days import HoursHistory, OpenDays, is_permanently_closed
-from mulin.core.publications.news import format_chinese_date
 
 State = Loan.State
 DAY = timedelta(days=1)

@@ -21,7 +21,7 @@ from mulin.apps.sharing.queries import loans
 from mulin.apps.sharing.rules.lending_terms import QUEUE_PERIOD
 from mulin.core.dates import to_local_date
 from mulin.core.groups.queries import list_office_holders
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.notifications import delivery_records
 from mulin.core.people.life_events import DepartureContext, DepartureUndoContext
 from mulin.core.people.merging import MergeContext

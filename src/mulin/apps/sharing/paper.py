@@ -19,7 +19,8 @@ from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date, is_english_active
+from mulin.core.i18n.date_formats import format_short_date
+from mulin.core.i18n.language import is_english_active
 from mulin.core.people.changes.departures import annotate_deaths
 from mulin.core.people.models import Person
 from mulin.core.people.queries import get_phone_for_calls

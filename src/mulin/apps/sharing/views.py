@@ -27,7 +27,7 @@ from mulin.core.dates import choose_default_year, to_local_date
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import list_groups_managed_by
 from mulin.core.i18n.begun_periods import mark_begun_year
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places import bookings, opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours

@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop, pgettext
 
 from mulin.apps.timebank.models import Clearing
-from mulin.apps.timebank.paper import build_letterhead, format_local_date, format_print_date
+from mulin.apps.timebank.paper import build_letterhead
 from mulin.apps.timebank.queries import community_balances, totals
 from mulin.apps.timebank.queries.anchored_head import find_last_sealed_ledger_hash
 from mulin.apps.timebank.rules.refusal_text import format_minutes
@@ -20,6 +20,7 @@ from mulin.core.exports.disclosure import NOBODY, Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.groups.models import Group
 from mulin.core.i18n.begun_periods import mark_begun_year
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.people.models import Person
 from mulin.core.places.queries import find_subdistrict, list_communities
 from mulin.engines import typeset
@@ -85,7 +86,7 @@ def render_yearly_hours_poster(request: HttpRequest, year: int, *, today: date) 
             "截至%(day)s，账本共 %(rows)s 行，账本校验码为 %(head)s。任何改动都会使其变化，可在网上核对。"
         )
         checksum_params = {
-            "day": format_print_date(last_seal.day),
+            "day": format_full_date(last_seal.day),
             "rows": last_seal.rows,
             "head": last_seal.head,
         }
@@ -139,7 +140,7 @@ def render_settlement_pdf(settlement: Clearing) -> HttpResponse:
     signature_facts = []
     for signature in settlement.signatures.select_related("place", "signer").order_by("place__path"):
         if signature.signed_at:
-            signature_text = f"{signature.signer or ''} {format_local_date(signature.signed_at)}"
+            signature_text = f"{signature.signer or ''} {format_full_date(signature.signed_at)}"
         else:
             signature_text = _("未签字")
         signature_facts.append((signature.place.title, signature_text))
@@ -158,7 +159,7 @@ def render_settlement_pdf(settlement: Clearing) -> HttpResponse:
         standing=status_text,
         blocks=blocks,
         day=to_local_date(settlement.drawn_at),
-        proof=_("依据账本中已审核的服务记录计算，截至%(day)s。") % {"day": format_local_date(settlement.drawn_at)},
+        proof=_("依据账本中已审核的服务记录计算，截至%(day)s。") % {"day": format_full_date(settlement.drawn_at)},
         **build_letterhead(_get_subdistrict_path()),
     )
     return render_pdf_response("record", record, file="between", discloses=NOBODY)

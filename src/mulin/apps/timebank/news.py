@@ -12,17 +12,11 @@ from django.db.models import Count, QuerySet, Sum
 from mulin.apps.timebank.models import Help, Service
 from mulin.apps.timebank.queries.anchored_head import find_last_sealed_ledger_hash
 from mulin.core.dates import to_local_date
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented
 from mulin.core.publications import news
-from mulin.core.publications.news import (
-    HELP,
-    NewsPeriod,
-    Story,
-    choose_wording,
-    format_chinese_count,
-    format_chinese_date,
-)
+from mulin.core.publications.news import HELP, NewsPeriod, Story, choose_wording, format_chinese_count
 
 MAX_SERVICES_LISTED = 4
 MAX_HELPERS_NAMED = 12

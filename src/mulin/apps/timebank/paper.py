@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import date, datetime
+from datetime import datetime
 from typing import Any
 
 from django.http import HttpRequest, HttpResponse
@@ -17,6 +17,7 @@ from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
 from mulin.core.web.public_links import to_public_url
@@ -35,18 +36,6 @@ def build_letterhead(path: str) -> dict[str, Any]:
         "phone": choose_duty_phone(community, subdistrict),
         "english": is_english_active(),
     }
-
-
-def format_local_date(at: datetime) -> str:
-    """Format the local date of a datetime for print."""
-    return format_print_date(to_local_date(at))
-
-
-def format_print_date(day: date) -> str:
-    """Format a date for print, as 2026年12月3日 or, in English, 3/12/2026."""
-    if is_english_active():
-        return f"{day.day}/{day.month}/{day.year}"
-    return f"{day.year}年{day.month}月{day.day}日"
 
 
 def render_timebank_card(request: HttpRequest, holder: Holder) -> HttpResponse:
@@ -78,7 +67,7 @@ def render_card_statement(holder: Holder, *, now: datetime) -> HttpResponse:
     for line in statement.lines[:STATEMENT_LINES]:
         sign = "+" if line.minutes > 0 else ""
         steps.append(
-            typeset.Step(f"{line.what} {sign}{format_minutes(line.minutes)}", format_local_date(line.at), "line")
+            typeset.Step(f"{line.what} {sign}{format_minutes(line.minutes)}", format_full_date(line.at), "line")
         )
 
     blocks: list[Any] = [
@@ -108,7 +97,7 @@ def render_help_time_slip(request: HttpRequest, help_session: Help) -> HttpRespo
         "who": help_session.helper.name if help_session.helper else "",
         "served": recipient_name,
         "what": help_session.get_service_display(),
-        "when": f"{format_local_date(starts)} {starts:%H:%M}-{ends:%H:%M}",
+        "when": f"{format_full_date(starts)} {starts:%H:%M}-{ends:%H:%M}",
     }
 
     intro = [_("%(who)s为%(served)s提供服务：%(what)s，约定时间 %(when)s。") % params]
@@ -146,7 +135,7 @@ def render_hours_certificate(request: HttpRequest, proof: Proof) -> HttpResponse
     """Render a certificate of hours, whose number lets anybody compare it with the ledger online."""
     facts = [
         (_("姓名"), proof.person.name),
-        (_("起止日期"), f"{format_print_date(proof.first_on)} — {format_print_date(proof.last_on)}"),
+        (_("起止日期"), f"{format_full_date(proof.first_on)} — {format_full_date(proof.last_on)}"),
     ]
     if proof.kinds:
         facts.append((_("服务内容"), _("、").join(proof.kinds)))

@@ -14,7 +14,7 @@ from mulin.apps.voice.queries.status_labels import get_public_status
 from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.rules.matter import LIVE, Outcome, Phase
 from mulin.core.dates import to_deadline_day, to_local_date
-from mulin.core.i18n.language import format_deadline, format_short_date
+from mulin.core.i18n.date_formats import format_deadline, format_short_date
 from mulin.core.publications import group_posts
 from mulin.core.publications.group_posts import GroupPost, shorten_text
 from mulin.core.records.models import Thread

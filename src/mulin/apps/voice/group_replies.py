@@ -17,7 +17,7 @@ from mulin.apps.voice.queries.voices import read_direct_answer
 from mulin.core import gate
 from mulin.core.dates import to_local_time
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.parsing.sign_up_lines import choose_written_name, parse_sign_up_line
 from mulin.core.publications import group_posts
 from mulin.core.publications.group_posts import GroupPost

@@ -13,7 +13,7 @@ from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people import history
 from mulin.core.people.history import HistoryItem
 from mulin.core.people.models import Person

@@ -27,8 +27,9 @@ from mulin.apps.voice.rules import news_text
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED, list_steps
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core.dates import to_deadline_day, to_local_date
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.publications import news
-from mulin.core.publications.news import DEEDS, NewsPeriod, Story, StoryTable, format_chinese_count, format_chinese_date
+from mulin.core.publications.news import DEEDS, NewsPeriod, Story, StoryTable, format_chinese_count
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.records.search.indexing import iter_batches
 from mulin.core.records.writing import EntryData, apply_date_corrections, parse_entry_rows

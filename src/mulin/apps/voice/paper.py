@@ -23,7 +23,8 @@ from mulin.apps.voice.queries.speaker_input import SpeakerInput
 from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.exports.disclosure import NOBODY, Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
-from mulin.core.i18n.language import format_short_date, is_english_active
+from mulin.core.i18n.date_formats import format_short_date
+from mulin.core.i18n.language import is_english_active
 from mulin.core.places.models import Place
 from mulin.core.places.queries import (
     choose_duty_phone,

@@ -14,13 +14,13 @@ from mulin.core.access.models import Look
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.i18n.language import is_english_active
 from mulin.core.people.changes.data_handovers import describe_handover, list_data_handovers
 from mulin.core.people.models import Person
 from mulin.core.people.queries.sensitive_reads import FIELDS
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
 from mulin.engines import typeset
-from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 
 PRINTED_PERIOD = timedelta(days=183)
 MOST = 60  # headings and paragraphs in one printout
@@ -52,7 +52,7 @@ def _build_look_blocks(looks: list[Look]) -> list[typeset.Heading | typeset.Para
             }
             lines.append(_("%(who)s查看了%(field)s，用途：%(purpose)s") % placeholders)
 
-        heading = format_english_date(day) if is_english_active() else format_chinese_date(day)
+        heading = format_full_date(day)
         blocks += [typeset.Heading(heading), *map(typeset.Paragraph, dict.fromkeys(lines))]
     return blocks
 

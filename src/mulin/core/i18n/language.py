@@ -1,64 +1,24 @@
-"""Date formats in the visitor's language, and English translations of names stored in Chinese."""
+"""The visitor's language, and English translations of names stored in Chinese."""
 
 from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable
-from datetime import date, datetime, time, timedelta
 from typing import Any
 
 from django.core.cache import cache
 from django.db import transaction
 from django.db.models import QuerySet
-from django.utils import dateformat, timezone
 from django.utils.translation import get_language
 
-from mulin.core.dates import UNKNOWN, YEAR, get_precision, to_local_time
 from mulin.core.db import shared_cache
 
 NAME_CACHE_SECONDS = 60
-LAST_SECOND = time(23, 59, 59)
 
 
 def is_english_active() -> bool:
     """Return whether the active language is English rather than Chinese."""
     return (get_language() or "").startswith("en")
-
-
-def _format_rough_date(day: date, precision: str) -> str:
-    is_english = is_english_active()
-    if precision == UNKNOWN:
-        return "Unknown" if is_english else "不详"
-    if precision == YEAR:
-        return str(day.year) if is_english else f"{day.year}年"
-    return dateformat.format(day, "M Y") if is_english else f"{day.year}年{day.month}月"
-
-
-def format_short_date(day: date, seen_from: date | None = None) -> str:
-    """Format a date like 11月24日, with the year if it differs from that of `seen_from` (default: today)."""
-    if precision := get_precision(day):
-        return _format_rough_date(day, precision)
-
-    reference_day = seen_from or to_local_time(timezone.now())
-    is_same_year = day.year == reference_day.year
-    if is_english_active():
-        return dateformat.format(day, "j M" if is_same_year else "j M Y")
-    return f"{day.month}月{day.day}日" if is_same_year else f"{day.year}年{day.month}月{day.day}日"
-
-
-def format_deadline(end: date | datetime | None) -> str:
-    """Format a deadline as its last day, adding the time only if it expires before that day ends."""
-    if not isinstance(end, datetime):
-        return format_short_date(end) if end else ""
-
-    local_end = to_local_time(end)
-    # A deadline at midnight leaves no time on that day, so the day before is its last.
-    if local_end.time() == time.min:
-        return format_short_date(local_end.date() - timedelta(days=1))
-    if local_end.time() >= LAST_SECOND:
-        return format_short_date(local_end.date())
-
-    return f"{format_short_date(local_end.date())} {local_end:%H:%M}"
 
 
 def choose_localized_name(name: str, english: str) -> str:

@@ -12,7 +12,8 @@ from datetime import date
 
 from django.utils.translation import gettext, gettext_noop
 
-from mulin.core.i18n.language import format_short_date, is_english_active
+from mulin.core.i18n.date_formats import format_short_date
+from mulin.core.i18n.language import is_english_active
 from mulin.core.registry import Registry
 
 FIXED_PHRASES = frozenset(

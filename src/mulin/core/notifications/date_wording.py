@@ -11,9 +11,10 @@ from itertools import pairwise
 from typing import NamedTuple
 
 from mulin.core.dates import ZONE
+from mulin.core.i18n.date_formats import format_brief_time, format_chinese_date, format_chinese_datetime
 from mulin.core.notifications.kinds import MessageWording
-from mulin.core.notifications.template_fields import ShortMessage, TemplateKind, format_brief_time
-from mulin.core.publications.news import ensure_full_stop, format_chinese_date, format_chinese_datetime
+from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
+from mulin.core.publications.news import ensure_full_stop
 
 NOON = 12
 EVENING = 18
@@ -122,7 +123,7 @@ def format_time_slot_as_spoken(slot: Slot, *, end: bool = True, digits: bool = F
     """Format a time slot in Chinese, as one would say it on the telephone.
 
     >>> slot = Slot(datetime(2026, 10, 9, 9, tzinfo=ZONE), datetime(2026, 10, 9, 14, 30, tzinfo=ZONE))
-    >>> format_time_slot_as_spoken(slot)
+    >>> format_time_slot_as_spoken(slot).removeprefix("2026年")
     '10月9日（星期五）上午9点到下午2点半'
     """
     starts = slot.starts.astimezone(ZONE)

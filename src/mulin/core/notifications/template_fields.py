@@ -62,15 +62,3 @@ def _format_time_for_template(when: datetime | date | None, ends: datetime | dat
     end = ends.astimezone(ZONE)
     end_text = f"{end:%H:%M}" if end.date() == start.date() else f"{end:%Y-%m-%d %H:%M}"
     return f"{start:%Y-%m-%d %H:%M}~{end_text}"
-
-
-def format_brief_time(when: datetime | date) -> str:
-    """Format a day or a moment briefly in Chinese, for `ShortMessage.news`.
-
-    >>> format_brief_time(date(2026, 3, 2)), format_brief_time(datetime(2026, 3, 2, 9, 0, tzinfo=ZONE))
-    ('3月2日', '3月2日9:00')
-    """
-    if not isinstance(when, datetime):
-        return f"{when.month}月{when.day}日"
-    local_time = when.astimezone(ZONE)
-    return f"{local_time.month}月{local_time.day}日{local_time.hour}:{local_time.minute:02}"

@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.notifications.models import Notification
 from mulin.core.notifications.policies import build_worker_scope_filter
 from mulin.core.records.day_corrections import CorrectableDate, CorrectableDateSource, register

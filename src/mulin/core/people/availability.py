@@ -14,7 +14,7 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import ZONE, to_local_date
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry

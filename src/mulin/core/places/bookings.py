@@ -15,7 +15,7 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import ZONE, to_local_date
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.places.models import Facility
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal

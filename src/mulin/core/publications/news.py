@@ -9,7 +9,7 @@ from __future__ import annotations
 import zlib
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
-from datetime import date, datetime
+from datetime import datetime
 from typing import Literal, TypeVar
 
 from django.utils import translation
@@ -143,17 +143,6 @@ def choose_wording(key: str, *wordings: Wording) -> Wording:
     return wordings[zlib.crc32(key.encode()) % len(wordings)]
 
 
-def format_chinese_date(on: date, seen_from: date | None = None) -> str:
-    """Format a date in Chinese, with the year if it differs from that of `seen_from`.
-
-    >>> format_chinese_date(date(2026, 10, 9)), format_chinese_date(date(2027, 1, 9), date(2026, 12, 22))
-    ('10月9日', '2027年1月9日')
-    """
-    is_other_year = seen_from is not None and on.year != seen_from.year
-    year = f"{on.year}年" if is_other_year else ""
-    return f"{year}{on.month}月{on.day}日"
-
-
 def format_chinese_count(count: int) -> str:
     """Format a count up to ten as the Chinese numeral used before a measure word, and others in digits.
 
@@ -161,25 +150,6 @@ def format_chinese_count(count: int) -> str:
     ('两', '12')
     """
     return NUMBERS[count] if 0 <= count < len(NUMBERS) else str(count)
-
-
-def format_chinese_datetime(at: datetime) -> str:
-    """Format a local datetime as spoken Chinese, with weekday and part of the day.
-
-    >>> format_chinese_datetime(datetime(2026, 10, 9, 19, 30)), format_chinese_datetime(datetime(2026, 10, 10, 9, 0))
-    ('10月9日（星期五）晚上7点半', '10月10日（星期六）上午9点')
-    """
-    if at.hour < 12:
-        part_of_day = "上午"
-    elif at.hour < 18:
-        part_of_day = "下午"
-    else:
-        part_of_day = "晚上"
-
-    weekday = "一二三四五六日"[at.weekday()]
-    hour = at.hour % 12 or 12
-    minutes = {0: "", 30: "半"}.get(at.minute, f"{at.minute:02}分")
-    return f"{format_chinese_date(at.date())}（星期{weekday}）{part_of_day}{hour}点{minutes}"
 
 
 def ensure_full_stop(text: str) -> str:

@@ -17,6 +17,7 @@ from django.utils import translation
 
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import ANONYMOUS
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.places.models import Place
 from mulin.core.publications import news, work_summary
 from mulin.core.publications.work_summary import SummaryScope, SummaryTopic
@@ -66,7 +67,7 @@ class ResultScope(SummaryScope):
     def format_day(self, day: date) -> str:
         """Format a day, with its year unless the whole period lies in that year."""
         is_plain = self.first_day.year == self.last_day.year == day.year
-        return news.format_chinese_date(day, day if is_plain else date.min)
+        return format_chinese_date(day, day if is_plain else date.min)
 
 
 @dataclass(frozen=True, kw_only=True)

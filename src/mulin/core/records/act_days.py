@@ -9,7 +9,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import UNKNOWN_DAY, format_iso_date, to_act_moment, to_local_date
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.refusals import require
 
 

@@ -18,7 +18,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.db import shared_cache
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.records.holidays import NOTICES
 from mulin.core.records.models import CalendarDay
 from mulin.core.records.workdays import WorkingCalendar

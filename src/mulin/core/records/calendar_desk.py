@@ -12,7 +12,7 @@ from django import forms
 from django.contrib import messages
 from django.db import transaction
 from django.http import HttpResponse
-from django.utils import dateformat, timezone
+from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
@@ -20,7 +20,7 @@ from mulin.core import parsing
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.fields import WholeNumberField, refusal_as_validation_error
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date, format_weekday
 from mulin.core.records import calendar, holiday_file
 from mulin.core.records.calendar import EnteredDay
 from mulin.core.records.models import CalendarDay
@@ -33,7 +33,7 @@ MOST_LINES = 120
 WORKDAY_WORDS = {"上班": True, "补班": True, "work": True, "放假": False, "休": False, "休息": False, "free": False}
 CELL_SEPARATOR = re.compile(r"[,，;；\t]+")
 COLUMNS = (
-    Column(gettext_lazy("日期"), lambda row: Cell(row.day, note=dateformat.format(row.day, "l"))),
+    Column(gettext_lazy("日期"), lambda row: Cell(row.day, note=format_weekday(row.day))),
     Column(gettext_lazy("放假或上班"), lambda row: Cell(_("上班"), style="tag tag--gold") if row.works else _("放假")),
     Column(gettext_lazy("名称"), lambda row: _(row.name) if row.name else ""),
     Column(gettext_lazy("依据"), "source", wraps=True),

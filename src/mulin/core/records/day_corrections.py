@@ -16,14 +16,14 @@ from typing import Any
 
 from django.db.models import Model, QuerySet
 from django.http import Http404
-from django.utils import timezone, translation
+from django.utils import translation
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.core.dates import format_iso_date, get_precision, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_full_moment, format_short_date
 from mulin.core.parsing.days import parse_rough_date
 from mulin.core.records import entry_text
 from mulin.core.records.locking import lock_row_or_404
@@ -133,13 +133,6 @@ def parse_iso_date_or_datetime(text: str) -> date:
     return datetime.fromisoformat(text) if "T" in text else date.fromisoformat(text)
 
 
-def format_date_with_year(value: date) -> str:
-    """Format a date or datetime, always with its year."""
-    if isinstance(value, datetime):
-        return f"{format_date_with_year(to_local_date(value))} {timezone.localtime(value):%H:%M}"
-    return format_short_date(value, seen_from=date.min)  # seen from the year 1, every date shows its year
-
-
 def mark_late_entry(text: Text, happened: date, typed_at: datetime | None) -> str:
     """Return the text about an act, with the day of typing if that was later than the day on which it happened."""
     day = to_local_date(happened) if isinstance(happened, datetime) else happened
@@ -222,7 +215,7 @@ def _is_date_unchanged(day: CorrectableDate, value: date) -> bool:
 def _validate_corrected_date(day: CorrectableDate, value: date, now: datetime) -> None:
     latest_moment = day.typed_at or now
     latest = latest_moment if isinstance(value, datetime) else to_local_date(latest_moment)
-    placeholders = {"label": day.label, "last": format_date_with_year(latest)}
+    placeholders = {"label": day.label, "last": format_full_moment(latest)}
 
     require(value.year >= FIRST_YEAR, _("“%(label)s”过早，请核对年份。") % placeholders)
     too_late = value > latest
@@ -274,8 +267,8 @@ def describe_date_correction(label: str, was: str, value: str) -> str:
     """Describe one date correction from its stored label, old value and new value."""
     placeholders = {
         "label": _(label),
-        "was": format_date_with_year(parse_iso_date_or_datetime(was)),
-        "now": format_date_with_year(parse_iso_date_or_datetime(value)),
+        "was": format_full_moment(parse_iso_date_or_datetime(was)),
+        "now": format_full_moment(parse_iso_date_or_datetime(value)),
     }
     return _("%(label)s：原为 %(was)s，更正为 %(now)s") % placeholders
 

@@ -13,7 +13,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import TokenForm
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.places.models import Place
 from mulin.core.records.entry_text import describe_entry
 from mulin.core.records.models import Attachment

@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.core.db.natural_order import NaturalOrder, pad_numbers
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.refusals import Refusal
 from mulin.core.workbench.action_pages import Link, Text
 

@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 from mulin.core.dates import UNKNOWN_DAY
 from mulin.core.forms.fields import DayField, MomentField, RoughDayField
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_full_moment
 from mulin.core.records import day_corrections
 from mulin.core.records.day_corrections import CorrectableDate
 from mulin.core.workbench.action_pages import VERSION, Action
@@ -34,7 +35,7 @@ class DateCorrectionForm(forms.Form):
         for day in days:
             day_class = RoughDayField if day.may_be_rough else DayField
             field_class = MomentField if isinstance(day.value, datetime) else day_class
-            help_text = _("当前为 %(day)s") % {"day": day_corrections.format_date_with_year(day.value)}
+            help_text = _("当前为 %(day)s") % {"day": format_full_moment(day.value)}
             self.fields[day.name] = field_class(label=day.label, required=False, help_text=help_text)
 
     @property

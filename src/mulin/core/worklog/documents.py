@@ -19,13 +19,13 @@ from mulin.core import storage
 from mulin.core.dates import to_local_date
 from mulin.core.exports import word
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_full_chinese_date
 from mulin.core.i18n.numerals import format_chinese_numeral
 from mulin.core.records.models import Attachment
 from mulin.core.worklog import queries
 from mulin.core.worklog.models import Category
 from mulin.core.worklog.periods import Period
 from mulin.core.worklog.sources import Event, EventDetails
-from mulin.engines.typeset.dates import format_chinese_date
 
 COLUMN_WIDTHS = (24, 62, 24, 46)  # mm
 PHOTO_BOX = (56, 42)  # mm; two fit side by side, with the margin that LibreOffice adds to each
@@ -55,13 +55,17 @@ def format_file_stem(event: Event) -> str:
 
 def format_event_time(event: Event) -> str:
     """Return an event's day in Chinese, with its time if that was recorded."""
-    return f"{format_chinese_date(event.day)} {event.clock:%H:%M}" if event.clock else format_chinese_date(event.day)
+    return (
+        f"{format_full_chinese_date(event.day)} {event.clock:%H:%M}"
+        if event.clock
+        else format_full_chinese_date(event.day)
+    )
 
 
 def list_notice_lines(event: Event, details: EventDetails) -> list[str]:
     """Return what is known of how an event was announced."""
     if event.writeup and event.writeup.notified_on:
-        return [f"{format_chinese_date(event.writeup.notified_on)}通知。"]
+        return [f"{format_full_chinese_date(event.writeup.notified_on)}通知。"]
     return list(details.notice)
 
 
@@ -234,7 +238,7 @@ def _add_record_table(document: Document, event: Event, details: EventDetails, v
 def _add_signature_line(document: Document, event: Event) -> None:
     recorder = queries.get_recorder_name(event)
     if event.writeup and not event.own_url:  # one without a page of its own was entered afterwards
-        recorder += f"（{format_chinese_date(to_local_date(event.writeup.recorded_at))}补记）"
+        recorder += f"（{format_full_chinese_date(to_local_date(event.writeup.recorded_at))}补记）"
 
     paragraph = document.add_paragraph(style=word.IN_TABLES)
     paragraph.paragraph_format.space_before = Pt(8)

@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from django.http import HttpResponse
 from django.shortcuts import render
-from django.utils import dateformat, timezone
+from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext, pgettext_lazy
 
@@ -22,6 +22,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.list_download import build_spreadsheet_response
 from mulin.core.i18n.begun_periods import format_so_far, mark_begun_month
+from mulin.core.i18n.date_formats import format_month
 from mulin.core.records.indicator_definitions import DISTANCES
 from mulin.core.records.rates import Rate
 from mulin.core.web.charts import render_sparkline, render_trend_chart
@@ -110,7 +111,7 @@ def _build_trend_context(totals: DistrictTotals, year: Period, today: date) -> d
         return {}
 
     opened, delivered, solved = ([totals.sum_month(month.text, name) or 0 for month in months] for name in TREND)
-    labels = [dateformat.format(month.first, pgettext("month of a chart", "n月")) for month in months]
+    labels = [format_month(month.first) for month in months]
     description = _("每月受理、办结、解决的数量；数字见下方数据表")
     so_far = format_so_far(today) if months[-1] == year.months[-1] else ""
     chart = render_trend_chart(description, labels, bars=opened, dashed=delivered, solid=solved, so_far=so_far)

@@ -28,8 +28,9 @@ from mulin.core.gate import Viewer
 from mulin.core.groups import member_actions
 from mulin.core.groups.models import Group, Membership
 from mulin.core.groups.queries import list_office_holders
+from mulin.core.i18n.date_formats import format_full_moment
 from mulin.core.places.labels import format_label_within
-from mulin.core.records.day_corrections import format_date_with_year, mark_late_entry
+from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, ActionSubject
@@ -81,7 +82,7 @@ class MemberRow:
             acts.append((_("%(day)s起"), membership.status_since, membership.status_recorded_at))
 
         return [
-            mark_late_entry(wording % {"day": format_date_with_year(day)}, day, typed_at)
+            mark_late_entry(wording % {"day": format_full_moment(day)}, day, typed_at)
             for wording, day, typed_at in acts
             if day and typed_at and day < to_local_date(typed_at)
         ]

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.sheets.models import Fill
 from mulin.apps.sheets.queries.counted_changes import OutdatedFigure, list_outdated_figures
 from mulin.core.dates import to_local_date
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.facts import Condition
 from mulin.core.people.population import Balance, Population
 from mulin.core.people.rules.population import Term

@@ -12,7 +12,7 @@ from django import template
 from django.forms import BaseForm, BoundField
 from django.templatetags.static import static
 from django.urls import reverse
-from django.utils import dateformat, timezone
+from django.utils import timezone
 from django.utils.html import conditional_escape, format_html
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import gettext as _
@@ -24,7 +24,16 @@ from mulin.core.forms.confirmations import list_posted_confirmations
 from mulin.core.forms.fields import PlannedDateMixin
 from mulin.core.forms.readback import only_awaits_confirmation
 from mulin.core.groups.queries import NAMES
-from mulin.core.i18n import language, stored_titles
+from mulin.core.i18n import stored_titles
+from mulin.core.i18n.date_formats import (
+    format_clock_time,
+    format_day_with_weekday,
+    format_deadline,
+    format_full_date,
+    format_short_date,
+    format_weekday,
+    to_displayed_day,
+)
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places import opening_hours_parser
 from mulin.core.places.labels import format_label_for_viewer
@@ -44,17 +53,6 @@ BEGINNING = date(2000, 1, 1)  # stored as the first day of the rules that Mulin 
 IN_ENGLISH = {"：": ": ", "，": ", ", "、": ", ", "。": ". ", "（": " (", "）": ") ", "　": " "}
 TIMES = re.compile(r"\d\d:\d\d–\d\d:\d\d[，；、,;]?")
 PHRASE = re.compile(r".+?(?:[，。！？；：、]+|$)", re.DOTALL)
-
-
-def _get_displayed_time(value: date | datetime) -> date | datetime:
-    if isinstance(value, datetime) and timezone.is_aware(value):
-        return to_local_time(value)
-    return value
-
-
-def _get_displayed_date(value: date | datetime) -> date:
-    local = _get_displayed_time(value)
-    return local.date() if isinstance(local, datetime) else local
 
 
 @register.simple_tag
@@ -135,38 +133,21 @@ def day(value: date | datetime | None, when: str = "") -> str:
     """Format a date as 11月24日, with the year if it differs or on "year"; "weekday" adds 星期二."""
     if not value:
         return ""
-    if get_precision(value):
-        return language.format_short_date(value)
-
-    local_date = _get_displayed_date(value)
-    if when == "weekday":
-        if is_english_active():
-            return f"{weekday(local_date)} {day(local_date)}"
-        return f"{day(local_date)} {weekday(local_date)}"
-
-    shows_year = when == "year" or local_date.year != _get_displayed_date(timezone.now()).year
-    if is_english_active():
-        return dateformat.format(local_date, "j M Y" if shows_year else "j M")
-
-    year = f"{local_date.year}年" if shows_year else ""
-    return f"{year}{local_date.month}月{local_date.day}日"
+    if when == "weekday" and not get_precision(value):
+        return format_day_with_weekday(value)
+    return format_full_date(value) if when == "year" else format_short_date(value)
 
 
 @register.filter
 def weekday(value: date | datetime | None) -> str:
     """Return the name of a date's weekday in the active language, such as 星期二."""
-    if not value:
-        return ""
-    local_date = _get_displayed_date(value)
-    if is_english_active():
-        return dateformat.format(local_date, "l")
-    return "星期" + "一二三四五六日"[local_date.weekday()]
+    return format_weekday(value) if value else ""
 
 
 @register.filter
 def moment(value: datetime | None, when: str = "") -> str:
     """Format a date and time in the active language, such as 11月24日 14:05."""
-    return f"{day(value, when)} {_get_displayed_time(value):%H:%M}" if value else ""
+    return f"{day(value, when)} {format_clock_time(value)}" if value else ""
 
 
 @register.filter
@@ -186,7 +167,7 @@ def cell_text(cell: Cell) -> object:
     return cell.text
 
 
-register.filter("deadline", language.format_deadline)
+register.filter("deadline", format_deadline)
 register.filter("section_title", news.translate_section_title)
 register.filter("office_hours", opening_hours_parser.translate_opening_hours)
 
@@ -197,7 +178,7 @@ def until(value: date | datetime | None, now: date | datetime) -> str:
     if not value:
         return ""
 
-    days = (_get_displayed_date(value) - _get_displayed_date(now)).days
+    days = (to_displayed_day(value) - to_displayed_day(now)).days
     if days > 0:
         return ngettext("还有 %(days)d 天", "还有 %(days)d 天", days) % {"days": days}
     if days < 0:

@@ -5,11 +5,10 @@ from __future__ import annotations
 from datetime import date
 
 from django import template
-from django.utils import dateformat
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.i18n.language import is_english_active
+from mulin.core.i18n.date_formats import format_month
 from mulin.core.laws import Provision
 from mulin.portal.templatetags.mulin import day
 
@@ -39,4 +38,4 @@ def month_or_today(event_day: date, today: date) -> str:
     """Give the word above the day's number on a calendar leaf."""
     if event_day == today:
         return _("今天")
-    return dateformat.format(event_day, "M" if is_english_active() else "n月")
+    return format_month(event_day)

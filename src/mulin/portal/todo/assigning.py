@@ -20,7 +20,7 @@ from mulin.core.access.models import Absence
 from mulin.core.access.task_assignment import list_possible_assignees, may_assign_task
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.records.kept_sql import ViewerStatements, fetch_rows
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action

@@ -18,7 +18,7 @@ from mulin.core.access import task_assignment
 from mulin.core.access.actions.access_log import write_access_log_rows
 from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.changes.departures import annotate_deaths
 from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import format_name_with_departure

@@ -17,11 +17,11 @@ from mulin.apps.care.models import Ask, Contact
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_full_moment
 from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
-from mulin.core.records.day_corrections import format_date_with_year
 from mulin.core.refusals import require
 
 
@@ -120,7 +120,7 @@ def create_contact_request(*, contact: Contact, person: Person, by: Viewer, now:
 
 def require_answer_time(asked: Ask, at: datetime, now: datetime) -> None:
     """Refuse a call back in the future, or before the minute in which it was asked for."""
-    message = _("回电时间须在 %(first)s 至现在之间。") % {"first": format_date_with_year(asked.asked_at)}
+    message = _("回电时间须在 %(first)s 至现在之间。") % {"first": format_full_moment(asked.asked_at)}
     require(asked.asked_at.replace(second=0, microsecond=0) <= at <= now, message)
 
 

@@ -14,7 +14,7 @@ from django.utils.translation import override
 from mulin.apps.care.models import Pair, Visit
 from mulin.core.dates import ZONE, end_of_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.notifications import appointments, direct_recipients, private_notices, retracting
 from mulin.core.notifications.appointments import AppointmentSubject, DateChange, DateChangeNotice
 from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot

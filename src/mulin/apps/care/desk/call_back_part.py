@@ -13,10 +13,10 @@ from mulin.apps.care.queries.contacts import select_open_contact_requests
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.forms.fields import MomentField
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_full_moment
 from mulin.core.people.changes.contacts import Finding
 from mulin.core.people.models import Person
 from mulin.core.people.note_parts import NotePart, SentNote
-from mulin.core.records.day_corrections import format_date_with_year
 from mulin.core.refusals import Refusal
 
 _SENDING_TIME = timedelta(minutes=5)  # a note that arrives within it was not typed afterwards
@@ -37,7 +37,7 @@ def list_call_back_parts(person: Person, viewer: Viewer, data: QueryDict | None,
         form.fields[f"ask-{ask.uuid}"] = MomentField(
             label=_("回电时间"), required=False, help_text=_("联系上本人后自动结束。此前已回电的，请填写时间。")
         )
-        title = _("待回电：%(when)s 申请") % {"when": format_date_with_year(ask.asked_at)}
+        title = _("待回电：%(when)s 申请") % {"when": format_full_moment(ask.asked_at)}
         parts.append(NotePart(title, list(form)))
     return parts
 

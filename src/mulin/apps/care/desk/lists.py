@@ -29,7 +29,7 @@ from mulin.core import gate
 from mulin.core.dates import drop_unknown_time, to_local_date, to_local_time
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.desk.calls import serve_released_call
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.list_filters import build_door_search, build_place_filter

@@ -11,12 +11,12 @@ from mulin.apps.care.imports import columns, pairs
 from mulin.apps.care.imports.importers import CareNeedsImport, HelpersImport
 from mulin.apps.care.imports.outside_helpers import ask_about_outside_helpers
 from mulin.apps.care.imports.undo import register_undo_handlers
+from mulin.core.i18n.date_formats import format_full_moment
 from mulin.core.imports import registry
 from mulin.core.imports.hints import format_choices_hint
 from mulin.core.imports.registry import Hints, ImportType
 from mulin.core.imports.roll.name_cells import read_names_out_of_cells
 from mulin.core.imports.roll.roads import read_road_columns
-from mulin.core.records.day_corrections import format_date_with_year
 
 MULTIPLE_CHOICE_FIELDS = {"skills", "dialects", "slots", "needs", "tips"}
 
@@ -76,7 +76,7 @@ PAIRS = ImportType(
     ),
     hints=lambda: {code: format_choices_hint(labels.values()) for code, labels in pairs.CHOICES.items()},
     value_labels=lambda: pairs.CHOICES,
-    value_formats={"since": format_date_with_year},
+    value_formats={"since": format_full_moment},
 )
 
 

@@ -26,10 +26,11 @@ from mulin.apps.collective.actions.contracts import (
     require_no_overlapping_lease,
 )
 from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
-from mulin.apps.collective.board_text import format_full_date, format_yuan
+from mulin.apps.collective.board_text import format_yuan
 from mulin.apps.collective.models import Amendment, Contract
 from mulin.apps.collective.rules import rent
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.refusals import require
 
 Kind = Amendment.Kind

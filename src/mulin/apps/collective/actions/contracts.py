@@ -11,13 +11,14 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective import queries
 from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
-from mulin.apps.collective.board_text import format_full_date, format_yuan
+from mulin.apps.collective.board_text import format_yuan
 from mulin.apps.collective.models import Amendment, Asset, Books, Contract, LocalRule
 from mulin.apps.collective.rules import law, rent
 from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import add_months, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings.models import Meeting
 from mulin.core.people.named_people import require_named_people_present

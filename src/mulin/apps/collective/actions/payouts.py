@@ -21,10 +21,11 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.collective import board, households, queries
 from mulin.apps.collective.actions.transaction import BooksTransaction, books_transaction
-from mulin.apps.collective.board_text import format_full_date, format_yuan
+from mulin.apps.collective.board_text import format_yuan
 from mulin.apps.collective.models import RETURNED, SHARED, Books, Payout, Portion, Stake
 from mulin.apps.collective.rules import apportionment
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import direct_recipients, private_notices
 from mulin.core.notifications.template_fields import ShortMessage

@@ -15,6 +15,7 @@ from mulin.apps.collective.board_text import format_yuan
 from mulin.apps.collective.models import RENT, Books, Contract
 from mulin.apps.collective.rules import rent
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_full_chinese_date
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records import money
 from mulin.core.refusals import Refusal, require
@@ -86,7 +87,7 @@ def _describe_rent_payment(contract: Contract, due: date, payer: str) -> str:
     is_paid_by_other = payer and build_name_key(payer) != build_name_key(contract.tenant)
     payer_note = f"，由{payer}代交" if is_paid_by_other else ""
     is_arrears = due == queries.get_arrears_due_date(contract)
-    period = "旧账转来的欠租" if is_arrears else f"{due.year}年{due.month}月{due.day}日起的租金"
+    period = "旧账转来的欠租" if is_arrears else f"{format_full_chinese_date(due)}起的租金"
     return f"{truncate_text(contract.what, 50)}，{period}{payer_note}"
 
 

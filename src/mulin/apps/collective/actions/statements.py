@@ -14,6 +14,7 @@ from mulin.apps.collective.models import Books, LocalRule, Stake, Statement
 from mulin.apps.collective.rules import rent
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_chinese_date, format_full_chinese_date
 from mulin.core.records import attachments
 from mulin.core.records.models import Attachment
 from mulin.core.refusals import require
@@ -47,7 +48,9 @@ def create_account_statement(*, books: Books, first: date, last: date, by: Viewe
             upto=last_line_id or 0,
         )
         return _get_or_create_statement(
-            locked, statement, f"的账（{first.year}年{first.month}月{first.day}日至{last.month}月{last.day}日）"
+            locked,
+            statement,
+            f"的账（{format_full_chinese_date(first)}至{format_chinese_date(last, seen_from=first)}）",
         )
 
 

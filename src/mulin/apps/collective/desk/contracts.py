@@ -8,11 +8,12 @@ from functools import partial
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.collective import board_text, contract_forms, forms, queries
+from mulin.apps.collective import contract_forms, forms, queries
 from mulin.apps.collective.actions import amendments, contracts, rent_payments, settlements
 from mulin.apps.collective.desk import components
 from mulin.apps.collective.models import Amendment, Contract, LocalRule
 from mulin.apps.collective.rules import rent
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.records import money
 from mulin.core.records.models import Money
 from mulin.core.records.money_forms import MoneyReversalForm
@@ -107,7 +108,7 @@ def build_contract_change_actions(
     is_carried_over = tracks_rent and contract.ground == Contract.Ground.BEFORE
 
     correction_note = _("更正前后的日期和更正原因都会公开，租金将重新计算。如需撤销提前终止，请填写%(day)s。") % {
-        "day": board_text.format_full_date(agreed_end)
+        "day": format_full_date(agreed_end)
     }
     meeting_note = _("草案立即公开，经会议表决通过且决议生效后执行。")
 
@@ -181,10 +182,10 @@ def suggest_next_contract_step(contract: Contract, actions: dict[str, Action]) -
     if actions["refund"].offered:
         return _("有多交的租金，退还后请登记。"), "refund"
     if contract.next_due is not None and contract.next_due <= today:
-        return _("%(day)s到期的租金尚未收齐。") % {"day": board_text.format_full_date(contract.next_due)}, "rent"
+        return _("%(day)s到期的租金尚未收齐。") % {"day": format_full_date(contract.next_due)}, "rent"
 
     if queries.filter_expiring_leases(Contract.objects.filter(pk=contract.pk), today).exists():
-        hint = _("合同将于%(day)s到期，请确定续租或重新招租。") % {"day": board_text.format_full_date(contract.ends_on)}
+        hint = _("合同将于%(day)s到期，请确定续租或重新招租。") % {"day": format_full_date(contract.ends_on)}
         return hint, build_renewal_link(contract)
 
     action_name = "rent" if contract.next_due else "paper"

@@ -24,6 +24,7 @@ from mulin.apps.collective.models import KINDS, Contract
 from mulin.apps.collective.rules import rent
 from mulin.core import gate
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.parsing import amounts
 from mulin.core.records import money
 from mulin.core.records.models import Money
@@ -62,7 +63,7 @@ def _build_instalment_rows(
             status = _("已交清") if instalment.fen else _("已减免")
 
         is_old_arrears = instalment.day == queries.get_arrears_due_date(contract)
-        due_label = _("历史欠租") if is_old_arrears else board_text.format_full_date(instalment.day)
+        due_label = _("历史欠租") if is_old_arrears else format_full_date(instalment.day)
         rows.append([due_label, board_text.format_yuan(instalment.fen), board_text.format_yuan(paid_fen), status])
 
     return rows

@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 
 from mulin import canon
 from mulin.apps.culture.actions import lottery, sign_ups
-from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction, format_spoken_time
+from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction
 from mulin.apps.culture.actions.place_notices import notify_admitted_people
 from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.models import Activity, Occasion, SignUp
@@ -26,6 +26,7 @@ from mulin.apps.culture.rules import formatting
 from mulin.apps.culture.rules.cardless_limits import MOST_UNCHECKED
 from mulin.core.access import tokens
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.i18n.date_formats import format_chinese_datetime
 from mulin.core.people import guests
 from mulin.core.people.models import Consent, Purpose
 from mulin.core.refusals import require
@@ -91,7 +92,7 @@ def resolve_pending_sign_up(locked: ActivityTransaction, sign_up: SignUp, state:
         text = "很抱歉，核对时名额已满，您未能报名成功。"
         locked.notify_people([(sign_up.person, format_sign_up_reference(sign_up), text)])
     elif sign_up.occasion:
-        text = f"报名成功，请{format_spoken_time(sign_up.occasion.starts_at)}到场服务。"
+        text = f"报名成功，请{format_chinese_datetime(sign_up.occasion.starts_at)}到场服务。"
         locked.notify_people([(sign_up.person, format_sign_up_reference(sign_up), text)])
     elif state == State.IN and locked.activity.stage == Stage.DRAWN:
         text = f"尚有空位，报名号{sign_up.code}已获得名额。"

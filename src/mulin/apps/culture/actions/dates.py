@@ -16,19 +16,13 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import sign_up_deadline
 from mulin.apps.culture.actions.date_notices import get_occasion_time_and_location, notify_date_changes
-from mulin.apps.culture.actions.locking import (
-    CANCELLED,
-    PLANNED,
-    ActivityTransaction,
-    activity_transaction,
-    format_spoken_time,
-)
+from mulin.apps.culture.actions.locking import CANCELLED, PLANNED, ActivityTransaction, activity_transaction
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries.activities import build_occasions_filter
 from mulin.apps.culture.queries.sign_up_lists import compute_sign_up_totals
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_chinese_datetime, format_short_date
 from mulin.core.meetings.actions.scheduling import clean_required_line
 from mulin.core.notifications import private_notices
 from mulin.core.people import availability
@@ -294,8 +288,8 @@ def _apply_occasion_move(locked: ActivityTransaction, occasion: Occasion, plan: 
 def _notify_removed_helpers(
     locked: ActivityTransaction, occasion: Occasion, removed_helpers: list[SignUp], old_start: datetime
 ) -> None:
-    old_time = format_spoken_time(old_start)
-    new_time = format_spoken_time(occasion.starts_at)
+    old_time = format_chinese_datetime(old_start)
+    new_time = format_chinese_datetime(occasion.starts_at)
     text = f"原定{old_time}的场次改在{new_time}。因您届时另有安排，已取消您本场的志愿者报名。"
     reference = private_notices.format_arrangement_reference("CC", occasion.uuid)
     locked.notify_people((helper.person, reference, text) for helper in removed_helpers)

@@ -12,11 +12,10 @@ from django.http import Http404
 
 from mulin.apps.culture import policies
 from mulin.apps.culture.models import Activity, Occasion
-from mulin.core.dates import ZONE, to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.notifications import private_notices
 from mulin.core.people.models import Person
-from mulin.core.publications import news
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.transaction import ActionTransaction, action_transaction
 from mulin.core.records.writing import RegisterWriter
@@ -90,8 +89,3 @@ def activity_transaction(
 def format_leader_vacancy_key(activity: Activity) -> str:
     """Return the key that identifies an activity's vacant leader post."""
     return f"leader:{activity.number}"
-
-
-def format_spoken_time(at: datetime) -> str:
-    """Format a date and time for reading out on the telephone."""
-    return news.format_chinese_datetime(at.astimezone(ZONE))

@@ -10,13 +10,14 @@ from datetime import datetime
 
 from django.urls import reverse
 
-from mulin.apps.culture.actions.locking import ActivityTransaction, format_spoken_time
+from mulin.apps.culture.actions.locking import ActivityTransaction
 from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.models import Activity, Occasion, SignUp
+from mulin.core.i18n.date_formats import format_brief_time, format_chinese_datetime
 from mulin.core.notifications import kinds, private_notices
 from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.models import Notification
-from mulin.core.notifications.template_fields import ShortMessage, TemplateKind, format_brief_time
+from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 
 KIND = "culture.placed"
 
@@ -32,7 +33,7 @@ def _build_admission_message(activity: Activity, sign_up: SignUp, next_occasion:
     room_name = next_occasion.room.name if next_occasion.room else ""
     place = f"{room_name}{next_occasion.spot}"
     request = "如不能参加请告知社区。" if was_drawn else ""
-    text = f"“{activity.title}”：{news}请{format_spoken_time(next_occasion.starts_at)}到{place}。{request}"
+    text = f"“{activity.title}”：{news}请{format_chinese_datetime(next_occasion.starts_at)}到{place}。{request}"
     brief = f"报名成功，请{format_brief_time(next_occasion.starts_at)}到{place}"
     short = ShortMessage(
         brief, form=TemplateKind.DATE, title=activity.title, event="报名成功", when=next_occasion.starts_at, place=place

@@ -8,14 +8,15 @@ from django.db.models import Min
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import lottery
-from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction, format_spoken_time
+from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction
 from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.models import Activity
 from mulin.apps.culture.rules import sign_up_period
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_brief_time, format_chinese_datetime
 from mulin.core.notifications import private_notices
-from mulin.core.notifications.template_fields import ShortMessage, format_brief_time
+from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.records.writing import format_chain_timestamp
 from mulin.core.refusals import require
 
@@ -73,7 +74,7 @@ def change_sign_up_deadline(*, number: str, closes_at: datetime, by: Viewer, now
 
         entrants = activity.sign_ups.filter(state=lottery.State.ENTERED).select_related("person").order_by("pk")
         title = activity.title
-        text = f"“{title}”：报名改到{format_spoken_time(closes_at)}截止，次日早上公布结果。"
+        text = f"“{title}”：报名改到{format_chinese_datetime(closes_at)}截止，次日早上公布结果。"
         short = ShortMessage(f"报名改到{format_brief_time(closes_at)}截止", title=title)
         notes = [
             private_notices.PersonalNote(

@@ -19,7 +19,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions import lottery, paper_sign_ups, waiting_list_offers
 from mulin.apps.culture.actions.date_notices import drop_date_notices_for_leavers
-from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction, format_spoken_time
+from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction
 from mulin.apps.culture.actions.participants import (
     Participant,
     get_or_create_participant,
@@ -34,6 +34,7 @@ from mulin.apps.culture.queries.activities import ACTIVE
 from mulin.apps.culture.rules.sign_up_period import LARGEST_PARTY
 from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.i18n.date_formats import format_chinese_datetime
 from mulin.core.notifications import private_notices
 from mulin.core.people import availability
 from mulin.core.people.models import Person
@@ -535,7 +536,7 @@ def _cancel_sign_ups(locked: ActivityTransaction, sign_ups: Sequence[SignUp]) ->
         if not leader and activity.parent:
             leader = activity.parent.leader
         if leader != first_sign_up.person:
-            text = f"{format_spoken_time(first_sign_up.occasion.starts_at)}的场次有一名志愿者退出，需安排替补。"
+            text = f"{format_chinese_datetime(first_sign_up.occasion.starts_at)}的场次有一名志愿者退出，需安排替补。"
             locked.notify_people([(leader, activity.number, text)])
 
     by = locked.writer.by

@@ -14,15 +14,16 @@ from datetime import datetime, timedelta
 from django.db.models import F, Max, Min, OuterRef, Subquery
 from django.urls import reverse
 
-from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction, format_spoken_time
+from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.i18n.date_formats import format_brief_time, format_chinese_datetime
 from mulin.core.notifications import deadlines, kinds, private_notices
 from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.models import Notification
-from mulin.core.notifications.template_fields import ShortMessage, TemplateKind, format_brief_time
+from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 from mulin.core.places.open_days import OpenDays
 
 State = SignUp.State
@@ -53,7 +54,7 @@ def _cancel_pending_messages(sign_ups: Sequence[SignUp], now: datetime) -> None:
 
 
 def _build_seat_offer_message(activity: Activity, until: datetime) -> MessageWording:
-    text = f"有名额空出，已轮到您。如参加，请在{format_spoken_time(until)}前致电社区或到窗口确认。"
+    text = f"有名额空出，已轮到您。如参加，请在{format_chinese_datetime(until)}前致电社区或到窗口确认。"
     short = ShortMessage(
         f"轮到您了，{format_brief_time(until)}前答复", TemplateKind.ANSWER, activity.title, "名额待确认", until
     )

@@ -15,9 +15,9 @@ from mulin.apps.culture.actions.planning import ActivityDescription, PlaceSettin
 from mulin.apps.culture.forms.planning import MOST_WEEKS, NewActivityForm
 from mulin.apps.culture.models import Activity, Occasion
 from mulin.apps.culture.queries.activities import ActivityDetails
-from mulin.apps.culture.rules.formatting import format_day_with_weekday
 from mulin.core.dates import ZONE, advance_year_in_title, compute_yearly_repeat, to_local_date
 from mulin.core.forms.fields import read_sent_day
+from mulin.core.i18n.date_formats import format_day_with_weekday
 from mulin.core.records.calendar import get_cached_calendar
 
 

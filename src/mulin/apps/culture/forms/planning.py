@@ -26,7 +26,7 @@ from mulin.apps.culture.forms.step_form import ActivityActionForm, NameResolver,
 from mulin.apps.culture.models import Activity
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries.activities import ActivityDetails
-from mulin.apps.culture.rules import formatting, kinds, sign_up_period
+from mulin.apps.culture.rules import kinds, sign_up_period
 from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.core.access.person_lookup import AnybodyField
 from mulin.core.dates import ZONE, to_local_date
@@ -36,6 +36,7 @@ from mulin.core.forms.public_text import PublicTextField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import list_groups_managed_by
+from mulin.core.i18n.date_formats import format_day_with_weekday
 from mulin.core.places import bookings
 from mulin.core.places.models import Facility, Place
 from mulin.core.places.models import Kind as PlaceKind
@@ -452,7 +453,7 @@ class ChangeDayForm(ActivityActionForm, _RoomChoiceForm):
         # that has any has taken place, even if its time is not over.
         changeable_slots = (slot for slot in self.file.coming_slots if slot.open and not slot.row.came)
         days = dict.fromkeys(to_local_date(slot.row.starts_at) for slot in changeable_slots)
-        day_choices = [(str(day), formatting.format_day_with_weekday(day)) for day in days]
+        day_choices = [(str(day), format_day_with_weekday(day)) for day in days]
         self.set_choices("day", [*day_choices, (self.ALL, _("全部未举办的场次"))])
 
     def build_action_arguments(self) -> dict[str, Any]:

@@ -28,11 +28,11 @@ from mulin.apps.culture.models import SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import attendance
 from mulin.apps.culture.queries.activities import ProgrammeSlot, group_programme_by_day
-from mulin.apps.culture.rules import formatting
 from mulin.core.access.person_lookup import AnybodyField
 from mulin.core.dates import to_local_date
 from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, PhoneField, WholeNumberField
+from mulin.core.i18n.date_formats import format_day_with_weekday
 from mulin.core.people.guests import GuestDetails
 from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import format_name_with_departure
@@ -193,7 +193,7 @@ class ShiftSignUpForm(_ParticipantForm):
         choices_by_day = []
         for day, day_slots in group_programme_by_day(shown_slots):
             choices = [(str(slot.row.uuid), self._format_shift_label(slot)) for slot in day_slots]
-            choices_by_day.append((formatting.format_day_with_weekday(day), choices))
+            choices_by_day.append((format_day_with_weekday(day), choices))
         self.set_choices("shift", choices_by_day)
 
         if len(shown_slots) == 1:

@@ -9,9 +9,10 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from mulin.apps.culture.rules import formatting, kinds
+from mulin.apps.culture.rules import kinds
 from mulin.core.dates import to_local_date
 from mulin.core.db.choices import CurrentChoices
+from mulin.core.i18n.date_formats import format_time_range
 
 UNKNOWN_LENGTH = timedelta(seconds=1)  # of a date that was recorded afterwards without its end
 
@@ -119,7 +120,7 @@ class Occasion(models.Model):
     @property
     def hours(self) -> str:
         """Return the start and end times, such as 09:00–11:00, or "" if they were not recorded."""
-        return formatting.format_time_range(self.starts_at, self.ends_at) if self.minutes else ""
+        return format_time_range(self.starts_at, self.ends_at) if self.minutes else ""
 
     @property
     def minutes(self) -> int:

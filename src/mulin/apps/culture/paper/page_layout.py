@@ -10,9 +10,9 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.queries.activities import ActivityDetails, ProgrammeSlot
-from mulin.apps.culture.rules import formatting
 from mulin.core.dates import to_local_date
-from mulin.core.i18n.language import format_short_date, is_english_active
+from mulin.core.i18n.date_formats import format_short_date, format_time_range, format_weekday_and_time
+from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.engines.typeset import Block, Column, Facts, Poster, Table
@@ -58,13 +58,13 @@ def build_dates_block(slots: Sequence[ProgrammeSlot]) -> Block:
     """Build the PDF block of times and places: a few lines if all dates are alike, else a table."""
     live_occasions = [slot.row for slot in slots if not slot.row.cancelled]
     if len(live_occasions) == 1:
-        when = formatting.format_day_and_hours(live_occasions[0].starts_at, live_occasions[0].ends_at)
+        when = format_weekday_and_time(live_occasions[0].starts_at, live_occasions[0].ends_at)
         return Facts([(_("时间"), when), (_("地点"), live_occasions[0].where)], large=True)
 
     # Dates are alike if they have the same hours, room and weekday.
     schedules = {
         (
-            formatting.format_time_range(occasion.starts_at, occasion.ends_at),
+            format_time_range(occasion.starts_at, occasion.ends_at),
             occasion.where,
             to_local_date(occasion.starts_at).weekday(),
         )
@@ -74,7 +74,7 @@ def build_dates_block(slots: Sequence[ProgrammeSlot]) -> Block:
     if len(schedules) == 1 and is_none_cancelled:
         days = _("、").join(format_short_date(to_local_date(occasion.starts_at)) for occasion in live_occasions[:100])
         summary = _("%(when)s 起，共 %(n)s 次") % {
-            "when": formatting.format_day_and_hours(live_occasions[0].starts_at, live_occasions[0].ends_at),
+            "when": format_weekday_and_time(live_occasions[0].starts_at, live_occasions[0].ends_at),
             "n": len(live_occasions),
         }
         return Facts([(_("时间"), summary), (_("地点"), live_occasions[0].where), (_("日期"), days)])
@@ -83,5 +83,5 @@ def build_dates_block(slots: Sequence[ProgrammeSlot]) -> Block:
     for slot in slots:
         occasion = slot.row
         location = f"{_('已取消')} {occasion.why}" if occasion.cancelled else occasion.where
-        rows.append([formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at), location])
+        rows.append([format_weekday_and_time(occasion.starts_at, occasion.ends_at), location])
     return Table([Column(_("时间"), share=3), Column(_("地点"), share=2)], rows)

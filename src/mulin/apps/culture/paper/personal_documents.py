@@ -16,7 +16,7 @@ from mulin.apps.culture.queries.activities import ProgrammeSlot
 from mulin.apps.culture.queries.sign_up_lists import SignUpParty
 from mulin.apps.culture.rules import formatting
 from mulin.core.dates import to_local_date
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_full_date, format_short_date, format_weekday_and_time
 from mulin.core.people.models import Proof
 from mulin.engines.typeset import Block, Column, Facts, Framed, ListSheet, Poster, Record, Signing
 
@@ -45,9 +45,9 @@ def build_sign_up_receipt(print_context: ActivityPrintContext, party: SignUpPart
         status = _("已报名志愿者")
     elif head.state == State.ENTERED and activity.closes_at:
         note = _("%(until)s 截止报名。如人数超出名额将抽签，请于次日早上到公告栏查看结果，社区也会通知您。")
-        note %= {"until": formatting.format_weekday_and_time(activity.closes_at)}
+        note %= {"until": format_weekday_and_time(activity.closes_at)}
     elif head.state == State.OFFERED and head.offer_until:
-        note = _("请在 %(until)s 前答复。") % {"until": formatting.format_weekday_and_time(head.offer_until)}
+        note = _("请在 %(until)s 前答复。") % {"until": format_weekday_and_time(head.offer_until)}
     elif head.state == State.WAITING:
         note = _("如有名额空出，社区会通知您。")
 
@@ -78,7 +78,7 @@ def build_attendance_sheet(print_context: ActivityPrintContext, occasion: Occasi
         rows.append([line.name, reference, *tick_boxes])
 
     mark_columns = [Column(title, share=2, align="center") for title in (_("1 已到"), _("0 未到"), _("2 请假"))]
-    when = formatting.format_day_and_hours(occasion.starts_at, occasion.ends_at)
+    when = format_weekday_and_time(occasion.starts_at, occasion.ends_at)
     return ListSheet(
         title=_("点名册：%(title)s") % {"title": activity.title},
         intro=[
@@ -150,7 +150,7 @@ def build_course_certificate(print_context: ActivityPrintContext, proof: Proof, 
         (_("学习内容"), print_context.file.row.title),
         (
             _("起止日期"),
-            f"{formatting.format_date_with_year(proof.first_on)} — {formatting.format_date_with_year(proof.last_on)}",
+            f"{format_full_date(proof.first_on)} — {format_full_date(proof.last_on)}",
         ),
         (_("到课次数"), _("%(n)s 次，共开课 %(all)s 次") % {"n": proof.times, "all": session_count}),
         (_("合计"), formatting.format_duration(proof.minutes)),

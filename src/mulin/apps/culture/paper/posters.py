@@ -18,7 +18,12 @@ from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import ActivityDetails, group_programme_by_day
 from mulin.apps.culture.rules import formatting
 from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import (
+    format_day_with_weekday,
+    format_short_date,
+    format_time_range,
+    format_weekday_and_time,
+)
 from mulin.core.parsing import amounts
 from mulin.core.records import money
 from mulin.core.web.public_links import has_public_address
@@ -61,10 +66,10 @@ def _build_programme_blocks(details: ActivityDetails) -> Iterator[Block]:
     part_slots = [slot for slot in (details.coming_slots or details.slots) if slot.activity != activity]
     festival_room_ids = {slot.row.room_id for slot in shown_slots}
     for day, slots in group_programme_by_day(part_slots):
-        yield Heading(formatting.format_day_with_weekday(day))
+        yield Heading(format_day_with_weekday(day))
         rows = [
             [
-                formatting.format_time_range(slot.row.starts_at, slot.row.ends_at),
+                format_time_range(slot.row.starts_at, slot.row.ends_at),
                 slot.activity.title,
                 _describe_part_location(slot.row, festival_room_ids),
                 _("还缺 %(n)s 人") % {"n": slot.missing_helpers} if slot.missing_helpers else "",
@@ -90,7 +95,7 @@ def _build_sign_up_blocks(details: ActivityDetails) -> Iterator[Block]:
         values = {
             "n": activity.places,
             "kept": activity.kept,  # places reserved for residents who cannot sign up themselves
-            "until": formatting.format_weekday_and_time(activity.closes_at),
+            "until": format_weekday_and_time(activity.closes_at),
             "words": activity.words,  # the phrase that seeds the lottery
         }
         note = _describe_ways_to_sign_up()

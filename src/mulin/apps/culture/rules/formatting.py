@@ -2,28 +2,11 @@
 
 from __future__ import annotations
 
-from datetime import date, datetime
+from datetime import datetime
 
-from django.utils import dateformat
 from django.utils.translation import gettext as _
 
-from mulin.core.dates import ZONE, to_local_date
-from mulin.core.i18n.language import format_short_date, is_english_active
-
-
-def format_time_range(starts: datetime, ends: datetime) -> str:
-    """Format two times of day as "09:00–11:00" in local time."""
-    return f"{starts.astimezone(ZONE):%H:%M}–{ends.astimezone(ZONE):%H:%M}"
-
-
-def format_day_with_weekday(day: date) -> str:
-    """Format a date with its weekday, such as 11月24日 星期二."""
-    return f"{format_short_date(day)} {dateformat.format(day, 'l')}"
-
-
-def format_weekday_and_time(at: datetime) -> str:
-    """Format a date and time with the weekday, such as 11月24日 星期二 17:00."""
-    return f"{format_day_with_weekday(to_local_date(at))} {at.astimezone(ZONE):%H:%M}"
+from mulin.core.i18n.date_formats import format_weekday_and_time
 
 
 def describe_sub_activity_sign_up(title: str, places: int | None, closes_at: datetime | None, now: datetime) -> str:
@@ -34,16 +17,6 @@ def describe_sub_activity_sign_up(title: str, places: int | None, closes_at: dat
     if closes_at <= now:
         return _("“%(title)s”仅限已报名者参加。报名已截止，如有空位仍可补报。") % values
     return _("“%(title)s”需提前报名：共 %(n)s 个名额，%(until)s 截止，人数超出则抽签。") % values
-
-
-def format_day_and_hours(starts: datetime, ends: datetime) -> str:
-    """Format an occasion's day and hours, such as 11月24日 星期二 09:00–11:00."""
-    return f"{format_day_with_weekday(to_local_date(starts))} {format_time_range(starts, ends)}"
-
-
-def format_date_with_year(day: date) -> str:
-    """Format a date with its year, for documents that are kept."""
-    return dateformat.format(day, "j F Y" if is_english_active() else "Y年n月j日")
 
 
 def format_duration(minutes: int) -> str:

@@ -32,6 +32,7 @@ from mulin.apps.deliberation.models import (
 from mulin.apps.deliberation.rules.resolution import EXPLAINED
 from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.gate import SYSTEM
+from mulin.core.i18n.date_formats import format_brief_time, format_chinese_date
 from mulin.core.meetings import audience, rules
 from mulin.core.meetings.audience import AgendaTopics, Recipient, format_for_quoting, shorten_title
 from mulin.core.meetings.models import AgendaItem, Attendance, Meeting
@@ -39,7 +40,6 @@ from mulin.core.notifications import direct_recipients, private_notices
 from mulin.core.notifications.actions import NO_DETAILS, Addressee, MessageDetails
 from mulin.core.notifications.contacts import Contact
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
-from mulin.core.publications.news import format_chinese_date
 
 APP = "deliberation"
 # Kinds of message that a later step makes obsolete.
@@ -246,11 +246,11 @@ def notify_corrected_objection_period(locked: ResolutionTransaction, last_day: d
     has_ended = ends_at <= locked.writer.now
     if has_ended:
         news = f"公示已于{format_chinese_date(last_day)}结束。"
-        short = ShortMessage(f"决议公示已于{format_chinese_date(last_day)}结束")
+        short = ShortMessage(f"决议公示已于{format_brief_time(last_day)}结束")
     else:
         news = f"张贴在{where}，公示至{format_chinese_date(last_day)}。如有异议，您可到服务窗口或在网上提出。"
         short = ShortMessage(
-            f"决议公示改至{format_chinese_date(last_day)}，可提异议",
+            f"决议公示改至{format_brief_time(last_day)}，可提异议",
             TemplateKind.ANSWER,
             event="可提异议",
             when=last_day,
@@ -266,7 +266,7 @@ def notify_resolution_posted(locked: ResolutionTransaction) -> None:
     """Notify the people concerned that a resolution is posted and open to objections."""
     state = locked.state
     assert state.posted_until is not None  # noqa: S101  it was just posted
-    news = f"决议公示至{format_chinese_date(state.posted_until)}，可提异议"
+    news = f"决议公示至{format_brief_time(state.posted_until)}，可提异议"
     short = ShortMessage(
         news,
         TemplateKind.ANSWER,

@@ -28,7 +28,7 @@ from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.events import ResolutionInForce, ResolutionRevoked, ResolutionTookEffect, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.meetings.actions.deadlines import compute_resolution_posting_end
 from mulin.core.meetings.actions.scheduling import clean_long_text, clean_required_line
 from mulin.core.meetings.actions.transition import meeting_transaction

@@ -32,7 +32,7 @@ from mulin.apps.deliberation.views.resolutions import get_resolution_or_404
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_units_for_place
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.meetings import drafts
 from mulin.core.meetings.views.history import Heading, build_thread_timeline
 from mulin.core.meetings.views.record import MeetingNextStep

@@ -23,13 +23,13 @@ from mulin.apps.deliberation.rules.sign_in_sheet import ParsedSignInLine
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group, Office
+from mulin.core.i18n.date_formats import format_clock_time
 from mulin.core.meetings import actions
 from mulin.core.meetings.actions import AlreadyThere, SignInLine
 from mulin.core.meetings.actions.eligibility import AgeUnclear, NoVote
 from mulin.core.meetings.actions.seating import Namesake
 from mulin.core.meetings.models import Attendance, Capacity, Meeting
 from mulin.core.meetings.rules.procedure import ELIGIBLE
-from mulin.core.meetings.rules.time_formats import format_clock_time
 from mulin.core.people.forms.disambiguation import MOST
 from mulin.core.people.matching.lines import resolve_lines
 from mulin.core.people.matching.reader import TypedName

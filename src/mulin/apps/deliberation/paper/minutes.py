@@ -7,7 +7,8 @@ from django.utils.translation import gettext as _
 from mulin.apps.deliberation.paper.page_layout import MeetingLetterhead
 from mulin.apps.deliberation.rules.minutes import parse_minutes
 from mulin.core.dates import to_local_date
-from mulin.core.i18n.language import format_short_date, is_english_active
+from mulin.core.i18n.date_formats import format_short_date
+from mulin.core.i18n.language import is_english_active
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Meeting
 from mulin.engines import typeset

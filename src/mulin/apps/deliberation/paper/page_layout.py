@@ -5,11 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 from datetime import date, datetime
 
-from django.utils import dateformat
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import ZONE
-from mulin.core.i18n.language import is_english_active
+from mulin.core.i18n.date_formats import format_day_with_weekday
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 
@@ -49,8 +48,7 @@ def format_meeting_time(at: datetime | None, until: datetime | None = None) -> s
         return ""
 
     local = at.astimezone(ZONE)
-    day_format = "l j F Y" if is_english_active() else "Y年n月j日 l"
-    day = dateformat.format(local, day_format)
+    day = format_day_with_weekday(at, with_year=True)
     if until is None or until == at:
         return f"{day} {local:%H:%M}"
 

@@ -11,7 +11,8 @@ from mulin.apps.deliberation.paper.page_layout import MeetingLetterhead, format_
 from mulin.apps.deliberation.queries.duties import DutyProgress
 from mulin.apps.deliberation.queries.meeting import AgendaItemSummary, MeetingPage
 from mulin.core.dates import to_local_date
-from mulin.core.i18n.language import format_short_date, is_english_active
+from mulin.core.i18n.date_formats import format_short_date
+from mulin.core.i18n.language import is_english_active
 from mulin.core.meetings.rules.statutory import POSTING_DAYS
 from mulin.engines import typeset
 

@@ -17,11 +17,10 @@ from mulin.apps.deliberation.rules.room import ROOM_EVENT_TYPES
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_clock_time, format_short_date
 from mulin.core.i18n.numerals import format_chinese_numeral
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Capacity
-from mulin.core.meetings.rules.time_formats import format_clock_time
 from mulin.core.worklog.queries import list_rating_totals
 
 RECORDER_EVENT_TYPES = frozenset({"signed_in", "opened", "disposed", "closed", *ROOM_EVENT_TYPES})

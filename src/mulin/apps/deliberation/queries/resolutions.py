@@ -19,7 +19,7 @@ from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.meetings.queries import get_visible_threads_by_number
 from mulin.core.records.models import Attachment, Thread
 from mulin.core.records.writing import EntryData, load_thread_entries

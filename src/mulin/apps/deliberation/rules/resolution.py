@@ -10,7 +10,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import to_local_date
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.meetings.rules.state import MeetingEntry
 from mulin.core.records.act_days import compute_act_moment, read_day_fact, require_day_since
 from mulin.core.refusals import Refusal, require

@@ -18,7 +18,7 @@ from mulin.apps.deliberation.models import Resolution, ResolutionObjection
 from mulin.apps.deliberation.views.resolutions import get_resolution_or_404
 from mulin.core import gate
 from mulin.core.access import rate_limits
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access

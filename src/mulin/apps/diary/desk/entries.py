@@ -26,7 +26,7 @@ from mulin.apps.diary.queries.volumes import list_diary_volumes
 from mulin.core import gate
 from mulin.core.dates import drop_unknown_time, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.access_log import log_person_access
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.web.pages import Request, declare_page_access

@@ -39,7 +39,7 @@ from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
 from mulin.core import gate
 from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.forms.act_day import ActDayForm
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.entry_text import get_actor_names
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door

@@ -21,7 +21,7 @@ from mulin.apps.diary.visit_results import MISSED_RESULTS, infer_visit_result
 from mulin.apps.voice.queries.emergency_phones import describe_unreported_danger, find_current_danger_advice
 from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.parsing import parse_uuid
 from mulin.core.people.changes.contacts import Finding
 from mulin.core.people.models import Person

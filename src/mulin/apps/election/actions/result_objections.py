@@ -18,6 +18,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.eligibility import require_eligible_for_office
 from mulin.core.groups.models import Group, Office
 from mulin.core.groups.office_holders import require_supervisor_independence
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.meetings.actions.scheduling import clean_long_text, clean_required_line
 from mulin.core.people.models import Person
 from mulin.core.records.act_days import build_day_fact
@@ -124,7 +125,7 @@ def _end_newly_elected_terms(locked: ElectionTransaction, decided_on: date) -> l
     """End the newly elected's terms on the day before the decision, and return the ids of their offices."""
     last_day = decided_on - ONE_DAY
     is_today = decided_on == to_local_date(locked.writer.now)
-    day_text = "今天" if is_today else f"{decided_on.month}月{decided_on.day}日"
+    day_text = "今天" if is_today else format_chinese_date(decided_on)
     offices = [candidate.office for candidate in locked.candidates.values() if candidate.office]
     office_ids = [office.pk for office in offices]
     locked.row.candidates.update(office=None)

@@ -39,7 +39,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import add_group_member, appoint_to_office, end_group_membership, end_office_term
 from mulin.core.groups.eligibility import describe_ineligibility_for_office
 from mulin.core.groups.models import Office
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions.scheduling import clean_required_line
 from mulin.core.meetings.models import Meeting
@@ -248,12 +248,6 @@ def compute_last_day_in_office(day: date, years: int) -> date:
     return anniversary - ONE_DAY
 
 
-def _format_chinese_date(day: date) -> str:
-    """Format a date for a notification, which is in Chinese whatever language the acting user reads."""
-    with translation.override("zh-hans"):
-        return format_short_date(day)
-
-
 def _list_current_terms_of_office(locked: ElectionTransaction, first_day: date) -> list[Office]:
     offices = locked.row.group.offices.filter(Q(ends_on=None) | Q(ends_on__gte=first_day), starts_on__lte=first_day)
     return list(offices.select_related("group", "person").order_by("pk"))
@@ -266,7 +260,7 @@ def _end_previous_terms_of_office(locked: ElectionTransaction, first_day: date, 
         last_day = max(first_day - ONE_DAY, office.starts_on + ONE_DAY)  # a term must end after the day it starts
         if office.ends_on is None or office.ends_on > last_day:
             end_office_term(office=office, on=last_day, by=SYSTEM, now=now)
-            message = f"新一届成员已就任，您的{office.title}任期至{_format_chinese_date(last_day)}结束。"
+            message = f"新一届成员已就任，您的{office.title}任期至{format_chinese_date(last_day)}结束。"
             locked.notify_people([office.person], message)
 
     if locked.state.rules.body == "committee":  # a branch keeps its members
@@ -346,7 +340,7 @@ def _appoint_winners(locked: ElectionTransaction, first_day: date, by: Viewer, n
             )
             candidate.office = office
             candidate.save(update_fields=["office"])
-            locked.notify_people([candidate.person], f"您已当选{title}，任期至{_format_chinese_date(last_day)}。")
+            locked.notify_people([candidate.person], f"您已当选{title}，任期至{format_chinese_date(last_day)}。")
             _publish_dated_pledges(locked, candidate, f"{title}{office.holder_name}", by, now)
 
 

@@ -32,7 +32,7 @@ from mulin.apps.election.rules import ballot_marks, rules_text
 from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.forms.person_field import PersonField
 from mulin.core.people.models import Person
 from mulin.core.people.rules.choices import Sex

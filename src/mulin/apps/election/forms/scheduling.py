@@ -18,7 +18,7 @@ from mulin.apps.election.rules.defaults import TITLES
 from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import DayField, MomentField, WholeNumberField
 from mulin.core.groups.models import Group
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.engines import tally
 
 

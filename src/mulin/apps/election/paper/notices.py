@@ -11,12 +11,13 @@ from itertools import groupby
 from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
-from mulin.apps.election.paper.page_layout import ElectionLetterhead, format_long_date
+from mulin.apps.election.paper.page_layout import ElectionLetterhead
 from mulin.apps.election.queries import count, schedule, voter_register
 from mulin.apps.election.queries.election_file import ElectionFile
 from mulin.apps.election.rules import result_text, rules_text
 from mulin.apps.election.rules.defaults import ElectionRules
 from mulin.apps.election.rules.preparation import NOTICES
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.i18n.language import is_english_active
 from mulin.core.meetings.models import Capacity
 from mulin.core.places.models import Kind
@@ -69,7 +70,7 @@ def build_election_day_notice(frame: ElectionLetterhead) -> list[Poster]:
     """Build the notice of the election day and the deadlines that precede it."""
     dates = Table(
         [Column(_("最迟日期"), share=2), Column(_("事项安排"), share=3)],
-        [[format_long_date(planned.day), planned.title] for planned in schedule.list_election_dates(frame.file.state)],
+        [[format_full_date(planned.day), planned.title] for planned in schedule.list_election_dates(frame.file.state)],
     )
     return [
         frame.build_poster(
@@ -83,7 +84,7 @@ def _summarize_candidate_platform(candidate: schedule.CandidateRow) -> str:
     """Return the beginning of a candidate's statement followed by all the pledges."""
     parts = [Truncator(candidate.record.speech).chars(200)]
     for pledge in candidate.pledges:
-        deadline = _("%(day)s前") % {"day": format_long_date(pledge.due_on)} if pledge.due_on else ""
+        deadline = _("%(day)s前") % {"day": format_full_date(pledge.due_on)} if pledge.due_on else ""
         words = _("%(name)s（%(note)s）") % {"name": pledge.text, "note": deadline} if deadline else pledge.text
         parts.append(_("%(title)s：%(words)s") % {"title": _("竞选承诺"), "words": words})
     return "　".join(part for part in parts if part)
@@ -320,7 +321,7 @@ def build_posted_voter_list(frame: ElectionLetterhead) -> list[ListSheet]:
         how_to_object = _("对名单有异议的，请于 %(day)s前（含当天）向选举委员会申诉。")
         when_ruled = _("选举委员会将在 %(period)s内作出处理决定（%(ground)s）。")
         intro.append(
-            how_to_object % {"day": format_long_date(deadline)}
+            how_to_object % {"day": format_full_date(deadline)}
             + when_ruled % {"period": ruling_rule.words, "ground": ruling_rule.ground}
         )
 
@@ -349,7 +350,7 @@ def build_voter_list_rulings_notice(frame: ElectionLetterhead) -> list[Record]:
         is_about_result = objection_state.vote
         if objection.ruling and not is_about_result:
             verdict = _("成立，更正名单") if objection_state.upheld else _("不成立")
-            rows.append([format_long_date(objection.on), verdict, objection.ruling.text])
+            rows.append([format_full_date(objection.on), verdict, objection.ruling.text])
 
     require(rows, _("暂无已处理的申诉。"))
     table = Table([Column(_("收到日期"), share=3), Column(_("结果"), share=3), Column(_("理由"), share=6)], rows)

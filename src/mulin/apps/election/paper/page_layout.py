@@ -8,19 +8,14 @@ from datetime import date
 from functools import cached_property
 from typing import Any
 
-from django.utils import dateformat, timezone
+from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.queries.election_file import ElectionFile
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
 from mulin.engines.typeset import Block, Column, ListSheet, Poster, Record
-
-
-def format_long_date(day: date) -> str:
-    """Format a date in full, as in 2026年12月25日."""
-    date_format = "j F Y" if is_english_active() else "Y年n月j日"
-    return dateformat.format(day, date_format)
 
 
 @dataclass
@@ -48,7 +43,7 @@ class ElectionLetterhead:
     def when(self) -> str:
         """Return the date and time of the vote as text."""
         state = self.file.state
-        return f"{format_long_date(state.day)} {timezone.localtime(state.starts_at):%H:%M}"
+        return f"{format_full_date(state.day)} {timezone.localtime(state.starts_at):%H:%M}"
 
     def build_poster(self, kind: object, blocks: Sequence[Block], **options: Any) -> Poster:
         """Build a wall notice, set on one page if it stays legible."""

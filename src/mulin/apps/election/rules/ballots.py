@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.election.rules import rules_text
 from mulin.apps.election.rules.state import ElectionState, Vote
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.engines import tally
 
 

@@ -17,7 +17,7 @@ from mulin.apps.election.rules import ballots, rules_text
 from mulin.apps.election.rules.defaults import parse_election_rules
 from mulin.apps.election.rules.state import CandidateState, ElectionState, Fact, Notice, Objection
 from mulin.core.dates import start_of_day, to_local_date
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.records.act_days import read_day_fact, require_day_since
 from mulin.core.refusals import Refusal, require
 

@@ -22,7 +22,7 @@ from mulin.apps.mediation.queries import CaseFile
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
 from mulin.core.people.forms.person_field import resolve_person_or_guest
 from mulin.core.people.guests import GuestDetails

@@ -12,6 +12,7 @@ from mulin.apps.press.queries.branding import get_community_logo
 from mulin.apps.press.queries.street_signs import SignPosition, compute_current_sign_arrows
 from mulin.apps.press.queries.surroundings import STEP_FREE_VALUES, build_sign_surroundings
 from mulin.core.dates import to_local_date
+from mulin.core.i18n.date_formats import format_full_chinese_date
 from mulin.core.places.walking_network import load_walking_map
 from mulin.core.refusals import Refusal
 from mulin.engines import identity
@@ -34,7 +35,7 @@ def draw_sign_panel(sign: Sign, now: datetime) -> identity.Drawing:
     logo = get_community_logo(sign.place)
     arrows = compute_current_sign_arrows(walking_map, sign)
     day = to_local_date(now)
-    date_text = f"{day.year}年{day.month}月{day.day}日"
+    date_text = format_full_chinese_date(day)
     if sign.kind == SignKind.MAP:
         position = SignPosition(sign.lon_e7, sign.lat_e7, sign.heading)
         surroundings = build_sign_surroundings(walking_map, position, arrows)

@@ -19,18 +19,12 @@ from mulin.core.dates import ZONE, to_local_date
 from mulin.core.exports.pdf_response import find_print_theme
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
+from mulin.core.i18n.date_formats import format_chinese_date, format_chinese_datetime, format_full_chinese_date
 from mulin.core.meetings.models import Meeting
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path
 from mulin.core.publications import news
-from mulin.core.publications.news import (
-    HELP,
-    NewsPeriod,
-    Story,
-    ensure_full_stop,
-    format_chinese_date,
-    format_chinese_datetime,
-)
+from mulin.core.publications.news import HELP, NewsPeriod, Story, ensure_full_stop
 from mulin.core.records.models import Attachment, Day, Entry
 from mulin.engines.typeset.newspaper import Filler, Newspaper
 
@@ -181,7 +175,7 @@ def _format_imprint(issue: Issue, publisher: str) -> str:
 
     return (
         f"编印单位：{publisher}　发送对象：{permit.readers}　印刷单位：{permit.printer}　"
-        f"印刷日期：{issue.day.year}年{format_chinese_date(issue.day)}　印数：{permit.copies}份"
+        f"印刷日期：{format_full_chinese_date(issue.day)}　印数：{permit.copies}份"
     )
 
 

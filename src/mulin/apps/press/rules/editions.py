@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from datetime import date
 
 from mulin.apps.press.rules.issue_composition import CHECK_CODE_KEY, ComposedPiece
+from mulin.core.i18n.date_formats import format_chinese_date, format_full_chinese_date
 from mulin.core.publications.news import ensure_full_stop
 from mulin.engines import typeset
 from mulin.engines.typeset.large_print import Heading, LargePrint, Paragraph
@@ -17,7 +18,7 @@ PHONE_DIGITS = "零幺二三四五六七八九"  # as one reads a telephone numb
 NUMBER = re.compile(
     r"(?P<code>[A-Z]{2,}(?:-[0-9A-Z]+)+)"  # a register number: GH-2026-000020-3
     r"|(?P<phone>"
-    r"\d{3,4}(?:[- ]\d{3,4}){1,3}"  # in groups: 0571-8800 1234
+    r"\d{3,4}(?:[- ]\d{3,8}){1,3}"  # in groups: 0571-8800 1234, 0571-88001234
     r"|\d{7,}"  # seven or more digits in a row
     # A service number (110 to 129, or 12xxx) looks like any other. It counts as one only after 打 (dial), 电话
     # (telephone) or 热线 (hotline), and not before a further digit or a unit: 打110 is one, but 打120次 is "120 times".
@@ -80,6 +81,8 @@ def format_for_speech(text: str) -> str:
 
     >>> format_for_speech("10月9日，176次。打0571-8800 1234。")
     '十月九日，一百七十六次。打零五七幺、八八零零、幺二三四。'
+    >>> format_for_speech("0571-88001234")
+    '零五七幺、八八零零幺二三四'
     >>> format_for_speech("2026年，见GH-2026-000020-3。")
     '二零二六年，见报上的编号。'
     >>> format_for_speech("8:00-11:30，2次，12.25%，打110。")
@@ -115,7 +118,7 @@ def format_table_sentences(piece: ComposedPiece) -> list[str]:
 
 def format_read_aloud_script(name: str, issue: int, day: date, pieces: Sequence[ComposedPiece]) -> str:
     """Format an issue for a loudspeaker or speech synthesis, with pauses and timings but no check codes."""
-    spoken_day = format_for_speech(f"{day.month}月{day.day}日")
+    spoken_day = format_for_speech(format_chinese_date(day, seen_from=day))
     parts = [f"各位邻居好。这里是{name}，第{spell_chinese_number(issue)}期，{spoken_day}。"]
 
     spoken_pieces = (piece for piece in pieces if piece.key != CHECK_CODE_KEY)
@@ -137,7 +140,7 @@ def format_read_aloud_script(name: str, issue: int, day: date, pieces: Sequence[
 
 def format_email_edition(name: str, issue: int, day: date, pieces: Sequence[ComposedPiece], *, link: str) -> str:
     """Format an issue as plain text for e-mail, with a table of contents first."""
-    header = [f"{name}　第{issue}期　{day.year}年{day.month}月{day.day}日", f"网页版：{link}"]
+    header = [f"{name}　第{issue}期　{format_full_chinese_date(day)}", f"网页版：{link}"]
     contents = "\n".join(f"{order}. {piece.heading}" for order, piece in enumerate(pieces, 1))
 
     piece_texts = []

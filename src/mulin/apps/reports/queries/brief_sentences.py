@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from django.utils import dateformat
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
@@ -16,6 +15,7 @@ from mulin.apps.reports.models import Brief
 from mulin.apps.reports.queries.brief import BriefEvidence
 from mulin.apps.voice.rules.rates import Rate, RateKind
 from mulin.core.dates import to_local_date
+from mulin.core.i18n.date_formats import format_full_date
 
 # The three counts of a rate. `GOOD` out of `ALL` gives its percentage. `SILENT` counts the cases without any response:
 # the unit never answered, or no resident gave an evaluation.
@@ -188,7 +188,7 @@ def _build_sentence(lead: Clause, rest: Iterable[Clause]) -> Sentence:
 def _build_earliest_voice_date_clause(evidence: BriefEvidence) -> list[Clause]:
     if evidence.first_heard_at is None:
         return []
-    day = dateformat.format(to_local_date(evidence.first_heard_at), _("Y年n月j日"))
+    day = format_full_date(to_local_date(evidence.first_heard_at))
     # The clause states no count; n=1 keeps `_build_sentence` from omitting it as zero.
     return [Clause(_("最早反映于 %(day)s") % {"day": day}, figure_name="first", n=1)]
 

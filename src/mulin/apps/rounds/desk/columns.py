@@ -45,7 +45,7 @@ from mulin.apps.rounds.tasks import load_handler_names
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.changes.fact_editing import is_editable_fact, list_fact_choices
 from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.people.models import Person

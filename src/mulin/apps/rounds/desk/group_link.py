@@ -15,7 +15,7 @@ from mulin.apps.rounds.actions.rounds import set_round_link
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round
 from mulin.core import gate
 from mulin.core.access.qr import render_qr_svg
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.places.queries import get_community_title
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.public_links import has_public_address, to_public_url

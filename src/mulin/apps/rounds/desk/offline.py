@@ -39,7 +39,7 @@ from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops
 from mulin.apps.rounds.rules.chosen_rows import LONGEST_TOKEN
 from mulin.apps.rounds.sealing import get_public_key, open_phone_part
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.models import TimeAway
 from mulin.core.people.queries.absences import load_absences
 from mulin.core.refusals import Refusal, require

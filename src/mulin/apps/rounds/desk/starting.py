@@ -50,7 +50,7 @@ from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.access.saved_lists import list_saved_resident_lists
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.facts import list_facts
 from mulin.core.people.models import Person
 from mulin.core.people.queries.list_query import ResidentQuery

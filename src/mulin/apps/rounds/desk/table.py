@@ -43,7 +43,7 @@ from mulin.apps.rounds.queries.stops import load_progress
 from mulin.apps.rounds.queries.targets import describe_rule
 from mulin.core import gate, parsing
 from mulin.core.dates import to_local_date
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.journal.announcing import gather_edits
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access

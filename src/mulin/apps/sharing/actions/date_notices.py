@@ -14,10 +14,11 @@ from django.utils.translation import override
 
 from mulin.apps.sharing.models import Loan
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.notifications import appointments
 from mulin.core.notifications.appointments import AppointmentSubject, DateChange
 from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot
-from mulin.core.publications.news import ensure_full_stop, format_chinese_date
+from mulin.core.publications.news import ensure_full_stop
 
 State = Loan.State
 STYLE = DateWordingStyle(

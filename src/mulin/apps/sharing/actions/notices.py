@@ -13,7 +13,7 @@ from mulin.apps.sharing.actions.date_notices import notify_reservation_date_outc
 from mulin.apps.sharing.models import Loan
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.notifications import private_notices
 from mulin.core.notifications.template_fields import ShortMessage
 

@@ -15,13 +15,13 @@ from mulin.apps.sharing.actions import notices, response_deadlines
 from mulin.apps.sharing.models import OPEN_STATES, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.rules.lending_terms import get_requested_loan_period
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.notifications import delivery_records, kinds, private_notices
 from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.models import Notification
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 from mulin.core.places.models import Facility
 from mulin.core.places.open_days import OpenDays, is_permanently_closed
-from mulin.core.publications.news import format_chinese_date
 from mulin.core.records import calendar
 
 State = Loan.State

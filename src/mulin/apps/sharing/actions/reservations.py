@@ -36,7 +36,7 @@ from mulin.core.dates import ZONE, end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import may_manage_group
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Person
 from mulin.core.places import bookings

@@ -21,12 +21,12 @@ from mulin.apps.sharing.models import Item, ItemKind, Loan
 from mulin.apps.sharing.rules.lending_terms import COLLECTION_ALLOWANCE, CONFIRMATION_ALLOWANCE
 from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.notifications import deadlines, kinds, private_notices
 from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.models import Notification
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 from mulin.core.places.open_days import OpenDays, is_permanently_closed
-from mulin.core.publications.news import format_chinese_date
 
 State = Loan.State
 FETCH = "sharing.fetch"

@@ -27,7 +27,7 @@ from mulin.apps.sharing.models import OPEN_STATES, Box, Copy, ItemKind, Loan, St
 from mulin.apps.sharing.queries import loans, scanning, stations, titles
 from mulin.core.dates import to_local_date
 from mulin.core.forms.act_day import ActDayForm
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.parsing import parse_uuid
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal, catch_refusal, require

@@ -21,7 +21,7 @@ from mulin.apps.sharing.queries import loans, stations
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.refusals import catch_refusal

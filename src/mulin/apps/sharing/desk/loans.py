@@ -31,7 +31,7 @@ from mulin.apps.sharing.rules.lending_terms import get_requested_loan_period
 from mulin.core import gate, storage
 from mulin.core.dates import drop_unknown_time, to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, mark_as_download
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.notifications.arrangements_desk import add_dependency_check
 from mulin.core.places.queries import get_community_title
 from mulin.core.web.pages import Request, declare_page_access

@@ -14,7 +14,7 @@ from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.rules.setup import strip_dates_from_title
 from mulin.core import gate
 from mulin.core.dates import to_local_date
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 
 _MOST_NAMED_CELLS = 10
 _KEY_LENGTH = 16

@@ -30,7 +30,7 @@ from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.models import Channel, VoiceKind
 from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS, Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path

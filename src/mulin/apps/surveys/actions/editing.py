@@ -28,7 +28,7 @@ from mulin.apps.surveys.queries import surveys as survey_queries
 from mulin.apps.surveys.rules import questions as rules
 from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal, require
 

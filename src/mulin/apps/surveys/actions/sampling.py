@@ -18,7 +18,7 @@ from mulin.apps.surveys.queries import sampling_frame
 from mulin.apps.surveys.rules import codes
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.places.models import Place
 from mulin.core.records.models import Day
 from mulin.core.records.writing import write_to_register

@@ -12,7 +12,7 @@ from mulin.apps.surveys.models import CountingUnit, Survey
 from mulin.apps.surveys.rules import yearly
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.records.locking import lock_row

@@ -34,7 +34,7 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.places.models import Place
 from mulin.core.places.queries import COMMUNITIES, list_permitted_places
 from mulin.core.records.writing import load_thread_entries

@@ -19,7 +19,7 @@ from mulin.core import gate
 from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import to_act_moment, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people import availability
 from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import require_not_departed

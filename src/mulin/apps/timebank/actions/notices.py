@@ -14,7 +14,7 @@ from mulin.apps.timebank.rules.purchases import Purchase
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.notifications import appointments, direct_recipients, private_notices
 from mulin.core.notifications.appointments import AppointmentSubject, DateChange, DateChangeNotice
 from mulin.core.notifications.date_wording import DateWordingStyle, Phrase, Slot

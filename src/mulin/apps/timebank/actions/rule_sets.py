@@ -22,11 +22,10 @@ from mulin.apps.timebank.rules.packs import (
 )
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import is_english_active
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.calendar import VERB
 from mulin.core.refusals import Refusal, require
-from mulin.engines.typeset.dates import format_chinese_date, format_english_date
 
 INITIAL_RULES_START = date(2000, 1, 1)
 
@@ -77,7 +76,6 @@ def adopt_time_bank_rule_pack(
 
     require(not own or decided.strip(), _("您修改了规则中的数值，请填写所依据的会议或文件。"))
     rule_pack = load_city_rule_packs()[pack]
-    format_day = format_english_date if is_english_active() else format_chinese_date
     if own:
         rule_pack = RulePack(LOCAL_PACK, {"source": collapse_whitespace(decided)[:300]}, {**rule_pack.figures, **own})
 
@@ -86,7 +84,7 @@ def adopt_time_bank_rule_pack(
         if latest_rule_set is not None:
             if latest_rule_set.starts_on >= starts_on:
                 message = _("已有自 %(day)s 起生效的规则，新规则的生效日期须晚于该日。")
-                raise Refusal(message % {"day": format_day(latest_rule_set.starts_on)})
+                raise Refusal(message % {"day": format_full_date(latest_rule_set.starts_on)})
             if latest_rule_set.ends_on is None or latest_rule_set.ends_on >= starts_on:
                 latest_rule_set.ends_on = starts_on - timedelta(days=1)
                 latest_rule_set.save(update_fields=["ends_on"])
@@ -97,8 +95,8 @@ def adopt_time_bank_rule_pack(
         # Checked after saving: the refusal rolls the transaction back.
         if gaps := list_rule_set_gaps_and_overlaps(ledger_store.list_ledger_policies()):
             gap_start, gap_end = gaps[0]
-            until = format_day(gap_end) if gap_end else ""
+            until = format_full_date(gap_end) if gap_end else ""
             message = _("%(first)s 至 %(until)s 没有适用的规则，期间的时长将无法入账。请调整日期，使前后衔接。")
-            raise Refusal(message % {"first": format_day(gap_start), "until": until})
+            raise Refusal(message % {"first": format_full_date(gap_start), "until": until})
 
     return rule_set

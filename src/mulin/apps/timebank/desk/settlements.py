@@ -30,7 +30,7 @@ from mulin.core.access import actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.parsing import parse_uuid
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (

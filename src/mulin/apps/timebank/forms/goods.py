@@ -15,7 +15,7 @@ from mulin.apps.timebank.rules.durations import OTHER_UNITS, parse_duration
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import TokenField, WholeNumberField
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
 from mulin.core.spreadsheet.import_field import ImportField

@@ -14,7 +14,7 @@ from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n import language
+from mulin.core.i18n.date_formats import format_deadline
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, require
 
@@ -50,7 +50,7 @@ def record_call_attempt(
             require(again_at > called_at, _("再次拨打的时间须晚于当前时间。"))
             window_ends = link.matter.window_ends
             if window_ends and again_at >= window_ends:
-                raise Refusal(_("评价于 %(day)s 截止，请约在此之前。") % {"day": language.format_deadline(window_ends)})
+                raise Refusal(_("评价于 %(day)s 截止，请约在此之前。") % {"day": format_deadline(window_ends)})
 
         # The link counts the calls (`tries`) of one round of the matter (`rung_round`); `ring_at` is the next call.
         earlier_tries = link.tries if link.rung_round == link.matter.round else 0

@@ -30,7 +30,7 @@ from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.events import MatterPromised, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.parsing import normalize_input
 from mulin.core.refusals import Refusal
 

@@ -31,7 +31,7 @@ from mulin.core.dates import end_of_day, to_deadline_day, to_local_date
 from mulin.core.events import MatterLate, publish_event
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.records.calendar import get_cached_calendar, load_working_calendar
 from mulin.core.records.workdays import WorkingCalendar
 from mulin.core.records.writing import write_to_register

@@ -32,7 +32,7 @@ from mulin.apps.voice.rules.text_cleaning import RECORDING_PLACEHOLDER, clean_li
 from mulin.core import gate
 from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n import language
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.notifications.actions import cancel_notifications_about
 from mulin.core.records import attachments
 from mulin.core.records import search as search_index
@@ -86,7 +86,7 @@ def _clean_paper_form_day(filled_on: date | None, last_day: date, now: datetime)
     """
     filled_on = filled_on or last_day
     days_since_deadline = (to_local_date(now) - last_day).days
-    params = {"day": language.format_short_date(last_day), "n": PAPER_DAYS}
+    params = {"day": format_short_date(last_day), "n": PAPER_DAYS}
     in_time = filled_on <= last_day and days_since_deadline <= PAPER_DAYS
     require(
         in_time,

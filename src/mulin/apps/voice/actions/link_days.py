@@ -18,7 +18,7 @@ from mulin.apps.voice.models import Matter, VoiceLink
 from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.corrections import list_steps
 from mulin.core.dates import to_local_date
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.records.day_corrections import Text, write_date_correction_entry
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import EntryData, RegisterWriter

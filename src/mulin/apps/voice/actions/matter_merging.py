@@ -44,7 +44,7 @@ from mulin.core.events import MatterOpened, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import get_community_committee
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import EntryData, RegisterWriter, write_to_register
 from mulin.core.refusals import Refusal

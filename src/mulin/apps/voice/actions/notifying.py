@@ -29,14 +29,15 @@ from mulin.apps.voice.queries.speaker_choices import can_receive_sms
 from mulin.apps.voice.rules.matter import LIVE, compute_matter_state_from_entries
 from mulin.apps.voice.rules.rounds import WINDOW_DAYS
 from mulin.apps.voice.rules.state import MatterState
-from mulin.core.dates import to_deadline_day, to_local_date
+from mulin.core.dates import to_deadline_day
+from mulin.core.i18n.date_formats import format_brief_time, format_chinese_date
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import delivery_records, direct_recipients, following, kinds
 from mulin.core.notifications.actions import Addressee, MessageDetails
 from mulin.core.notifications.contacts import Contact
 from mulin.core.notifications.models import Notification
 from mulin.core.notifications.rules import MAX_PENDING_AGE
-from mulin.core.notifications.template_fields import ShortMessage, format_brief_time
+from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.people.rules.phone import extract_phone_digits
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records.writing import EntryData, RegisterWriter
@@ -319,7 +320,7 @@ def notify_voice_speaker(voice: Voice, entry: EntryData, writer: RegisterWriter)
     with translation.override("zh-hans"):
         steps = [tell_entry_to_resident(entry)]
         details = _build_notification_details(steps, title="", link=build_speaker_link(voice))
-    text = _write_notification_text(f"您{format_brief_time(to_local_date(voice.heard_at))}反映的事", steps)
+    text = _write_notification_text(f"您{format_chinese_date(voice.heard_at)}反映的事", steps)
     number = voice.thread.number
     notifications.queue_notifications(
         app=APP,

@@ -23,9 +23,8 @@ from mulin.apps.voice.queries.call_list import (
 )
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.queries.task_bars import match_voices_barred_to_caller
-from mulin.apps.voice.rules.act_times import format_act_moment
 from mulin.apps.voice.table import iter_call_list_rows
-from mulin.core.i18n.language import format_deadline
+from mulin.core.i18n.date_formats import format_act_moment, format_deadline
 from mulin.core.places.queries import get_community_title, list_permitted_places
 from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request, declare_page_access

@@ -25,7 +25,7 @@ from mulin.apps.voice.rules.corrections import Corrected, Step
 from mulin.apps.voice.rules.state import LIVE
 from mulin.core import gate
 from mulin.core.dates import to_local_date, to_local_time
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.access_log import log_person_access
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import EntryData, load_thread_entries

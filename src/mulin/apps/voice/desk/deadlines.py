@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from mulin.core.dates import to_deadline_day, to_local_date
-from mulin.core.i18n.language import format_deadline
+from mulin.core.i18n.date_formats import format_deadline
 from mulin.core.workbench import Cell, build_due_cell, build_hours_late_cell
 
 

@@ -28,13 +28,13 @@ from mulin.apps.voice.queries.dispatches import (
     is_viewer_of_unit,
     load_unit_reaches,
 )
-from mulin.apps.voice.rules.act_times import format_act_moment
 from mulin.apps.voice.rules.state import LIVE, Phase
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import TokenForm
+from mulin.core.i18n.date_formats import format_act_moment
 from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.models import Channel
 from mulin.core.records import undo_window

@@ -42,7 +42,7 @@ from mulin.core.dates import ZONE, to_local_date
 from mulin.core.exports.disclosure import render_printout
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places.actions import get_or_create_door
 from mulin.core.places.models import Kind, Place

@@ -33,7 +33,7 @@ from mulin.apps.voice.rules.handovers import HANDOVER_PHASES
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.apps.voice.rules.state import ANSWERING
 from mulin.core import gate
-from mulin.core.i18n.language import format_deadline
+from mulin.core.i18n.date_formats import format_deadline
 from mulin.core.places.queries import is_community_alone
 from mulin.core.web.pages import Request
 from mulin.core.web.submit import refusal_as_message

@@ -20,7 +20,7 @@ from mulin.apps.voice.queries.past_places import annotate_opening_place
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Phase
 from mulin.core.dates import end_of_day, to_local_date
-from mulin.core.i18n.language import format_deadline
+from mulin.core.i18n.date_formats import format_deadline
 from mulin.core.places.queries import get_community_path, get_community_title
 from mulin.core.workbench import Cell, Column
 

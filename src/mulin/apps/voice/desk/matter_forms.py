@@ -22,7 +22,7 @@ from mulin.core import gate
 from mulin.core.dates import to_deadline_day
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.queries import list_units_for_place
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 
 EXCERPT_LENGTH = 40
 

@@ -33,7 +33,8 @@ from mulin.apps.voice.rules.matter import JUDGING, LIVE
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import choose_localized_name, format_deadline
+from mulin.core.i18n.date_formats import format_deadline
+from mulin.core.i18n.language import choose_localized_name
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.web.pages import Request, declare_page_access

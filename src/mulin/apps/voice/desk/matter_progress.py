@@ -26,7 +26,7 @@ from mulin.core.access.second_person import describe_task_taker
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
-from mulin.core.i18n.language import format_deadline, format_short_date
+from mulin.core.i18n.date_formats import format_deadline, format_short_date
 from mulin.core.places.queries import is_community_alone
 from mulin.core.workbench import Action
 

@@ -20,7 +20,7 @@ from mulin.apps.voice.queries import routes
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.groups.queries import list_responsible_units
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import is_community_alone
 from mulin.core.records.calendar import VERB

@@ -28,7 +28,7 @@ from mulin.apps.voice.queries.tickets import HotlineReply, build_ticket_replies,
 from mulin.apps.voice.queries.voices import filter_voices_by_shown_text
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_deadline
+from mulin.core.i18n.date_formats import format_deadline
 from mulin.core.places.queries import find_successor_on, get_community_title
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (

@@ -30,7 +30,7 @@ from mulin.apps.voice.table import iter_waiting_voice_rows
 from mulin.core import gate
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_deadline
+from mulin.core.i18n.date_formats import format_deadline
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.labels import format_label_for_viewer
 from mulin.core.places.queries import get_community_title

@@ -12,7 +12,7 @@ from mulin.apps.voice.models.rules import FIRST_RULES
 from mulin.apps.voice.models.voices import Voice
 from mulin.apps.voice.rules.state import IN_THE_PLAN
 from mulin.core.db.choices import CurrentChoices
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 
 
 class Matter(models.Model):

@@ -18,7 +18,7 @@ from mulin.apps.voice.rules.corrections import CORRECTION_EVENT_TYPES, Corrected
 from mulin.core.access.actor_names import LINK_HOLDER
 from mulin.core.access.models import Login
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_deadline
+from mulin.core.i18n.date_formats import format_deadline
 from mulin.core.people.rules.phone import mask_phone
 from mulin.core.records.models import Attachment, Sealed, Thread
 from mulin.core.records.writing import EntryData

@@ -14,7 +14,7 @@ from mulin.apps.voice.models import Dispatch
 from mulin.apps.voice.queries.dispatch_content import describe_matter_place
 from mulin.apps.voice.queries.dispatches import is_matter_urgent
 from mulin.apps.voice.queries.matters import to_last_second
-from mulin.core.i18n.language import format_deadline
+from mulin.core.i18n.date_formats import format_deadline
 from mulin.core.notifications import backends
 from mulin.core.notifications.message import Message, build_text_message
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind

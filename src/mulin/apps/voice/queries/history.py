@@ -21,7 +21,7 @@ from mulin.apps.voice.rules.corrections import CORRECTION_EVENT_TYPES
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.groups.queries import NAMES
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.records.models import Thread
 from mulin.core.workbench import TimelineItem

@@ -18,7 +18,7 @@ from mulin.apps.voice.rules.rounds import UNTOLD_DAYS
 from mulin.apps.voice.rules.second_thoughts import SECOND_THOUGHTS_TIME, can_undo_evaluation
 from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.records.writing import group_entries_by_thread

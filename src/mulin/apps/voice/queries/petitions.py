@@ -17,7 +17,7 @@ from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import RoleGrant
 from mulin.core.access.viewers import list_role_verbs
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.places.queries import list_path_prefixes
 from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.records.models import Sealed

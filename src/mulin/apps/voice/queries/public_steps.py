@@ -12,7 +12,7 @@ from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.timeline import HistoryLine
 from mulin.apps.voice.rules.matter import JUDGING, Outcome, Phase
 from mulin.core.dates import to_local_date
-from mulin.core.i18n.language import format_deadline, format_short_date
+from mulin.core.i18n.date_formats import format_deadline, format_short_date
 
 
 class PublicStep(NamedTuple):

@@ -10,7 +10,7 @@ from mulin.apps.voice.queries.timeline import describe_voice_entry
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED, VOICE_CORRECTED
 from mulin.apps.voice.rules.matter import MEETING_LEVEL
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.records.writing import EntryData
 
 ANY_UNIT = "承办单位"

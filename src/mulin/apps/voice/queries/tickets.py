@@ -22,6 +22,7 @@ from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.records.models import Entry, Sealed
 from mulin.core.records.writing import DAY_CORRECTED, apply_date_corrections, parse_entry_rows
 
@@ -133,10 +134,6 @@ def list_unreplied_tickets(viewer: Viewer) -> QuerySet[Voice]:
     return tickets.filter(is_not_watched_by_matter).exclude(state=Voice.State.WAITING)
 
 
-def _format_chinese_day(day: date) -> str:
-    return f"{day.month}月{day.day}日"
-
-
 def _format_step_for_hotline_reply(step: _ReplyStep, sealed: dict[str, str]) -> str:
     """Return a step as one dated sentence, or "" if its due date is missing; `sealed` holds sealed texts by uuid."""
     facts = dict(step.facts)
@@ -148,13 +145,13 @@ def _format_step_for_hotline_reply(step: _ReplyStep, sealed: dict[str, str]) -> 
     if "{due}" in template:
         if "due" not in facts:
             return ""
-        facts["due"] = _format_chinese_day(date.fromisoformat(facts["due"]))
+        facts["due"] = format_chinese_date(date.fromisoformat(facts["due"]))
 
     one_line_facts = {name: " ".join(str(value).split()).rstrip("。") for name, value in facts.items()}
     # A missing fact becomes "", and the colon that led up to it is dropped.
     phrase = template.format_map(defaultdict(str, one_line_facts)).rstrip("：")
     # A ticket that was answered before its import has only the day of the import.
-    day = "" if "elsewhere" in facts else _format_chinese_day(step.day)
+    day = "" if "elsewhere" in facts else format_chinese_date(step.day)
     full_stop = "" if phrase[-1] in "！？" else "。"
     return day + phrase + full_stop
 

@@ -24,7 +24,7 @@ from mulin.apps.voice.rules.second_thoughts import find_undone_entries
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import ZONE, to_local_date
 from mulin.core.groups.queries import NAMES
-from mulin.core.i18n.language import format_deadline, format_short_date
+from mulin.core.i18n.date_formats import format_deadline, format_short_date
 from mulin.core.places.queries import NAMES as PLACE_NAMES
 from mulin.core.places.queries import is_community_alone
 from mulin.core.records.day_corrections import mark_late_entry

@@ -10,7 +10,7 @@ from datetime import date, datetime
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import start_of_day, to_local_date, to_local_time
-from mulin.core.i18n.language import format_deadline, format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
 
@@ -31,12 +31,6 @@ def get_act_day(entry: EntryData) -> date:
 def is_entered_late(entry: EntryData) -> bool:
     """Return whether a step was typed on a later day than it happened (补记)."""
     return get_act_day(entry) < to_local_date(entry.at)
-
-
-def format_act_moment(moment: datetime) -> str:
-    """Format when an act happened; one that was dated back stands at its midnight, and its hour is unknown."""
-    day = to_local_date(moment)
-    return format_short_date(day) if moment == start_of_day(day) else format_deadline(moment)
 
 
 def build_act_payload(done_at: datetime | None) -> dict[str, str]:

@@ -7,6 +7,7 @@ from enum import StrEnum
 from typing import NamedTuple
 
 from mulin.core.dates import to_local_time
+from mulin.core.i18n.date_formats import format_brief_time
 
 OFFERED_SLOTS = 3
 
@@ -39,7 +40,7 @@ class Slot(NamedTuple):
     @property
     def wording(self) -> str:
         """Return the appointment as the register keeps it and residents are told it."""
-        return f"约在{self.day.month}月{self.day.day}日{_STORED_NAMES[self.part]}上门"
+        return f"约在{format_brief_time(self.day)}{_STORED_NAMES[self.part]}上门"
 
 
 def parse_slot(code: str) -> Slot:

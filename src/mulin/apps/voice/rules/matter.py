@@ -44,6 +44,7 @@ from mulin.apps.voice.rules.state import (
     parse_entry_datetime,
 )
 from mulin.core.dates import end_of_day
+from mulin.core.i18n.date_formats import format_full_chinese_date
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
 
@@ -214,7 +215,7 @@ def _apply_milestone_under_resolution(state: MatterState, entry: EntryData) -> M
     """
     require(state.phase is Phase.PROMISED, _("该事项不在办理中，不能列入计划。"))
     day = parse_entry_date(entry.payload["due"])
-    milestone = f"{IN_THE_PLAN}{day.year}年{day.month}月{day.day}日前，{entry.payload['text']}"
+    milestone = f"{IN_THE_PLAN}{format_full_chinese_date(day)}前，{entry.payload['text']}"
     return replace(state, milestone=milestone[:_MAX_MILESTONE_LENGTH])
 
 

@@ -15,7 +15,8 @@ from typing import Any, Literal, NamedTuple
 from mulin.apps.voice.rules.act_times import get_act_day
 from mulin.apps.voice.rules.matter import LIVE, compute_matter_state_from_entries
 from mulin.apps.voice.rules.state import parse_entry_date
-from mulin.core.publications.news import choose_wording, ensure_full_stop, format_chinese_count, format_chinese_date
+from mulin.core.i18n.date_formats import format_chinese_date
+from mulin.core.publications.news import choose_wording, ensure_full_stop, format_chinese_count
 from mulin.core.records.writing import EntryData
 
 Tone = Literal["good", "late", ""]

@@ -9,7 +9,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.voices import find_person_refusing_calls
-from mulin.apps.voice.rules.act_times import format_act_moment
+from mulin.core.i18n.date_formats import format_act_moment
 
 register = template.Library()
 _OWN_ACTIONS = {

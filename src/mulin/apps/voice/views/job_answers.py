@@ -18,7 +18,7 @@ from mulin.apps.voice.forms.job_sheet import AppointmentForm, DeclineForm, DoneF
 from mulin.apps.voice.queries.job_sheet import Answer, JobSheet
 from mulin.core.dates import to_deadline_day
 from mulin.core.forms.fields import TokenForm
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.workbench import Action
 
 LAST_ANSWER = "answer"

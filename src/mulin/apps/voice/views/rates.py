@@ -9,9 +9,8 @@ from typing import Any, NamedTuple
 from django.core.paginator import Paginator
 from django.http import HttpResponse
 from django.shortcuts import render
-from django.utils import dateformat, timezone
+from django.utils import timezone
 from django.utils.http import urlencode
-from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.queries import categories, rates
@@ -22,6 +21,7 @@ from mulin.apps.voice.rules.rates import RateKind, list_months_backwards_from
 from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group
 from mulin.core.i18n.begun_periods import mark_begun_month
+from mulin.core.i18n.date_formats import format_year_month
 from mulin.core.places.models import Place
 from mulin.core.places.queries import clean_public_place_path, list_communities
 from mulin.core.web.pages import Request, declare_page_access
@@ -51,7 +51,7 @@ class RateTableRow(NamedTuple):
 def format_month_name(month: int) -> str:
     """Format a month number such as 202611 as a localised name, such as 2026年11月."""
     year, month_of_year = divmod(month, 100)
-    return dateformat.format(date(year, month_of_year, 1), _("Y年n月"))
+    return format_year_month(date(year, month_of_year, 1))
 
 
 def format_month_so_far(month: int, today: date) -> str:

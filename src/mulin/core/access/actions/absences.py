@@ -12,7 +12,7 @@ from mulin.core.access.absences import list_possible_stand_ins, list_staff_in_ch
 from mulin.core.access.models import Absence, Login
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.refusals import Refusal, require
 
 LONGEST = timedelta(days=366)  # enough for maternity leave; more is taken for a mistyped year

@@ -15,6 +15,7 @@ from django.utils.timezone import localtime
 
 from mulin.core.dates import ZONE
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_chinese_datetime
 from mulin.core.meetings import audience, rules
 from mulin.core.meetings.audience import format_for_quoting, shorten_title
 from mulin.core.meetings.models import Listed, Meeting
@@ -36,7 +37,6 @@ from mulin.core.notifications.date_wording import Slot
 from mulin.core.notifications.models import Follow, Notification
 from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.people.models import Person
-from mulin.core.publications.news import format_chinese_datetime
 
 RETRACTION_PREFIX = "开会通知有误："
 

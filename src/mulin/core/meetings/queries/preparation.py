@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from mulin.core.dates import to_local_date
 from mulin.core.groups.models import GroupKind
 from mulin.core.groups.office_holders import list_serving_members
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.meetings import rules
 from mulin.core.meetings.models import Capacity, Listed, Meeting
 from mulin.core.meetings.queries.compliance import list_procedure_violations, load_meeting_state

@@ -8,10 +8,10 @@ from datetime import datetime
 
 from django.utils.translation import gettext as _
 
+from mulin.core.i18n.date_formats import format_clock_time
 from mulin.core.meetings.rules.procedure import ELIGIBLE, NO_PROCEDURE, Procedure
 from mulin.core.meetings.rules.share import Share
 from mulin.core.meetings.rules.state import MeetingState, RollLineState, Seat
-from mulin.core.meetings.rules.time_formats import format_clock_time
 
 
 @dataclass(frozen=True)

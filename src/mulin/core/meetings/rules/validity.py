@@ -9,7 +9,7 @@ from datetime import date, datetime, timedelta
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import to_local_date
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.meetings.rules.composition import list_meeting_announcement_faults, list_representative_roll_violations
 from mulin.core.meetings.rules.powers import list_obstacles_to_resolution, list_obstacles_to_vote
 from mulin.core.meetings.rules.presence import count_entitled_voters, describe_missing_quorum, list_roll_lines_with_vote

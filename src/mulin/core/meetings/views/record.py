@@ -16,7 +16,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.meetings import pre_meeting_input, queries, rules
 from mulin.core.meetings.models import Meeting

@@ -14,7 +14,7 @@ from mulin.core import gate
 from mulin.core.dates import end_of_day, to_act_moment, to_local_date
 from mulin.core.events import ConsentWithdrawn, publish_event
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.models import Consent, Person, Purpose
 from mulin.core.people.queries import has_consented, load_person_consent_data
 from mulin.core.people.rules import consent

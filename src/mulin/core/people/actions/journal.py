@@ -16,6 +16,7 @@ from django.utils.translation import gettext_noop
 from mulin.core import gate
 from mulin.core.events import PeopleMoved, PersonLeft, publish_event
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_full_moment
 from mulin.core.people import journal
 from mulin.core.people.actions.dwellings import undo_dwelling_changes
 from mulin.core.people.actions.moves import record_departure, undo_departure
@@ -33,7 +34,7 @@ from mulin.core.people.journal import acts, order
 from mulin.core.people.models import Change, DwellingChange, Edit, Household, IdentityNumber, Mark, Person, RecordReview
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
-from mulin.core.records.day_corrections import format_date_with_year, record_date_correction
+from mulin.core.records.day_corrections import record_date_correction
 from mulin.core.refusals import Changed, Refusal, require
 
 _HOUSEHOLD_FIELDS = (Change.HOUSEHOLD, "relation")
@@ -316,7 +317,7 @@ def _set_change_day(change: Change, day: date) -> None:
 
 def _require_not_before(day: date, first_day: date | None) -> None:
     if first_day and day < first_day:
-        raise Refusal(_("日期不能早于上一次变动（%(day)s）。") % {"day": format_date_with_year(first_day)})
+        raise Refusal(_("日期不能早于上一次变动（%(day)s）。") % {"day": format_full_moment(first_day)})
 
 
 def correct_arrival(*, person: Person, arrival: str, on: date | None, by: Viewer, now: datetime) -> None:
@@ -328,7 +329,7 @@ def correct_arrival(*, person: Person, arrival: str, on: date | None, by: Viewer
         day = clean_arrival_day(arrival, on, resident.birth_year, now)
         first_departure = order.find_first_departure_day(resident)
         if day and first_departure and day > first_departure:
-            raise Refusal(_("日期不能晚于下一次变动（%(day)s）。") % {"day": format_date_with_year(first_departure)})
+            raise Refusal(_("日期不能晚于下一次变动（%(day)s）。") % {"day": format_full_moment(first_departure)})
 
         if day:
             record_date_correction(

@@ -12,7 +12,7 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.events import PeopleMoved, PersonLeft, PersonStayed, publish_event
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people import journal
 from mulin.core.people.actions.registration import lock_unchanged_person
 from mulin.core.people.changes import departures, reviews

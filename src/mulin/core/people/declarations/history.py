@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 from mulin.core import gate
 from mulin.core.dates import start_of_day
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people import history, queries
 from mulin.core.people.history import HistoryItem
 from mulin.core.people.models import Consent, Person

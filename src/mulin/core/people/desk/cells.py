@@ -8,7 +8,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import to_local_date
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.people.note_parts import build_note_url
 from mulin.core.people.rules.ages import compute_age

@@ -11,6 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.dates import last_day_of_month
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_full_moment
 from mulin.core.people.facts import Condition
 from mulin.core.people.journal.differences import read_mark_id
 from mulin.core.people.journal.order import find_overtaking_change
@@ -20,7 +21,6 @@ from mulin.core.people.queries.mark_kinds import get_resident_mark_kinds_by_code
 from mulin.core.people.rules.population import Term
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
-from mulin.core.records.day_corrections import format_date_with_year
 from mulin.core.refusals import catch_refusal
 
 
@@ -95,7 +95,7 @@ def describe_undo_consequences(changes: Sequence[Change], viewer: Viewer, now: d
 
 def _describe_figure(day: date, community_path: str, mark_kind: str, before: int, after: int) -> str:
     return _("%(day)s，%(community)s的%(group)s人数将由 %(before)s 变为 %(after)s。") % {
-        "day": format_date_with_year(day),
+        "day": format_full_moment(day),
         "community": Place.objects.get(path=community_path).title,
         "group": get_resident_mark_kinds_by_code()[mark_kind].title if mark_kind else _("居民"),
         "before": before,

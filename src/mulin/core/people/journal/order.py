@@ -8,8 +8,8 @@ from typing import TypeVar
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
+from mulin.core.i18n.date_formats import format_full_moment
 from mulin.core.people.models import Change, DwellingChange, Person
-from mulin.core.records.day_corrections import format_date_with_year
 from mulin.core.refusals import Refusal
 
 PRESENCE_FIELDS = (Change.DEPARTURE, Change.RETURN)
@@ -99,11 +99,11 @@ def require_day_between_neighbours(change: AnyChange, day: date) -> None:
 
     previous = _select_other_dated_changes(change).filter(_build_earlier_filter(change), day_unknown=False).last()
     if previous and previous.on and (day, change.pk) < (previous.on, previous.pk):
-        raise Refusal(_("日期不能早于上一次变动（%(day)s）。") % {"day": format_date_with_year(previous.on)})
+        raise Refusal(_("日期不能早于上一次变动（%(day)s）。") % {"day": format_full_moment(previous.on)})
 
     following = find_next_change(change)
     if following and following.on and (day, change.pk) > (following.on, following.pk):
-        raise Refusal(_("日期不能晚于下一次变动（%(day)s）。") % {"day": format_date_with_year(following.on)})
+        raise Refusal(_("日期不能晚于下一次变动（%(day)s）。") % {"day": format_full_moment(following.on)})
 
 
 def bound_undated_changes(history: QuerySet[AnyChange], day: date, before: AnyChange | None = None) -> None:

@@ -10,13 +10,13 @@ from typing import NamedTuple
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext
 
+from mulin.core.i18n.date_formats import format_full_moment
 from mulin.core.people import facts
 from mulin.core.people.models import Change, DwellingChange, MarkKind, Person
 from mulin.core.people.queries.mark_kinds import get_resident_mark_kinds_by_code
 from mulin.core.people.rules.choices import DoorUse
 from mulin.core.places.models import Place
 from mulin.core.places.queries import format_full_address
-from mulin.core.records.day_corrections import format_date_with_year
 
 _LABELS = {
     "name": gettext_lazy("姓名"),
@@ -57,9 +57,9 @@ def _describe_mark(kind: MarkKind, text: str) -> str:
     mark = json.loads(text)
     parts = [_("是") if kind.is_flag else "", mark["value"]]
     if mark["starts_on"]:
-        parts.append(_("%(day)s 起") % {"day": format_date_with_year(date.fromisoformat(mark["starts_on"]))})
+        parts.append(_("%(day)s 起") % {"day": format_full_moment(date.fromisoformat(mark["starts_on"]))})
     if mark["ends_on"]:
-        parts.append(_("至 %(day)s") % {"day": format_date_with_year(date.fromisoformat(mark["ends_on"]))})
+        parts.append(_("至 %(day)s") % {"day": format_full_moment(date.fromisoformat(mark["ends_on"]))})
     return " · ".join(filter(None, parts))
 
 
@@ -132,7 +132,7 @@ class ChangeWording:
         if change.field == Change.ID_NUMBER:
             return _("已登记")
         if change.field == Change.LATER_DEATH:
-            return format_date_with_year(date.fromisoformat(text))
+            return format_full_moment(date.fromisoformat(text))
 
         detail = self._details.get(change.field)
         return str(detail.describe(text)) if detail and detail.choices else text

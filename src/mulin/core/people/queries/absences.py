@@ -12,7 +12,7 @@ from django.utils.translation import gettext_noop
 from mulin.core import gate
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.access_log import log_person_access
 from mulin.core.people.models import ContactRecord, Person, TimeAway
 

@@ -14,7 +14,7 @@ from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.core.gate import Viewer
-from mulin.core.i18n.language import format_short_date
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.refusals import CONFIRMATION_PREFIX, Refusal, Unconfirmed
 
 if TYPE_CHECKING:
