@@ -614,3 +614,27 @@ def test_last_year_is_compared_unless_the_place_was_split_and_the_paper_tells_it
 
     assert count_stories_in(month=4) == 1
     assert count_stories_in(month=5) == 0
+
+
+def test_figure_without_data_says_so(world: World) -> None:
+    add_residents("BG/GH/", 20)
+    create_households(10)
+    store_month()
+
+    for key, explanation in (("contact", "暂无居民要求回电。"), ("came", "暂无签到记录。")):
+        page = fetch_page(key)
+        assert explanation in page
+        assert "有 0 " not in page
+        assert ">0%<" not in page
+    assert "户中有 0 户" not in fetch_page()
+
+
+def test_zero_is_published_where_somebody_asked_in_vain(world: World) -> None:
+    add_residents("BG/GH/", 20)
+    create_households(10)
+    asker = Person.objects.earliest("pk")
+    contact = Contact.objects.create(place=asker.place, place_path=asker.place_path, starts_on=MARCH)
+    Ask.objects.create(contact=contact, person=asker, asked_at=NOON)
+    store_month()
+
+    assert "22 户中有 0 户" in fetch_page("contact")

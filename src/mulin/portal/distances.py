@@ -25,7 +25,7 @@ from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.date_formats import format_year_month
 from mulin.core.i18n.language import is_english_active
 from mulin.core.indicators import compute
-from mulin.core.indicators.queries import LANDLESS, NEWCOMERS, IndicatorCell, IndicatorCount, IndicatorHistory
+from mulin.core.indicators.queries import LANDLESS, NEWCOMERS, IndicatorCount, IndicatorHistory
 from mulin.core.places.models import Estate, Place
 from mulin.core.places.queries import choose_duty_phone, get_community_title
 from mulin.core.practices.state import get_feature_switches
@@ -178,13 +178,14 @@ def show_indicator_overview(request: Request) -> HttpResponse:
 
 
 def _format_indicator_value_cells(
-    indicator: IndicatorDefinition, cell: IndicatorCell, *, is_published: bool
+    history: IndicatorHistory, indicator: IndicatorDefinition, count: IndicatorCount, place: str, *, is_published: bool
 ) -> list[str]:
     if not is_published:
         return [WITHHELD_MARK, ""]
-    if not cell.n:
-        return [str(indicator.nobody), ""]  # the words for "nothing to count"
+    if explanation := history.explain_missing_data(indicator, count, place):
+        return [explanation, ""]
 
+    cell = count[place]
     sample_size = str(cell.n) if indicator.shape is Aggregation.MEDIAN else f"{cell.good} / {cell.n}"
     return [format_indicator_value(indicator, cell), sample_size]
 
@@ -222,7 +223,9 @@ def _list_monthly_indicator_rows(
             version = stored_figures.version
             yield [_("以下采用第 %(n)s 版统计方法") % {"n": version}, "", ""]
 
-        value, sample_size = _format_indicator_value_cells(indicator, stored_figures[place], is_published=is_disclosed)
+        value, sample_size = _format_indicator_value_cells(
+            history, indicator, stored_figures, place, is_published=is_disclosed
+        )
         if is_disclosed:
             value += _describe_recount(history, indicator, stored_figures, place)
         yield [format_year_month(stored_figures.month), value, sample_size]
@@ -238,7 +241,7 @@ def _format_place_comparison_cells(text: IndicatorText, stored_figures: Indicato
         subdistrict_cell = stored_figures[text.history.top.path]
         verdict = verdicts[cell.compare_significantly(subdistrict_cell)]
 
-    cells = _format_indicator_value_cells(indicator, cell, is_published=is_disclosed)
+    cells = _format_indicator_value_cells(text.history, indicator, stored_figures, place, is_published=is_disclosed)
     return [*cells, verdict] if indicator.chance else cells  # only a figure in which chance plays a part is compared
 
 

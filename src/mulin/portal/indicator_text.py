@@ -67,10 +67,13 @@ class IndicatorText:
             return set()
         return self.history.compute_suppressed_places(self.definition, self.stored_figures)
 
+    def _has_data(self, count: IndicatorCount) -> bool:
+        return not self.history.explain_missing_data(self.definition, count, self.place)
+
     @cached_property
     def cell(self) -> IndicatorCell | None:
         """Return the indicator's totals for the place, or None if there is nothing to count or they are withheld."""
-        if self.stored_figures and self.stored_figures[self.place].n and not self.is_withheld:
+        if self.stored_figures and self._has_data(self.stored_figures) and not self.is_withheld:
             return self.stored_figures[self.place]
         return None
 
@@ -91,9 +94,10 @@ class IndicatorText:
         return self.definition.shape is Aggregation.ASKED
 
     def _explain_missing_figure(self) -> Text:
+        if self.is_withheld:
+            return explain_why_figure_is_withheld()
         if self.stored_figures:
-            # `nobody` is the indicator's wording for a place with nothing to count.
-            return explain_why_figure_is_withheld() if self.is_withheld else self.definition.nobody
+            return self.history.explain_missing_data(self.definition, self.stored_figures, self.place)
         if self._latest_figures:
             return _("统计方法已调整，暂无新数据。")
         return _("近一年未调查。") if self._is_from_survey else _("尚未统计。")
@@ -184,7 +188,7 @@ class IndicatorText:
         """Describe last year's figure and whether the difference is significant."""
         current = self.stored_figures
         previous = self.history.find_previous_count(self.definition, self.stored_figures)
-        if previous is None or not previous[self.place].n:
+        if previous is None or not self._has_data(previous):
             return ""
         if self.place in self.history.compute_suppressed_places(self.definition, previous):
             return ""

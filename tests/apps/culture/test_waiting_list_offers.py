@@ -67,6 +67,7 @@ class Outing:
         return [task.text for task in tasks.list_open_tasks(self.world.worker, now=moment(when), only="culture.offer")]
 
 
+@pytest.mark.time_machine("2027-03-01T09:00+08:00")
 def test_time_to_answer_starts_with_the_phone_call_and_skips_the_weekend(world):
     outing = Outing(world, "2027-03-25").free_seat("2027-03-05 17:30")
 
@@ -199,6 +200,7 @@ def test_signing_up_ends_earlier_when_the_first_date_is_brought_forward(course, 
     assert not list(checks.run_integrity_checks())
 
 
+@pytest.mark.time_machine("2027-03-01T09:00+08:00")
 def test_a_worker_changes_the_end_of_signing_up_until_the_list_is_closed(world, course):
     for closes_at, message in (("2027-04-20 07:00", "前一天截止"), ("2027-03-01 14:30", "至少在一小时以后")):
         with pytest.raises(Refusal, match=message):

@@ -90,6 +90,7 @@ def test_a_thing_that_is_promised_to_the_next_is_due_on_an_open_day_before(town:
     assert list_setback_tasks(town) == []
 
 
+@pytest.mark.time_machine("2027-03-01T09:00+08:00")
 def test_a_thing_wanted_on_a_shut_day_is_fetched_before_and_returned_after(town: Town) -> None:
     set_facility(town.city, hours=TWICE_A_WEEK)
     ladder = town.add_item("梯子", kind="tool")
@@ -134,6 +135,7 @@ def test_the_holidays_form_names_the_loans_that_it_moves_before_and_after_saving
     assert [reload_loan(loan).due_on for loan in open_loans] == [date(2027, 3, 31)] * 2
 
 
+@pytest.mark.time_machine("2027-03-01T09:00+08:00")
 def test_new_hours_and_a_new_holiday_move_the_dates_and_notify_borrowers(town: Town) -> None:
     wang = town.world.wang
     li = town.world.li
@@ -171,6 +173,7 @@ def test_task_is_raised_when_no_open_day_is_left_for_fetching(town: Town) -> Non
     assert not any("请于" in text for text in texts)
 
 
+@pytest.mark.time_machine("2027-03-01T09:00+08:00")
 def test_borrower_is_reminded_before_and_after_the_due_day_and_again_after_a_renewal(town: Town) -> None:
     wang = town.world.wang
     book = town.add_item("老街")
@@ -202,6 +205,7 @@ def test_borrower_is_reminded_before_and_after_the_due_day_and_again_after_a_ren
     assert not Notification.objects.exists()
 
 
+@pytest.mark.time_machine("2027-03-01T09:00+08:00")
 def test_held_book_waits_until_the_reader_has_been_told(town: Town) -> None:
     wang = town.world.wang
     book = town.add_item("老街")
@@ -230,6 +234,7 @@ def test_undelivered_book_stays_held_and_raises_a_task(town: Town) -> None:
     assert reload_loan(loan).state == "ready"
 
 
+@pytest.mark.time_machine("2027-03-01T09:00+08:00")
 def test_requested_book_returned_at_another_station_is_sent_back(town: Town) -> None:
     wang = town.world.wang
     book = town.add_item("老街")
@@ -319,6 +324,7 @@ def test_keeper_sees_the_next_reservation_before_renewing_over_it(town: Town) ->
     assert "前来领取前请先" in deliver_pending_notifications(li, town.now)[0]
 
 
+@pytest.mark.time_machine("2027-03-01T09:00+08:00")
 def test_a_closed_station_warns_its_borrowers_and_keeps_their_turns(town: Town) -> None:
     wang = town.world.wang
     li = town.world.li
@@ -367,6 +373,7 @@ def test_station_without_a_keeper_raises_a_task_and_warns_borrowers(town: Town) 
     assert tick_and_deliver(town, town.world.wang) == ["银杏书屋已恢复开放，可正常借还。"]
 
 
+@pytest.mark.time_machine("2027-03-01T09:00+08:00")
 def test_weekly_reservation_lapses_only_after_the_borrower_was_asked(town: Town) -> None:
     wang = town.world.wang
     town.reserve_and_approve(town.add_room("活动室"), wang, "2027-03-06", hours=(14, 16), weeks=30)

@@ -313,6 +313,8 @@ def register_distances() -> None:
             silent=_("另有 %(n)s 户有联系人，但没有要求过回电，未计入。"),
             nobody=_("暂无居民要求回电。"),
             how=_("按截至月底近九十天的回电记录逐户统计，没有联系人的家庭算作未获回复。回复情况由工作人员自行登记。"),
+            unrecorded=_("暂无居民要求回电。"),
+            evidence="contact-asked",
             count=_measure_contact_coverage,
             months=3,
             version=2,  # version 1 let one answer count for all of a contact's doors

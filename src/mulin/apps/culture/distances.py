@@ -153,6 +153,7 @@ def register_distances() -> None:
             sentence=_("每 100 位居民中，有 %(n)s 位一年内至少参加过一次活动。"),
             of=PEOPLE,
             nobody=_("暂无居民档案。"),
+            unrecorded=_("暂无签到记录。"),
             how=attendance_method,
             count=lambda span: participation.count_residents_by_compound(span, _list_attendee_ids(span)),
             caveat=True,
@@ -166,6 +167,7 @@ def register_distances() -> None:
             sentence=_("每 100 位 75 岁以上的居民中，有 %(n)s 位一年内至少参加过一次活动。"),
             of=PEOPLE,
             nobody=_("暂无 75 岁以上居民的档案。"),
+            unrecorded=_("暂无签到记录。"),
             how=attendance_method,
             count=lambda span: participation.count_residents_by_compound(
                 span, _list_attendee_ids(span), older_than=ELDERLY_AGE

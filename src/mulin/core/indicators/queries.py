@@ -17,6 +17,7 @@ from functools import cached_property
 from typing import NamedTuple
 
 from django.db.models import Q, QuerySet
+from django.utils.translation import gettext as _
 
 from mulin.core.dates import shift_month
 from mulin.core.indicators.compute import RESIDENTS, VILLAGE
@@ -177,9 +178,10 @@ def _select_history_rows(
     """
     survey_keys = [indicator.key for indicator in indicators if indicator.shape is Aggregation.ASKED]
     two_year_keys = [indicator.key for indicator in indicators if series or indicator.shape is Aggregation.SUMMED]
+    supporting_keys = [RESIDENTS, *(indicator.evidence for indicator in indicators if indicator.evidence)]
     if series:
-        two_year_keys.append(RESIDENTS)
-    all_keys = [RESIDENTS, *(indicator.key for indicator in indicators)]
+        two_year_keys += supporting_keys
+    all_keys = [*supporting_keys, *(indicator.key for indicator in indicators)]
     return Measured.objects.filter(
         Q(key__in=survey_keys)
         | Q(key__in=two_year_keys, month__gt=shift_month(month, -2 * YEAR))
@@ -253,6 +255,17 @@ class IndicatorHistory:
             if place.kind == Kind.VILLAGE:
                 estates_by_community[place.path] = {VILLAGE}
         return estates_by_community
+
+    def explain_missing_data(self, indicator: IndicatorDefinition, count: IndicatorCount, place: str) -> str:
+        """Return why a place has no figure in a count, or "" if it has one."""
+        cell = count[place]
+        if not cell.n:
+            return str(indicator.nobody or _("尚未统计。"))
+
+        evidence = self.counts.get(indicator.evidence, {}).get(count.month)
+        if cell.good or (evidence and evidence[place].n):
+            return ""
+        return str(indicator.unrecorded)
 
     def find_current_count(self, indicator: IndicatorDefinition, month: date | None = None) -> IndicatorCount | None:
         """Return an indicator's count as of a month, never adding up months of different versions."""

@@ -74,6 +74,7 @@ def register_participation_indicator() -> None:
             sentence=_("每 100 位居民中，有 %(n)s 位在一年内反映过问题、参加过会议或活动、帮助过他人或借用过物品。"),
             of=indicator_definitions.PEOPLE,
             nobody=_("暂无居民档案。"),
+            unrecorded=_("暂无实名参与的记录。"),
             how=_(
                 "按月底的在住居民（含儿童）统计，每人只计一次。不含匿名参与者和未建档人员，"
                 "也不统计选举投票。借用物品只统计近期记录。"

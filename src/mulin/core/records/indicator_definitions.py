@@ -145,6 +145,11 @@ class IndicatorDefinition:
         The sentence about the items whose outcome is unknown (`Observation.silent`), with their number as `%(n)s`.
     nobody
         The text that is shown if there is nothing to count.
+    unrecorded
+        For a share of all residents or households: the text that replaces a zero, which there only means that nothing
+        was recorded.
+    evidence
+        The key of an indicator whose items, if there are any, make that zero a finding, so that it is shown.
     how
         The explanation, for readers, of how the indicator is counted.
     count
@@ -176,6 +181,8 @@ class IndicatorDefinition:
     how: Text
     count: Callable[[MonthRange], Iterable[Observation]]
     silent: Text = ""
+    unrecorded: Text = ""
+    evidence: str = ""
     lead: bool = False
     caveat: bool = False
     shape: Aggregation = Aggregation.STANDING
