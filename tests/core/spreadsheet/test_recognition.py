@@ -4,6 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from mulin.core.imports.roll.columns import PEOPLE
+from mulin.core.spreadsheet import read_spreadsheet
+from mulin.core.spreadsheet.proposals import propose_columns
 from mulin.core.spreadsheet.recognition import (
     build_name_test,
     is_identity_number,
@@ -72,3 +75,30 @@ def test_a_reading_is_sure_only_with_a_known_or_remembered_heading_and_fitting_v
     assert not is_sure_reading("怎么找", PHONE, ["13800001234"], is_telephone)
     assert is_sure_reading("怎么找", PHONE, ["13800001234"], is_telephone, remembered=True)
     assert not is_sure_reading("怎么找", PHONE, ["微信"], is_telephone, remembered=True)
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("01姓名,02电话 贺敏,13800001234", "name phone"),
+        ("姓名,常用联络电话 贺敏,13800001234", "name phone?"),
+        ("姓名,电话 贺敏,990101193503080124", "name phone?"),
+        ("姓名,怎么找,号码,哪里的 贺敏,13800001234,990101193503080124,河埠头", "name phone? id_card? community?"),
+        ("姓名,配偶电话,女儿 贺敏,13800001234,13800001235", "name"),
+        ("姓名,户主,电话 贺敏,高立群,13800001234", "name phone?"),
+        ("姓名,电话,手机 贺敏,88001234,13800001234", "name phone?"),
+        ("业主姓名,租客姓名 贺敏,高立群", "? ?"),
+    ],
+)
+def test_whatever_is_not_sure_is_a_proposal(text: str, expected: str) -> None:
+    sheet = read_spreadsheet(text.replace(" ", "\n").encode())
+
+    proposals = propose_columns(PEOPLE, sheet, value_tests={"community": build_name_test(["河埠头"])})
+
+    assert " ".join(code if is_sure else f"{code}?" for code, is_sure, _note in proposals.values()) == expected
+
+
+def test_she_can_say_where_the_headings_are() -> None:
+    sheet = read_spreadsheet("姓名,电话\n称呼,怎么找\n贺敏,110\n".encode(), heading_line=2)
+
+    assert (sheet.head, sheet.heading_line, len(sheet.lines)) == (("称呼", "怎么找"), 2, 1)

@@ -141,7 +141,9 @@ class SheetHeadings:
             return [*found_by_heading, *self._find_name_columns_of_main_roles()]
         return found_by_heading
 
-    def match_fields_to_columns(self, fields: Sequence[ImportField]) -> dict[str, list[int]]:
+    def match_fields_to_columns(
+        self, fields: Sequence[ImportField], name_column: int | None = None
+    ) -> dict[str, list[int]]:
         """Map each field to its matching columns; several if the headings do not decide between them.
 
         The name field must come before the `personal` ones in `fields`, because their columns depend on its column.
@@ -151,6 +153,8 @@ class SheetHeadings:
         for field in fields:
             name_columns = columns_by_code.get("name", [])
             columns = self._find_columns_by_usual_headings(field, name_columns, taken_columns)
+            if field.person and name_column is not None:  # the user's choice
+                columns = [name_column]
             if columns:
                 columns_by_code[field.code] = columns
                 taken_columns.update(columns)

@@ -32,7 +32,7 @@ def list_filled_columns(line: SheetRow) -> list[int]:
     return [index for index, cell in enumerate(line.cells) if cell.text]
 
 
-def find_heading_rows(grid: RawGrid, known: Collection[str]) -> tuple[int, int]:
+def find_heading_rows(grid: RawGrid, known: Collection[str], heading_line: int = 0) -> tuple[int, int]:
     """Return the indexes in `grid.lines` of the first heading row and of the first row below the headings.
 
     They are where known names of columns stand, else in the first row that looks like heads.
@@ -48,6 +48,8 @@ def find_heading_rows(grid: RawGrid, known: Collection[str]) -> tuple[int, int]:
     required_count = max(2, max(known_counts) / 2)
     heading_index = next((index for index, count in enumerate(known_counts) if count >= required_count), None)
 
+    if heading_line:
+        heading_index = next((index for index, line in enumerate(first_lines) if line.number >= heading_line), None)
     if heading_index is None:
         heading_index = _find_first_wide_row(first_lines, known)
         if not known_counts[heading_index] and not _could_be_heading_row(first_lines[heading_index]):
@@ -58,7 +60,7 @@ def find_heading_rows(grid: RawGrid, known: Collection[str]) -> tuple[int, int]:
 
     top = heading_index
     below = heading_index + 1
-    while top and _is_upper_heading_row(first_lines[top - 1], first_lines[top]):
+    while top and not heading_line and _is_upper_heading_row(first_lines[top - 1], first_lines[top]):
         top -= 1
 
     while below < len(first_lines) and _is_lower_heading_row(grid, first_lines[top:below], first_lines[below], known):

@@ -29,6 +29,7 @@ def read_spreadsheet(
     data: bytes,
     *,
     sheet: str = "",
+    heading_line: int = 0,
     most_rows: int = WEB_ROWS,
     longest: int = LONGEST_CELL,
     most_bytes: int = MOST_BYTES,
@@ -37,7 +38,7 @@ def read_spreadsheet(
 
     Hidden sheets and rows are left out, and hidden columns are marked in `head`, so that they are read only when
     somebody chooses them. `told` says so, and names totals and notes. What is wrong with a cell is its `fault`, which
-    matters only where its column is wanted.
+    matters only where its column is wanted. The headings are found, unless `heading_line` says where they begin.
 
     Raises
     ------
@@ -53,7 +54,7 @@ def read_spreadsheet(
         raise BadTable(_describe_empty_file(sheet_sources))
 
     known_headings = get_known_headings()
-    heading_start, heading_end = headings.find_heading_rows(grid, known_headings)
+    heading_start, heading_end = headings.find_heading_rows(grid, known_headings, heading_line)
     title_lines = grid.lines[:heading_start]
     heading_lines = grid.lines[heading_start:heading_end]
 
@@ -98,6 +99,7 @@ def read_spreadsheet(
         written_head=tuple(headings.build_column_names(heading_lines, used=(), hidden=())),
         groups=groups,
         sections=sections,
+        heading_line=heading_lines[0].number,
     )
 
 

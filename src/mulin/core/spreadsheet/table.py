@@ -70,7 +70,7 @@ class Sheet:
     `overflow`: the rows of a CSV file with more cells than headings. Their cell under `overflow_head` holds
     the whole rest of the row; this maps each line to that cell's content without the rest.
     `written_head`: the headings before equal ones were told apart. `groups`: the merged heading above a column's own.
-    `sections`: the titles between the rows, by line.
+    `sections`: the titles between the rows, by line. `heading_line`: the first line of the headings.
 
     `answers` is None until the import's questions have been asked (`imports/questions.py`). `texts` and
     `faults` follow from the answers, by line and field.
@@ -94,6 +94,7 @@ class Sheet:
     written_head: tuple[str, ...] = field(default=(), compare=False)
     groups: Mapping[int, str] = field(default_factory=dict, compare=False)
     sections: Mapping[int, str] = field(default_factory=dict, compare=False)
+    heading_line: int = field(default=0, compare=False)
 
     def slice_rows(self, start: int, end: int) -> Sheet:
         """Return a range of the sheet's rows as a sheet of its own."""
