@@ -105,7 +105,7 @@ def read_columns(kind, text, answers=None, **columns):
         # Nor does whoever filled in the form (填表人) count as a second person, or a relative named only in a remark.
         (
             "业主姓名（必填）,业主电话,填表人姓名\n甄大海,13900001235,小王",
-            {"name": "业主姓名（必填）", "phone": "业主电话"},
+            {"owner_name": "业主姓名（必填）", "owner_phone": "业主电话"},
             {},
         ),
         (
@@ -132,7 +132,7 @@ def test_resident_columns_are_mapped_or_asked_about(text, read, asked):
     assert read_columns("people", text) == (read, asked)
 
 
-@pytest.mark.parametrize("heads", ["户主姓名,儿童姓名", "业主姓名,租客姓名", "户主,成员1,成员2"])
+@pytest.mark.parametrize("heads", ["户主姓名,儿童姓名", "住户姓名,租客姓名", "户主,成员1,成员2"])
 def test_nobody_is_guessed_where_a_row_may_be_about_either(heads):
     assert find_ambiguous_fields(PEOPLE, tuple(heads.split(","))) == {"name": tuple(heads.split(","))}
 

@@ -25,8 +25,8 @@ EDITOR = "places.edit"
         actions.set_place_location: EDITOR,
         actions.get_or_create_door: "people.edit",
         bulk.bulk_create_doors: "people.edit",
-        bulk.bulk_create_places: EDITOR,
-        removal.delete_unused_places: EDITOR,
+        bulk.bulk_create_places: "places.edit or people.edit",
+        removal.delete_unused_places: "places.edit or people.edit",
     }
 )
 def test_who_may_change_places(s: Scene) -> None:
@@ -46,10 +46,11 @@ def test_who_may_change_places(s: Scene) -> None:
     do(actions.set_place_location, place=building, lat_e7=302500000, lon_e7=1201500000)
     door = do(actions.get_or_create_door, community=community, text="7-101", by=s.worker)
     do(bulk.bulk_create_doors, wanted=[(building, Address("7", "102"))], by=s.worker)
-    do(bulk.bulk_create_places, rows=[Place(kind="building", code="8", path=f"{community.path}8/", name="8幢")])
+    building_row = Place(kind="building", code="8", path=f"{community.path}8/", name="8幢")
+    do(bulk.bulk_create_places, rows=[building_row])
 
-    # Whoever edits residents may create doors, and may delete them too. Any other place takes "places.edit".
-    do(removal.delete_unused_places, places=[door], allowed="places.edit or people.edit")
+    # Whoever edits residents may import homes, and may take them back. A community takes "places.edit".
+    do(removal.delete_unused_places, places=[door])
     do(removal.delete_unused_places, places=[Place.objects.get(code="8")])
 
 

@@ -20,6 +20,7 @@ from mulin.core.imports.registry import IMPORT_TYPES, BatchImporter, ImportType,
 from mulin.core.imports.steps.column_units import ask_about_measurement_units
 from mulin.core.imports.steps.columns import ask_about_ambiguous_columns
 from mulin.core.imports.steps.commas import ask_about_extra_commas
+from mulin.core.imports.steps.dittos import fill_ditto_marks
 from mulin.core.imports.steps.merged_cells import resolve_quantities_in_merged_cells
 from mulin.core.imports.steps.status_questions import ask_about_status_words
 from mulin.core.imports.steps.totals import ask_about_wrong_totals, separate_total_rows
@@ -72,6 +73,7 @@ def prepare_import_draft(
         (
             ask_about_extra_commas,
             *total_steps,
+            fill_ditto_marks,
             ask_about_ambiguous_columns,
             *kind.steps,
             partial(ask_about_status_words, vocabulary=kind.statuses),

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
 from functools import cache, cached_property, partial, reduce
+from itertools import chain
 from operator import or_
 
 from django.db.models import Q
@@ -23,6 +24,7 @@ from mulin.core.people.facts import UNKNOWN, YES, Condition, Fact, Selection
 from mulin.core.people.facts.ages import OLDEST, parse_age_range
 from mulin.core.people.facts.catalogue import EVERYBODY
 from mulin.core.people.facts.households import build_household_key
+from mulin.core.people.facts.personal import LIVING
 from mulin.core.people.facts.selection import CheckedCondition
 from mulin.core.people.models import Change, Person
 from mulin.core.people.past import erased_lives, lives
@@ -79,6 +81,9 @@ def _iter_group_steps(key: str, value: str) -> lives.GroupSteps:
         return lives.iter_mark_steps(key.removeprefix("mark."))
     if (key, value) == ("newcomer", YES):
         key, value = "hukou", HukouKind.NEWCOMER
+    if (key, value) == ("hukou", LIVING):
+        kinds = [kind for kind in ("", *HukouKind.values) if kind != HukouKind.AWAY]
+        return chain.from_iterable(lives.iter_detail_steps("hukou_kind", kind) for kind in kinds)
     if key == "hukou" and value not in {*HukouKind.values, UNKNOWN}:  # older links name rural and urban there
         key = "hukou_area"
     if key in _COLUMNS:

@@ -100,7 +100,10 @@ def _get_place_level(place: Place) -> int:
 def _clean_new_place(place: Place, by: Viewer) -> None:
     parent_path = place.parent.path if place.parent else ""
     parent_kind = place.parent.kind if place.parent else None
-    require_permission_at(by, "places.edit", parent_path)
+    # A list of residents brings its estates and buildings with it.
+    may_add_home = place.kind not in {Kind.STREET, *COMMUNITIES} and by.can("people.edit", parent_path)
+    if not may_add_home:
+        require_permission_at(by, "places.edit", parent_path)
     validate_place_level(parent_kind, place.kind)
     validate_coordinates(place.lat_e7, place.lon_e7)
 

@@ -34,8 +34,8 @@ def delete_unused_places(
         for _level, level_group in groupby(lowest_first, key=_get_place_level):
             level_places = list(level_group)
             for place in level_places:
-                may_delete_door = place.kind == Kind.DOOR and by.can("people.edit", place.path)
-                if not may_delete_door:
+                is_home = place.kind not in {Kind.STREET, *queries.COMMUNITIES}
+                if not (is_home and by.can("people.edit", place.path)):
                     require_permission_at(by, "places.edit", place.path)
 
             # A place's link to a grid and its changes are deleted with it, so they are no reason to keep the place.

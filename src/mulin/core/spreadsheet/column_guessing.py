@@ -155,6 +155,9 @@ class SheetHeadings:
             columns = self._find_columns_by_usual_headings(field, name_columns, taken_columns)
             if field.person and name_column is not None:  # the user's choice
                 columns = [name_column]
+            elif field.person:  # 业主姓名 names the row's person only in a list that has no field for owners
+                stand_in_keys = next((other.keys for other in fields if other.code == field.unless), ())
+                columns = [column for column in columns if self.keys[column] not in stand_in_keys]
             if columns:
                 columns_by_code[field.code] = columns
                 taken_columns.update(columns)

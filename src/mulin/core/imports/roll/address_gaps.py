@@ -112,7 +112,7 @@ def _ask_for_door_column(draft: ImportDraft) -> None:
         return
 
     choices = ((NONE, no_door_label), (BACK, _("退回这些行，修改后再导入")))
-    question = ImportQuestion("door:none", _("该名单没有门牌，是否继续导入？"), choices, default=NONE)
+    question = ImportQuestion("door:none", _("该名单没有门牌，无法分户。是否继续导入？"), choices, default=NONE)
     if draft.ask_question(question) == BACK:
         for line in draft.sheet.lines:
             draft.reject_row(line.number, "door", _("请填写门牌。"))

@@ -48,7 +48,7 @@ def _note_unusable_days(draft: ImportDraft, column: int, texts: list[str], messa
 def read_arrival_days(draft: ImportDraft) -> None:
     """Give each row its day, unless a community's own column of that name has taken the cells."""
     heading = next((heading for heading in draft.unread_columns if normalize_heading(heading) in _HEADINGS), None)
-    if heading is None:
+    if heading is None or "name" not in draft.mapped:
         return
 
     column = draft.sheet.head.index(heading)

@@ -64,9 +64,16 @@ PERSON_FIELDS: tuple[ImportField, ...] = (
         "same", _("同一人"), ("是不是同一位", "同一人"), offered=False, former_labels=("同一位", "Same person")
     ),
 )
+OWNER = "owner_name"
+OWNER_PHONE = "owner_phone"
+_OWNERS = ("房东", "房主", "业主", "产权人", "出租人")
+_OWNER_NAMES = (*_OWNERS, *(f"{owner}姓名" for owner in _OWNERS), "房东及电话")
+_OWNER_PHONES = tuple(owner + phone for owner in _OWNERS for phone in vocabulary.PHONE)
 PEOPLE: tuple[ImportField, ...] = (
-    *PERSON_FIELDS,
+    *(replace(field, unless=OWNER) if field.person else field for field in PERSON_FIELDS),
     ImportField("source_key", _("编号"), ("编号", "人员编号", "居民编号", "序列号", "source_key", "id"), numbered=True),
+    ImportField(OWNER, _("房东（业主）"), _OWNER_NAMES, offered=False, either=True),
+    ImportField(OWNER_PHONE, _("房东电话"), _OWNER_PHONES, offered=False, either=True),
 )
 
 RESIDENT_STATUSES = StatusVocabulary(

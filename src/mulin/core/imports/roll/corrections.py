@@ -45,7 +45,7 @@ def ask_about_newer_corrections(draft: ImportDraft) -> None:
     It may be older if it names somebody whose record has been changed, or if it gives uses or owners of doors while
     a worker has corrected any door by hand. The answer is not used here: `NewerCorrections` reads it from the sheet.
     """
-    if draft.open_questions or "name" not in draft.mapped:
+    if draft.open_questions:
         return
 
     if _names_changed_people(draft) or _may_overwrite_corrected_dwellings(draft):

@@ -13,8 +13,9 @@ from mulin.core.gate import Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.place_index import ResolvedHome
 from mulin.core.imports.plan import ImportRow
+from mulin.core.imports.roll.columns import OWNER, OWNER_PHONE
 from mulin.core.imports.roll.corrections import NewerCorrections
-from mulin.core.imports.roll.dwelling_columns import OWNER, OWNER_PHONE, USE
+from mulin.core.imports.roll.dwelling_columns import USE
 from mulin.core.people.actions.dwellings import update_dwelling
 from mulin.core.people.changes.departures import annotate_deaths
 from mulin.core.people.guests import GuestDetails

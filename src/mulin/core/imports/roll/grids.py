@@ -29,17 +29,9 @@ MAX_NAMES_SHOWN = 8
 
 def read_management_grid_column(draft: ImportDraft) -> None:
     """Give each import row the name of its management grid; a bare number 1 becomes 第1网格."""
-    if "name" not in draft.mapped:
-        return
-
     finder = FactColumnFinder(draft)
     fact = facts.get_facts([GRID])[GRID]
-    # A row may name several people, and `claim_fact_columns` takes a column that follows a relative's name to be
-    # about that relative. A grid belongs to the door and not to a person, so a column with exactly one of the grid's
-    # headings is taken wherever it stands. Only without one is `claim_fact_columns` tried. At most one column is read.
-    columns_with_exact_heading = finder.claim_columns_named(fact.headings)
-    columns = columns_with_exact_heading[:1] or finder.claim_fact_columns(fact)
-    for column in columns:
+    for column in finder.claim_columns_named(fact.headings)[:1]:
         names_by_word = _parse_grid_names(draft, column)
         for line in draft.sheet.lines:
             name = names_by_word.get(line.cells[column].text, "")

@@ -15,7 +15,7 @@ from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.imports.roll.community_places import CommunityPlaces
 from mulin.core.imports.roll.new_buildings import BuildingPlanner
 from mulin.core.imports.roll.new_estates import ask_about_missing_estates, unify_estate_names
-from mulin.core.imports.roll.unregistered_homes import collect_unregistered_homes, may_create_places
+from mulin.core.imports.roll.unregistered_homes import collect_unregistered_homes
 from mulin.core.places import address
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.queries import COMMUNITIES
@@ -32,11 +32,6 @@ def plan_places_for_new_addresses(draft: ImportDraft) -> None:
     place_index = PlaceIndex(doors=False, buildings=True)
     _infer_row_communities(draft, place_index)
     _ask_if_worksheet_names_estate(draft, place_index)
-
-    community = draft.community
-    if community and not may_create_places(draft, community) and not place_index.has_buildings(community):
-        message = _("%(place)s尚无楼栋。请由社区书记或街道办导入该名单，系统将按住址自动创建楼栋。")
-        draft.add_note(message % {"place": community.title})
 
     for home_community, homes in collect_unregistered_homes(draft, place_index).items():
         places = CommunityPlaces(home_community, place_index)

@@ -98,40 +98,29 @@ def read_household_columns(draft: ImportDraft, finder: FactColumnFinder) -> None
     number_columns = finder.claim_columns_named(HOUSEHOLD_NUMBER.headings)
     if number_columns:
         _read_household_numbers(draft, number_columns[0])
-        _read_heads_without_number(draft, finder)
-        return
 
     head_columns = finder.claim_columns_named(vocabulary.HEAD_NAME)
     if head_columns:
-        _read_head_names(draft, head_columns[0])
-    else:
+        _read_head_names(draft, head_columns[0], has_numbers=bool(number_columns))
+    elif not number_columns:
         _ask_to_split_by_heads(draft)
 
 
-def _read_heads_without_number(draft: ImportDraft, finder: FactColumnFinder) -> None:
-    """In a list with both columns, tell a household that has no 户号 from its neighbours by its head's name."""
-    head_columns = finder.claim_columns_named(vocabulary.HEAD_NAME)
-    if not head_columns:
-        return
-
-    column = head_columns[0]
+def _read_head_names(draft: ImportDraft, column: int, *, has_numbers: bool) -> None:
+    """Read a column that repeats the head's name, or is merged down her household: who is head, and of whom."""
     for lines in _group_lines_by_door(draft):
         heads = {line.cells[column].text for line in lines}
-        names = {draft.get_row_text(line, "name") for line in lines}
-        for line in lines:
+        names = [draft.get_raw_text(line, "name") for line in lines]
+        known_heads = {*names, *(draft.get_row_text(line, "name") for line in lines)}
+        known_heads |= {line.cells[column].text for line in lines if line.cells[column].group} - {""}
+        is_divided = len(heads) > 1 and (has_numbers or heads <= known_heads)
+        for line, name in zip(lines, names, strict=True):
             head = line.cells[column].text
-            if len(heads) > 1 and head in names and not draft.get_row_text(line, NUMBER):
-                draft.mark_columns_read(column)
-                draft.set_text(line.number, HEAD, head)
+            if head not in known_heads:
+                continue
 
-
-def _read_head_names(draft: ImportDraft, column: int) -> None:
-    """Tell households apart by a column that repeats the head's name, where it names several at one door."""
-    for lines in _group_lines_by_door(draft):
-        heads = {line.cells[column].text for line in lines}
-        names = {draft.get_row_text(line, "name") for line in lines}
-        name_cells = {draft.get_raw_text(line, "name") for line in lines}
-        if len(heads) > 1 and (heads.issubset(names) or heads.issubset(name_cells)):
             draft.mark_columns_read(column)
-            for line in lines:
-                draft.set_text(line.number, HEAD, line.cells[column].text)
+            if is_divided and not draft.get_row_text(line, NUMBER):
+                draft.set_text(line.number, HEAD, head)
+            if head and head == name and names.count(name) == 1 and not draft.get_row_text(line, "relation"):
+                draft.set_text(line.number, "relation", Relation.HEAD.value)

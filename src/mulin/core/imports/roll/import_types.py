@@ -17,8 +17,7 @@ from mulin.core.imports.roll.address_gaps import (
 from mulin.core.imports.roll.arrival_days import read_arrival_days
 from mulin.core.imports.roll.arrival_records import read_arrival_column
 from mulin.core.imports.roll.corrections import ask_about_newer_corrections
-from mulin.core.imports.roll.dittos import fill_ditto_marks
-from mulin.core.imports.roll.dwelling_columns import read_rows_of_empty_flats
+from mulin.core.imports.roll.dwelling_columns import read_rows_of_empty_flats, recognize_owners_list
 from mulin.core.imports.roll.grids import read_management_grid_column
 from mulin.core.imports.roll.home_tree import plan_places_for_new_addresses
 from mulin.core.imports.roll.name_cells import read_names_out_of_cells, read_owners_like_names
@@ -26,6 +25,7 @@ from mulin.core.imports.roll.party_members import offer_branch_membership, regis
 from mulin.core.imports.roll.past_homes import read_homes_of_departed
 from mulin.core.imports.roll.people import PeopleImport
 from mulin.core.imports.roll.personal_details import read_personal_details
+from mulin.core.imports.roll.phone_cells import read_phones_out_of_cells
 from mulin.core.imports.roll.record_changes import register_record_undo
 from mulin.core.imports.roll.record_columns import read_owned_doors, read_record_columns
 from mulin.core.imports.roll.resident_warnings import list_resident_warnings
@@ -64,14 +64,14 @@ PEOPLE = ImportType(
     rank=20,
     batch=1000,
     remarks=list_resident_warnings,
-    steps=(read_record_columns, ask_about_unread_address_columns),
+    steps=(recognize_owners_list, read_record_columns, ask_about_unread_address_columns),
     last_steps=(
-        fill_ditto_marks,
         read_road_columns,
         read_names_out_of_cells,
         ask_about_rows_without_door,
         ask_about_short_addresses,
         read_personal_details,
+        read_phones_out_of_cells,
         read_arrival_column,
         read_arrival_days,
         read_owners_like_names,

@@ -11,8 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.imports.plan import Wrong
 from mulin.core.imports.questions import ImportDraft, format_line_numbers
-from mulin.core.imports.roll.columns import ADDRESS_FIELDS
-from mulin.core.imports.roll.dwelling_columns import OWNER
+from mulin.core.imports.roll.columns import ADDRESS_FIELDS, OWNER
 from mulin.core.imports.roll.person_columns import parse_person_name
 from mulin.core.people.changes import former_values
 from mulin.core.people.matching.cells import may_hold_joined_name, read_name_cells

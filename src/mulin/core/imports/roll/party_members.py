@@ -54,7 +54,7 @@ def _list_editable_branches(by: Viewer) -> list[Group]:
 def offer_branch_membership(draft: ImportDraft) -> None:
     """Ask which branch the list's party members join, and mark their rows with the answer."""
     column = find_political_status_column(draft.sheet.head)
-    if column is None:
+    if column is None or "name" not in draft.mapped:
         return
     lines = [line for line in draft.sheet.lines if means_party_member(line.cells[column].text)]
     if not lines:

@@ -15,7 +15,7 @@ from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.place_index import ResolvedHome
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
 from mulin.core.imports.roll.arrival_records import parse_arrival
-from mulin.core.imports.roll.columns import PEOPLE
+from mulin.core.imports.roll.columns import OWNER, PEOPLE
 from mulin.core.imports.roll.corrections import NewerCorrections, join_first_names
 from mulin.core.imports.roll.departures import Departure, read_departure
 from mulin.core.imports.roll.dwelling_columns import NO_RESIDENT
@@ -42,7 +42,7 @@ from mulin.core.people.rules.phone import parse_imported_phone
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, require
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped
 
@@ -120,6 +120,7 @@ class _RowPlanner:
         self._listed_ids: set[int] = set()  # of the people who already have a row
         self._lines: dict[int, int] = {}  # of the registered residents, by primary key
         self.lines_of_heads: set[int] = set()  # the rows that say 户主
+        self._owners: dict[str, str] = {}  # of the flats that have rows without a resident, by path
         self._undated_count = 0  # rows that say somebody is gone, but not since when
 
         new_kinds = list_missing_kinds(sheet)
@@ -185,7 +186,11 @@ class _RowPlanner:
         if home is None or row.faults:
             return ""
         if home.door is None and home.place.kind != Kind.DOOR:
-            raise Wrong("door", _("无人居住的房屋须填写完整门牌。"))
+            raise Wrong("door", _("请填写门牌。"))
+        if owner := row.text(OWNER):
+            require(not row.text(ENDED), _("房东的迁出或去世请在其档案中登记。"))
+            first_owner = self._owners.setdefault(home.path, owner)
+            require(first_owner == owner, _("每个门牌只登记一位房东，前面的行中已有%(name)s。") % {"name": first_owner})
 
         self.changes.grids.check(row, row.text("name"), home.path, gone=False)
         if not self.changes.dwellings.accept_row(row, home):

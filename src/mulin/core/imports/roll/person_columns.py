@@ -119,7 +119,7 @@ class PersonRowParser:
 
         name_counts = Counter(names)
         for name, line in zip(names, sheet.lines, strict=True):
-            if name_counts[name] > 1:
+            if name_counts[name] > 1 and "name" in mapped:
                 person = self.parse_person(_build_row_for_scan(sheet, mapped, line))
                 if person is not None:
                     list_index.add(person.normalized)
@@ -248,19 +248,21 @@ class PersonRowParser:
 
 def build_row_name_key(sheet: Sheet, mapped: Mapped, line: SheetRow) -> str:
     """Return a line's normalised name, as the import's steps have left it."""
+    if "name" not in mapped:  # a list of owners
+        return ""
     step_texts = sheet.texts.get(line.number, {})
     return build_name_key(step_texts.get("name", line.cells[mapped["name"]].text))
 
 
 def _build_row_for_scan(sheet: Sheet, mapped: Mapped, line: SheetRow) -> ImportRow:
-    """Build a row from a line's cells and from the name and address that the import's steps gave it."""
+    """Build a row from a line's cells and from the name, telephone and address that the import's steps gave it."""
     cell_texts = {
         field.code: field.normalize_cell(line.cells[mapped[field.code]]).text
         for field in PEOPLE
         if field.code in mapped
     }
     step_texts = sheet.texts.get(line.number, {})
-    identifying_codes = {"name", *ADDRESS_FIELDS, PLANNED, PAST_HOME}
+    identifying_codes = {"name", "phone", *ADDRESS_FIELDS, PLANNED, PAST_HOME}
     identifying_texts = {code: text for code, text in step_texts.items() if code in identifying_codes}
     return ImportRow(cell_texts | identifying_texts)
 

@@ -48,36 +48,35 @@ BACK = "back"
 BY_NUMBER = "number"
 BY_LIST = "list"
 MOST_CHOICES = 20
+_SEX_CODES = {"male": "1", "female": "2"}
 _LUNAR = re.compile("[农阴]历")
 # The hukou (户口, household registration) is stored in two fields. `hukou_kind` says how the registered address relates
 # to the real one, and `hukou_area` whether it is rural or urban. `_HUKOU_KEYS` are the keys of their two facts.
 _HUKOU_KEYS = ("hukou", "hukou_area")
 # If two columns give a row different values for one field, the first in this order wins. For example, somebody who is
 # 本地户籍 (local) in one column and 人户分离 (separated) in another is stored as separated, which says more.
-_HUKOU_ORDER = ("newcomer", "overseas", "separated", "local", "rural", "urban", "")
+_HUKOU_ORDER = ("newcomer", "overseas", "away", "separated", "local", "rural", "urban", "")
 
 
 def read_personal_details(draft: ImportDraft) -> None:
     """Read everything a residents' list says beyond name, door, phone number and birth year."""
+    finder = FactColumnFinder(draft)
+    read_dwelling_columns(draft, finder)
     if "name" not in draft.mapped:
         return
 
     viewer = get_viewer_for_resident_lookups(draft.by)
-    finder = FactColumnFinder(draft)
     for fact in facts.list_detail_facts():
         if fact.column == "birth_date":  # it shares a column with the year
             continue
         if fact.verb and not viewer.can_somewhere(fact.verb):  # `verb` is the permission that the fact needs
             continue
 
-        is_hukou = fact.key in _HUKOU_KEYS
-        read_column = _read_hukou_column if is_hukou else _read_fact_column
-        for column in finder.claim_fact_columns(fact, several=is_hukou):
-            read_column(draft, fact, column)
+        for column in finder.claim_fact_columns(fact, several=fact.key in _HUKOU_KEYS):
+            _read_fact_column(draft, fact, column)
 
     has_unclaimed_columns = finder.has_more()
     if has_unclaimed_columns:
-        read_dwelling_columns(draft, finder)
         catalogue = facts.list_facts(viewer, internal=True)
         catalogue += [fact for kind in list_planned_kinds(draft) for fact in build_mark_facts(kind)]
         # Lists give 流动人口 (newcomer) among the status tags (marks), but the roll stores it as a kind of hukou.
@@ -116,32 +115,34 @@ def _parse_column_texts(draft: ImportDraft, fact: Fact, column: int) -> dict[str
 
 def _read_fact_column(draft: ImportDraft, fact: Fact, column: int) -> None:
     """Give each row the parsed value of its cell in a column, under the name of the fact's `Person` field."""
+    is_hukou = fact.key in _HUKOU_KEYS
+    if is_hukou:  # one column may hold both 本地户籍 (a kind) and 农业户口 (an area)
+        hukou_facts = facts.get_facts(_HUKOU_KEYS).values()
+        fact = replace(fact, choices=tuple(choice for hukou_fact in hukou_facts for choice in hukou_fact.choices))
+    elif fact.key == "sex" and _has_standard_sex_codes(draft, column):
+        choices = (replace(choice, spellings=(*choice.spellings, _SEX_CODES[choice.code])) for choice in fact.choices)
+        fact = replace(fact, choices=tuple(choices))
+
     values = _parse_column_texts(draft, fact, column)
     for line in draft.sheet.lines:
         value = values.get(line.cells[column].text)
-        if value:
-            _set_row_value(draft, line, fact.column, value)
+        if value and is_hukou:
+            _set_row_value(draft, line, "hukou_area" if value in HukouArea.values else "hukou_kind", value)
+        elif value:
+            draft.set_text(line.number, fact.column, value)
 
     draft.add_preview_column(column, str(fact.label), partial(_describe_fact_cell, fact, values))
 
 
-def _read_hukou_column(draft: ImportDraft, fact: Fact, column: int) -> None:
-    """Read a column about the hukou, where each value decides which of the two fields it belongs to.
-
-    Lists mix the two under any heading: one column may hold both 本地户籍 (a kind) and 农业户口 (an area).
-    """
-    hukou_facts = facts.get_facts(_HUKOU_KEYS).values()
-    choices_of_both = tuple(choice for hukou_fact in hukou_facts for choice in hukou_fact.choices)
-    combined_fact = replace(fact, choices=choices_of_both)
-
-    values = _parse_column_texts(draft, combined_fact, column)
+def _has_standard_sex_codes(draft: ImportDraft, column: int) -> bool:
+    """Return whether the identity numbers bear out that 1 is male and 2 female; some lists number otherwise."""
+    agreements = []
     for line in draft.sheet.lines:
-        value = values.get(line.cells[column].text)
-        if value:
-            field_name = "hukou_area" if value in HukouArea.values else "hukou_kind"
-            _set_row_value(draft, line, field_name, value)
-
-    draft.add_preview_column(column, str(fact.label), partial(_describe_fact_cell, combined_fact, values))
+        if line.cells[column].text.isdecimal():
+            with suppress(Refusal):
+                number = parse_identity_number(draft.get_row_text(line, "id_card"))
+                agreements.append(line.cells[column].text == _SEX_CODES[parse_sex_from_identity_number(number)])
+    return agreements.count(True) > agreements.count(False)
 
 
 def _set_row_value(draft: ImportDraft, line: SheetRow, field_name: str, value: str) -> None:

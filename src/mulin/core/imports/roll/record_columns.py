@@ -13,8 +13,8 @@ from mulin.core.imports.place_index import PlaceIndex
 from mulin.core.imports.plan import Wrong
 from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.roll import mark_records
+from mulin.core.imports.roll.columns import OWNER
 from mulin.core.imports.roll.departures import LATEST_DAY, MOVED_ON
-from mulin.core.imports.roll.dwelling_columns import OWNER
 from mulin.core.imports.roll.fact_columns import list_distinct_values
 from mulin.core.imports.roll.guest_rows import GUEST_WORD, read_guest_rows
 from mulin.core.imports.roll.own_columns import OWN_COLUMN_WORD, read_own_column_rows

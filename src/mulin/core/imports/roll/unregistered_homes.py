@@ -32,9 +32,9 @@ class _UnregisteredHome(NamedTuple):
     home: ParsedHome
 
 
-def may_create_places(draft: ImportDraft, community: Place) -> bool:
+def _may_create_places(draft: ImportDraft, community: Place) -> bool:
     """Return whether whoever imports the list may add estates and buildings to a community."""
-    return draft.by.ref == SYSTEM.ref or draft.by.can("places.edit", community.path)
+    return draft.by.ref == SYSTEM.ref or draft.by.can("people.edit", community.path)
 
 
 def collect_unregistered_homes(draft: ImportDraft, place_index: PlaceIndex) -> dict[Place, HomesByLine]:
@@ -66,7 +66,7 @@ def _parse_unregistered_address(
     """Return a row's community and home, or None if its building is registered or cannot be planned."""
     community_name = row.text("community")
     community = place_index.get_community(community_name, "community") if community_name else draft.community
-    if community is None or community.kind not in COMMUNITIES or not may_create_places(draft, community):
+    if community is None or community.kind not in COMMUNITIES or not _may_create_places(draft, community):
         return None
 
     _add_word_to_bare_building_number(draft, row)

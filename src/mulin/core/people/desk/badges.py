@@ -46,9 +46,10 @@ def list_resident_badges(
     }
     next_rank = len(badges_by_code)
     very_old_badge = Badge(next_rank, _("高龄"), tone="gold", condition=Condition("age", (str(VERY_OLD),)))
-    newcomer_badge = Badge(
-        next_rank + 1, str(HukouKind.NEWCOMER.label), tone="", condition=Condition("hukou", (HukouKind.NEWCOMER.value,))
-    )
+    hukou_badges = {
+        kind.value: Badge(next_rank + 1, str(kind.label), tone="", condition=Condition("hukou", (kind.value,)))
+        for kind in (HukouKind.NEWCOMER, HukouKind.AWAY)
+    }
 
     badges_by_person = {}
     for person in people:
@@ -57,7 +58,7 @@ def list_resident_badges(
         is_very_old = age is not None and age >= VERY_OLD
         if is_very_old and not person.left_on:
             badges.append(very_old_badge)
-        if person.hukou_kind == HukouKind.NEWCOMER:
-            badges.append(newcomer_badge)
+        if person.hukou_kind in hukou_badges:
+            badges.append(hukou_badges[person.hukou_kind])
         badges_by_person[person.pk] = sorted(badges)
     return badges_by_person

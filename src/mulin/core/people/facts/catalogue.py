@@ -42,7 +42,7 @@ MOST_KEYS = 5000  # more people are looked up by their communities, since SQLite
 _WORDS_FOR_UNKNOWN = frozenset(("", "-", "--", "—", "——", "/", "\\", "不详", "未知", "不清楚", "待核实"))
 _WORDS_FOR_YES = frozenset(("是", "有", "√", "✓", "✔", "☑", "y", "yes", "true", "1"))
 _WORDS_FOR_NO = frozenset(("否", "无", "不是", "没有", "×", "n", "no", "false", "0"))
-_LEADING_CODE = re.compile(r"^\d+[-—_:、]?(?=\D)")  # 01-户主
+_LEADING_CODE = re.compile(r"^\d+[-—_:、.]?(?=\D)|^[a-z][-—_:、.]?(?=[\u4e00-\u9fff])")  # 01-户主, A.男
 _MAX_QUOTED_LENGTH = 40  # characters of an unreadable cell that a refusal repeats
 _MAX_LISTED_CHOICES = 12  # in a refusal
 

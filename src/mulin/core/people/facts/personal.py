@@ -45,6 +45,8 @@ from mulin.core.spreadsheet import vocabulary
 from mulin.core.workbench.action_pages import Text
 
 NEVER = "never"
+LIVING = "living"  # as a condition on the hukou: everybody but those who are only registered here
+_BEFORE_RELATION = re.compile("^(?:户主)?之|^[大小二四五六](?=[子女儿])")  # 之妻, 二女
 _LAST_VISIT_VALUE = re.compile(r"(within|over)-([1-9][0-9]{0,3})")  # a number of days, as in "over-90"
 _SEXES = {"male": "男 男性 m male", "female": "女 女性 f female"}
 _RELATIONS = {
@@ -70,10 +72,11 @@ _RELATIONS = {
     "not_kin": "非亲属 租客 保姆",
 }
 _HUKOUS = {
-    "local": "本地户籍 本地 户籍人口 本地户口 人户一致",
+    "local": "本地户籍 本地 户籍人口 本地户口 人户一致 人在户在 户在人在",
     "rural": "农业户口 农业 农村 农村户口 农业户籍 农村户籍 农业家庭户口",
     "urban": "非农业户口 非农业 非农 城镇 城镇户口 非农户口 城镇户籍 非农业家庭户口",
-    "separated": "人户分离 人在户不在 户在人不在",
+    "separated": "人户分离 人在户不在",
+    "away": "户在人不在 空挂户 空挂",
     "newcomer": "流动人口 外来人口 流动 外来 外地户籍 暂住人口 非本地户籍",
     "overseas": "境外人员 境外 外籍",
 }
@@ -229,10 +232,18 @@ _HUKOU_ADDRESS = (
 _ETHNICITIES = tuple(
     FactChoice(name, name, (name, name.removesuffix("族"))) for name in (*ETHNICITIES, *OTHER_ETHNICITIES)
 )
+_RELATION = build_detail_fact(
+    "relation",
+    gettext_lazy("与户主关系"),
+    vocabulary.RELATION,
+    choices=_build_choices(Relation, _RELATIONS),
+    erasable=False,
+    on_walls=masks.show_value,
+)
 _HUKOU_KIND = build_detail_fact(
     "hukou_kind",
     gettext_lazy("户籍类别"),
-    ("户籍类别", "户籍类型", "人口类型", "人口类别"),
+    ("户籍类别", "户籍类型", "人口类型", "人口类别", "人户状态", "人户一致标识"),
     key="hukou",
     choices=_build_choices(HukouKind, _HUKOUS),
     erasable=False,
@@ -252,14 +263,20 @@ def _build_hukou_criterion() -> Criterion:
     """Build the filter by 户籍类别, which also takes rural and urban, as older links name them there."""
     kinds = cast("Criterion", _HUKOU_KIND.criterion)
     areas = cast("Criterion", _HUKOU_AREA.criterion)
+    living = Criterion(
+        lambda _value, _context: ConditionMatch(~Q(hukou_kind=HukouKind.AWAY)),
+        lambda _value, _context: _("常住（不含户在人不在）"),
+    )
 
     def get_criterion(value: str) -> Criterion:
+        if value == LIVING:
+            return living
         return areas if value in HukouArea.values else kinds
 
     return Criterion(
         lambda value, context: get_criterion(value).match(value, context),
         lambda value, context: get_criterion(value).describe(value, context),
-        kinds.offered,
+        (*kinds.offered, LIVING),
     )
 
 
@@ -309,14 +326,7 @@ FACTS = (
         of_anybody=True,
         verbatim=True,
     ),
-    build_detail_fact(
-        "relation",
-        gettext_lazy("与户主关系"),
-        vocabulary.RELATION,
-        choices=_build_choices(Relation, _RELATIONS),
-        erasable=False,
-        on_walls=masks.show_value,
-    ),
+    replace(_RELATION, read=lambda text: _RELATION.parse(_BEFORE_RELATION.sub("", text))),
     build_detail_fact(
         "ethnicity", gettext_lazy("民族"), ("民族", "族别"), choices=_ETHNICITIES, verb=SENSITIVE, logged_as="ethnicity"
     ),

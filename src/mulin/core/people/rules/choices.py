@@ -43,6 +43,7 @@ class HukouKind(models.TextChoices):
 
     LOCAL = "local", pgettext_lazy("hukou", "本地户籍")
     SEPARATED = "separated", pgettext_lazy("hukou", "人户分离")
+    AWAY = "away", pgettext_lazy("hukou", "户在人不在")
     NEWCOMER = "newcomer", pgettext_lazy("hukou", "流动人口")
     OVERSEAS = "overseas", pgettext_lazy("hukou", "境外人员")
 

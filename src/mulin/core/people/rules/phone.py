@@ -21,6 +21,7 @@ __all__ = [
     "extract_phone_digits",
     "find_phone_number",
     "is_masked_phone",
+    "list_noted_phones",
     "looks_like_phone_number",
     "mask_phone",
     "parse_imported_phone",
@@ -38,6 +39,12 @@ _LANDLINE_AFTER_COUNTRY_CODE = r"(?:(?<=0086 )|(?<=86[)）])|(?<=86[)）] ))\d\d
 _DOOR_WITH_HYPHENS = rf"(?<!\+\d\d )(?!86-1|{_LANDLINE_AFTER_COUNTRY_CODE})[1-9]\d?(?:-\d{{1,2}})?-\d{{3,4}}"
 _DOOR_WITH_WORDS = r"(?:\d{1,3}(?:号楼|单元|[幢栋组]))+\d{1,4}"  # 3幢201 or 3号楼2单元201
 _DOOR = re.compile(rf"(?<![\d+-])(?:{_DOOR_WITH_HYPHENS}|{_DOOR_WITH_WORDS})(?![\d-])[室号]?")
+# A number with the words before it or after it: 女儿：13800001234, 13800001234（女儿）.
+_NOTED_PHONE = re.compile(
+    r"([\u4e00-\u9fff]{0,12})[:：\s]{0,3}(?<!\d)(1\d\d(?:[ -]?\d){8}|(?:0\d{2,3}[ -]?)?\d{7,8})(?!\d)"
+    r"(?: ?[(（]([\u4e00-\u9fff]{1,12})[)）]| ?([\u4e00-\u9fff]{1,12})(?![\w:：]))?"
+)
+_NOTE_ON_OWN_PHONE = re.compile("本人|(?:联系)?电话|手机|座机|固话|宅电?|备用|微信同号|^[或和家]$")
 
 
 def build_phone_digits_expression(column: str) -> Any:
@@ -105,3 +112,17 @@ def split_off_phone(text: str) -> tuple[str, str]:
     # The brackets that the number leaves empty go with it, and so does its label.
     rest = re.sub(r"[(（]\s*[)）]|(?:电话|手机)[:：]?", "", text.replace(number, ""))
     return rest.strip(" ,，:：、/;；-"), number
+
+
+def list_noted_phones(text: str) -> list[tuple[str, str]]:
+    """Split a cell into its numbers, each with the note that says whose it is; [] if it holds anything else.
+
+    >>> list_noted_phones("手机13800001234/13900001235（女儿）"), list_noted_phones("1380000123（女儿）")
+    ([('13800001234', ''), ('13900001235', '女儿')], [])
+    """
+    if text.isdecimal() or re.search(r"\w", _NOTED_PHONE.sub("", text)):
+        return []
+    return [
+        (number, _NOTE_ON_OWN_PHONE.sub("", before + bracketed + after))
+        for before, number, bracketed, after in _NOTED_PHONE.findall(text)
+    ]

@@ -1,0 +1,50 @@
+"""The import step that resolves ditto marks and 同上 ("as above"), before any other step reads the cells."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.questions import ImportDraft, format_line_numbers
+from mulin.core.spreadsheet.table import SheetCell
+
+_DITTO = re.compile(r"""[（(]?(?:[住地]址)?同上[)）]?|[〃″"“”]{1,2}""")  # 同上, （住址同上） or 〃
+
+
+def _fill_column(draft: ImportDraft, column: int, dittos: set[str], code: str) -> None:
+    cells_by_line: dict[int, SheetCell] = {}
+    filled_numbers: list[int] = []
+    unclear_numbers: list[int] = []
+    lines = list(draft.sheet.lines)
+    for index, line in enumerate(lines):
+        cell = line.cells[column]
+        if cell.text in dittos:
+            cell = cells_by_line.get(line.number - 1, SheetCell(""))._replace(group=cell.group)
+            lines[index] = line._replace(cells=(*line.cells[:column], cell, *line.cells[column + 1 :]))
+            (filled_numbers if cell.text else unclear_numbers).append(line.number)
+        if not draft.sheet.partial:  # rows that were sent back no longer stand below their neighbours
+            cells_by_line[line.number] = cell
+    draft.sheet = replace(draft.sheet, lines=tuple(lines))
+
+    heading = draft.sheet.head[column]
+    if filled_numbers:
+        message = _("“%(column)s”中的“同上”已按上一行读取：%(lines)s。")
+        draft.add_note(message % {"column": heading, "lines": format_line_numbers(filled_numbers)})
+    if code:
+        for number in unclear_numbers:
+            draft.reject_row(number, code, _("无法确定“同上”指哪一行，请填写完整。"))
+    elif unclear_numbers:
+        message = _("“%(column)s”中的“同上”没有对应的上一行内容，不导入：%(lines)s。")
+        draft.add_note(message % {"column": heading, "lines": format_line_numbers(unclear_numbers)})
+
+
+def fill_ditto_marks(draft: ImportDraft) -> None:
+    """Replace each ditto mark with the cell directly above, except in the name of the row's own person."""
+    codes_by_column = {column: code for code, column in draft.mapped.items()}
+    for column in range(len(draft.sheet.head)):
+        code = codes_by_column.get(column, "")
+        dittos = set(filter(_DITTO.fullmatch, {line.cells[column].text for line in draft.sheet.lines}))
+        if dittos and not (code and draft.get_field(code).person):
+            _fill_column(draft, column, dittos, code)
