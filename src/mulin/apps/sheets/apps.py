@@ -12,7 +12,7 @@ class SheetsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the policies, retention, tasks, job, event handler and resident's link."""
-        from mulin.apps.sheets import event_forms, policies, profile, retention, tasks
+        from mulin.apps.sheets import event_forms, policies, profile, retention, tasks, visit_rows
         from mulin.apps.sheets.actions import fills, uploads
         from mulin.core import events
 
@@ -22,4 +22,5 @@ class SheetsConfig(AppConfig):
         tasks.register_tasks()
         profile.register_resident_profile_section()
         event_forms.register_event_forms()
+        visit_rows.register_visit_rows()
         events.subscribe(events.FormRoundExtended, fills.on_form_round_extended)

@@ -213,15 +213,24 @@ class Population:
         opening_day = balance.first - timedelta(days=1)
         return any(is_in_communities(path) and opening_day <= day for path, day in self._days_of_expired_tags.items())
 
-    def count_households(self, balance: Balance, term: Term) -> tuple[int, int]:
-        """Count the households at the start or the end, and the residents who are in none."""
+    def count_households(self, balance: Balance, term: Term, *, absent_at: Term | None = None) -> tuple[int, int]:
+        """Count the households at the start or the end, and the residents who are in none.
+
+        With `absent_at`, the other end, only those households count of which nobody was counted then.
+        """
+        keys = self._map_households(balance, term)
+        other_keys = self._map_households(balance, absent_at) if absent_at else {}
+        lasting_keys = {key for person, key in keys.items() if person in other_keys}
+        unplaced_count = sum(key is None and person not in other_keys for person, key in keys.items())
+        return len(set(keys.values()) - lasting_keys - {None}), unplaced_count
+
+    def _map_households(self, balance: Balance, term: Term) -> dict[int, object]:
         day = balance.first - timedelta(days=1) if term == Term.OPENING else balance.last
         if day not in self._homes:
             self._homes[day] = dict(PastRoll(day).iter_homes(Person.objects.filter(self._ever_here)))
 
-        homes = [self._homes[day][entry.person] for entry in balance.entries[term]]
-        keys = [build_household_key(home.household, home.place, home.kind) for home in homes]
-        return len(set(keys) - {None}), keys.count(None)
+        homes = {entry.person: self._homes[day][entry.person] for entry in balance.entries[term]}
+        return {person: build_household_key(home.household, home.place, home.kind) for person, home in homes.items()}
 
     def find_first_day(self, balance: Balance) -> date | None:
         """Return the day on which the roll of a balance's communities was begun; None if they have no residents."""

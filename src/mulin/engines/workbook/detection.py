@@ -12,6 +12,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from mulin.engines.workbook.book import Workbook
+from mulin.engines.workbook.figure_rows import skip_row_of_figures
 from mulin.engines.workbook.grid import SheetView
 from mulin.engines.workbook.headers import HeadingPredicate, TableHeader, build_table_header, find_table_header
 from mulin.engines.workbook.layout import Document, Layout, TableKind
@@ -132,6 +133,7 @@ def _list_sheets_with_forms(
     for worksheet in worksheets:
         grid = SheetView(worksheet)
         header = find_table_header(grid, knows)
+        header = header and skip_row_of_figures(grid, header, knows)
         if header or has_given_header or is_single_person_form(grid, header=None):
             candidates.append(_CandidateSheet(grid, header))
 

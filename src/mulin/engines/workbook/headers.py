@@ -259,11 +259,12 @@ def build_table_header(grid: SheetView, top: int, bottom: int, *, sure: bool = T
     )
 
 
-def find_table_header(grid: SheetView, knows: HeadingPredicate | None, start: int = 1) -> TableHeader | None:
-    """Return the header of the first table at or below row `start`, or None."""
-    scores = {
-        row: _score_as_header_row(grid, row, knows) for row in range(start, min(grid.last, start + MAX_HEADER_ROW) + 1)
-    }
+def find_table_header(
+    grid: SheetView, knows: HeadingPredicate | None, start: int = 1, end: int | None = None
+) -> TableHeader | None:
+    """Return the header of the first table at or below row `start` that begins by row `end`, or None."""
+    end = grid.last if end is None else end
+    scores = {row: _score_as_header_row(grid, row, knows) for row in range(start, min(end, start + MAX_HEADER_ROW) + 1)}
     best_score = max(scores.values(), default=0)
     if not best_score:
         return None

@@ -98,6 +98,7 @@ class Blank:
     date_pattern: str = ""
     in_table: bool = True
     unit: str = ""  # printed after the blank, such as 户 or 人
+    printed: int | None = None  # what a figure above a list already holds; a value is written over it
 
     @property
     def heading(self) -> str:

@@ -11,6 +11,7 @@ from mulin.engines.workbook import hints, parts
 from mulin.engines.workbook.body import TableBody, classify_table_body_rows
 from mulin.engines.workbook.book import Workbook
 from mulin.engines.workbook.columns import add_hints_and_choices_to_columns, build_columns_from_headers
+from mulin.engines.workbook.figure_rows import list_figures_above
 from mulin.engines.workbook.grid import SheetView
 from mulin.engines.workbook.headers import TableHeader
 from mulin.engines.workbook.labels import BlankLocation, find_fillable_form_fields
@@ -126,7 +127,7 @@ def _add_texts_around_table(
     instructions = [*notes, *_read_instruction_worksheets(book, grid)]
     columns = add_hints_and_choices_to_columns(book, grid, header, body, columns=layout.columns, notes=instructions)
 
-    blanks = [_reserve_blank_if_locked(grid, location) for location in find_fillable_form_fields(outer_cells)]
+    blanks = [_reserve_blank_if_locked(grid, location) for location in list_fillable_fields_outside_table(grid, layout)]
 
     return replace(
         layout,
@@ -160,7 +161,10 @@ def _read_instruction_worksheets(book: Workbook, grid: SheetView) -> list[str]:
 
 def list_fillable_fields_outside_table(grid: SheetView, layout: Layout) -> list[BlankLocation]:
     """Return the blanks to fill in above and below a table."""
-    return find_fillable_form_fields(grid.list_fields(_list_rows_outside_table(grid, layout)))
+    figures = list_figures_above(grid, layout.head_rows[0])
+    figure_rows = {figure.fields[0].area.top for figure in figures}
+    other_rows = [row for row in _list_rows_outside_table(grid, layout) if row not in figure_rows]
+    return [*figures, *find_fillable_form_fields(grid.list_fields(other_rows))]
 
 
 def _list_rows_outside_table(grid: SheetView, layout: Layout) -> list[int]:

@@ -15,7 +15,7 @@ from mulin.apps.sheets.forms.setup import LAST_HEAD_ROW
 from mulin.apps.sheets.queries import row_subjects
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm
 from mulin.apps.sheets.queries.single_forms import FOR_EACH
-from mulin.apps.sheets.rules.setup import LISTS, FormSetup, RowMode
+from mulin.apps.sheets.rules.setup import LISTS, VISITS, FormSetup, RowMode
 from mulin.apps.sheets.rules.titles import find_title_month
 from mulin.core.access.saved_lists import list_saved_resident_lists
 from mulin.core.forms.fields import DayField, PlannedDayField, TokenForm, WholeNumberField
@@ -170,7 +170,7 @@ class ResidentSelectionForm(forms.Form):
             "title": opened.layout and find_title_month(opened.parsed.title, opened.day),
         }
         shown_fields = {name for name, is_shown in is_shown_by_field.items() if is_shown}
-        if setup.mode != RowMode.RECORDS:  # the rows are residents, not an app's records
+        if setup.mode != RowMode.RECORDS or setup.source == VISITS:  # the rows are about residents
             shown_fields |= self._set_up_condition_fields()
 
         self.fields = {name: field for name, field in self.fields.items() if name in shown_fields}

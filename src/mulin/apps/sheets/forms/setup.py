@@ -68,10 +68,10 @@ class LayoutForm(forms.Form):
 
         # ONE is the mode of a form without a table, and this form is offered only for tables.
         modes: list[tuple[str, Any]] = [(mode.value, label) for mode, label in MODES.items() if mode != RowMode.ONE]
-        # RECORDS means that the rows are records other than residents. It is a single choice, labelled after the
-        # first type of record; on saving, the type is picked from the columns, and the first is the fallback.
+        # RECORDS means that the rows are records other than residents. It is a single choice for all types of
+        # record; on saving, the type is picked from the columns, and the first is the fallback.
         if record_types := row_sources.list_row_sources(opened.viewer):
-            modes.append((RowMode.RECORDS.value, record_types[0].title))
+            modes.append((RowMode.RECORDS.value, _("、").join(str(record_type.title) for record_type in record_types)))
         self.fields["mode"].choices = modes  # type: ignore[attr-defined]
 
     def clean_examples(self) -> list[int]:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import date, timedelta
-from functools import cached_property
+from functools import cached_property, partial
 
 from django.utils.translation import gettext as _
 
@@ -15,39 +15,48 @@ from mulin.apps.sheets.queries.counted_changes import CountedChange, build_count
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules import labels, population_words
 from mulin.apps.sheets.rules.labels import Measure
-from mulin.apps.sheets.rules.population_words import get_report_period
+from mulin.apps.sheets.rules.population_words import DECREASE, INCREASE, get_report_period
+from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, Slot
 from mulin.core.dates import choose_default_month, to_local_date
 from mulin.core.people.facts import UNKNOWN, Condition, SelectionCount
 from mulin.core.people.population import Balance, Population
 from mulin.core.people.rules.population import DECREASES, INCREASES, Term
-from mulin.core.refusals import Refusal, require
-from mulin.core.worklog.periods import MONTH, get_period_of_day
+from mulin.core.refusals import require
+from mulin.core.worklog.periods import MONTH, Period, get_period_of_day
 
 _ENDS = (Term.OPENING, Term.CLOSING)
 
 
-def _list_change_labels(opened: OpenForm) -> list[Measure]:
+def _list_change_labels(opened: OpenForm, slots: list[Slot]) -> list[Measure]:
     """Return the form's headings that name a figure of change, as measures."""
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
-    heads = dict.fromkeys(head for slot in opened.slots for head in slot.heads)
+    heads = dict.fromkeys(head for slot in slots for head in slot.heads)
     measures = (labels.parse_count_table_label(head, vocabulary, changes=True) for head in heads)
-    return [measure for measure in measures if measure and measure.figure]
+    settled_measures = (measure.settle_period() for measure in measures if measure)
+    return [measure for measure in settled_measures if measure.figure]
 
 
 def asks_for_changes(opened: OpenForm) -> bool:
-    """Return whether a form has no column of names, and asks for several figures of population change."""
-    has_names = any(slot.column and "姓名" in slot.label for slot in opened.slots)
-    return not has_names and len({measure.figure for measure in _list_change_labels(opened)}) > 1
+    """Return whether a form names nobody, and its table asks for several figures of population change."""
+    slots = [slot for slot in opened.slots if not (slot.blank and opened.layout)]
+    has_names = any(slot.column and "姓名" in slot.label for slot in slots)
+    return not has_names and len({measure.figure for measure in _list_change_labels(opened, slots)}) > 1
+
+
+def find_counted_period(opened: OpenForm, title: str) -> Period | None:
+    """Return the period that the title of a form with counts names."""
+    has_counts = any(assignment.source.startswith((AS_LABELLED, COUNT)) for assignment in opened.setup.slots.values())
+    return population_words.find_title_period(title, to_local_date(opened.now)) if has_counts else None
 
 
 def find_named_day(opened: OpenForm, title: str) -> date | None:
-    """Return the day that a form names. A report of changes is about its title's period, or the usual month."""
+    """Return the day that a form names. Counts are of their title's period, and movements else of the usual month."""
     printed_day = opened.parsed.day
-    if not asks_for_changes(opened):
-        return printed_day
-
     today = to_local_date(opened.now)
-    period = population_words.find_title_period(title, today)
+    period = find_counted_period(opened, title)
+    if not asks_for_changes(opened):
+        return printed_day or (min(period.last, today) if period else None)
+
     if printed_day and (period is None or period.first <= printed_day <= period.last):
         return printed_day
     if period is None and population_words.find_title_unit(title) == MONTH:
@@ -61,15 +70,9 @@ def find_first_counted_day(opened: OpenForm) -> date:
         return opened.day
 
     title_unit = population_words.find_title_unit(opened.parsed.title)
-    units = {measure.unit or title_unit for measure in _list_change_labels(opened)}
+    units = {measure.unit or title_unit for measure in _list_change_labels(opened, opened.slots)}
     eves = [get_report_period(opened.day, unit).first - timedelta(days=1) for unit in units if unit]
     return min(eves, default=opened.day)
-
-
-def describe_figure(figure: str) -> str:
-    """Return the name of a figure of change."""
-    sums = {population_words.INCREASE: _("增加合计"), population_words.DECREASE: _("减少合计")}
-    return sums.get(figure) or str(Term(figure).label)
 
 
 class ChangeCounter:
@@ -82,21 +85,29 @@ class ChangeCounter:
         self.counted: dict[str, CountedChange] = {}  # by the URL of the figure
         self._asked_terms: set[Term] = set()
         self._lacks_erased_households = False
+        self._has_regrouped_households = False
         self._first_days: dict[tuple[Condition, ...], date | None] = {}
 
     @cached_property
     def _usual_unit(self) -> str:
         """The unit for labels that name none: that of the figure at the start, or else the title's."""
-        opening_units = (measure.unit for measure in _list_change_labels(self.opened) if measure.figure == Term.OPENING)
+        measures = _list_change_labels(self.opened, self.opened.slots)
+        opening_units = (measure.unit for measure in measures if measure.figure == Term.OPENING)
         return next(opening_units, "") or population_words.find_title_unit(self.opened.parsed.title)
 
+    def get_period(self, measure: Measure) -> Period:
+        """Return the days that a figure covers; its `unit` is empty if the form's day cuts it short."""
+        unit = measure.unit or self._usual_unit or MONTH
+        period = get_report_period(self.opened.day, unit)
+        if measure.is_previous:
+            return get_report_period(period.first - timedelta(days=1), unit)
+        return period if period.last == self.opened.day else Period(period.first, self.opened.day)
+
     def _compute_balance(self, measure: Measure) -> Balance:
-        unit = measure.unit or self._usual_unit
-        require(unit, _("只能按月、季度、半年或年统计人口变动"))
+        require(measure.unit or self._usual_unit, _("只能按月、季度、半年或年统计人口变动"))
+        period = self.get_period(measure)
         conditions = self.opened.select_residents(*measure.conditions).conditions
-        return self.population.compute_balance(
-            get_report_period(self.opened.day, unit).first, self.opened.day, conditions
-        )
+        return self.population.compute_balance(period.first, period.last, conditions)
 
     def _require_roll_by(self, day: date, balance: Balance) -> None:
         if balance.area not in self._first_days:
@@ -115,16 +126,26 @@ class ChangeCounter:
 
         url = balance.build_url(*terms)
         if measure.households:
-            if terms[0] not in _ENDS:
-                raise Refusal(_("人口增减只能按人统计"))
-            self._lacks_erased_households |= balance.erased[terms[0]] > 0
-            return SelectionCount(*self.population.count_households(balance, terms[0]), url, url)
+            self._lacks_erased_households |= any(balance.erased[term] for term in terms)
+            return SelectionCount(*self._count_households(balance, measure.figure), url, url)
 
         self.counted[url] = build_counted_change(balance, terms)
         lacking = self._compute_balance_of_lacking(measure)
         if lacking is None:
             return SelectionCount(balance.count(*terms), 0, url, url)
         return SelectionCount(balance.count(*terms), lacking.count(*terms), url, lacking.build_url(*terms))
+
+    def _count_households(self, balance: Balance, figure: str) -> tuple[int, int]:
+        """Count a figure's households and the residents in none. A household comes or goes with all its members."""
+        count = partial(self.population.count_households, balance)
+        if figure in _ENDS:
+            return count(Term(figure))
+
+        require(figure in {INCREASE, DECREASE}, _("此项变动只能按人统计"))
+        gained = count(Term.CLOSING, absent_at=Term.OPENING)
+        lost = count(Term.OPENING, absent_at=Term.CLOSING)
+        self._has_regrouped_households |= count(Term.OPENING)[0] + gained[0] - lost[0] != count(Term.CLOSING)[0]
+        return gained if figure == INCREASE else lost
 
     def _compute_balance_of_lacking(self, measure: Measure) -> Balance | None:
         """Return the balance of those whose sex or age is unknown, if the cell asks for either."""
@@ -143,6 +164,8 @@ class ChangeCounter:
         questions = self.population.list_limits(*balances)
         if self._lacks_erased_households:
             questions.append(_("户数不含已删除的档案，可能偏少。"))
+        if self._has_regrouped_households:
+            questions.append(_("本期有分户或并户，期初户数加减后与期末不符，请核对。"))
 
         last_day = min(self.opened.day, self.population.today)
         if last_day < get_report_period(self.opened.day, self._usual_unit or MONTH).last:
@@ -151,7 +174,7 @@ class ChangeCounter:
 
         unasked_terms = [term for term in (*INCREASES, *DECREASES) if term not in self._asked_terms]
         missing = [str(term.label) for term in unasked_terms if any(balance.count(term) for balance in balances)]
-        if missing and self._asked_terms.issuperset(_ENDS):
+        if missing and self._asked_terms > set(_ENDS):
             question = _("本期还有%(terms)s的居民，表中没有对应栏目，期初加减后与期末不符。请在“人口变动”中核对。")
             questions.append(question % {"terms": _("、").join(missing)})
         return questions

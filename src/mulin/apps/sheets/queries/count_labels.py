@@ -11,21 +11,26 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import cached_property
 
-from django.http import QueryDict
-
 from mulin.apps.sheets.queries.count_areas import Areas, list_community_and_grid_conditions
-from mulin.apps.sheets.queries.count_changes import asks_for_changes, find_first_counted_day
-from mulin.apps.sheets.queries.form_loading import OpenForm, list_columns_or_blanks
+from mulin.apps.sheets.queries.count_changes import find_first_counted_day
+from mulin.apps.sheets.queries.count_titles import EVERYBODY, GRAND_TOTAL
+from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules import labels
 from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.parts import Whole, find_wholes
+from mulin.apps.sheets.rules.population_words import DECREASE
 from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, FACT, SERIAL, Slot
-from mulin.core.people.facts import Condition, Selection
+from mulin.core.people.facts import Condition
+from mulin.core.people.facts.marks import DISABILITY_GRADE, DISABILITY_GRADES
+from mulin.core.people.models import Person
+from mulin.core.people.rules.population import Term
 
-HOUSEHOLDS = "households"  # in the query of a count
-FIGURE = "figure"  # likewise, for a figure of population change
+REGISTERED_HERE = Condition("hukou", ("local", "away"))
+LIVING_HERE = Condition("hukou", ("living",))
+_GRADES = re.compile("(?:[一二三四]、?){1,4}级")  # 二级, 一、二级
 _AREA_NAME = re.compile(".+(?:社区|村|居委会|村委会|网格)|网格.+")
 _NARROWING_HINT = re.compile("[仅只指限岁级]|不含|不包括|除外")
 _UNIT_HINT = re.compile(r"[(（]?(?:单位[:：])?(?P<unit>.{1,2}?)[)）]?")  # such as （户） or 单位：人
@@ -39,20 +44,35 @@ class LabelReader:
         self.opened = opened
         self.vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
         self.areas = Areas(opened.place, find_first_counted_day(opened))
-        self.asks_for_changes = asks_for_changes(opened)
+        self.vocabulary |= dict.fromkeys(("本地户籍", "本地户口", "户籍"), REGISTERED_HERE)
+        self.vocabulary["人户分离"] = Condition("hukou", ("separated", "away"))
+        # Without anybody who is only registered here, 常住人口 is everybody, which also counts deleted records.
+        if Person.objects.filter(place_path__startswith=opened.place.path, hukou_kind="away").exists():
+            self.vocabulary |= dict.fromkeys(("常住", "实有"), LIVING_HERE)
 
     @cached_property
     def wholes(self) -> dict[str, Whole]:
         """Return, by key, the row or column of which each 其中 counts a part."""
-        row_slots = [slot for slot in self.opened.slots if slot.row_number]
-        return find_wholes(list_columns_or_blanks(self.opened)) | find_wholes(row_slots)
+        rows = [slot for slot in self.opened.slots if slot.row_number]
+        columns = [slot for slot in self.opened.slots if slot.column]
+        blanks = [slot for slot in self.opened.slots if slot.blank]
+        return find_wholes(rows) | find_wholes(columns) | find_wholes(blanks)
 
     def parse_axis_measures(self, slots: Sequence[Slot]) -> list[Measure | None]:
         """Return whom each label of one axis (all rows, or all columns) counts.
 
-        What a "total" (合计) means depends on the labels beside it, so totals are settled last.
+        What a "total" (合计) means depends on the labels beside it, but what a worker has chosen stays as it is.
         """
-        measures = labels.trim_overlapping_age_bands([self.parse_slot_measure(slot) for slot in slots])
+        own_measures = [self.parse_slot_measure(slot) for slot in slots]
+        settled_measures = self._settle_beside_neighbours(slots, own_measures)
+        return [
+            own if self.opened.setup.get(slot).source.startswith(COUNT) else settled
+            for slot, own, settled in zip(slots, own_measures, settled_measures, strict=True)
+        ]
+
+    def _settle_beside_neighbours(self, slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
+        measures = labels.trim_overlapping_age_bands(measures)
+        measures = self._interpret_exits(slots, measures)
         areas_by_label = map(list_community_and_grid_conditions, measures)
         areas = [label_areas[-1] for label_areas in areas_by_label if label_areas]  # each label's innermost area
         if areas:
@@ -63,6 +83,20 @@ class LabelReader:
         if has_unknown_areas:
             return measures
         return _interpret_total_labels(slots, measures)
+
+    def _interpret_exits(self, slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
+        """Let 退出 count all who left the group, unless deaths or moves have labels of their own beside it."""
+        other_figures = {
+            measure.figure
+            for slot, measure in zip(slots, measures, strict=True)
+            if measure and slot.key not in self.wholes and "退出" not in slot.label
+        }
+        if other_figures & {Term.DIED, Term.MOVED_OUT, DECREASE}:
+            return measures
+        return [
+            replace(measure, figure=DECREASE) if measure and measure.figure == Term.LOST else measure
+            for measure in measures
+        ]
 
     def _interpret_area_totals(
         self, measures: list[Measure | None], areas: Sequence[Condition]
@@ -80,22 +114,38 @@ class LabelReader:
     def parse_slot_measure(self, slot: Slot) -> Measure | None:
         """Return the residents that a row or column counts; None if it stays empty or is not understood."""
         source = self.opened.setup.get(slot).source
-        if source.startswith(COUNT):  # a worker has chosen whom it counts, as in "count:age=60.."
-            query = QueryDict(source.removeprefix(COUNT))
-            counts_households = True if HOUSEHOLDS in query else None
-            return Measure(Selection.from_query(query).conditions, counts_households, query.get(FIGURE, ""))
-
         is_section = slot.row_number and slot.heading.endswith("情况")  # a heading between the rows
-        if source != AS_LABELLED or is_section:
+        if source.startswith(COUNT):  # a worker has chosen whom it counts
+            measure: Measure | None = Measure.from_source(source)
+        elif source == AS_LABELLED and not is_section:
+            measure = self._parse_likelier_reading(slot)
+        else:
             return None
-        return self._parse_label(slot)
+        return replace(measure, ignores_title=True) if measure and EVERYBODY.search(slot.label) else measure
+
+    def parse_total_of_everybody(self, slot: Slot) -> Measure | None:
+        """Return what a label such as 总户数 counts if no group above it narrows it; None for other labels."""
+        is_total = EVERYBODY.search(slot.heading) or GRAND_TOTAL.search(slot.heading)
+        in_group = self.parse_label(slot) if is_total and slot.key not in self.wholes else None
+        if in_group is None or (alone := self._narrow_by_texts(Measure(), [slot.heading])) is None:
+            return None
+
+        conditions = (*list_community_and_grid_conditions(in_group), *alone.conditions)
+        return replace(in_group, conditions=conditions, ignores_title=True)
+
+    def _parse_likelier_reading(self, slot: Slot) -> Measure | None:
+        """Read a total under a topic (低保情况) as everybody, and one under a group's name (党员) as that group."""
+        is_under_topic = any(head.endswith("情况") for head in slot.heads[:-1])
+        means_everybody = is_under_topic or EVERYBODY.search(slot.heading)
+        total = self.parse_total_of_everybody(slot) if means_everybody else None
+        return total or self.parse_label(slot)
 
     def parse_section_label(self, label: str) -> Measure | None:
         """Parse the label of a list's section into the residents that it denotes; None if not understood."""
         area = self.areas.parse_label(label, self.opened.place.path)
         return Measure((area,)) if area else labels.parse_count_table_label(label, self.vocabulary, title=True)
 
-    def _parse_label(self, slot: Slot) -> Measure | None:
+    def parse_label(self, slot: Slot) -> Measure | None:
         """Return whom a label's words describe, or None if any of them is not understood.
 
         A label narrows its whole, or everybody if it has none. For example, after a column 老年人 (the elderly),
@@ -111,10 +161,22 @@ class LabelReader:
             return None
 
         texts = _list_label_texts(self.opened, slot, shared_head_count=whole.shared_head_count if whole else 0)
-        measure = self._narrow_by_texts(base_measure, texts)
+        measure = self._narrow_by_texts(base_measure, texts) or self._narrow_by_grade(base_measure, slot, texts)
         if measure is None:
             return None
         return measure.combine_with(Measure(households=_COUNTS_HOUSEHOLDS_BY_UNIT[unit]))
+
+    def _narrow_by_grade(self, measure: Measure, slot: Slot, texts: Sequence[str]) -> Measure | None:
+        """Read a label that names grades of disability; only `printed` keeps the 一、 of 一、二级."""
+        named_grades = "".join(_GRADES.findall(slot.printed))
+        is_about_disability = "残疾" in self.opened.parsed.title + slot.label
+        if not named_grades or not (is_about_disability or self.vocabulary.get("残疾") in measure.conditions):
+            return None
+
+        grades = Condition(DISABILITY_GRADE, tuple(grade for grade in DISABILITY_GRADES if grade[0] in named_grades))
+        other_texts = [remainder for text in texts if (remainder := _GRADES.sub("", text))]
+        ungraded = self._narrow_by_texts(measure, other_texts)
+        return ungraded.combine_with(Measure((grades,))) if ungraded else None
 
     def _find_base_measure(self, whole: Whole | None) -> Measure | None:
         """Return the residents among whom a label counts, or None if that is unclear."""
@@ -136,7 +198,7 @@ class LabelReader:
         # In a count table, a FACT column holds the name of the row's community or grid, and a SERIAL column the
         # row's number. Neither names a group of residents, so a part that follows one is a part of everybody.
         holds_name_or_number = source.startswith((FACT, SERIAL))
-        return Measure() if holds_name_or_number else self._parse_label(slot)
+        return Measure() if holds_name_or_number else self._parse_likelier_reading(slot)
 
     def _narrow_by_texts(self, measure: Measure, texts: Sequence[str]) -> Measure | None:
         """Add the conditions of each text to a measure; return None if a text is not understood."""
@@ -151,7 +213,7 @@ class LabelReader:
             elif labels.TOTAL.fullmatch(text):
                 text_measure = Measure()
             else:
-                text_measure = labels.parse_count_table_label(text, self.vocabulary, changes=self.asks_for_changes)
+                text_measure = labels.parse_count_table_label(text, self.vocabulary, changes=True)
 
             if text_measure is None:
                 return None
@@ -181,6 +243,9 @@ def _find_total_measure(other_measures: Sequence[Measure | None]) -> Measure | N
     if are_age_bands:
         age_bands = tuple(dict.fromkeys(condition.values[0] for condition in conditions))
         return Measure((Condition("age", age_bands),))
+
+    if attributes == {DISABILITY_GRADE}:  # only the title can have said that these are disabled people
+        return Measure()
 
     # Alone, or beside labels that divide people by sex or age in some other way, it counts everybody.
     if not other_measures or attributes & {"sex", "age"}:

@@ -1,4 +1,4 @@
-"""Building the plan of a count table's figures.
+"""Building the plan of a form's figures.
 
 A count table is an uploaded form that asks for numbers of residents. A `Slot` is a part of it that can be filled: a
 column, a labelled row (such as an age band), or a "blank", which is a single space outside any table.
@@ -11,25 +11,26 @@ The `formatter` is passed around for what it holds: the form (`opened`) and the 
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Sequence
 from decimal import Decimal
-from typing import Any
+from functools import reduce
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries import count_titles
 from mulin.apps.sheets.queries.cell_formatting import CellFormatter
 from mulin.apps.sheets.queries.count_areas import AreaRow, Areas
+from mulin.apps.sheets.queries.count_doubts import add_questions, find_other_reading
 from mulin.apps.sheets.queries.count_labels import LabelReader
-from mulin.apps.sheets.queries.count_tables import CountCell, ResidentCounter, describe_measure
+from mulin.apps.sheets.queries.count_sentences import CountWording
+from mulin.apps.sheets.queries.count_tables import CountCell, ResidentCounter
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_writable_columns
 from mulin.apps.sheets.queries.initial_setup import propose_resident_query
-from mulin.apps.sheets.queries.plan import CellDifference, PlannedRow
+from mulin.apps.sheets.queries.plan import CellDifference, PlannedCount, PlannedRow
 from mulin.apps.sheets.queries.row_subjects import RowSubject
-from mulin.apps.sheets.rules import labels
 from mulin.apps.sheets.rules.labels import Measure
-from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, FACT, TYPED, Slot, list_count_table_rows
+from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, FACT, TYPED, RowMode, Slot, list_count_table_rows
+from mulin.core.people.facts import Selection
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.refusals import require
 from mulin.engines.workbook import Row
@@ -40,157 +41,150 @@ def _get_column_number(slot: Slot) -> int:
     return slot.column.number if slot.column else 0
 
 
-@dataclass(frozen=True)
-class _Axis:
-    """The counted columns of a table, or its labelled rows, with the measure of each in the same order."""
-
-    slots: list[Slot]
-    measures: list[Measure | None]
+def _is_counted(opened: OpenForm, slot: Slot) -> bool:
+    return opened.setup.get(slot).source.startswith((AS_LABELLED, COUNT))
 
 
-@dataclass(frozen=True)
-class _RowCounter:
-    """What is needed to count the cells of any one row of a count table."""
+def plan_counts(formatter: CellFormatter) -> None:
+    """Plan a form's figures, in `formatter.plan`: those of a count table, and those above or below any table."""
+    opened = formatter.opened
+    plan = formatter.plan
+    is_count_table = opened.setup.mode == RowMode.COUNTS
+    blanks = [slot for slot in opened.slots if slot.blank and opened.layout and _is_counted(opened, slot)]
+    if not is_count_table and not blanks:
+        return
 
-    formatter: CellFormatter
-    counter: ResidentCounter
-    title_measure: Measure
-    columns: _Axis
+    planner = _CountPlanner(formatter)
+    if is_count_table:
+        planner.plan_table()
+    if blanks and not opened.setup.is_submission:
+        planner.plan_blanks(blanks)
 
-    def fill_counts(
-        self, planned_row: PlannedRow, row_measure: Measure | None, *, row_label: str = "", sheet_row: Row | None = None
+    changes = planner.counter.changes
+    plan.questions += changes.list_questions()
+    written_urls = {cell.count.url for count in plan.counts.values() for cell in count.cells if cell.count}
+    plan.counted_changes = [change for url, change in changes.counted.items() if url in written_urls]
+
+
+class _CountPlanner:
+    """The planner of one form's figures, which also notes what each label counts and what is doubtful about it."""
+
+    def __init__(self, formatter: CellFormatter) -> None:
+        self.formatter = formatter
+        self.opened = formatter.opened
+        self.plan = formatter.plan
+        self.reader = LabelReader(self.opened)
+        self.counter = ResidentCounter(self.opened, self.reader.areas)
+        self.wording = CountWording(self.opened, self.reader.areas)
+
+    def _add_axis(
+        self,
+        slots: Sequence[Slot],
+        measures: Sequence[Measure | None],
+        title: Measure,
+        others: Sequence[Measure | None],
+    ) -> list[PlannedCount]:
+        """Note the columns, the rows or the blanks in the plan; `others` are the measures that cross them."""
+        crossed = reduce(Measure.combine_with, filter(None, others), Measure())
+        counts = [PlannedCount(slot, measure, title, crossed) for slot, measure in zip(slots, measures, strict=True)]
+        own_counts = [count for count in counts if _is_counted(self.opened, count.slot)]
+        for count in own_counts:
+            key = count.slot.key
+            count.alternative = find_other_reading(self.reader, count)
+            self.plan.counts[key] = count
+            count.sentence = self.wording.describe(count)
+            self.plan.measure_descriptions[key] = count.sentence
+            if self.reader.areas.is_elsewhere(count.measure):
+                self.plan.elsewhere_keys.add(key)
+
+        add_questions(self.reader, self.wording, own_counts)
+        return counts
+
+    def plan_blanks(self, slots: Sequence[Slot]) -> None:
+        """Plan the figures beside a table. They replace last month's, but not without a question."""
+        title = Measure(Selection.from_query(self.opened.setup.query or "").conditions)
+        for count in self._add_axis(slots, self.reader.parse_axis_measures(slots), title, others=()):
+            cell = self._count_cell(Measure(), count)
+            count.cells.append(cell)
+            self.plan.blanks[count.slot.key] = cell.count.number if cell.count else None
+
+            printed = count.slot.blank.printed if count.slot.blank else None
+            is_expected = self.opened.setup.update_rows and cell.count
+            if printed not in {None, self.plan.blanks[count.slot.key]} and not is_expected:
+                count.question = _("表中原为 %(n)s，请核对") % {"n": printed}
+
+    def plan_table(self) -> None:
+        """Plan a figure for each row and column of a count table."""
+        opened = self.opened
+        column_slots = [slot for slot in list_writable_columns(opened) if _is_counted(opened, slot)]
+        row_slots = [slot for slot in opened.slots if slot.row_number]
+        column_measures = self.reader.parse_axis_measures(column_slots)
+        row_measures = self.reader.parse_axis_measures(row_slots)
+        depends_on_title = count_titles.depends_on_title(opened, column_measures, row_measures)
+        _ask_about_title(self.formatter, depends_on_title=depends_on_title)
+
+        title = count_titles.get_title_measure(opened, column_measures + row_measures)
+        self.plan.scope_description = self.wording.describe_group(title.conditions) or _("全部居民")
+        areas = [] if row_slots else _list_areas(opened, self.reader.areas)
+        area_measures = [measure for measure, _subject in areas if len(areas) > 1]
+        columns = self._add_axis(column_slots, column_measures, title, others=[*row_measures, *area_measures])
+        rows = self._add_axis(row_slots, row_measures, title, others=column_measures)
+
+        table = opened.layout  # None if the form has only blanks
+        if table and rows:  # each row says whom it counts, such as an age band
+            for row, sheet_row in zip(rows, list_count_table_rows(table), strict=True):
+                planned_row = PlannedRow(RowSubject(row.slot.label, url=""), row_number=row.slot.row_number)
+                self._add_row(planned_row, row.measure, columns, sheet_row)
+                _add_manually_entered_counts(self.formatter, planned_row, row.slot, sheet_row)
+                row.cells = list(planned_row.figures.values())
+        elif table and table.kind == "rows" and opened.setup.is_submission:  # the community's own figures stay
+            self.plan.rows = [PlannedRow(RowSubject(label="", url=""), row_number=row.number) for row in table.rows]
+        else:  # the form names no rows, so it gets one for each area
+            for measure, subject in areas:
+                self._add_row(
+                    self.formatter.build_planned_row(subject, list_writable_columns(opened)), measure, columns
+                )
+
+        if not table:
+            self.plan.blanks = self.plan.rows[0].cells
+
+    def _count_cell(self, row_measure: Measure | None, column: PlannedCount) -> CountCell:
+        if row_measure is None or column.measure is None:
+            return self.counter.count_cell(None)
+
+        households = Measure(households=bool(row_measure.households or column.measure.households))
+        measure = row_measure.combine_with(column.measure).combine_with(households)
+        return self.counter.count_cell(measure.narrow_by_title(column.title))
+
+    def _add_row(
+        self,
+        planned_row: PlannedRow,
+        measure: Measure | None,
+        columns: list[PlannedCount],
+        sheet_row: Row | None = None,
     ) -> None:
-        """Write a row's figures into its planned row.
+        """Add a row to the plan with its figures.
 
         `sheet_row` is the row as it stands in the uploaded file, or None for a new row. A text that is printed there
         always stays. A printed number stays too, unless the worker chose to replace the file's figures.
         """
-        for slot, column_measure in zip(self.columns.slots, self.columns.measures, strict=True):
-            column_number = _get_column_number(slot)
-            printed_value = sheet_row.values.get(column_number) if sheet_row else None
-            is_empty = sheet_row is None or column_number in sheet_row.open  # `open`: its empty, writable columns
-            has_printed_number = isinstance(printed_value, int | Decimal)
-            if not is_empty and not has_printed_number:
+        self.plan.rows.append(planned_row)
+        for column in columns:
+            slot = column.slot
+            printed_value = sheet_row.values.get(_get_column_number(slot)) if sheet_row else None
+            is_empty = sheet_row is None or _get_column_number(slot) in sheet_row.open
+            if not is_empty and not isinstance(printed_value, int | Decimal):
                 continue
 
-            figure = self._count_cell(row_measure, column_measure, cell_label=row_label + slot.label)
-            if is_empty or self.formatter.opened.setup.replace_rows:
-                _write_figure(planned_row, slot, figure)
-            else:
-                self._note_difference(planned_row, slot, figure, printed_value)
-
-    def _count_cell(self, row_measure: Measure | None, column_measure: Measure | None, *, cell_label: str) -> CountCell:
-        # If the row's or the column's label says "total population", the title's conditions do not narrow the cell.
-        counts_everybody = count_titles.EVERYBODY.search(cell_label)
-        base_measure = Measure() if counts_everybody else self.title_measure
-        criteria = count_titles.build_cell_counting_criteria(base_measure, row_measure, column_measure)
-        return self.counter.count_cell(criteria)
-
-    def _note_difference(self, planned_row: PlannedRow, slot: Slot, figure: CountCell, printed_value: Any) -> None:
-        """Add a printed number to the plan's differences if the count came out otherwise."""
-        if figure.count and figure.count.number != printed_value:
-            linked_row = PlannedRow(
-                RowSubject(planned_row.subject.label, url=figure.count.url), row_number=planned_row.row_number
-            )
-            difference = CellDifference(linked_row, slot, sheet_value=printed_value, roll_value=figure.count.number)
-            self.formatter.plan.differences.append(difference)
-
-
-def _write_figure(planned_row: PlannedRow, slot: Slot, figure: CountCell) -> None:
-    """Plan one cell. A figure has no `count` if the cell cannot be counted, as when its label is not understood."""
-    planned_row.figures[slot.key] = figure  # for the preview
-    planned_row.cells[slot.key] = figure.count.number if figure.count else None  # for the file
-
-
-def plan_count_table(formatter: CellFormatter) -> None:
-    """Plan a figure for each row and column of a count table, in `formatter.plan`."""
-    opened = formatter.opened
-    reader = LabelReader(opened)
-    columns = _parse_axis(reader, _list_counted_columns(opened))
-    labelled_rows = _parse_axis(reader, [slot for slot in opened.slots if slot.row_number])
-    row_counter = _build_row_counter(formatter, reader, columns, labelled_rows)
-
-    table = opened.layout  # None if the form has only blanks
-    has_filled_rows = table is not None and table.kind == "rows"
-    if table and labelled_rows.slots:  # each row says whom it counts, such as an age band
-        _plan_labelled_rows(row_counter, labelled_rows, list_count_table_rows(table))
-    elif table and has_filled_rows and opened.setup.is_submission:  # a community wrote its own figures
-        _plan_submitted_rows(formatter, table.rows)
-    else:  # the form names no rows, so it gets one for each area
-        _plan_area_rows(formatter, row_counter)
-    formatter.plan.questions += row_counter.counter.changes.list_questions()
-
-    written_urls = {cell.count.url for row in formatter.plan.rows for cell in row.figures.values() if cell.count}
-    counted = row_counter.counter.changes.counted
-    formatter.plan.counted_changes = [change for url, change in counted.items() if url in written_urls]
-
-
-def _list_counted_columns(opened: OpenForm) -> list[Slot]:
-    """Return the columns that count whom their label names (`AS_LABELLED`) or whom a worker chose (`COUNT`)."""
-    columns = list_writable_columns(opened)
-    return [column for column in columns if opened.setup.get(column).source.startswith((AS_LABELLED, COUNT))]
-
-
-def _parse_axis(reader: LabelReader, slots: list[Slot]) -> _Axis:
-    return _Axis(slots, reader.parse_axis_measures(slots))
-
-
-def _build_row_counter(formatter: CellFormatter, reader: LabelReader, columns: _Axis, rows: _Axis) -> _RowCounter:
-    """Settle whom the table counts, and note in the plan how its title and labels were understood."""
-    opened = formatter.opened
-    label_measures = columns.measures + rows.measures
-    depends_on_title = count_titles.depends_on_title(opened, columns.measures, rows.measures)
-    _ask_about_title(formatter, depends_on_title=depends_on_title)
-    _note_how_labels_were_read(formatter, reader, columns.slots + rows.slots, label_measures)
-
-    # A title about people over 60 normally narrows every cell to them. The labels can overrule that, as when one
-    # column is "over 60" and another is "total".
-    title_measure = count_titles.get_title_measure(opened, label_measures)
-    formatter.plan.scope_description = describe_measure(opened, title_measure)
-    return _RowCounter(formatter, ResidentCounter(opened, reader.areas), title_measure, columns)
-
-
-def _note_how_labels_were_read(
-    formatter: CellFormatter, reader: LabelReader, slots: Sequence[Slot], measures: Sequence[Measure | None]
-) -> None:
-    """Add to the plan whom each label counts, in words, and a question about the labels that are unclear."""
-    plan = formatter.plan
-    measures_by_key = {slot.key: measure for slot, measure in zip(slots, measures, strict=True)}
-    plan.questions += _list_label_questions(reader, slots, measures_by_key)
-    # A label is "elsewhere" if it is about another community or grid.
-    plan.elsewhere_keys = {key for key, measure in measures_by_key.items() if reader.areas.is_elsewhere(measure)}
-    plan.measure_descriptions = {
-        key: describe_measure(reader.opened, measure) for key, measure in measures_by_key.items()
-    }
-
-
-def _plan_labelled_rows(row_counter: _RowCounter, rows: _Axis, sheet_rows: Sequence[Row]) -> None:
-    formatter = row_counter.formatter
-    for slot, measure, sheet_row in zip(rows.slots, rows.measures, sheet_rows, strict=True):
-        planned_row = PlannedRow(RowSubject(slot.label, url=""), row_number=slot.row_number)
-        row_counter.fill_counts(planned_row, measure, row_label=slot.label, sheet_row=sheet_row)
-        _add_manually_entered_counts(formatter, planned_row, slot, sheet_row)
-        formatter.plan.rows.append(planned_row)
-
-
-def _plan_submitted_rows(formatter: CellFormatter, sheet_rows: Sequence[Row]) -> None:
-    """List the rows of a table that a community filled in itself, with no cells to write, so that its figures stay."""
-    formatter.plan.rows = [
-        PlannedRow(RowSubject(label="", url=""), row_number=sheet_row.number) for sheet_row in sheet_rows
-    ]
-
-
-def _plan_area_rows(formatter: CellFormatter, row_counter: _RowCounter) -> None:
-    """Plan the figures of a form that names no rows."""
-    opened = formatter.opened
-    plan = formatter.plan
-    for measure, subject in _list_areas(opened, row_counter.counter.areas):
-        planned_row = formatter.build_planned_row(subject, list_writable_columns(opened))
-        row_counter.fill_counts(planned_row, measure)
-        plan.rows.append(planned_row)
-
-    if not opened.layout:  # a form without a table has only blanks, which take the figures of its one row
-        plan.blanks = plan.rows[0].cells
+            cell = self._count_cell(measure, column)
+            if is_empty or self.opened.setup.replace_rows:
+                column.cells.append(cell)
+                planned_row.figures[slot.key] = cell  # for the preview
+                planned_row.cells[slot.key] = cell.count.number if cell.count else None  # for the file
+            elif cell.count and cell.count.number != printed_value:
+                subject = RowSubject(planned_row.subject.label, url=cell.count.url)
+                linked_row = PlannedRow(subject, row_number=planned_row.row_number)
+                self.plan.differences.append(CellDifference(linked_row, slot, printed_value, cell.count.number))
 
 
 def _list_areas(opened: OpenForm, areas: Areas) -> list[tuple[Measure, RowSubject]]:
@@ -240,36 +234,6 @@ def _ask_about_title(formatter: CellFormatter, *, depends_on_title: bool) -> Non
         formatter.plan.questions.append(question)
 
 
-def _list_label_questions(
-    reader: LabelReader, slots: Sequence[Slot], measures: Mapping[str, Measure | None]
-) -> list[str]:
-    """Return a question about the labels that were not understood although they seem to count residents.
-
-    A label seems to count residents if it mentions a group that the records know, or if it is a part or a whole:
-    in 老年人 followed by 其中：独居 ("of which living alone"), the second is a part and the first is its whole.
-    Other labels are left empty without a question, as are those that a worker has seen (no longer `guessed`).
-    """
-    unclear_slots = [slot for slot in slots if measures[slot.key] is None and reader.opened.setup.get(slot).guessed]
-    unclear_keys = {slot.key for slot in unclear_slots}
-    wholes_by_part_key = reader.wholes
-    whole_keys = {whole.slot.key for whole in wholes_by_part_key.values()}
-
-    unclear_labels = []
-    for slot in unclear_slots:
-        whole = wholes_by_part_key.get(slot.key)
-        if whole and whole.slot.key in unclear_keys:  # the answer about its whole may settle it
-            continue
-        is_part_or_whole = whole or slot.key in whole_keys
-        if is_part_or_whole or labels.mentions_known_group(slot.printed, reader.vocabulary):
-            unclear_labels.append(slot.printed.strip())
-
-    if not unclear_labels:
-        return []
-
-    question = _("无法识别以下栏目的统计对象，已留空：%(labels)s。请在“调整各列”中选择，或直接填写数字。")
-    return [question % {"labels": _("、").join(dict.fromkeys(unclear_labels))}]
-
-
 def _add_manually_entered_counts(
     formatter: CellFormatter, planned_row: PlannedRow, row_slot: Slot, sheet_row: Row
 ) -> None:
@@ -278,7 +242,7 @@ def _add_manually_entered_counts(
     A value typed for the row goes into all its cells, in place of any counts. A value typed for a column goes only
     into rows in which something was counted, and not into those about another community or grid.
     """
-    # The cells that may be written: those that are empty in the file, and those that `fill_counts` has taken over.
+    # The cells that may be written: those that are empty in the file, and those that `_add_row` has taken over.
     fillable_columns = [
         column
         for column in list_writable_columns(formatter.opened)

@@ -14,13 +14,14 @@ from typing import NamedTuple
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries.count_areas import AREAS, Areas, list_community_and_grid_conditions
-from mulin.apps.sheets.queries.count_changes import ChangeCounter, describe_figure
+from mulin.apps.sheets.queries.count_changes import ChangeCounter
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules.labels import Measure
 from mulin.core import gate
-from mulin.core.people.facts import Condition, Selection, SelectionCount
+from mulin.core.people.facts import Condition, SelectionCount
 from mulin.core.people.facts.households import build_household_key
 from mulin.core.people.models import Mark
+from mulin.core.people.rules.population import Term
 from mulin.core.places import grids
 from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import catch_refusal
@@ -80,8 +81,9 @@ class ResidentCounter:
 
     def count_cell(self, measure: Measure | None) -> CountCell:
         """Count the residents for one table cell; unknown, not 0, if its area has no residents or no such data."""
-        if measure is None or (measure.unit and not measure.figure):
+        if measure is None:
             return CountCell(blank_reason=_("无法识别统计内容，或档案中没有此项"))
+        measure = measure.settle_period()
         if measure.figure:
             return self._count_change(measure)
 
@@ -105,12 +107,18 @@ class ResidentCounter:
 
     def _count_change(self, measure: Measure) -> CountCell:
         """Count a figure of population change, unless these residents cannot be counted at all."""
-        residents = self.count_cell(replace(measure, figure="", unit=""))
+        residents = self.count_cell(replace(measure, figure="", unit="", is_previous=False))
         if residents.count is None:
             return residents
 
         with catch_refusal() as attempt:
             return CountCell(self.changes.count(measure))
+        if (
+            measure.figure == Term.CLOSING
+            and self.opened.day <= self.changes.population.today
+            and residents.count.number
+        ):
+            return residents  # a group without a history, such as Party members, is still known on the day
         return CountCell(blank_reason=attempt.why.removesuffix("。"))
 
     def _count_within_area(
@@ -216,15 +224,3 @@ def _find_possible_ids(community_ids: set[int], all_matches: Iterable[_Matches])
     They are sought in the whole community, because a resident without a recorded door may live in any of its grids.
     """
     return community_ids.intersection(*(matches.met | matches.unknown for matches in all_matches))
-
-
-def describe_measure(opened: OpenForm, measure: Measure | None) -> str:
-    """Describe in words the residents that a label was interpreted as."""
-    if measure is None:
-        return ""
-    with catch_refusal():
-        description = Selection(measure.conditions).run(opened.viewer, opened.now).describe()
-        if measure.figure:
-            description = _("%(act)s：%(subject)s") % {"act": describe_figure(measure.figure), "subject": description}
-        return _("%(who)s（按户统计）") % {"who": description} if measure.households else description
-    return _("不在本次填报范围内")  # the selection was refused

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from dataclasses import replace
 
 from mulin.apps.sheets.queries.count_areas import AREAS
 from mulin.apps.sheets.queries.form_loading import OpenForm
@@ -16,9 +15,9 @@ from mulin.apps.sheets.rules.labels import Measure
 from mulin.core.people.facts import Selection
 
 # "Total population" and the like: such a label means all residents, whatever the title says.
-EVERYBODY = re.compile("总人口|实有人口|常住人口")
-# "Total number of people" and the like: such a label may mean all residents, or all whom the title names.
-_GRAND_TOTAL_LABEL = re.compile("总[人户]数|(?:人口|居民)总数")
+EVERYBODY = re.compile("总人口|实有人口|常住人口|(?:辖区|全村|全?社区|全街道)总?(?:人口|户数)")
+# "Total number of people" and the like: such a label may mean all residents, or all of the group above it.
+GRAND_TOTAL = re.compile("总[人户]数|(?:人口|居民|家庭|户)总数")
 
 
 def get_title_measure(opened: OpenForm, measures: Sequence[Measure | None]) -> Measure:
@@ -32,7 +31,7 @@ def get_title_measure(opened: OpenForm, measures: Sequence[Measure | None]) -> M
     label_measures = [measure for measure in measures if measure is not None]
 
     # In the columns 总人数 | 60岁以上人数 (total | over 60), a title "over 60" describes only the second.
-    has_grand_total = any(map(_GRAND_TOTAL_LABEL.fullmatch, _list_counted_labels(opened)))
+    has_grand_total = any(map(GRAND_TOTAL.fullmatch, _list_counted_labels(opened)))
     label_repeats_title = any(measure.conditions == title_conditions for measure in label_measures)
     if has_grand_total and label_repeats_title:
         return Measure()
@@ -81,18 +80,3 @@ def _list_counted_labels(opened: OpenForm) -> list[str]:
     """
     has_table = opened.layout is not None
     return [slot.label for slot in opened.slots if not (has_table and slot.blank)]
-
-
-def build_cell_counting_criteria(
-    title_measure: Measure, row_measure: Measure | None, column_measure: Measure | None
-) -> Measure | None:
-    """Combine title, row and column into the criteria for whom a cell counts; labels override the title."""
-    if row_measure is None or column_measure is None:
-        return None
-
-    label_conditions = (*row_measure.conditions, *column_measure.conditions)
-    label_keys = {condition.key for condition in label_conditions}
-    title_conditions = (condition for condition in title_measure.conditions if condition.key not in label_keys)
-    conditions = tuple(dict.fromkeys((*title_conditions, *label_conditions)))
-    households = bool(row_measure.households or column_measure.households)
-    return replace(row_measure.combine_with(column_measure), conditions=conditions, households=households)

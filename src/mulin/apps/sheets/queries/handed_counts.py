@@ -10,7 +10,8 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.models import Fill
 from mulin.apps.sheets.queries.form_loading import OpenForm
-from mulin.apps.sheets.queries.plan import FillPlan
+from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
+from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.rules.setup import strip_dates_from_title
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -24,7 +25,8 @@ def _iter_counts(opened: OpenForm, plan: FillPlan) -> Iterator[tuple[str, str, i
     """Yield each counted cell's key, label and number. The key is a digest, so that none of the file's text is kept."""
     # A fill's place and day can be changed after its download.
     form = f"{strip_dates_from_title(opened.parsed.title)} {opened.setup.sheet} {opened.place.path} {opened.day}"
-    for row in plan.rows:
+    blank_figures = {key: count.cells[0] for key, count in plan.counts.items() if count.slot.blank and opened.layout}
+    for row in (*plan.rows, PlannedRow(RowSubject(label="", url=""), figures=blank_figures)):
         for slot_key, figure in row.figures.items():
             if figure.count:
                 cell = f"{form} {row.row_number or row.subject.label} {slot_key}"

@@ -43,6 +43,7 @@ from mulin.apps.sheets.rules.setup import (
     FACT,
     IS,
     SERIAL,
+    VISITS,
     FormSetup,
     RowMode,
     Slot,
@@ -65,6 +66,8 @@ _FAMILY_WORD = re.compile("家庭|户(?![籍口])")
 _HOUSEHOLD_SIZE = re.compile("家庭.{0,3}(?:人口|人数|成员数)|人口数")
 _SUMMARY_WORD = re.compile("汇总|统计")  # summary, statistics
 _COUNTING_WORD = re.compile("数|计|人口|户|岁|其中")  # number, total, population, households, age, of which
+_FIGURE_LABEL = re.compile("[人户]数|人口|其中")
+_VISIT_LOG_TITLE = re.compile("[走探]访.{0,4}(?:记录|台账|日志)")
 MONTH_DAYS = 30.44
 NAMES = (FACT + "name", FACT + "head_name")
 _IDENTIFYING_SOURCES = {*NAMES, FACT + "id_number"}
@@ -188,7 +191,7 @@ def propose_resident_query(opened: OpenForm, *candidates: str, counting: bool = 
     """Return the resident query implied by the first title that can be understood, or None."""
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
     place_names = list(Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).values_list("name", flat=True))
-    if asks_for_changes(opened):
+    if asks_for_changes(opened) or _propose_counted_blanks(opened):
         candidates = tuple(map(strip_population_words, candidates))
     parsed_titles = (
         labels.parse_title_conditions(title, vocabulary, place_names, counting=counting) for title in candidates
@@ -240,6 +243,8 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
         columns = [slot for slot in all_slots if not slot.blank]
         proposed_sources = _complete_sources_for_list(opened, columns, sources_by_heading, mode)
     assignments = _build_assignments(slots, proposed_sources, mode)
+    if mode != RowMode.RECORDS:
+        assignments |= _propose_counted_blanks(opened)
 
     query = opened.setup.query
     if query is None:
@@ -311,6 +316,21 @@ def _propose_sources_for_counts(slots: Sequence[Slot], by_heading: dict[str, str
     return proposed
 
 
+def _propose_counted_blanks(opened: OpenForm) -> dict[str, SlotAssignment]:
+    """Propose counts for the blanks beside a table that ask for a number, such as 上月人数 or 本月新增."""
+    blanks = [slot for slot in opened.slots if slot.blank and opened.layout and slot.writable]
+    return {
+        slot.key: SlotAssignment(AS_LABELLED, guessed=True)
+        for slot in blanks
+        if slot.unit in {"人", "户"} or _FIGURE_LABEL.search(slot.label) or _names_movement(slot)
+    }
+
+
+def _names_movement(slot: Slot) -> bool:
+    measure = labels.parse_count_table_label(slot.heading, {}, changes=True)
+    return bool(measure and measure.settle_period().figure)
+
+
 def _is_date_or_signature_blank(slot: Slot) -> bool:
     """Return whether a slot is a blank for a date, or for a person's details such as those of whoever fills it in."""
     if not slot.blank:
@@ -343,7 +363,7 @@ def _infer_form_row_meaning(
     """Infer what one row of a form stands for; `has_source` says that its columns fit another app's records."""
     if has_source:
         return RowMode.RECORDS
-    if opened.layout and asks_for_changes(opened):
+    if asks_for_changes(opened) and _IDENTIFYING_SOURCES.isdisjoint(proposed.values()):
         return RowMode.COUNTS
     if opened.layout is None:  # without a table, the form either asks for figures or is about one person
         return RowMode.COUNTS if _asks_for_counts(opened, slots, proposed) else RowMode.ONE
@@ -392,7 +412,12 @@ def _find_record_type_for_columns(
     If no type fits, the result is None or, with `default_to_first`, the first type available to the viewer.
     """
     record_types = row_sources.list_row_sources(opened.viewer)
+    # A list of people to be visited has the same columns as a log, and differs only in its title.
+    is_empty_log = _VISIT_LOG_TITLE.search(opened.parsed.title) and opened.layout and not opened.came_filled
     for record_type in record_types:
+        if record_type.name == VISITS and not (is_empty_log or default_to_first):
+            continue
+
         matched_fields = set(map_form_fields_to_record_fields(slots, record_type).values())
         matched_fields -= {EMPTY, SERIAL}
         key_field = FACT + record_type.key  # a record's fields take the same prefix as a resident's facts

@@ -13,6 +13,7 @@ from mulin.apps.sheets.queries.count_tables import CountCell
 from mulin.apps.sheets.queries.counted_changes import CountedChange
 from mulin.apps.sheets.queries.matching import RowMatch
 from mulin.apps.sheets.queries.row_subjects import RowSubject
+from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.setup import Slot
 from mulin.apps.sheets.rules.value_formats import FormattedValue, WrittenValue
 from mulin.core.people.facts import SelectionCount
@@ -57,6 +58,20 @@ class PlannedUpdate:
 
 
 @dataclass
+class PlannedCount:
+    """A counted column, named row or blank: what it counts by itself, and its figures."""
+
+    slot: Slot
+    measure: Measure | None  # None if its label is not understood
+    title: Measure  # the group that the whole form is about
+    crossed: Measure  # all that the labels of the table's other axis say
+    sentence: str = ""
+    question: str = ""  # why a worker has to confirm it
+    cells: list[CountCell] = field(default_factory=list)
+    alternative: Measure | None = None  # the other reading of a total under a narrower heading
+
+
+@dataclass
 class FillPlan:
     """The values to write into a form, with the gaps and questions found while computing them."""
 
@@ -76,6 +91,7 @@ class FillPlan:
     not_found: list[tuple[int, str]] = field(default_factory=list)  # row number and key of each unknown record
     unplaced_subjects: list[RowSubject] = field(default_factory=list)  # selected, but of no part of the list
     measure_descriptions: dict[str, str] = field(default_factory=dict)  # whom each label of a count table was read as
+    counts: dict[str, PlannedCount] = field(default_factory=dict)  # by slot key
     questions: list[str] = field(default_factory=list)  # what a worker has to confirm before the file goes out
     update: PlannedUpdate | None = None  # set while an uploaded list is brought up to date
     elsewhere_keys: set[str] = field(default_factory=set)  # a count table's rows and columns about other communities

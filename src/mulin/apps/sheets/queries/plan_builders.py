@@ -8,13 +8,15 @@ resident's name. The steps that take a `formatter` add their results to `formatt
 from __future__ import annotations
 
 from collections.abc import Sequence
+from uuid import UUID
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries import matching, row_subjects
 from mulin.apps.sheets.queries.cell_formatting import CellFormatter
-from mulin.apps.sheets.queries.count_plans import plan_count_table
+from mulin.apps.sheets.queries.count_plans import plan_counts
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_writable_columns
+from mulin.apps.sheets.queries.initial_setup import propose_resident_query
 from mulin.apps.sheets.queries.list_parts import assign_rows_to_sections, describe_ambiguous_form_sections
 from mulin.apps.sheets.queries.list_updates import plan_list_update
 from mulin.apps.sheets.queries.plan import CellDifference, FillPlan, PlannedRow
@@ -22,7 +24,7 @@ from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.queries.sense_checks import check_plan_for_sense
 from mulin.apps.sheets.queries.single_forms import plan_form_for_one_record, plan_forms_for_residents
 from mulin.apps.sheets.rules import value_formats
-from mulin.apps.sheets.rules.setup import BY_ROW, FACT, MARKS, RowMode, Slot
+from mulin.apps.sheets.rules.setup import BY_ROW, FACT, MARKS, VISITS, RowMode, Slot
 from mulin.apps.sheets.rules.value_formats import WrittenValue
 from mulin.core.people.facts import Selection, SelectionCount
 from mulin.core.people.models import Person
@@ -46,8 +48,6 @@ def compute_form_fill_values(
         has_table = opened.layout is not None
         if mode == RowMode.ONE:  # a copy of the whole form for each resident
             plan_forms_for_residents(formatter, log=log)
-        elif mode == RowMode.COUNTS:
-            plan_count_table(formatter)
         elif mode == RowMode.RECORDS:  # another app's records, such as tickets, instead of residents
             if has_table:
                 _compute_record_list_values(formatter)
@@ -55,9 +55,10 @@ def compute_form_fill_values(
                 plan_form_for_one_record(formatter)
         elif opened.has_rows:  # a list of residents that came with people already on it
             _compute_prefilled_row_values(formatter, log=log)
-        else:
+        elif mode != RowMode.COUNTS:
             _compute_resident_list_values(formatter, reported, log=log)
 
+        plan_counts(formatter)
         check_plan_for_sense(opened, plan)
 
     plan.refusal = attempt.why
@@ -202,10 +203,10 @@ def _compute_record_list_values(formatter: CellFormatter) -> None:
             "last": opened.day,
         }
         plan.scope_description = _("%(what)s，%(first)s 至 %(last)s") % placeholders
-        plan.rows = [
-            formatter.build_planned_row(subject, list_writable_columns(opened))
-            for subject in row_subjects.load_non_resident_record_rows(opened)
-        ]
+        subjects = row_subjects.load_non_resident_record_rows(opened)
+        if record_type.name == VISITS:
+            subjects = _keep_visits_to_selection(opened, plan, subjects)
+        plan.rows = [formatter.build_planned_row(subject, list_writable_columns(opened)) for subject in subjects]
         return
 
     key_slot = opened.find_column_by_source(FACT + record_type.key)
@@ -219,6 +220,22 @@ def _compute_record_list_values(formatter: CellFormatter) -> None:
         if not subject:
             plan.not_found.append((row.number, key))
         _complete_existing_row(formatter, row, subject or RowSubject(label=key, url=""), is_matched=subject is not None)
+
+
+def _keep_visits_to_selection(opened: OpenForm, plan: FillPlan, visits: list[RowSubject]) -> list[RowSubject]:
+    """Keep the visits to those who belonged to the form's group on the first or the last day of its period."""
+    selection = opened.selection
+    if selection is None and propose_resident_query(opened, opened.parsed.title, counting=True) is None:
+        plan.questions.append(_("标题中有无法识别的词，暂填入全部走访。如只填部分居民的，请选择条件。"))
+    if selection is None or not opened.setup.query:
+        return visits
+
+    selected_uuids: set[UUID] = set()
+    for day in (row_subjects.get_form_period_start(opened), opened.day):
+        selected = Selection(selection.conditions, day).run(opened.viewer, opened.now)
+        selected_uuids.update(selected.people.values_list("uuid", flat=True))
+    plan.scope_description += " · " + Selection(selection.conditions).run(opened.viewer, opened.now).describe()
+    return [visit for visit in visits if selected_uuids.intersection(visit.people)]
 
 
 def _normalize_record_key(key: object) -> str:

@@ -4,16 +4,10 @@ from __future__ import annotations
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.queries.count_areas import Areas
-from mulin.apps.sheets.queries.count_labels import FIGURE, HOUSEHOLDS
-from mulin.apps.sheets.queries.count_tables import describe_measure
 from mulin.apps.sheets.queries.form_loading import OpenForm
-from mulin.apps.sheets.rules.labels import Measure
-from mulin.apps.sheets.rules.population_words import TERMS_BY_FIGURE
 from mulin.apps.sheets.rules.setup import (
     AS_LABELLED,
     BY_ROW,
-    COUNT,
     EMPTY,
     FACT,
     HEAD,
@@ -29,62 +23,10 @@ from mulin.apps.sheets.rules.setup import (
     RowMode,
     Slot,
 )
-from mulin.core.access.saved_lists import list_saved_resident_lists
-from mulin.core.people.facts import Condition, FactType, Selection
+from mulin.core.people.facts import FactType
 
 Choices = list[tuple[str, str]]
 _HOUSEHOLD_HEAD_FACTS = ("id_number", "phone", "sex", "birth_date", "age")
-_AGE_BANDS = (
-    (None, 17),
-    (18, 59),
-    (60, None),
-    (60, 69),
-    (60, 79),
-    (65, None),
-    (70, 79),
-    (80, None),
-    (80, 89),
-    (90, None),
-)
-
-
-def _list_offered_measures(opened: OpenForm) -> list[Measure]:
-    """Return what can be counted: all people, people by flag, sex or age; all households, households by flag.
-
-    The figures of population change come last.
-    """
-    flags = [Condition(key, ("yes",)) for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO]
-    sexes = [Condition("sex", (choice.code,)) for choice in opened.catalogue["sex"].choices]
-    age_bands = [Condition.between("age", youngest, oldest) for youngest, oldest in _AGE_BANDS]
-
-    measures = [Measure()]
-    measures += [Measure((condition,)) for condition in (*flags, *sexes, *age_bands)]
-    measures.append(Measure(households=True))
-    measures += [Measure((condition,), households=True) for condition in flags]
-    measures += [Measure(figure=figure) for figure in TERMS_BY_FIGURE]
-    return measures
-
-
-def _list_resident_count_choices(opened: OpenForm) -> Choices:
-    areas = Areas(opened.place, opened.day)
-    choices = []
-    for measure in _list_offered_measures(opened):
-        query = Selection(measure.conditions).to_query()
-        if measure.households:
-            query[HOUSEHOLDS] = "1"
-        if measure.figure:
-            query[FIGURE] = measure.figure
-        choices.append((COUNT + query.urlencode(), describe_measure(opened, measure)))
-
-    for area, community, grid in (*areas.list_area_rows(by_grid=False), *areas.list_area_rows(by_grid=True)):
-        area_query = Selection(area.conditions).to_query().urlencode()
-        choices.append((COUNT + area_query, f"{community} {grid}".strip()))
-
-    # A saved list with the same query as another choice replaces that choice's label.
-    labels = dict(choices)
-    for saved_query, name in list_saved_resident_lists(opened.viewer):
-        labels[COUNT + saved_query] = _("我的名单：%(name)s") % {"name": name}
-    return list(labels.items())
 
 
 def _list_count_table_choices(opened: OpenForm) -> Choices:
@@ -97,7 +39,7 @@ def _list_count_table_choices(opened: OpenForm) -> Choices:
     if not has_named_rows:
         area_keys = [key for key in ("street", "community", "grid") if key in catalogue]
         choices += [(FACT + key, str(catalogue[key].label)) for key in area_keys]
-    return choices + _list_resident_count_choices(opened)
+    return choices
 
 
 def list_data_source_choices(opened: OpenForm) -> Choices:

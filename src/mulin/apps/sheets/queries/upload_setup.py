@@ -21,10 +21,18 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.models import Collection, Fill, RememberedForm
 from mulin.apps.sheets.queries import initial_setup, other_sheets, submissions
-from mulin.apps.sheets.queries.count_changes import find_named_day
+from mulin.apps.sheets.queries.count_changes import find_counted_period, find_named_day
 from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
 from mulin.apps.sheets.rules.population_words import find_title_period
-from mulin.apps.sheets.rules.setup import AS_LABELLED, LISTS, FormSetup, RowMode, SlotAssignment, strip_dates_from_title
+from mulin.apps.sheets.rules.setup import (
+    AS_LABELLED,
+    COUNT,
+    LISTS,
+    FormSetup,
+    RowMode,
+    SlotAssignment,
+    strip_dates_from_title,
+)
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
@@ -117,6 +125,9 @@ def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank:
 
     named_day = find_named_day(proposed, title)
     reference_date = initial_setup.propose_next_reference_date(named_day, last_fill, proposed.now)
+    keeps_title = not is_stored_blank and not (is_own_list and proposed.came_filled and proposed.setup.mode in LISTS)
+    if named_day and keeps_title and find_counted_period(proposed, title):
+        reference_date = named_day  # however often it was filled, a form that says June counts June
     proposed = replace(proposed, day=reference_date)
     if proposed.setup.mode == RowMode.RECORDS and not is_stored_blank and not named_day:
         proposed = _take_period_from_title(proposed, title)
@@ -198,6 +209,8 @@ def _follow_last_fill(opened: OpenForm, last_fill: Fill | None, *, is_stored_bla
 def _keep_only_columns(setup: FormSetup) -> FormSetup:
     """Return what a setup can lend to another form with the same headings: how its columns are filled."""
     slots = setup.strip_local_values().slots  # without typed texts and counts that are tied to one place
+    count_keys = [key for key, assignment in slots.items() if assignment.source.startswith((AS_LABELLED, COUNT))]
+    slots = {**slots, **{key: replace(slots[key], guessed=True) for key in count_keys}}  # the title may change them
     return replace(setup, slots=slots, query=None, wall=False, recipient="", purpose="", replace_rows=False)
 
 

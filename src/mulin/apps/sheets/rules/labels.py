@@ -6,12 +6,15 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
+from django.http import QueryDict
+
 from mulin.apps.sheets.rules.population_words import match_population_word
-from mulin.apps.sheets.rules.setup import strip_dates_from_title
+from mulin.apps.sheets.rules.setup import COUNT, strip_dates_from_title
 from mulin.core.parsing import normalize_input
 from mulin.core.parsing.numerals import convert_chinese_numerals
-from mulin.core.people.facts import Condition, Fact, FactType
+from mulin.core.people.facts import Condition, Fact, FactType, Selection
 from mulin.core.people.facts.criteria import parse_number_range
+from mulin.core.people.rules.population import Term
 
 _YEARS = "(?:周岁|岁)"
 _INCLUDED = r"(?:\(含\d*(?:周岁|岁)?\))?"
@@ -38,7 +41,14 @@ _AGE_RANGE_PATTERNS = (
     re.compile(rf"(?:不满|未满)(?P<under>\d{{1,3}}){_YEARS}"),
 )
 # Words for ages, which a figure in the same text overrules
-_AGE_WORDS = {"百岁": (100, None), "高龄": (80, None), "老年": (60, None), "老人": (60, None), "未成年": (None, 17)}
+_AGE_WORDS = {
+    "百岁": (100, None),
+    "高龄": (80, None),
+    "老年": (60, None),
+    "老人": (60, None),
+    "未成年": (None, 17),
+    "育龄": (15, 49),
+}
 _SYNONYMS = {"最低生活保障": "低保", "妇女": "女", "女性": "女", "男性": "男", "中共党员": "党员"}
 # The facts with a fixed list of choices that a label may name, as 女 names a sex and 汉族 an ethnicity.
 _COUNTED_BY = ("sex", "hukou", "hukou_area", "ethnicity", "politics")
@@ -50,14 +60,14 @@ _HOUSEHOLDS = re.compile("总?户数|家庭数?|户(?![籍口])")
 _PEOPLE = re.compile("人[口员]?(?:总?数量?)?")
 # Words and punctuation that do not change who is counted, such as 其中 (of which), 合计 (total) or a numbering.
 _FILLERS = re.compile(
-    "其中|其内|#|[内含]:|[合小总共]?计|总数|数量|数$|实有|常住|居民|村民|辖区|[全本](?:村|社区|街道)|全部|现有|享受|对象|总|共|中|的|按|分(?:布|类|组)?|性别|年龄段?|"
-    "结构|构成|(?:基[本础])?(?:情况|数据)|类别|指标|项目|各?(?:网格|社区)|[一二三四五六七八九十\\d]+[、.]|[:,()/]"
+    "其中|其内|#|[内含]:|[合小总共]?计|总数|数量|数$|实有|常住|居民|村民|辖区|[全本](?:村|社区|街道)|全部|现有|享受|对象|总|共|中|的|按|分[布类组级]?|性别|年龄段?|"
+    "结构|构成|等级|(?:基[本础])?(?:情况|数据)|类别|指标|项目|各?(?:网格|社区)|[一二三四五六七八九十\\d]+[、.]|[:,()/]"
 )
 # Further such words in a title: the kind of document (花名册), its purpose (津贴, 体检), its occasion (春节) and dates.
 _TITLE_FILLERS = re.compile(
     "花名册|名册|名单|清册|台账|一览|明细|汇总|统计|登记|摸排|摸底|排查|调查|核对|核查|采集|导入|模板|申报|信息|公示|报?表|"
-    "截[至止]到?|分析|[概状]况|全?街道|津贴|补贴|补助|金|拟?发放|拟?领取|慰问|走访|探访|(?:免费|健康)*体检|"
-    "成员|春节|中秋节?|重阳节?|八一|七一|附件\\d*|一[户人]一行|月度?|年度|[-_\\d]"
+    "截[至止]到?|分析|[概状]况|全?街道|津贴|补贴|补助|金|拟?发放|拟?领取|慰问|走访|探访|入户|记录|日志|(?:免费|健康)*体检|"
+    "成员|春节|中秋节?|重阳节?|八一|七一|附件\\d*|一[户人]一行|月度?|年度|[末底]|[-_\\d]"
 )
 # What a bracket may say without changing who is counted: a unit, a formula, a day, how to fill the cell.
 _NEUTRAL_BRACKET = re.compile(
@@ -80,21 +90,65 @@ TOTAL = re.compile("[合总小]计|全(?:街道|社区|镇|村)|总数")
 
 @dataclass(frozen=True)
 class Measure:
-    """The criteria for whom a table label counts; `households` is None if it says neither people nor homes.
+    """What a count counts: when, where and who, and whether people or households.
 
-    `figure` asks for a figure of population change, such as the births, and `unit` names the length of its period.
+    Without a `figure` of change, such as the births, it is of the form's day. `unit` is the length of the figure's
+    period, which is the one around that day or, with `is_previous`, the one before. So it holds next month too.
     """
 
     conditions: tuple[Condition, ...] = ()
-    households: bool | None = None
+    households: bool | None = None  # None if the label says neither people nor households
     figure: str = ""
     unit: str = ""
+    is_previous: bool = False
+    ignores_title: bool = False  # it counts among everybody, whichever group the form is about
 
     def combine_with(self, other: Measure) -> Measure:
-        """Combine two labels' counting criteria; `other`, the nearer one, decides whether households are counted."""
-        households = self.households if other.households is None else other.households
-        conditions = tuple(dict.fromkeys((*self.conditions, *other.conditions)))
-        return Measure(conditions, households, other.figure or self.figure, other.unit or self.unit)
+        """Combine two labels' counting criteria; where both say the same kind of thing, `other` decides."""
+        return Measure(
+            conditions=tuple(dict.fromkeys((*self.conditions, *other.conditions))),
+            households=self.households if other.households is None else other.households,
+            figure=other.figure or self.figure,
+            unit=other.unit or self.unit,
+            is_previous=self.is_previous or other.is_previous,
+            ignores_title=self.ignores_title or other.ignores_title,
+        )
+
+    def narrow_by_title(self, title: Measure) -> Measure:
+        """Add the title's conditions on those facts that the labels do not test."""
+        if self.ignores_title:
+            return self
+        own_keys = {condition.key for condition in self.conditions}
+        title_conditions = (condition for condition in title.conditions if condition.key not in own_keys)
+        return replace(self, conditions=(*title_conditions, *self.conditions))
+
+    def settle_period(self) -> Measure:
+        """Read a period without a movement as its end: 上月人数 is the number with which this month opens."""
+        if self.figure or not (self.unit or self.is_previous):
+            return self
+        return replace(self, figure=Term.OPENING if self.is_previous else Term.CLOSING, is_previous=False)
+
+    def to_source(self) -> str:
+        """Return the source under which a setup stores this count."""
+        query = Selection(self.conditions).to_query()
+        options = {"figure": self.figure, "unit": self.unit}
+        flags = {"households": self.households, "previous": self.is_previous, "everybody": self.ignores_title}
+        query.update({name: value for name, value in options.items() if value})
+        query.update({name: "1" for name, is_set in flags.items() if is_set})
+        return COUNT + query.urlencode()
+
+    @classmethod
+    def from_source(cls, source: str) -> Measure:
+        """Parse a stored source, such as "count:age=60..&figure=died"."""
+        query = QueryDict(source.removeprefix(COUNT))
+        return cls(
+            conditions=Selection.from_query(query).conditions,
+            households=True if "households" in query else None,
+            figure=query.get("figure", ""),
+            unit=query.get("unit", ""),
+            is_previous="previous" in query,
+            ignores_title="everybody" in query,
+        )
 
 
 def _is_usable_in_label(spelling: str) -> bool:
@@ -181,7 +235,8 @@ def _read_label_words(
         elif changes and (population_word := match_population_word(text)):
             figure, unit, length = population_word
             figures.add(figure)
-            measure = measure.combine_with(Measure(figure=figure, unit=unit))
+            is_previous = text.startswith("上") and not figure
+            measure = measure.combine_with(Measure(figure=figure, unit=unit, is_previous=is_previous))
         elif match := _match_filler(text, is_title=is_title):
             length = match.end()
         elif match := _HOUSEHOLDS.match(text):
@@ -208,7 +263,7 @@ def parse_count_table_label(
 ) -> Measure | None:
     """Parse a table label into conditions on residents; None if any word is unknown, such as "empty-nest".
 
-    With `changes`, the table is one of population change, whose words such as 出生 are known too.
+    With `changes`, the words for periods and movements, such as 本月 and 出生, are known too.
     """
     measure = _read_label_words(_normalize_label(label), vocabulary, is_title=title, changes=changes)
     if measure is None:
@@ -263,11 +318,6 @@ def find_definitions(heading: str, notes: Iterable[str]) -> list[str]:
     definition_pattern = f"{re.escape(name)}{_AFTER_TERM}(?:{_MEANS}|{_BEFORE_RESTRICTION})({_REST_OF_CLAUSE})"
     meanings = re.findall(definition_pattern, text)
     return [_ONLY_COUNTS.sub("", meaning) for meaning in meanings]  # 仅统计低保 (only counts 低保) becomes 低保
-
-
-def mentions_known_group(label: str, vocabulary: Mapping[str, Condition]) -> bool:
-    """Return whether a label has a word for people whom the roll could count, whatever else it says."""
-    return bool(re.search(r"其中|\d周?岁|人口", label)) or any(word in label for word in (*vocabulary, *_AGE_WORDS))
 
 
 def parse_title_conditions(

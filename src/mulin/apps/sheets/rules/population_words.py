@@ -21,7 +21,7 @@ _PATTERNS = (
     (f"上{_UNIT}[末底]", Term.OPENING),
     (f"[本当]?{_UNIT}初", Term.OPENING),
     (f"[本当]?{_UNIT}[末底]", Term.CLOSING),
-    (f"[本当]{_UNIT}(?:累计)?", ""),
+    (f"[上本当]{_UNIT}(?:累计)?", ""),
     ("出生", Term.BORN),
     ("迁入", Term.MOVED_IN),
     ("死亡", Term.DIED),
@@ -32,10 +32,11 @@ _PATTERNS = (
     ("退出", Term.LOST),
     ("增加|新增", INCREASE),
     ("减少", DECREASE),
-    ("变动", ""),
+    ("变动|变化|增减", ""),
 )
 _TITLE_WORDS = re.compile("变动|变化|增减|[上下]?半年度?|[季年]度?(?=报)")
 _OTHER_PERIOD = re.compile(r"[周日]报|\d月?[-~至—]\d+月")
+_SINCE_JANUARY = re.compile(r"(?<!\d)1月?[-~至—](?=\d+月)")  # the start of 1-9月
 _HALF_YEAR = re.compile("(?P<half>[上下])半年")
 _YEAR_ALONE = re.compile(r"(20\d\d) ?年")
 
@@ -59,13 +60,15 @@ def strip_population_words(title: str) -> str:
 
 def find_title_unit(title: str) -> str:
     """Return whether a report covers a month, a quarter, half a year or a year; "" for any other period."""
+    if _SINCE_JANUARY.search(title):
+        return YEAR
     if _OTHER_PERIOD.search(title):
         return ""
     if "半年" in title:
         return HALF_YEAR
     if "季" in title:
         return QUARTER
-    return YEAR if "年" in title and "月" not in title else MONTH
+    return YEAR if re.search(r"\d ?年|年[度报]", title) and "月" not in title else MONTH
 
 
 def get_report_period(day: date, unit: str) -> Period:
@@ -94,6 +97,10 @@ def find_title_period(title: str, today: date) -> Period | None:
     >>> find_title_period("下半年人口变动表", date(2027, 1, 5)).last
     datetime.date(2026, 12, 31)
     """
+    if _SINCE_JANUARY.search(title):
+        last_month = find_title_period(_SINCE_JANUARY.sub("", title), today)
+        return Period(last_month.first.replace(month=1), last_month.last) if last_month else None
+
     unit = find_title_unit(title)
     if unit == HALF_YEAR:
         return _find_title_half_year(title, today)

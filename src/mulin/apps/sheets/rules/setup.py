@@ -28,6 +28,7 @@ class RowMode(StrEnum):
 
 
 LISTS = (RowMode.PEOPLE, RowMode.HOUSEHOLDS, RowMode.MEMBERS)
+VISITS = "visits"  # the one type of record whose rows a selection of residents narrows
 
 # What a slot is filled with. Those that end in a colon are followed by the key of a fact, or by a query.
 EMPTY = ""
@@ -186,7 +187,7 @@ class FormSetup:
         slots = {}
         for key, assignment in self.slots.items():
             if _PLACE_CONDITION.search(assignment.source):
-                slots[key] = SlotAssignment(AS_LABELLED)
+                slots[key] = SlotAssignment(AS_LABELLED, guessed=True)
             elif assignment.source.startswith(TABLE):
                 slots[key] = SlotAssignment()
             else:

@@ -71,6 +71,8 @@ HEADINGS = {
     mark_kinds.REMARK: ("备注信息", "备注说明"),
 }
 INTERNAL_KINDS = (mark_kinds.SECOND_PHONE, mark_kinds.REMARK)
+DISABILITY_GRADE = f"{PREFIX}.{mark_kinds.DISABLED}.detail"
+DISABILITY_GRADES = ("一级", "二级", "三级", "四级")
 DETAIL_HEADINGS = {
     mark_kinds.DISABLED: ("残疾等级", "残疾级别", "残疾程度", "残疾类别及等级", "残疾类别和等级", "残疾情况")
 }
@@ -150,6 +152,22 @@ def _build_community_mark_filter(kind: MarkKind, context: FactContext) -> Condit
     return ConditionMatch(yes=marked.yes, unknown=~Q(place_path__startswith=kind.place_path))
 
 
+def _build_disability_grade_filter(grade: str, context: FactContext) -> ConditionMatch:
+    """Match a grade within the tag's text, as in 肢体二级 or 2级; a text that names none leaves it unknown."""
+    marks = Mark.objects.in_force_on(context.day).filter(kind=mark_kinds.DISABLED) & _select_visible_marks(context)
+    of_grade = marks.filter(value__regex=f"{grade}|{DISABILITY_GRADES.index(grade) + 1}级")
+    ungraded = marks.exclude(value__regex="[一二三四1-4]级")
+    return ConditionMatch(yes=Q(pk__in=of_grade.values("person")), unknown=Q(pk__in=ungraded.values("person")))
+
+
+def _describe_disability_grade(grade: str, _context: FactContext) -> str:
+    labels = (_("一级残疾"), _("二级残疾"), _("三级残疾"), _("四级残疾"))
+    return dict(zip(DISABILITY_GRADES, labels, strict=True)).get(grade, "")
+
+
+_GRADE_CRITERION = Criterion(_build_disability_grade_filter, _describe_disability_grade)
+
+
 def _get_resident_mark_kind_title(code: str, context: FactContext) -> str:
     if code in mark_kinds.BUILTIN_KINDS and context.viewer.can_somewhere(SENSITIVE):
         return mark_kinds.BUILTIN_KINDS[code].title
@@ -211,6 +229,7 @@ def build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
         type=FactType.TEXT,
         headings=DETAIL_HEADINGS.get(kind.code, (f"{kind.name}情况", f"{kind.name}类别")),
         load=load_details,
+        criterion=_GRADE_CRITERION if kind.code == mark_kinds.DISABLED else None,
     )
 
 

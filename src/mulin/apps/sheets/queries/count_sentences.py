@@ -1,0 +1,121 @@
+"""A count in words, such as 全社区6月末的低保户数. A row leaves out what its columns say, and the other way round."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from datetime import date, timedelta
+
+from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
+
+from mulin.apps.sheets.queries.count_areas import AREAS, Areas, list_community_and_grid_conditions
+from mulin.apps.sheets.queries.count_changes import ChangeCounter
+from mulin.apps.sheets.queries.count_labels import REGISTERED_HERE
+from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.queries.plan import PlannedCount
+from mulin.apps.sheets.rules.labels import Measure
+from mulin.apps.sheets.rules.population_words import DECREASE, INCREASE
+from mulin.core.dates import last_day_of_month
+from mulin.core.i18n.date_formats import format_month, format_short_date, format_year_month
+from mulin.core.people.facts import UNKNOWN, YES, Condition, FactContext
+from mulin.core.people.facts.marks import DISABILITY_GRADE
+from mulin.core.people.facts.selection import validate_resident_filter_condition
+from mulin.core.people.rules.population import Term
+from mulin.core.places.models import Kind
+from mulin.core.refusals import catch_refusal
+from mulin.core.worklog.periods import MONTH
+
+
+class CountWording:
+    """The words for the counts of one form, and for their parts: when, where and who."""
+
+    def __init__(self, opened: OpenForm, areas: Areas) -> None:
+        self.opened = opened
+        self.areas = areas
+        self._changes = ChangeCounter(opened)
+        self._context = FactContext(opened.viewer, opened.now)
+
+    def _format_month(self, day: date) -> str:
+        return format_month(day) if day.year == self._context.day.year else format_year_month(day)
+
+    def _format_day(self, day: date) -> str:
+        if day == last_day_of_month(day):
+            return pgettext("count", "%(month)s末") % {"month": self._format_month(day)}
+        return format_short_date(day)
+
+    def describe_time(self, measure: Measure, crossed: Measure) -> str:
+        """Return the day, or the period with its movement; "" if only the crossing labels say it."""
+        has_period = measure.unit or measure.is_previous
+        is_period_crossed = crossed.unit or crossed.is_previous
+        if not (measure.figure or has_period):
+            return "" if crossed.figure or is_period_crossed else self._format_day(self.opened.day)
+        if not crossed.figure:
+            measure = measure.settle_period()
+
+        sums = {"": "", INCREASE: _("新增（含出生、迁入）"), DECREASE: _("减少（含死亡、迁出）")}
+        movement = sums[measure.figure] if measure.figure in sums else str(Term(measure.figure).label)
+        if is_period_crossed and not has_period:
+            return movement
+
+        period = self._changes.get_period(measure)
+        if measure.figure in {Term.OPENING, Term.CLOSING}:
+            return self._format_day(period.last if measure.figure == Term.CLOSING else period.first - timedelta(days=1))
+        days = self._format_month(period.first) if period.unit == MONTH else period.title
+        return (pgettext("count", "%(period)s%(movement)s") % {"period": days, "movement": movement}).strip()
+
+    def describe_area(self, conditions: Sequence[Condition], crossed: Measure) -> str:
+        """Return the names of communities or grids; "" if only the crossing labels say where."""
+        if not conditions and not list_community_and_grid_conditions(crossed):
+            return _("全街道") if self.opened.place.kind == Kind.STREET else _("全社区")
+
+        names = {community.path: community.name for community in self.areas.communities}
+        names |= {str(grid.uuid): grid.name for grid in self.areas.grids}
+        return _("、").join(names.get(value, _("不详")) for condition in conditions for value in condition.values)
+
+    def _describe_condition(self, condition: Condition) -> str:
+        if condition == REGISTERED_HERE:
+            return pgettext("count", "户籍")
+
+        with catch_refusal():
+            fact = self.opened.catalogue.get(condition.key)
+            checked = validate_resident_filter_condition(condition, fact, self._context)
+            if condition.values == (YES,):
+                return str(checked.fact.label)
+            speaks_for_itself = checked.fact.choices or condition.key in {"age", "mark", DISABILITY_GRADE}
+            if speaks_for_itself and UNKNOWN not in condition.values:
+                return pgettext("count", "或").join(checked.values.values())
+            return _("%(act)s：%(subject)s") % {"act": checked.fact.label, "subject": checked.setting}
+        return _("没有权限，或此项已停用")
+
+    def describe_group(self, conditions: Sequence[Condition]) -> str:
+        """Return who meets some conditions, wherever they live; "" for everybody."""
+        return _("、").join(
+            self._describe_condition(condition) for condition in conditions if condition.key not in AREAS
+        )
+
+    def describe_subject(self, count: PlannedCount, measure: Measure) -> str:
+        """Return who is counted and by what, such as 低保户数."""
+        unit = pgettext("count", "人数")
+        if measure.households:
+            unit = pgettext("count", "户数")
+        elif count.crossed.households:
+            unit = pgettext("count", "人数或户数")
+
+        if group := self.describe_group(measure.narrow_by_title(count.title).conditions):
+            return pgettext("count", "%(group)s%(unit)s") % {"group": group, "unit": unit}
+        return (
+            unit if self.describe_group(count.crossed.conditions) else pgettext("count", "总%(unit)s") % {"unit": unit}
+        )
+
+    def describe(self, count: PlannedCount) -> str:
+        """Return a count's sentence; "" if its label is not understood."""
+        if count.measure is None:
+            return ""
+
+        areas = list_community_and_grid_conditions(count.measure.narrow_by_title(count.title))
+        parts = (self.describe_area(areas, count.crossed), self.describe_time(count.measure, count.crossed))
+        scope = pgettext("count", "%(where)s%(when)s") % {"where": parts[0], "when": parts[1]}
+        subject = self.describe_subject(count, count.measure)
+        if not any(parts):
+            return subject
+        return pgettext("count", "%(scope)s的%(subject)s") % {"scope": scope.strip(", "), "subject": subject}

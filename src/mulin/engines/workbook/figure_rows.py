@@ -1,0 +1,64 @@
+"""One row of figures under headings of its own, above a list on the same sheet. Its cells are read as blanks.
+
+| 上月人数 | 本月新增 | 本月退出 |
+|          |          |          |
+| 序号     | 姓名     | 住址     |
+"""
+
+from __future__ import annotations
+
+from mulin.engines.workbook.columns import build_columns_from_headers
+from mulin.engines.workbook.grid import SheetView
+from mulin.engines.workbook.headers import HeadingPredicate, TableHeader, count_known_headings, find_table_header
+from mulin.engines.workbook.labels import BlankLocation
+from mulin.engines.workbook.layout import Blank
+from mulin.engines.workbook.slots import TextSlot
+
+_MOST_ROWS_TO_LIST = 4  # from the row of figures: empty rows and a caption
+
+
+def _heads_one_row_of_figures(grid: SheetView, header: TableHeader) -> bool:
+    """Return whether headings that ask for numbers have one row below them, with no text but in its first cell."""
+    headings = "".join(text for row in header.rows for text in grid.list_texts(row).values())
+    if "姓名" in headings or not any(word in headings for word in ("数", "人口", "新增")):
+        return False
+
+    values = grid.read_row(header.bottom + 1)
+    return not any(isinstance(value, str) for column, value in values.items() if column > header.left)
+
+
+def skip_row_of_figures(grid: SheetView, header: TableHeader, knows: HeadingPredicate | None) -> TableHeader:
+    """Return the header of the list below a row of figures, or else `header` itself."""
+    if not _heads_one_row_of_figures(grid, header):
+        return header
+
+    figure_row = header.bottom + 1
+    below = find_table_header(grid, knows, start=figure_row + 1)
+    if below is None or below.top > figure_row + _MOST_ROWS_TO_LIST or count_known_headings(grid, below.top, knows) < 2:
+        return header
+
+    # The labelled rows of a count table leave the cells for their figures empty, which a list's headings do not.
+    has_rows_between = any(
+        len(grid.list_fields([row])) > 1 and grid.read_row(row) for row in range(figure_row + 1, below.top)
+    )
+    is_row_of_headings = len(grid.list_texts(below.top)) > 2 or "姓名" in grid.list_texts(below.top).values()
+    return below if is_row_of_headings and not has_rows_between else header
+
+
+def list_figures_above(grid: SheetView, list_top: int) -> list[BlankLocation]:
+    """Return the cells of a row of figures above a list's header, also those that hold a number already."""
+    header = find_table_header(grid, None, end=list_top - 2)
+    if header is None or header.bottom + 1 >= list_top or not _heads_one_row_of_figures(grid, header):
+        return []
+
+    cells = {cell.area.left: cell for cell in grid.list_fields([header.bottom + 1])}
+    locations = []
+    for column in build_columns_from_headers(grid, header):
+        cell = cells.get(column.number)
+        if cell and column.heads and (not cell.text or cell.text.isdecimal()):
+            printed = grid.read_row(cell.area.top).get(column.number)
+            number = printed if isinstance(printed, int) else None
+            blank = Blank(f"{cell.key}@0", column.heads, hint=column.hint, reserved=column.reserved, printed=number)
+            slot = TextSlot(start=0, end=0, label="", kind="text")
+            locations.append(BlankLocation(blank, (cell._replace(text=""),), slot))
+    return locations

@@ -1,0 +1,161 @@
+"""What a count says of itself, how a worker changes it, and returns and logs from the history.
+
+`test_count_tables` describes the residents, and `tests.sample_month` what happens to them in June.
+"""
+
+from __future__ import annotations
+
+import uuid
+from datetime import UTC, date, datetime
+
+import lxml.html
+import pytest
+
+from mulin.apps.sheets.rules.population_words import find_title_period
+from mulin.core.people.changes.contacts import replace_contacts
+from mulin.core.people.models import ContactRecord, Mark, Person
+from tests.apps.sheets.form_filling import build_sheet, read_rows, read_text, type_into
+from tests.apps.sheets.test_count_tables import JUNE
+from tests.prebuilt import prebuilt
+from tests.sample_month import TYPED, type_june
+
+GROUPED = build_sheet(
+    "社区基本情况统计表",
+    "社区 低保情况 _ 党员情况 _",
+    "_ 总户数 低保户数 全村人口 党员人数",
+    merges=["A2:A3", "B2:C2", "D2:E2"],
+    note=JUNE,
+)
+
+
+@pytest.fixture
+@prebuilt
+def june(world, roll):
+    type_june(world, roll)
+
+
+def test_a_total_under_a_narrower_heading_is_asked_about_once(worker):
+    page = worker.upload(GROUPED)
+
+    assert "全社区6月末的总户数" in page
+    assert "在“低保情况”之下，也可能指低保户数" in page
+    assert "在“党员情况”之下，也可能指党员人数" in page
+    assert "已全部填写" not in page
+    assert read_rows(worker.download(), first=4) == ["桂花新村社区 6 2 10 1"]
+    assert "请确认" not in worker.upload(GROUPED)
+
+
+def test_the_other_reading_or_her_own_figure_takes_one_press(worker):
+    assert "改为低保户数（2）" in worker.upload(GROUPED)
+
+    worker.do("columns", **{"count_1-instead": "other", "count_3-instead": "own"})
+
+    assert read_rows(worker.download(), first=4) == ["桂花新村社区 2 2 _ 1"]
+
+
+def test_two_labels_that_count_the_same_are_a_question(worker):
+    page = worker.upload(build_sheet("统计表", "社区 老年人数 60岁以上人数 男 女", note=JUNE))
+
+    assert "与“老年人数”的统计内容相同" in page
+    assert "与“男”" not in page  # five each, by chance
+
+
+def test_a_row_is_explained_once_for_all_columns_and_for_next_month(june, worker):
+    rows = ("项目 男 女", "低保人数 _ _", "销户老人 _ _")
+    assert "无法识别统计内容" in worker.upload(build_sheet("2026年6月统计表", *rows, free=0))
+
+    refused = worker.post("columns", **{"count_3-age_from": "70", "count_3-age_to": "60"})
+    assert "最小年龄不能大于最大年龄" in read_text(refused)
+
+    page = worker.do("columns", **{"count_3-when": "count:figure=decrease", "count_3-age_from": "60"})
+    assert "全社区6月减少（含死亡、迁出）的60 岁及以上人数" in page
+    assert read_rows(worker.download()) == ["低保人数 0 3", "销户老人 1 0"]
+
+    assert "请确认" not in worker.upload(build_sheet("2026年7月统计表", *rows, free=0))
+    assert read_rows(worker.download()) == ["低保人数 0 2", "销户老人 0 1"]
+
+    assert "沿用其他表格的选择" in worker.upload(build_sheet("2026年7月独居统计表", *rows, free=0))
+
+
+def test_registration_childbearing_age_and_grades_are_counted(worker, roll):
+    Person.objects.exclude(hukou_kind="newcomer").update(hukou_kind="local")
+    Person.objects.filter(pk=roll["lu"].pk).update(hukou_kind="away")
+    Mark.objects.filter(kind="disabled").update(value="肢体1级")
+
+    worker.upload(build_sheet("统计表", "社区 户籍人口 常住人口 育龄妇女 一、二级残疾人数 二级残疾", note=JUNE))
+
+    assert read_rows(worker.download()) == ["桂花新村社区 8 9 1 1 0"]
+    links = lxml.html.fromstring(worker.client.get(worker.url).text).xpath("//a[contains(@href, '.detail=')]/@href")
+    assert "吴月娥" in worker.client.get(links[0]).text
+
+
+@pytest.mark.parametrize(
+    ("title", "rows", "expected"),
+    [
+        ("2026年6月低保月报表", ["社区 上月 新增 退出 本月"], ["桂花新村社区 4 1 2 3"]),
+        ("2026年7月低保月报表", ["社区 上月户数 新增户数 退出户数 本月户数"], ["桂花新村社区 3 0 1 2"]),
+        (
+            "2026年7月人口变动月报表",
+            ["项目 上月 本月 本年累计", "迁出 _ _ _", "死亡 _ _ _"],
+            ["迁出 2 1 3", "死亡 1 0 1"],
+        ),
+    ],
+    ids=["people", "households", "periods"],
+)
+def test_a_return_of_movement_is_filled_from_the_history(june, worker, title, rows, expected):
+    worker.upload(build_sheet(title, *rows, free=int(len(rows) == 1)))
+
+    assert read_rows(worker.download()) == expected
+
+
+def test_figures_above_a_list_are_filled_and_follow_next_month(june, worker):
+    rows = ("低保情况 _ _ _ _", "总户数 上月人数 本月新增 本月退出 本月人数", "_ _ _ _ _", "序号 姓名 性别 年龄 金额")
+    page = worker.upload(build_sheet("2026年6月低保月报表", *rows, merges=["A2:E2"]))
+    filled = worker.download()
+
+    assert "也可能指低保户数" in page
+    assert read_rows(filled, first=4)[0] == "5 4 1 2 3"
+    assert read_rows(filled, first=6) == ["1 沈桂英 女 91 _", "2 顾秀珍 女 79 _", "3 吴月娥 女 83 _"]
+
+    worker.upload(type_into(filled, E6=800))
+    worker.do("who", day="2026-07-31")
+    assert read_rows(worker.download(), first=4)[0] == "4 3 0 1 2"
+
+
+def test_a_log_has_a_row_for_each_visit_made_here_in_its_month(world, roll, worker):
+    def record(names, month, day, channel="visit", finding="reached", *, private=False):
+        source = uuid.uuid4()
+        at = datetime(2026, month, day, 2, tzinfo=UTC)
+        fields = {"at": at, "channel": channel, "finding": finding, "private": private, "source_uuid": source}
+        replace_contacts([source], [ContactRecord(person=roll[name], **fields) for name in names.split()], TYPED)
+
+    record("shen91", 6, 3)
+    record("lu gu", 6, 5, "home")
+    record("shen91", 6, 20)
+    record("shen91", 7, 1)
+    record("xu", 6, 4)  # in another community
+    record("jiang", 6, 6, finding="missed")
+    record("jiang", 6, 7, "call")
+    record("jiang", 6, 8, private=True)
+    heads = "走访日期 走访对象 性别 走访内容"
+
+    worker.upload(build_sheet("2026年6月入户走访记录表", heads))
+    visits = read_rows(worker.download())
+    assert [visit.replace(" 00:00:00", "") for visit in visits] == [
+        "2026-06-03 沈桂英 女 _",
+        "2026-06-05 陆阿根、顾秀珍 _ _",
+        "2026-06-20 沈桂英 女 _",
+    ]
+
+    worker.upload(build_sheet("2026年6月独居老人走访记录表", heads))
+    assert read_rows(worker.download()) == [visits[0], visits[2]]
+
+
+@pytest.mark.parametrize(
+    ("title", "last_day"),
+    [("2026年1-9月统计表", date(2026, 9, 30)), ("2025年度老年人统计表", date(2025, 12, 31)), ("老年人统计表", None)],
+)
+def test_a_title_names_the_last_day_counted(title, last_day):
+    period = find_title_period(title, date(2026, 12, 16))
+
+    assert (period and period.last) == last_day
