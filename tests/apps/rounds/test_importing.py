@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import re
 from dataclasses import replace
 from datetime import date
 
@@ -13,6 +14,7 @@ from django.utils import timezone
 from openpyxl import Workbook, load_workbook
 
 from mulin.apps.rounds.models import Answer, Doubt, Round, Stop
+from mulin.apps.rounds.rules.column_types import YES_NO
 from mulin.apps.rounds.rules.questions import dump_questions
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.people.models import ContactRecord, Edit, Person
@@ -73,7 +75,8 @@ def test_her_file_becomes_a_table_once_and_changes_no_record(street: NewStreet) 
 
     preview = upload(street, MEALS)
     for words in (
-        "堂食 3 自取 1",
+        "堂食 3 行",
+        "自取 1 行",
         "1 格与类型不符 “国庆后”",
         "第 4 行 不导入。登记表不得记录",
         "第 5 行“王建国”",
@@ -139,6 +142,24 @@ def test_a_person_who_occurs_twice_loses_no_row(street: NewStreet) -> None:
 
     changed_preview.press("创建登记表", **{"column-1": "金额"})
     assert read_rows() == ["贺敏3幢102|1.00", "?贺敏|2.00"]
+
+
+def test_columns_and_values_are_explained_once(street: NewStreet) -> None:
+    text = "姓名\t岁数\t已领\n贺敏\t1\t是\n段建军\t2\t领了"
+    preview = paste(street, text)
+    assert "请确认 2 项" in preview.text
+
+    preview = preview.press("更新预览", **{"column-1": "fact:age", "column-2": YES_NO})
+    assert "文件中的内容不导入" in preview.text
+    misfit_field = re.findall(r'name="(value-2-\w+)"', preview.content.decode())[0]
+    create(preview, **{misfit_field: "是"})
+
+    second_preview = paste(street, text)
+    assert "请确认" not in second_preview.text
+    create(second_preview)
+    assert read_rows() == ["贺敏3幢102||是", "段建军3幢103||是"] * 2
+    assert [table.questions[0].fact for table in Round.objects.all()] == ["age", "age"]
+    assert "请确认 1 项" in paste(street, text.replace("领了", "代领")).text
 
 
 def test_a_log_names_residents_and_is_corrected_or_continued(street: NewStreet) -> None:

@@ -123,7 +123,7 @@ def format_time_slot_as_spoken(slot: Slot, *, end: bool = True, digits: bool = F
     """Format a time slot in Chinese, as one would say it on the telephone.
 
     >>> slot = Slot(datetime(2026, 10, 9, 9, tzinfo=ZONE), datetime(2026, 10, 9, 14, 30, tzinfo=ZONE))
-    >>> format_time_slot_as_spoken(slot).removeprefix("2026年")
+    >>> format_time_slot_as_spoken(slot)
     '10月9日（星期五）上午9点到下午2点半'
     """
     starts = slot.starts.astimezone(ZONE)

@@ -2,13 +2,9 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from dataclasses import dataclass, field
 from typing import Any
 
-from django.forms import BoundField
 from django.utils.translation import gettext as _
-from django.utils.translation import pgettext
 
 from mulin.apps.rounds.forms.imports import PreviewFields
 from mulin.apps.rounds.models import Round
@@ -16,35 +12,11 @@ from mulin.apps.rounds.queries import import_roles as roles
 from mulin.apps.rounds.queries.import_plan import ImportPlan, KeptColumn, describe_lines
 from mulin.apps.rounds.queries.import_roles import FileColumn
 from mulin.apps.rounds.queries.update_plan import UpdatePlan
-from mulin.apps.rounds.rules.column_types import CHOICE_TYPES
 from mulin.apps.rounds.rules.imported_cells import clean_row_label
+from mulin.core.imports.column_preview import MAX_SAMPLES, Options, PreviewColumn, list_samples
+from mulin.core.spreadsheet.grid import format_column_letters
 
-_SAMPLES_SHOWN = 3
-_LONGEST_SAMPLE = 20
 MOST_LINES_SHOWN = 500  # of each list
-
-
-@dataclass
-class ColumnPreview:
-    """A line of the list of columns."""
-
-    heading: str
-    control: BoundField
-    text: str = ""
-    counts: list[tuple[str, int]] = field(default_factory=list)
-    warnings: list[tuple[str, str]] = field(default_factory=list)
-
-
-def _join_samples(texts: list[str]) -> str:
-    samples = [text for text in texts if text][:_SAMPLES_SHOWN]
-    return _("、").join(text if len(text) <= _LONGEST_SAMPLE else f"{text[:_LONGEST_SAMPLE]}…" for text in samples)
-
-
-def _count_options(column: KeptColumn) -> list[tuple[str, int]]:
-    counts = Counter[str]()
-    for value, count in Counter(column.content.values).items():
-        counts.update(dict.fromkeys(column.question.list_chosen_options(value) if value else [_("未填写")], count))
-    return counts.most_common()
 
 
 def _describe_phones(column: KeptColumn | None) -> str:
@@ -54,27 +26,45 @@ def _describe_phones(column: KeptColumn | None) -> str:
     return _("%(n)s 行与档案不一致，另列标出；已匹配居民的号码遮盖后保存") % {"n": count}
 
 
-def _build_column_preview(plan: ImportPlan, column: FileColumn, fields: PreviewFields) -> ColumnPreview:
-    preview = ColumnPreview(column.heading, fields[f"column-{column.index}"])
-    kept_column = plan.kept_columns.get(column.index)
+def _explain_role(plan: ImportPlan, column: FileColumn) -> str:
     if column.role == roles.IDENTITY:
-        preview.text = _("仅用于匹配，不保存")
-    elif column.refusal:
-        preview.warnings.append((pgettext("column", "不导入"), column.refusal))
-    elif plan.shows_roll_phone(column):
-        preview.text = _describe_phones(kept_column)
-    elif kept_column is None:
-        preview.text = _join_samples([clean_row_label(cell.text) for cell in column.cells[:_SAMPLES_SHOWN]])
-    elif kept_column.question.kind in CHOICE_TYPES:
-        preview.counts = _count_options(kept_column)
-    else:
-        preview.text = _join_samples(kept_column.content.values)
+        return _("仅用于匹配，不保存")
+    if column.role.startswith(roles.FACT):
+        return _("显示档案中的内容，文件中的内容不导入。")
+    if plan.shows_roll_phone(column):
+        return _describe_phones(plan.kept_columns.get(column.index))
+    return column.refusal
 
+
+def _group_roles(plan: ImportPlan, column: FileColumn) -> Options:
+    groups: dict[str, list[tuple[str, str]]] = {}
+    for role, label in plan.list_roles(column).items():
+        title = _("显示档案中的内容") if role.startswith(roles.FACT) else ""
+        groups.setdefault(title, []).append((role, str(label)))
+    return list(groups.items())
+
+
+def _build_column_preview(plan: ImportPlan, column: FileColumn) -> PreviewColumn:
+    kept_column = plan.kept_columns.get(column.index)
+    warnings = [f"{describe_lines(lines)} {warning}" for warning, lines in plan.list_warnings(column).items()]
     if kept_column and (misfits := kept_column.content.misfits):
-        note = _("“%(texts)s”按原文保留") % {"texts": _join_samples(list(misfits))}
-        preview.warnings.append((_("%(n)s 格与类型不符") % {"n": misfits.total()}, note))
-    preview.warnings += [(describe_lines(lines), warning) for warning, lines in plan.list_warnings(column).items()]
-    return preview
+        warnings.append(_("%(n)s 格与类型不符") % {"n": misfits.total()})
+        warnings.append(_("“%(texts)s”按原文保留") % {"texts": _("、").join(list_samples(misfits))})
+
+    texts = [clean_row_label(text) for text in column.samples[:MAX_SAMPLES]]
+    if kept_column:
+        texts = kept_column.content.values
+    return PreviewColumn(
+        name=f"column-{column.index}",
+        letter=format_column_letters(column.index),
+        heading=column.heading,
+        samples=list_samples(texts),
+        options=_group_roles(plan, column),
+        choice=column.role,
+        is_sure=column.is_sure and not warnings,
+        note=" ".join([_explain_role(plan, column), *warnings]).strip(),
+        values=kept_column.values if kept_column else (),
+    )
 
 
 def _build_changes_context(plan: UpdatePlan) -> dict[str, Any]:
@@ -109,9 +99,10 @@ def build_preview_context(plan: ImportPlan, fields: PreviewFields) -> dict[str, 
     context = {
         "plan": plan,
         "fields": fields,
+        "forget": bool(plan.choices) and "remember" not in plan.choices,
         "is_free": is_free,
         "most_lines": MOST_LINES_SHOWN,
-        "columns": [_build_column_preview(plan, column, fields) for column in plan.columns],
+        "columns": [_build_column_preview(plan, column) for column in plan.columns],
         "matched_lines": [(line, row.match.choice[1]) for line, row in new_rows if row.match],
         "unchecked_lines": [
             (plan.line_numbers[position], row.candidates[0].choice[1]) for position, row in unchecked_rows.items()

@@ -129,6 +129,9 @@ class ImportPreview:
             terms = replace(cast("TermsForm", form).read_terms(), questions=plan.list_questions())
             round_ = import_table(community_path=self.community.path, target_kind=plan.target, terms=terms, **arguments)
 
+        if "remember" in plan.choices and not is_repeated:
+            plan.remember_choices(self.now)
+
         messages.success(self.request, _("此前已提交，未重复导入。") if is_repeated else _("已导入，未改动居民档案。"))
         if self.round and find_last_update_time(round_) == self.now:
             messages.info(self.request, _("如更新有误，可在“用 Excel 更新本表”页面撤销。"))

@@ -103,10 +103,6 @@ class PreviewFields(forms.Form):
             choices = [(community.path, community.title) for community in communities]
             self.fields["community"] = forms.ChoiceField(label=_("社区"), choices=choices)
 
-        for column in plan.columns:
-            roles = list(plan.list_roles(column).items())
-            self.fields[f"column-{column.index}"] = forms.ChoiceField(choices=roles, initial=column.role)
-
         asked_rows = [(position, row) for position, row in plan.doubtful_rows.items() if not row.is_number_unchecked]
         self.unasked_count = len(asked_rows[MOST_QUESTIONS:])
         for position, row in asked_rows[:MOST_QUESTIONS]:

@@ -4,28 +4,33 @@ from __future__ import annotations
 
 import hashlib
 import re
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
-from datetime import date
+from datetime import date, datetime
 from functools import cached_property
 from typing import Any, NamedTuple
 
+from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from mulin.apps.rounds.models import Round
 from mulin.apps.rounds.queries import import_roles as roles
+from mulin.apps.rounds.queries.column_use import list_column_facts
 from mulin.apps.rounds.queries.import_roles import FileColumn
 from mulin.apps.rounds.queries.listed_rows import PLACE_TARGETS, ListedRow, match_listed_rows
 from mulin.apps.rounds.queries.named_people import find_named_people
 from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, asks_for_birth
-from mulin.apps.rounds.rules.column_types import DATE, PERSON, PHOTO, TYPE_LABELS
+from mulin.apps.rounds.rules.column_types import DATE, PERSON, PHOTO, TYPE_LABELS, YES_NO
 from mulin.apps.rounds.rules.imported_cells import ColumnValues, explain_refused_text, list_options, read_column
 from mulin.apps.rounds.rules.questions import MOST_COLUMNS, RoundQuestion
 from mulin.apps.rounds.rules.yearless_days import YearSpan, list_year_spans, propose_year_span
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.gate import Viewer
+from mulin.core.imports.choice_memory import ChoiceMemory
+from mulin.core.imports.column_preview import PreviewValue
 from mulin.core.parsing.phones import extract_phone_digits
 from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.resolver import Scope
@@ -34,7 +39,7 @@ from mulin.core.people.rules.choices import DoorUse
 from mulin.core.people.rules.phone import mask_phone
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
-from mulin.core.questions import TEXT
+from mulin.core.questions import ONE, TEXT
 from mulin.core.spreadsheet import Sheet, SheetCell, vocabulary
 from mulin.core.spreadsheet.cells import EMPTY
 from mulin.core.spreadsheet.import_field import ImportField
@@ -42,6 +47,7 @@ from mulin.core.spreadsheet.import_field import ImportField
 _DOOR_FIELD = ImportField(roles.DOOR, "", (), numbered=True)
 _ROWS_PER_REPEAT = 10  # with more repeats, a list is a log and not a list of people
 _MOST_LINES_NAMED = 20
+_MOST_VALUES_ASKED = 12
 _PHONE_DIGITS = re.compile(r"\d(?:[\s-]?\d){6,}")
 
 
@@ -69,6 +75,7 @@ class KeptColumn:
     question: RoundQuestion
     content: ColumnValues
     person_ids: dict[int, int | None] = field(default_factory=dict)
+    values: Sequence[PreviewValue] = ()
 
 
 def describe_lines(line_numbers: Sequence[int]) -> str:
@@ -77,6 +84,11 @@ def describe_lines(line_numbers: Sequence[int]) -> str:
     if len(line_numbers) <= _MOST_LINES_NAMED:
         return lines
     return _("%(lines)s 等 %(count)s 行") % {"lines": lines, "count": len(line_numbers)}
+
+
+def _encode_value(text: str) -> str:
+    """Return a code for a cell's text, which must not itself be remembered."""
+    return salted_hmac("value of a table", text, algorithm="sha256").hexdigest()[:12]
 
 
 def _join_address(parts: Sequence[str]) -> str:
@@ -116,6 +128,26 @@ class ImportPlan:
         self.choices = choices
         self.line_numbers = [line.number for line in sheet.lines]
         self._matches_by_kind: dict[str, list[ListedRow]] = {}
+        self.memory_purpose = "table"
+
+    @cached_property
+    def _memory(self) -> ChoiceMemory:
+        return ChoiceMemory(self.memory_purpose, self.community.path, self.sheet.head)
+
+    def remember_choices(self, now: datetime) -> None:
+        """Keep what she changed for the next file; a proposal that she accepted is made anew, but no longer asked."""
+        choices: dict[tuple[str, ...], str] = {}
+        for column in self.columns:
+            choices[(column.heading,)] = "" if column.role == column.proposed_role else column.role
+            choices[column.heading, column.role] = "accepted"
+            if kept_column := self.kept_columns.get(column.index):
+                choices |= {(column.heading, column.role, value.text): value.choice for value in kept_column.values}
+        self._memory.remember(choices, now=now)
+
+    @cached_property
+    def _fact_labels(self) -> dict[str, object]:
+        facts = list_column_facts(Round(target=Round.Target.PEOPLE, place_path=self.community.path), self.viewer)
+        return {roles.FACT + fact.key: fact.label for fact in facts if fact.key != roles.PHONE}
 
     def list_roles(self, column: FileColumn) -> dict[str, object]:
         """Return the roles that a column may be given, with their labels."""
@@ -123,10 +155,21 @@ class ImportPlan:
         if not column.refusal:
             labels |= {kind: label for kind, label in TYPE_LABELS.items() if kind != PHOTO}
             labels |= {roles.NAME: _("档案：姓名"), roles.DOOR: _("档案：门牌"), roles.PHONE: _("档案：电话")}
-        return labels | {roles.IDENTITY: _("档案：身份证号")}
+        return labels | {roles.IDENTITY: _("档案：身份证号")} | self._fact_labels
 
     def _propose_role(self, column: FileColumn) -> str:
         return column.role
+
+    def _recall_role(self, column: FileColumn) -> str | None:
+        return self._memory.recall(column.heading)
+
+    def _choose_role(self, column: FileColumn) -> None:
+        column.proposed_role = self._propose_role(column)
+        offered_roles = self.list_roles(column)
+        wishes = (self.choices.get(f"column-{column.index}"), self._recall_role(column))
+        column.role = next((role for role in wishes if role in offered_roles), column.proposed_role)
+        if column.role != column.proposed_role or self._memory.recall(column.heading, column.role):
+            column.is_sure = True
 
     @cached_property
     def columns(self) -> list[FileColumn]:
@@ -134,8 +177,7 @@ class ImportPlan:
         staff = list_grid_worker_candidates([self.community.path], self.day)[self.community.path]
         columns = roles.propose_columns(self.sheet, self.scope, set(staff.values()))
         for column in columns:
-            chosen_role = self.choices.get(f"column-{column.index}", "")
-            column.role = chosen_role if chosen_role in self.list_roles(column) else self._propose_role(column)
+            self._choose_role(column)
             if column.role == roles.DOOR:
                 column.cells = [_DOOR_FIELD.normalize_cell(cell) for cell in column.cells]
         return columns
@@ -285,6 +327,44 @@ class ImportPlan:
         proposal = propose_year_span(texts, f"{self.sheet.title} {self.sheet.name}", self.day)
         return self.year_spans.get(self.choices.get("year", ""), proposal) if proposal else None
 
+    def _list_values(self, column: FileColumn, question: RoundQuestion, content: ColumnValues) -> list[PreviewValue]:
+        """List a choice column's commonest texts, those that are no option first, each with the option it becomes."""
+        counts = Counter(filter(None, content.values))
+        texts = sorted(counts, key=lambda text: (text not in content.misfits, -counts[text]))
+
+        values = []
+        for text in texts[:_MOST_VALUES_ASKED]:
+            name = f"value-{column.index}-{_encode_value(text)}"
+            labels = {"": _("按原文保留")} | {
+                _encode_value(option): option for option in question.options if option != text
+            }
+            wishes = (self.choices.get(name), self._memory.recall(column.heading, column.role, text))
+            choice = next((wish for wish in wishes if wish in labels), None)
+            is_sure = choice is not None or text not in content.misfits
+            options = [("", list(labels.items()))]
+            values.append(
+                PreviewValue(
+                    name=name, text=text, count=counts[text], options=options, choice=choice or "", is_sure=is_sure
+                )
+            )
+        return values
+
+    def _apply_value_choices(self, column: FileColumn, kept_column: KeptColumn) -> None:
+        question = kept_column.question
+        content = kept_column.content
+        kept_column.values = self._list_values(column, question, content)
+        options = {_encode_value(option): option for option in question.options}
+        replacements = {value.text: options[value.choice] for value in kept_column.values if value.choice}
+
+        content.values = [replacements.get(text, text) for text in content.values]
+        for text in replacements:
+            del content.misfits[text]
+        if column.role == ONE:  # a new column has no option that was merged into another
+            merged_options = replacements.keys() - replacements.values()
+            kept_column.question = replace(
+                question, options=tuple(option for option in question.options if option not in merged_options)
+            )
+
     @cached_property
     def kept_columns(self) -> dict[int, KeptColumn]:
         """The columns whose cells are stored, by their index in the sheet."""
@@ -301,6 +381,8 @@ class ImportPlan:
             person_ids = self._link_residents(column, content) if question.kind == PERSON else {}
             if any(content.values) or not self.shows_roll_phone(column):
                 kept_columns[column.index] = KeptColumn(question, content, person_ids)
+            if question.kind in {ONE, YES_NO}:
+                self._apply_value_choices(column, kept_columns[column.index])
         return kept_columns
 
     def list_questions(self) -> list[RoundQuestion]:
@@ -309,6 +391,11 @@ class ImportPlan:
         for column in self.columns:
             if self.shows_roll_phone(column):
                 questions.append(RoundQuestion("phone", TEXT, column.heading, fact="phone", optional=True))
+            if column.role in self._fact_labels:
+                fact_key = column.role.removeprefix(roles.FACT)
+                questions.append(
+                    RoundQuestion(f"c{column.index + 1}", TEXT, column.heading, fact=fact_key, optional=True)
+                )
             if column.index in self.kept_columns:
                 questions.append(self.kept_columns[column.index].question)
         return questions
@@ -317,7 +404,7 @@ class ImportPlan:
         """Return what is not kept as it stands in a column, each with its lines."""
         if column.index in self.kept_columns:
             return self.kept_columns[column.index].content.warnings
-        if column.role == roles.SKIP:
+        if column.role == roles.SKIP or column.role in self._fact_labels:
             return {}
 
         warnings: dict[str, list[int]] = {}
@@ -360,6 +447,10 @@ class ImportPlan:
             problems.append(_("请指定用于匹配的列：居民按姓名，房屋、商铺和楼栋按门牌。"))
         if any(len(self.list_columns(role)) > 1 for role in (roles.NAME, roles.IDENTITY, roles.PHONE)):
             problems.append(_("档案的姓名、电话和身份证号各只能对应一列。"))
+        if self.target != Round.Target.PEOPLE and self.list_columns(*self._fact_labels):
+            problems.append(_("每行对应一位居民时，才能显示档案中的内容。"))
+        if any(len(self.list_columns(role)) > 1 for role in self._fact_labels):
+            problems.append(_("档案中的每一项只能对应一列。"))
         if len(self.list_questions()) > MOST_COLUMNS:
             problems.append(_("每张登记表最多 %(n)s 列，请将多余的列设为“不导入”。") % {"n": MOST_COLUMNS})
 
@@ -371,7 +462,9 @@ class ImportPlan:
         return problems
 
     def _list_reviewed_facts(self) -> list[object]:
-        matching_columns = [(column.index, column.role) for column in self.list_columns(*roles.IDENTIFYING_ROLES)]
+        matching_columns = [
+            (column.index, column.role) for column in self.list_columns(*roles.IDENTIFYING_ROLES, *self._fact_labels)
+        ]
         warned_lines = [lines for column in self.columns for lines in self.list_warnings(column).values()]
         repeats = [position for position, row in self.new_rows.items() if row.is_repeated]
         return [self.target, matching_columns, warned_lines, repeats]

@@ -13,15 +13,13 @@ from mulin.apps.rounds.rules.imported_cells import clean_cell_text, is_true_of_m
 from mulin.apps.rounds.rules.questions import RoundQuestion, explain_refused_subject
 from mulin.apps.rounds.rules.typed_texts import mask_secret_numbers
 from mulin.core.imports.roll.columns import PERSON_FIELDS
-from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people.matching.resolver import Scope
 from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import build_name_key
 from mulin.core.questions import NUMBER, ONE, TEXT
-from mulin.core.spreadsheet import Sheet, SheetCell
+from mulin.core.spreadsheet import Sheet, SheetCell, proposals
 from mulin.core.spreadsheet.column_owners import HIDDEN_SUFFIX, heading_may_mean_other_person
-from mulin.core.spreadsheet.fields import analyze_headings
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 # The roles besides the types. The last four are codes of `PERSON_FIELDS`.
@@ -30,6 +28,7 @@ NAME = "name"
 DOOR = "door"
 IDENTITY = "id_card"
 PHONE = "phone"
+FACT = "fact:"  # with a fact's key, the role of a column that shows the roll's values
 IDENTIFYING_ROLES = (NAME, DOOR, IDENTITY)
 _BARE_NUMBER = re.compile(r"\d+\D?")
 _LONG_NUMBER = re.compile(r"[\d Xx-]{15,}")
@@ -48,6 +47,8 @@ class FileColumn:
     proposed_type: str
     role: str
     refusal: str = ""
+    proposed_role: str = ""
+    is_sure: bool = False
 
 
 def _explain_refusal(column: FileColumn) -> str:
@@ -69,6 +70,7 @@ def _build_column(sheet: Sheet, index: int) -> FileColumn:
     column.refusal = _explain_refusal(column)
     if column.refusal or HIDDEN_SUFFIX in heading or normalize_heading(heading) == "序号":
         column.role = SKIP
+        column.is_sure = not column.refusal and HIDDEN_SUFFIX not in heading
     return column
 
 
@@ -83,14 +85,14 @@ def _type_empty_columns(columns: Sequence[FileColumn]) -> None:
             column.role = types_by_stem.get(stem, TEXT)
 
 
-def _assign_roles_by_heading(columns: Sequence[FileColumn]) -> None:
-    headings = analyze_headings(tuple(column.heading for column in columns))
-    positions_by_code = headings.match_fields_to_columns(PERSON_FIELDS)
-    columns_by_code = {code: columns[positions[0]] for code, positions in positions_by_code.items() if positions}
+def _assign_identifying_roles(sheet: Sheet, columns: Sequence[FileColumn]) -> None:
+    readings = proposals.propose_columns(PERSON_FIELDS, sheet)
+    columns_by_code = {readings[column.index].code: column for column in columns if column.index in readings}
     for role in (*IDENTIFYING_ROLES, PHONE):
         column = columns_by_code.get(role)
         if column and (role == IDENTITY or not column.refusal):
             column.role = role
+            column.is_sure = readings[column.index].is_sure
 
     # The other parts of an address are needed only where the door's cells lack them.
     door = columns_by_code.get(DOOR)
@@ -132,24 +134,13 @@ def _find_door_column(columns: Sequence[FileColumn], within: str) -> None:
             return
 
 
-def _find_identity_column(columns: Sequence[FileColumn]) -> None:
-    for column in columns:
-        is_own = HIDDEN_SUFFIX not in column.heading and not heading_may_mean_other_person(column.heading)
-        has_numbers = is_true_of_most(column.samples, lambda text: mask_identity_numbers_in_text(text) != text)
-        if column.refusal and is_own and has_numbers:
-            column.role = IDENTITY
-            return
-
-
 def propose_columns(sheet: Sheet, scope: Scope, staff_names: Collection[str]) -> list[FileColumn]:
     """Return a sheet's columns, each with the role that its heading or its values suggest."""
     columns = [_build_column(sheet, index) for index, heading in enumerate(sheet.head) if heading]
     _type_empty_columns(columns)
-    _assign_roles_by_heading(columns)
+    _assign_identifying_roles(sheet, columns)
 
     _find_name_columns(columns, scope, staff_names)
     if not _has_role(columns, DOOR):
         _find_door_column(columns, scope.within)
-    if not _has_role(columns, IDENTITY):
-        _find_identity_column(columns)
     return columns

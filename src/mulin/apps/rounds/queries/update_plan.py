@@ -59,6 +59,7 @@ class UpdatePlan(ImportPlan):
     def __init__(self, sheet: Sheet, round_: Round, viewer: Viewer, day: date, choices: Mapping[str, Any]) -> None:
         super().__init__(sheet, Place.objects.get(path=round_.place_path), viewer, day, choices)
         self.round = round_
+        self.memory_purpose = round_.uuid.hex
 
         # Deleted and hidden rows are paired too, so that their lines do not come back as new rows.
         stops = round_.stops.select_related("person__place", "place", "noted_place").order_by("pk")
@@ -88,7 +89,7 @@ class UpdatePlan(ImportPlan):
         if not column.refusal:
             labels |= {role: question.title for role, question in self._questions_by_role.items()}
         for role, label in super().list_roles(column).items():
-            if role != roles.PHONE:
+            if role != roles.PHONE and not role.startswith(roles.FACT):
                 labels[role] = _("新增列：%(type)s") % {"type": label} if role in TYPE_LABELS else label
         return labels
 
@@ -99,7 +100,16 @@ class UpdatePlan(ImportPlan):
         return roles.SKIP
 
     def _propose_role(self, column: FileColumn) -> str:
-        return column.role if column.role in roles.IDENTIFYING_ROLES else self._find_role_by_heading(column)
+        if column.role in roles.IDENTIFYING_ROLES:
+            return column.role
+
+        role = self._find_role_by_heading(column)
+        column.is_sure = role != roles.SKIP or (column.is_sure and column.role == roles.SKIP)
+        return role
+
+    def _recall_role(self, column: FileColumn) -> str | None:
+        role = super()._recall_role(column)
+        return None if role in TYPE_LABELS else role  # the column that she added then is now the table's
 
     def _find_question(self, column: FileColumn) -> RoundQuestion | None:
         if column.role in {roles.NAME, roles.DOOR}:

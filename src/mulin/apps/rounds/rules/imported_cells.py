@@ -211,7 +211,7 @@ def _read_text(question: RoundQuestion, written_text: str) -> _Reading:
 def _read_texts(question: RoundQuestion, texts: Collection[str], span: YearSpan | None) -> dict[str, _Reading]:
     readings = {text: _read_text(question, text) for text in texts}
     if question.kind == DATE and span and not asks_for_birth(question):
-        warning = _("未写年份，按 %(span)s读取。可在下方修改。") % {"span": span.label}
+        warning = _("未写年份，按 %(span)s读取。可在上方修改。") % {"span": span.label}
         readings |= {text: _Reading(str(day), warning=warning) for text, day in complete_days(texts, span).items()}
 
     if question.kind == NUMBER:
