@@ -45,6 +45,7 @@ PRIVATE = {
     "voice.Posted": ["address", "email", "media_url"],
     "surveys.SurveyAnswer": ["name"],
     "surveys.SurveyWords": ["text"],
+    "reports.SummaryLine": ["text", "former_text", "wording"],
     "reports.Topic": ["words"],
     "voice.Voice": ["address", "speaker_name", "speaker_phone", "ticket", "unit_warning", "where"],
     "worklog.Note": ["text"],

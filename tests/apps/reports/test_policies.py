@@ -8,7 +8,7 @@ Each line below gives a row's name and the roles. "any" is every row, and "any o
 "office" is the sub-district office, and "deputy" a people's deputy. `town.ref(role)` identifies that role's login.
 """
 
-from mulin.apps.reports.models import Brief, Topic
+from mulin.apps.reports.models import Brief, SummaryLine, SummaryOutline, Topic
 from tests.access.tables import access_table
 
 
@@ -49,3 +49,26 @@ def test_brief(town):
 def test_topic(town):
     """Only the office sees hot topics, and nobody may change one."""
     return {"topic": town.make(Topic)}
+
+
+DRAFTS = """
+    visible: list read | may: read write
+        the community's     secretary office
+        the worker's own    worker
+"""
+
+
+@access_table(SummaryLine, DRAFTS)
+def test_summary_line(town):
+    return {
+        "the community's": town.make(SummaryLine, author=""),
+        "the worker's own": town.make(SummaryLine, author=town.ref("worker")),
+    }
+
+
+@access_table(SummaryOutline, DRAFTS)
+def test_summary_outline(town):
+    return {
+        "the community's": town.make(SummaryOutline, author=""),
+        "the worker's own": town.make(SummaryOutline, author=town.ref("worker")),
+    }

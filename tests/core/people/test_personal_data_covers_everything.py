@@ -113,6 +113,8 @@ NOBODY = {
     "reports.Brief": "public words about things; quotations are read from the voices, which are covered",
     "reports.SummaryDownload": "figures without any typed text; who downloaded them is a reference",
     "reports.MonthSubmission": "register numbers; who handed the report in is a reference",
+    "reports.SummaryLine": "what staff write about their work; an erasure finds a name in it as a trace",
+    "reports.SummaryOutline": "headings and a signature",
     "reports.MonthNote": "what the office writes about the figures of a month",
     "voice.PetitionRule": "public rules",
     "privacy.Controller": "the office and its public contact",

@@ -116,9 +116,50 @@ class SummaryDownload(models.Model):
     first_day = models.DateField()
     last_day = models.DateField()
     place_path = models.CharField(max_length=120, blank=True)
-    sentences = models.JSONField()  # by heading, without the typed titles
+    sentences = models.JSONField()  # without typed words; see `summary_downloads`
     by = models.CharField(max_length=60)
     at = models.DateTimeField()
+
+
+class SummaryOutline(models.Model):
+    """The headings of a place's summaries, or with `author` of a worker's own, and what goes under each."""
+
+    place_path = models.CharField(max_length=120)
+    author = models.CharField("撰稿人", max_length=60, blank=True)
+    text = models.TextField("提纲", blank=True)  # empty: the sub-district's, else Mulin's
+    successors = models.JSONField("原标题对应的标题", default=dict)
+    categories = models.JSONField("各类内容对应的标题", default=dict)
+    signature = models.CharField("落款", max_length=40, blank=True)
+    has_letterhead = models.BooleanField("加红头", default=False)
+
+    class Meta:
+        constraints = [models.UniqueConstraint(fields=["place_path", "author"], name="outline_of_place")]
+
+
+class SummaryLine(models.Model):
+    """What was decided about one line of a summary's draft. An empty column leaves the matter to Mulin."""
+
+    place_path = models.CharField(max_length=120)
+    author = models.CharField("撰稿人", max_length=60, blank=True)  # only in a worker's own summary
+    first_day = models.DateField("开始日期")
+    last_day = models.DateField("结束日期")
+    key = models.CharField(max_length=16)
+    is_ticked = models.BooleanField("写入总结", null=True)
+    heading = models.CharField("标题", max_length=60, blank=True)
+    position = models.PositiveIntegerField(null=True, blank=True)
+    text = models.TextField(blank=True)
+    former_text = models.TextField("上一次的文字", blank=True)
+    wording = models.TextField("改写时的原文", blank=True)  # Mulin's, to tell whether the record has changed since
+    continues = models.BooleanField("接续上一条", default=False)
+    by = models.CharField(max_length=60)
+    at = models.DateTimeField()
+
+    class Meta:
+        constraints = [
+            models.UniqueConstraint(
+                fields=["place_path", "author", "first_day", "last_day", "key"], name="line_of_summary"
+            )
+        ]
 
 
 class Topic(models.Model):

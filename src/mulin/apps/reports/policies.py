@@ -1,10 +1,12 @@
-"""Access policies for briefs and hot topics."""
+"""Access policies for briefs, drafts of summaries and hot topics."""
 
 from __future__ import annotations
 
+from typing import Any
+
 from django.db.models import Q, QuerySet
 
-from mulin.apps.reports.models import Brief, Topic
+from mulin.apps.reports.models import Brief, SummaryLine, SummaryOutline, Topic
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
@@ -39,6 +41,24 @@ class TopicPolicy:
         return verb == "read" and viewer.can("matter.steer", row.place_path)
 
 
+class SummaryPolicy:
+    """The policy for drafts: a place's is shared by those who see its figures; a worker's own is hers alone."""
+
+    def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
+        is_shared = Q(author="") & viewer.build_scope_filter("community.see")
+        if viewer.can_somewhere("activity.run"):
+            return rows.filter(is_shared | Q(author=viewer.ref))
+        return rows.filter(is_shared)
+
+    def may(self, viewer: Viewer, verb: str, row: SummaryLine | SummaryOutline) -> bool:
+        """Allow those who read a draft to change it too."""
+        if row.author:
+            return row.author == viewer.ref and viewer.can_somewhere("activity.run")
+        return viewer.can("community.see", row.place_path)
+
+
 def register_policies() -> None:
+    gate.register(SummaryLine, SummaryPolicy())
+    gate.register(SummaryOutline, SummaryPolicy())
     gate.register(Brief, BriefPolicy())
     gate.register(Topic, TopicPolicy())

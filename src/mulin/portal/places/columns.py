@@ -222,11 +222,12 @@ STAYING = {
     "it is a proceeding or a publication of the community that began it": """
         deliberation.Series election.Election timebank.Goods
         election.Box_places governance.Demand governance.Mandate governance.Review culture.Lesson
-        press.Article press.Issue press.Method press.Permit
+        press.Article press.Issue press.Method press.Permit reports.SummaryLine
     """,
     "it is a collective's property": "collective.Books collective.Asset collective.Contract collective.Stake",
     "it is a setting, and the other community has its own": """
         meetings.LocalFigures voice.EmergencyPhones voice.WeChatMessage press.Identity imports.RememberedLayout
+        reports.SummaryOutline
     """,
     "its path is that of a file": "records.Attachment",
 }
