@@ -67,6 +67,7 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
         "office.ratio_to_list",
         "residents.ratio_to_list",
         "grids.ratio_to_list",
+        "year_summary.ratio_to_list",
     }
     assert targets["desk.ratio_to_list"] == 6
     assert targets["desk_first_visit.ratio_to_list"] is None

@@ -68,6 +68,8 @@ def get_branch_arguments() -> dict[str, Any]:
 
 for name in ("worklog:list", "worklog:new", "reports:summary"):
     page(name, get_no_arguments, sign_in=as_secretary, desk=True)
+for query in ("?line=0123456789abcdef", "?material=1"):
+    page("reports:summary", get_no_arguments, query=query, sign_in=as_secretary, desk=True)
 page("worklog:event", get_event_arguments, sign_in=as_secretary, desk=True)
 page("group", get_branch_arguments, query="?year=", sign_in=as_secretary, desk=True)
 not_a_page("worklog:record", "a Word file")

@@ -10,9 +10,14 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
-from mulin.apps.reports.actions import brief, month
+from django.utils import timezone
+
+from mulin.apps.reports.actions import brief, month, summary
+from mulin.apps.reports.queries.summary import SummarySubject
+from mulin.apps.reports.work_summary import compose_work_summary
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.rules.month import Month
+from mulin.core.worklog.periods import MONTH, get_period_of_day
 from tests.actions.scenarios import Scene, who_may
 from tests.apps.reports.briefs import ASKING, build_deputy, create_matter
 
@@ -47,3 +52,25 @@ def test_briefs_and_the_month(s: Scene) -> None:
     s.do(month.save_monthly_report_comment, **note, within=place.path, by=s.clerk)
     s.do(month.mark_month_report_submitted, month=Month(202602, place.path), within=place.path, by=s.clerk)
     s.do(month.undo_month_report_submission, month=Month(202602, place.path), within=place.path, by=s.clerk)
+
+
+@who_may(
+    {
+        summary.tick_summary_line: "community.see",
+        summary.save_summary_line: "community.see",
+        summary.save_summary_outline: "community.see",
+        summary.save_heading_successors: "community.see",
+        summary.save_summary_signature: "community.see",
+    }
+)
+def test_a_communitys_summary(s: Scene) -> None:
+    subject = SummarySubject(s.world.gh, get_period_of_day(s.today, MONTH))
+    draft = compose_work_summary(subject, s.clerk, timezone.now())
+    opening = draft.lines[0]
+    s.do(summary.save_summary_line, summary=draft, line=opening, edit=summary.LineEdit(text="报告如下"), by=s.clerk)
+
+    do = partial(s.do, subject=subject, by=s.clerk)
+    do(summary.tick_summary_line, line_key=opening.key, is_ticked=False)
+    do(summary.save_summary_outline, text="一、做法")
+    do(summary.save_heading_successors, successors={"民生服务": "做法"})
+    do(summary.save_summary_signature, signature="社区党委", has_letterhead=True)

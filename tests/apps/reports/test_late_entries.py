@@ -19,6 +19,7 @@ from time_machine import TimeMachineFixture
 from mulin.apps.reports.actions.brief import BriefText, create_brief
 from mulin.apps.reports.queries.brief import compute_brief_evidence, list_records_behind_brief_figure
 from mulin.apps.reports.queries.overview import Period
+from mulin.apps.reports.queries.summary import SummarySubject
 from mulin.apps.reports.rules.map_drawing import shorten_community_name
 from mulin.apps.reports.work_summary import compose_work_summary
 from mulin.apps.voice import distances
@@ -202,15 +203,14 @@ def read_every_report(desk: Desk) -> dict[str, Any]:
     overview = desk.open("/office/office.json", "office-1").response.json()
     span = MonthRange(march(1), march(31))
     voices = list(Voice.objects.select_related("thread").order_by("pk"))
+    subject = SummarySubject(desk.world.gh, get_period_of_day(march(1), MONTH))
     return {
         "month": month["figures"],
         "april": desk.read_month("2026-04"),
         "escalations": sorted(Escalation.objects.values_list("matter__title", "step", "at")),
         "brief": read_brief(desk),
         "newspaper": list_told_matters(desk.world.gh, since=march(10)),
-        "summary": compose_work_summary(
-            get_period_of_day(march(1), MONTH), desk.world.gh, desk.world.worker, timezone.now(), own_work=False
-        ),
+        "summary": [line.text for line in compose_work_summary(subject, desk.world.worker, timezone.now()).lines],
         "left waiting": [observation.good for observation in distances._measure_voices_left_waiting(span)],
         "rates": month["rates"],
         "overview": {name: value for name, value in overview.items() if name != "made_at"},

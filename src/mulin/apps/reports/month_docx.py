@@ -82,7 +82,7 @@ def render_month_report_docx(report: MonthReport, *, place_name: str, site: str)
     document = create_official_document(
         _format_report_title(report, place_name), author=place_name, made_at=report.made_at
     )
-    add_month_report(document, report, place_name=place_name, site=site)
+    _add_month_report(document, report, place_name=place_name, site=site)
     return save_document(document)
 
 
@@ -119,7 +119,7 @@ def _add_community_table(document: Document, report: MonthReport, site: str) -> 
     add_table(document, [_("社区"), *report.community_headings], community_rows, widths=(3, *figure_widths))
 
 
-def add_month_report(document: Document, report: MonthReport, *, place_name: str, site: str) -> None:
+def _add_month_report(document: Document, report: MonthReport, *, place_name: str, site: str) -> None:
     """Add the monthly report, from its title on, to a document."""
     document.add_heading(_format_report_title(report, place_name), level=0)
     placeholders = {"day": format_full_date(report.made_at)}

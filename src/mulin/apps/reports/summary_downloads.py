@@ -9,60 +9,74 @@ from dataclasses import dataclass
 from datetime import date, datetime
 
 from mulin.apps.reports.models import SummaryDownload
+from mulin.apps.reports.summary_lines import compute_key
 from mulin.apps.reports.work_summary import WorkSummary
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.publications.results import ResultKind
 from mulin.core.publications.summary_titles import blank_titles
-from mulin.core.worklog.periods import Period
 
-
-@dataclass(frozen=True)
-class ChangedParagraph:
-    """The sentences of a paragraph that only the downloaded version has, and those that only today's has."""
-
-    heading: str
-    was: str
-    now: str
+# The parts of `SummaryDownload.sentences`. Earlier releases kept a list of totals under each heading.
+_TOTALS = "totals"
+_DIGESTS = "digests"
 
 
 @dataclass(frozen=True)
 class SummaryChanges:
-    """How a summary differs from the version that was downloaded on a day."""
+    """How the records differ from a download: the sentences of then and of now, and how many results have gone."""
 
     downloaded_on: date
-    paragraphs: list[ChangedParagraph]
+    was: str
+    now: str
+    withdrawn_count: int
 
 
-def _build_lookups(period: Period, place_path: str, viewer: Viewer) -> dict[str, str | date]:
-    return {"first_day": period.first, "last_day": period.last, "place_path": place_path, "by": viewer.ref}
+def _build_lookups(summary: WorkSummary, viewer: Viewer) -> dict[str, str | date]:
+    subject = summary.subject
+    path = "" if subject.author else subject.place.path
+    return {"first_day": subject.period.first, "last_day": subject.period.last, "place_path": path, "by": viewer.ref}
 
 
-def remember_download(summary: WorkSummary, period: Period, place_path: str, viewer: Viewer, now: datetime) -> None:
-    """Keep a summary's sentences without their titles, unless its period has days to come."""
-    if period.last > to_local_date(now):
+def _list_totals(summary: WorkSummary) -> list[str]:
+    results = [line.result for line in summary.lines if line.result and line.heading]
+    return [blank_titles(text) for result in results if result.kind == ResultKind.COUNT for text in result.sentences]
+
+
+def remember_download(summary: WorkSummary, viewer: Viewer, now: datetime) -> None:
+    """Keep the totals without typed titles and a digest of each ticked result, unless the period has days to come."""
+    if summary.subject.period.last > to_local_date(now):
         return
 
-    sentences = {heading: list(map(blank_titles, texts)) for heading, texts in summary.sentences.items()}
-    SummaryDownload.objects.create(**_build_lookups(period, place_path, viewer), sentences=sentences, at=now)
+    digests = {
+        line.key: compute_key(line.result.text)
+        for line in summary.lines
+        if line.is_ticked and line.result and line.result.kind != ResultKind.COUNT
+    }
+    sentences = {_TOTALS: _list_totals(summary), _DIGESTS: digests}
+    SummaryDownload.objects.create(**_build_lookups(summary, viewer), sentences=sentences, at=now)
 
 
-def _list_changed_paragraphs(summary: WorkSummary, download: SummaryDownload) -> list[ChangedParagraph]:
-    paragraphs = []
-    for heading in dict.fromkeys([*summary.sentences, *download.sentences]):
-        old_sentences = download.sentences.get(heading, [])
-        new_sentences = {blank_titles(sentence): sentence for sentence in summary.sentences.get(heading, [])}
+def _compare_download(summary: WorkSummary, download: SummaryDownload) -> SummaryChanges:
+    old_totals = [text for part, texts in download.sentences.items() if part != _DIGESTS for text in texts]
+    totals = _list_totals(summary)
+    new_texts = [text for text in totals if text not in old_totals]
 
-        old_text = "".join(sentence for sentence in old_sentences if sentence not in new_sentences)
-        new_text = "".join(sentence for blanked, sentence in new_sentences.items() if blanked not in old_sentences)
-        if old_text or new_text:
-            paragraphs.append(ChangedParagraph(heading, old_text, new_text))
-    return paragraphs
+    old_digests = download.sentences.get(_DIGESTS, {})
+    remaining_lines = [(line, line.result) for line in summary.lines if line.result and line.key in old_digests]
+    new_texts += [line.wording for line, result in remaining_lines if compute_key(result.text) != old_digests[line.key]]
+
+    return SummaryChanges(
+        downloaded_on=to_local_date(download.at),
+        was="".join(text for text in old_totals if text not in totals),
+        now="".join(new_texts),
+        withdrawn_count=len(old_digests) - len(remaining_lines),
+    )
 
 
-def find_changes(summary: WorkSummary, period: Period, place_path: str, viewer: Viewer) -> SummaryChanges | None:
+def find_changes(summary: WorkSummary, viewer: Viewer) -> SummaryChanges | None:
     """Compare a summary with the latest download that differs: downloading it again tells its recipient nothing."""
-    downloads = SummaryDownload.objects.filter(**_build_lookups(period, place_path, viewer))
-    for download in downloads.order_by("-pk"):
-        if paragraphs := _list_changed_paragraphs(summary, download):
-            return SummaryChanges(to_local_date(download.at), paragraphs)
+    for download in SummaryDownload.objects.filter(**_build_lookups(summary, viewer)).order_by("-pk"):
+        changes = _compare_download(summary, download)
+        if changes.was or changes.now or changes.withdrawn_count:
+            return changes
     return None

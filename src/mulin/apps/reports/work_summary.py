@@ -1,68 +1,79 @@
-"""A work summary (工作总结): its text from the apps' sentences, and its Word file. It is always Chinese."""
+"""A work summary (工作总结): the period's results under the office's headings, as the writer has left them.
+
+Only her decisions are stored, so every line that she has not rewritten follows its record. It is always Chinese.
+"""
 
 from __future__ import annotations
 
-import itertools
-from collections import defaultdict
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+import re
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
 from datetime import date, datetime
+from functools import cache
 
-from django.utils import translation
-from docx.document import Document
-from docx.enum.text import WD_ALIGN_PARAGRAPH, WD_COLOR_INDEX
-from docx.oxml import parse_xml
-from docx.oxml.ns import nsdecls
-from docx.shared import Pt, RGBColor
-
+from mulin.apps.reports.models import SummaryLine
+from mulin.apps.reports.queries.summary import SummarySubject, get_default_signature, list_stored_lines, load_outline
+from mulin.apps.reports.rules.outline import NEXT_STEPS, PROBLEMS, Outline, OutlineHeading, number_headings
+from mulin.apps.reports.rules.rewriting import name_community
+from mulin.apps.reports.summary_lines import DraftLine, DraftSection, compute_key, mask_wordings
 from mulin.core.dates import to_local_date
-from mulin.core.exports import word
 from mulin.core.gate import Viewer
-from mulin.core.groups.models import Group, GroupKind
-from mulin.core.i18n.date_formats import format_full_chinese_date
-from mulin.core.i18n.numerals import format_chinese_numeral
 from mulin.core.places.models import Kind as PlaceKind
-from mulin.core.places.models import Place
-from mulin.core.publications.work_summary import SummaryScope, list_summary_parts
-from mulin.core.worklog.periods import MONTH, QUARTER, WEEK, YEAR, Period, format_day_range
+from mulin.core.publications.results import Heading, Result, ResultKind, list_results
+from mulin.core.publications.work_summary import SummaryScope
+from mulin.core.worklog.periods import MONTH, QUARTER, WEEK, YEAR, Period
 
 PERIOD_WORDS = {
     WEEK: ("本周", "上周"),
     MONTH: ("本月", "上月"),
     QUARTER: ("本季度", "上季度"),
-    YEAR: ("本年度", "上年"),
+    YEAR: ("全年", "上年"),
 }
-_PROBLEMS = "存在的问题"
-RED = RGBColor(0xD0, 0x02, 0x1B)
-_LETTERHEAD_MAX_FONT_POINTS = 36
-_LETTERHEAD_WIDTH_POINTS = 400
+PROPOSED_RESULTS = 3  # under each heading
+_CLOSING_TITLES = {ResultKind.PROBLEM: PROBLEMS, ResultKind.NEXT_STEP: NEXT_STEPS}
 
 
 @dataclass(frozen=True)
 class WorkSummary:
-    """The text of a summary; `sentences` are by heading, and no heading is without any."""
+    """A summary's draft; its first section is the opening."""
 
+    subject: SummarySubject
     title: str
-    opening: str
-    sentences: Mapping[str, Sequence[str]]
-    author: str
+    sections: Sequence[DraftSection]
+    signature: str
+    has_letterhead: bool
     day: date
 
     @property
-    def paragraphs(self) -> list[tuple[str, str]]:
-        """The heading and text of each paragraph on the work done."""
-        return [(heading, "".join(texts)) for heading, texts in self.sentences.items() if heading != _PROBLEMS]
+    def lines(self) -> list[DraftLine]:
+        """Every line, ticked or not."""
+        return [line for section in self.sections for line in section.lines]
 
     @property
-    def problems(self) -> str:
-        """The text on what is still unsolved."""
-        return "".join(self.sentences.get(_PROBLEMS, ()))
+    def has_work(self) -> bool:
+        """Whether anything was done in the period; what is still open from earlier ones does not count."""
+        return any(line.category or line.stored.text for line in self.lines if line.heading)
+
+    @property
+    def has_text(self) -> bool:
+        """Whether the paper would hold more than its opening."""
+        return any(section.is_printed for section in self.sections[1:])
+
+    def find_section(self, key: str) -> DraftSection | None:
+        return next((section for section in self.sections if section.key == key), None)
+
+    def find_line(self, key: str) -> DraftLine | None:
+        return next((line for line in self.lines if line.key == key), None)
 
 
-def _build_scope(period: Period, place: Place, viewer: Viewer, now: datetime, *, own_work: bool) -> SummaryScope:
+def _build_scope(subject: SummarySubject, viewer: Viewer, now: datetime) -> SummaryScope:
     """Return the scope of a period so far; one that is not over is compared with as many days of the one before."""
+    period = subject.period
     last_day = min(period.last, to_local_date(now))
     period_word, earlier_word = PERIOD_WORDS.get(period.unit, ("本期", ""))
+    if period.unit == YEAR and last_day < period.last:
+        period_word = "今年以来"
 
     earlier = None
     if previous := period.previous:
@@ -73,118 +84,119 @@ def _build_scope(period: Period, place: Place, viewer: Viewer, now: datetime, *,
 
     return SummaryScope(
         viewer=viewer,
-        path=place.path,
+        path=subject.place.path,
         first_day=period.first,
         last_day=last_day,
         now=now,
         period_word=period_word,
-        own_work=own_work,
+        own_work=bool(subject.author),
         earlier=earlier,
     )
 
 
-def _get_signing_body(place: Place) -> str:
-    bodies = Group.objects.filter(place=place, kind__in=(GroupKind.OFFICE, GroupKind.COMMITTEE), ended_on=None)
-    return bodies.order_by("pk").values_list("name", flat=True).first() or place.name
+def _build_opening(results: Iterable[Result], scope: SummaryScope, period: Period) -> Result:
+    """Return the first line: the figures of the roll, and the days that the summary covers."""
+    days = period if scope.last_day == period.last else Period(period.first, scope.last_day)
+    whose = "本人" if scope.own_work else ""
+    roll_results = [result for result in results if result.heading == Heading.OPENING]
+    sentences = [*(result.text for result in roll_results), f"现将{whose}{days.name}工作情况报告如下。"]
+
+    opening = Result(key="opening", kind=ResultKind.COUNT, category="", heading=Heading.OPENING, sentences=sentences)
+    return replace(opening, link=roll_results[0].link, source=roll_results[0].source) if roll_results else opening
 
 
-def compose_work_summary(period: Period, place: Place, viewer: Viewer, now: datetime, *, own_work: bool) -> WorkSummary:
-    """Compose the summary of a place's work in a period, or with `own_work` of the viewer's own."""
-    scope = _build_scope(period, place, viewer, now, own_work=own_work)
-    with translation.override("zh-hans"):
-        parts = list_summary_parts(scope)
+def word_for_subject(text: str, result: Result, subject: SummarySubject) -> str:
+    """Return a result's text, with its community in the sub-district's summary."""
+    is_streets = subject.place.kind == PlaceKind.STREET and not subject.author
+    return name_community(text, result.community) if is_streets else text
 
-    sentences_by_heading: dict[str, list[str]] = defaultdict(list)
-    for part in parts:
-        if part.sentences:
-            sentences_by_heading[part.topic.value] += part.sentences
-    if problems := [problem for part in parts for problem in part.problems]:
-        sentences_by_heading[_PROBLEMS] = problems
 
-    our_place = {PlaceKind.STREET.value: "我街道", "village": "我村"}.get(place.kind, "我社区")
-    if own_work:
-        subject = "本人"
-        owner_name = viewer.name
-        author = viewer.name
-    else:
-        subject = our_place
-        owner_name = place.name
-        author = _get_signing_body(place)
+def _build_lines(
+    results: Iterable[Result], rows: Iterable[SummaryLine], outline: Outline, subject: SummarySubject
+) -> list[DraftLine]:
+    """Return a line for each result, weightiest first, and then for each text without one."""
+    rows_by_key = {row.key: row for row in rows}
+    untouched_row = SummaryLine()
+    follow_title = cache(outline.follow_title)
+    ranks: Counter[tuple[str, ResultKind]] = Counter()
 
+    lines = []
+    for result in results:
+        key = compute_key(result.key)
+        row = rows_by_key.pop(key, untouched_row)
+        taught_title = outline.categories.get(compute_key(result.category), result.heading.value)
+        usual_title = follow_title(_CLOSING_TITLES.get(result.kind, taught_title))
+
+        ranks[usual_title, result.kind] += 1
+        is_proposed = result.kind == ResultKind.COUNT or ranks[usual_title, result.kind] <= PROPOSED_RESULTS
+        wording = word_for_subject(result.text, result, subject)
+        lines.append(DraftLine(key, row, follow_title(row.heading or usual_title), result, wording, is_proposed))
+
+    return lines + [DraftLine(row.key, row, follow_title(row.heading)) for row in rows_by_key.values() if row.text]
+
+
+def _date_title(title: str, period: Period, *, looks_ahead: bool) -> str:
+    """Put the right year into a heading, as an outline serves for years."""
+    if not looks_ahead:
+        return re.sub(r"^\d{4}年度?", period.name, title)
+
+    next_period = f"{period.first.year + 1}年" if period.unit == YEAR else "下一步"
+    return re.sub(r"^(\d{4}年度?|下一步)", next_period, title)
+
+
+def _list_printed_headings(
+    headings: Sequence[OutlineHeading], lines_by_title: Mapping[str, Sequence[DraftLine]]
+) -> list[OutlineHeading]:
+    """Return the headings that have a ticked line, and those above them."""
+    printed_titles = set()
+    major_title = ""
+    for heading in headings:
+        if not heading.is_minor:
+            major_title = heading.title
+        if any(line.is_ticked for line in lines_by_title.get(heading.title, ())):
+            printed_titles |= {major_title, heading.title}
+    return [heading for heading in headings if heading.title in printed_titles]
+
+
+def _build_sections(lines: Iterable[DraftLine], outline: Outline, period: Period) -> list[DraftSection]:
+    lines_by_title = defaultdict(list)
+    for line in sorted(lines, key=lambda line: (line.stored.position is None, line.stored.position or 0)):
+        lines_by_title[line.heading].append(line)
+
+    sections = [DraftSection("", lines=lines_by_title.pop(""), is_printed=True)]
+    headings = outline.complete_headings(lines_by_title)
+    numbers = number_headings(_list_printed_headings(headings, lines_by_title))
+    for title, is_minor in headings:
+        looks_ahead = title == outline.follow_title(NEXT_STEPS)
+        section = DraftSection(
+            title=title,
+            label=numbers.get(title, "") + _date_title(title, period, looks_ahead=looks_ahead),
+            lines=lines_by_title[title],
+            is_minor=is_minor,
+            is_enumerated=looks_ahead or title == outline.follow_title(PROBLEMS),
+            is_printed=title in numbers,
+        )
+        sections.append(section)
+    return sections
+
+
+def compose_work_summary(subject: SummarySubject, viewer: Viewer, now: datetime) -> WorkSummary:
+    """Compose a summary from the records that the viewer may see; only its listed lines are masked yet."""
+    scope = _build_scope(subject, viewer, now)
+    results = list_results(scope)
+    opening = _build_opening(results, scope, subject.period)
+    results = [opening, *(result for result in results if result.heading != Heading.OPENING)]
+
+    outline, outline_row = load_outline(subject)
+    lines = _build_lines(results, list_stored_lines(subject, viewer), outline, subject)
+    mask_wordings(line for line in lines if line.is_listed)
+
+    owner_name = viewer.name if subject.author else subject.place.name
     return WorkSummary(
-        title=f"{owner_name}{period.name}工作总结",
-        opening=f"现将{subject}{format_day_range(scope.first_day, scope.last_day)}工作情况总结如下。",
-        sentences=dict(sentences_by_heading),
-        author=author,
+        subject=subject,
+        title=f"{owner_name}{subject.period.name}工作总结",
+        sections=_build_sections(lines, outline, subject.period),
+        signature=outline_row.signature or get_default_signature(subject, viewer),
+        has_letterhead=outline_row.has_letterhead,
         day=to_local_date(now),
     )
-
-
-def _add_letterhead(document: Document, name: str) -> None:
-    paragraph = document.add_paragraph(style=word.IN_TABLES)
-    paragraph.alignment = word.CENTER
-    paragraph.paragraph_format.space_after = Pt(24)
-
-    run = paragraph.add_run(word.clean_document_text(name))
-    font_points = min(_LETTERHEAD_MAX_FONT_POINTS, _LETTERHEAD_WIDTH_POINTS // len(name))
-    word.set_run_font(run, word.TITLE_FONT, font_points)
-    run.font.color.rgb = RED
-
-    border = parse_xml(
-        f'<w:pBdr {nsdecls("w")}><w:bottom w:val="thickThinSmallGap" w:sz="24" w:space="6" w:color="{RED}"/></w:pBdr>'
-    )
-    paragraph.paragraph_format.element.get_or_add_pPr().pStyle.addnext(border)  # Word insists on this order
-
-
-def _add_work_paragraphs(document: Document, summary: WorkSummary) -> None:
-    for number, (heading, text) in enumerate(summary.paragraphs, 1):
-        paragraph = document.add_paragraph()
-        paragraph.paragraph_format.first_line_indent = word.INDENT
-        paragraph.alignment = WD_ALIGN_PARAGRAPH.JUSTIFY
-
-        label = f"（{format_chinese_numeral(number)}）" if len(summary.paragraphs) > 1 else ""
-        run = paragraph.add_run(f"{label}{heading}。")
-        run.bold = True
-        word.set_run_font(run, "楷体", points=16)
-        paragraph.add_run(word.clean_document_text(text))
-
-
-def _add_signature(document: Document, summary: WorkSummary) -> None:
-    for position, text in enumerate((summary.author, format_full_chinese_date(summary.day))):
-        paragraph = document.add_paragraph(word.clean_document_text(text))
-        paragraph.alignment = WD_ALIGN_PARAGRAPH.RIGHT
-        paragraph.paragraph_format.right_indent = Pt(64)
-        if position == 0:
-            paragraph.paragraph_format.space_before = word.LINE_SPACING
-
-
-def build_summary_document(summary: WorkSummary, now: datetime, *, letterhead: bool, annex: str = "") -> Document:
-    """Return a summary as an official paper; `annex` is the title of what the caller appends to it."""
-    document = word.create_official_document(summary.title, author=summary.author, made_at=now)
-    if letterhead:
-        _add_letterhead(document, summary.author)
-    document.add_heading(word.clean_document_text(summary.title), level=0)
-    word.add_body_paragraph(document, summary.opening)
-
-    numerals = map(format_chinese_numeral, itertools.count(1))
-    document.add_heading(f"{next(numerals)}、主要工作情况", level=1)
-    _add_work_paragraphs(document, summary)
-
-    if summary.problems:
-        document.add_heading(f"{next(numerals)}、{_PROBLEMS}", level=1)
-        word.add_body_paragraph(document, summary.problems)
-
-    last_section_start = len(document.paragraphs)
-    document.add_heading(f"{next(numerals)}、下一步工作打算", level=1)
-    word.add_body_paragraph(document, "（请撰稿人填写）")
-    document.paragraphs[-1].runs[0].font.highlight_color = WD_COLOR_INDEX.YELLOW
-
-    if annex:
-        word.add_body_paragraph(document, f"附件：{annex}")
-        document.paragraphs[-1].paragraph_format.space_before = word.LINE_SPACING
-    _add_signature(document, summary)
-
-    # A signature must not stand alone on a page, so the last section stays with it.
-    for paragraph in document.paragraphs[last_section_start:-1]:
-        paragraph.paragraph_format.keep_with_next = True
-    return document

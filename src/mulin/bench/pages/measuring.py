@@ -142,7 +142,7 @@ def bench_page(route: BenchmarkedPage, *, yardstick: BenchmarkedPage, rounds: in
         f"{route.name}.anew_ms", round(uncached_ms, 2), "ms", rounds, note="for the first who asks after a change"
     )
     if route is not yardstick:
-        note = f"uncached; the list took {yardstick_ms:.1f} ms beside it"
+        note = f"uncached; {yardstick.name} took {yardstick_ms:.1f} ms beside it"
         ratio = round(uncached_ms / yardstick_ms, 2)
         yield Figure(f"{route.name}.ratio_to_list", ratio, "×", rounds, target=route.most_ratio, note=note)
 

@@ -5,11 +5,13 @@ from __future__ import annotations
 import uuid
 from collections.abc import Callable
 from dataclasses import dataclass, replace
+from datetime import timedelta
 from functools import partial
 from itertools import cycle
 from urllib.parse import quote
 
 from django.urls import reverse
+from django.utils import timezone
 
 from mulin.apps.election.actions.counting import compute_counting_seat_access_code, unbind_counting_seat_from_device
 from mulin.apps.election.models import Seat
@@ -146,9 +148,18 @@ def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
             _build_page_benchmark("meeting_detail", resident, path, baseline_views.build_baseline_meeting_view(number))
         )
 
+    pages.append(_build_year_summary_benchmark(office))
     pages += _list_roll_pages_to_benchmark(community, worker, office)
     pages += _list_round_pages_to_benchmark(office)
     return pages + _list_election_pages_to_benchmark(office, resident) + _list_activity_pages_to_benchmark(resident)
+
+
+def _build_year_summary_benchmark(office: Browser) -> BenchmarkedPage:
+    """Return the draft of the sub-district's summary of the last 365 days, measured against the overview."""
+    first_day = timezone.localdate() - timedelta(days=364)
+    url = reverse("reports:summary", query={"from": first_day.isoformat()})
+    view = baseline_views.list_matters_returned_to_office
+    return replace(_build_page_benchmark("year_summary", office, url, view, COMBINED_PAGE_RATIO), yardstick="office")
 
 
 def _list_task_pages_to_benchmark(community: Place, worker: Browser, office: Browser) -> list[BenchmarkedPage]:

@@ -210,6 +210,22 @@ def create_official_document(title: str, *, author: str, made_at: datetime) -> D
     return document
 
 
+def set_plain_page(document: Document) -> None:
+    """Give a paper without a letterhead 25 lines of 27 pt on a page."""
+    section = document.sections[0]
+    section.top_margin = Mm(33)
+    section.bottom_margin = Mm(25)
+    document.styles["Normal"].paragraph_format.line_spacing = Pt(27)
+
+
+def set_close_characters(document: Document) -> None:
+    """Fit 28 characters into a line, with no gap beside figures."""
+    style = document.styles["Normal"].element
+    style.rPr.find(qn("w:sz")).addprevious(OxmlElement("w:spacing", {qn("w:val"): "-5"}))  # twentieths of a point
+    for name in ("w:autoSpaceDE", "w:autoSpaceDN"):
+        style.pPr.find(qn("w:spacing")).addprevious(OxmlElement(name, {qn("w:val"): "0"}))
+
+
 def clean_document_text(text: str) -> str:
     """Remove the control characters that a Word file cannot hold; pasted text often has some."""
     return NOT_XML.sub("", text)
