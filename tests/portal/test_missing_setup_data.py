@@ -9,7 +9,6 @@ from django.core.cache import cache
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.nearby import news
 from mulin.apps.nearby.queries.coverage import list_facility_changes
 from mulin.core.access.capabilities import PERMISSIONS
 from mulin.core.dates import to_local_date
@@ -22,6 +21,7 @@ from mulin.core.publications.news import NewsPeriod
 from mulin.core.records import tasks as records_tasks
 from tests import street_map
 from tests.browsers import signed_in
+from tests.news_stories import list_stories
 from tests.world import World, build_world
 
 pytestmark = pytest.mark.django_db
@@ -72,7 +72,7 @@ def test_the_day_of_an_import_is_no_opening_or_closing(world: World) -> None:
     assert [facility.name for facility in changed_facilities] == ["新食堂"]
 
     period = NewsPeriod("BG/GH/", now - timedelta(days=9), now)
-    assert [piece.title for piece in news.list_facility_news_pieces(period)] == ["新登记设施一处"]
+    assert [piece.title for piece in list_stories("", period)] == ["生活圈新添新食堂"]
 
 
 def test_staff_pages_of_a_new_street_state_no_default(world: World) -> None:

@@ -12,10 +12,13 @@ from mulin.apps.voice.models import Evaluation, Matter, Voice
 from mulin.apps.voice.queries.act_days import match_done_after
 from mulin.apps.voice.queries.past_places import match_matters_of_place
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
+from mulin.apps.voice.results import map_matter_stories
 from mulin.apps.voice.rules.matter import Outcome, Phase
+from mulin.apps.voice.rules.news_text import MatterStory
 from mulin.core import gate
-from mulin.core.dates import to_local_date
 from mulin.core.gate import ANONYMOUS
+from mulin.core.publications.news import NewsPeriod
+from mulin.core.publications.results import build_public_scope
 from mulin.core.records.models import Attachment, Entry
 
 STORIES = 3
@@ -28,7 +31,7 @@ class SuccessStory:
     """A matter that its reporters rated as solved; it has a quote and photos only if one agreed to be quoted."""
 
     matter: Matter
-    days: int
+    told: MatterStory
     quote: str
     before: Attachment | None
     after: Attachment | None
@@ -42,7 +45,7 @@ def _list_public_photos() -> QuerySet[Attachment]:
     return gate.filter_visible(Attachment.objects.filter(content_type="image/jpeg"), ANONYMOUS, "read")
 
 
-def _build_solved_matter_story(matter: Matter, quote: str, photos: list[Attachment]) -> SuccessStory:
+def _build_solved_matter_story(matter: Matter, told: MatterStory, quote: str, photos: list[Attachment]) -> SuccessStory:
     """Build a solved matter's story with its first "before" and last "after" photo; never "before" alone."""
     own_photos = [photo for photo in photos if photo.thread_id == matter.thread_id] if quote else []
     after_photos = [photo for photo in own_photos if photo.role == "after"]
@@ -53,9 +56,7 @@ def _build_solved_matter_story(matter: Matter, quote: str, photos: list[Attachme
         after = after_photos[-1]
         before = before_photos[0] if before_photos else None
 
-    closed_on = to_local_date(matter.closed_at or matter.opened_at)
-    days = (closed_on - to_local_date(matter.opened_at)).days
-    return SuccessStory(matter, max(1, days), quote, before, after)
+    return SuccessStory(matter, told, quote, before, after)
 
 
 def list_success_stories(within: str, *, now: datetime) -> list[SuccessStory]:
@@ -79,7 +80,10 @@ def list_success_stories(within: str, *, now: datetime) -> list[SuccessStory]:
     public_words = Coalesce("shortened_words__text", "words__text")
     quotes = dict(voices.order_by("-pk").values_list("links__matter", public_words))
     photos = list(_list_public_photos().filter(thread__in=[matter.thread_id for matter in matters]).order_by("pk"))
-    return [_build_solved_matter_story(matter, quotes.get(matter.pk, ""), photos) for matter in matters]
+    stories = map_matter_stories(matters, build_public_scope(NewsPeriod(within, now - MAX_STORY_AGE, now)))
+    return [
+        _build_solved_matter_story(matter, stories[matter], quotes.get(matter.pk, ""), photos) for matter in matters
+    ]
 
 
 def count_recent_matter_ratings(within: str, *, now: datetime) -> dict[str, int]:

@@ -121,7 +121,7 @@ def test_the_keeper_gets_through_every_form(village, keeper):
     now = timezone.now()
     stories = news.collect_stories(news.NewsPeriod("BG/", now - timedelta(days=1), now))
     (story,) = (candidate for candidate in stories if "account" in candidate.key)
-    assert "收入 12,000.00 元" in story.text[0]
+    assert "收入12,000.00元" in story.text[0]
 
 
 def test_two_changes_of_the_local_rules_are_both_kept(village):

@@ -28,7 +28,6 @@ from mulin.apps.voice.actions.evaluations import reopen_closed_matter
 from mulin.apps.voice.actions.intake import record_voice
 from mulin.apps.voice.actions.verdicts import close_evaluation_windows
 from mulin.apps.voice.models import Commitment, Escalation, Matter, Voice, VoiceLink
-from mulin.apps.voice.news import build_voice_news
 from mulin.apps.voice.queries.as_of import match_voices_waiting_at
 from mulin.apps.voice.queries.tickets import build_ticket_replies
 from mulin.core.dates import ZONE, start_of_day
@@ -45,6 +44,7 @@ from tests.apps.reports.briefs import sign_in_secretary
 from tests.browsers import signed_in
 from tests.browsing import Page
 from tests.new_street import list_verify_findings, read_word_text
+from tests.news_stories import list_stories
 from tests.world import World
 
 pytestmark = pytest.mark.django_db
@@ -193,7 +193,7 @@ def read_brief(desk: Desk) -> list[object]:
 
 def list_told_matters(place: Place, *, since: date) -> list[str]:
     """Return the titles of the matters that a newspaper made up now would tell of."""
-    stories = build_voice_news(NewsPeriod(place.path, start_of_day(since), timezone.now()))
+    stories = list_stories("matter:", NewsPeriod(place.path, start_of_day(since), timezone.now()))
     return [Matter.objects.get(thread__number=story.number).title for story in stories if story.number]
 
 

@@ -12,7 +12,8 @@ from mulin.apps.rounds.models import Round, Stop
 from mulin.apps.rounds.queries.cells import match_answer_words
 from mulin.core.dates import to_local_date
 from mulin.core.people.history import list_person_history
-from mulin.core.publications.work_summary import SummaryScope, list_summary_parts
+from mulin.core.publications.results import list_results
+from mulin.core.publications.work_summary import SummaryScope
 from tests.apps.rounds.running_tables import KEEPER, act_now
 from tests.new_street import NewStreet, street
 from tests.round_pages import start_round
@@ -34,7 +35,7 @@ def summarize_month(month: int) -> list[str]:
         now=timezone.now(),
         period_word="本月",
     )
-    return [sentence for part in list_summary_parts(scope) for sentence in part.sentences]
+    return [result.text for result in list_results(scope)]
 
 
 def test_a_log_typed_late_stands_at_its_days_on_paper_record_and_summary(street: NewStreet) -> None:
@@ -49,8 +50,8 @@ def test_a_log_typed_late_stands_at_its_days_on_paper_record_and_summary(street:
     assert paper.main.xpath(".//tbody/tr/td[2]/text()") == ["2026-11-20", "2026-12-02"]
     assert "探访方式：上门 2 · 电话 1 · 视频 0" in paper.text
     assert [to_local_date(item.at) for item in items] == [date(2026, 12, 2), date(2026, 11, 20)]
-    assert "开展登记工作1项，其中“探访记录”1条。" in summarize_month(11)
-    assert "开展登记工作1项，其中“探访记录”2条。" in summarize_month(12)
+    assert "登记“探访记录”1条。" in summarize_month(11)
+    assert "登记“探访记录”2条。" in summarize_month(12)
 
 
 def test_a_number_plate_leads_to_its_owner_however_it_is_punctuated(street: NewStreet) -> None:

@@ -205,5 +205,6 @@ def test_rows_show_on_the_record_and_in_the_summary_but_are_no_visits(street: Ne
         ("用印登记", "申请人：高立群", ""),
         ("医保催缴", "缴费情况：未缴费", "未完成"),
     ]
-    assert "开展登记工作2项，其中“医保催缴”1人、“用印登记”1条。" in summary
+    assert "登记“医保催缴”1人。" in summary
+    assert "登记“用印登记”1条。" in summary
     assert "入户走访" not in summary

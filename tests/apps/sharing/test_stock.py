@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.apps.sharing import news
 from mulin.apps.sharing.actions import boxes, stocktaking
 from mulin.apps.sharing.imports.columns import BOOKS
 from mulin.apps.sharing.models import Box, Copy
@@ -23,6 +22,7 @@ from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.apps.sharing.station_setup import Town
 from tests.boundary_values import moment, refusal_of
+from tests.news_stories import list_stories
 
 
 @pytest.fixture
@@ -68,7 +68,7 @@ def test_the_newspaper_counts_the_new_books_of_its_time_and_names_the_latest_six
     town.add_item("别处的", town.village)
     town.set_clock("2027-04-01 00:00").add_item("书7")
     town.set_clock("2027-04-01 00:01").add_item("下一期的")
-    (story,) = news.list_new_book_stories(NewsPeriod("BG/GH/", moment("2027-03-01"), moment("2027-04-01")))
+    (story,) = list_stories("new-books", NewsPeriod("BG/GH/", moment("2027-03-01"), moment("2027-04-01")))
 
     # Two copies each of books 1 to 6, and one of book 7.
     assert story.text[0] == "桂花图书室新上架13本书，有《书7》《书6》《书5》《书4》《书3》《书2》。"
@@ -180,4 +180,4 @@ def test_imported_books_are_not_reported_as_new(town: Town) -> None:
 
     assert (plan.problems, plan.new) == ([], 1)
     march = NewsPeriod("BG/GH/", moment("2027-03-01"), moment("2027-04-01"))
-    assert list(news.list_new_book_stories(march)) == []
+    assert list(list_stories("new-books", march)) == []

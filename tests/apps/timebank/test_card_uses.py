@@ -17,7 +17,7 @@ from django.test import Client
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.apps.timebank import checks, ledger_store, news, paper
+from mulin.apps.timebank import checks, ledger_store, paper
 from mulin.apps.timebank.actions import (
     account_closure,
     accounts,
@@ -52,6 +52,7 @@ from tests.apps.timebank.test_earning import (  # noqa: F401
     world,
 )
 from tests.browsers import signed_in
+from tests.news_stories import list_stories
 from tests.world import NOON, World, later
 
 pytestmark = pytest.mark.django_db
@@ -256,8 +257,9 @@ def test_ledger_is_append_only_and_tampering_without_triggers_is_detected(world:
     )
     assert last_posting.hash[:16] in Client().get(f"/hours/?row={last_posting.number}").content.decode()
 
-    stories = news.build_timebank_stories(NewsPeriod(world.street.path, NOON, later(days=9)))
-    assert last_posting.hash[:16] in "".join(text for story in stories for text in story.text)
+    stories = list_stories("hours", NewsPeriod(world.street.path, NOON, later(days=9)))
+    assert stories
+    assert last_posting.hash[:16] not in "".join(text for story in stories for text in story.text)
 
     # The database refuses a change; one made without the triggers is found.
     update_sql = "UPDATE timebank_row SET minutes = 999 WHERE kind = 'earn'"

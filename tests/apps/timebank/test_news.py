@@ -4,17 +4,17 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.apps.timebank import news
 from mulin.apps.timebank.actions import claims
 from mulin.core.people.actions.consents import record_consent, withdraw_consent
 from mulin.core.people.models import Purpose
 from mulin.core.publications.news import NewsPeriod
 from tests.apps.timebank.test_earning import create_confirmed_help
+from tests.news_stories import list_stories
 from tests.world import NOON, build_world, later
 
 
 def read_news_text(street: str) -> str:
-    stories = news.build_timebank_stories(NewsPeriod(street, NOON, later(days=9)))
+    stories = list_stories("hours", NewsPeriod(street, NOON, later(days=9)))
     return "".join(text for story in stories for text in story.text)
 
 
@@ -27,7 +27,7 @@ def test_helpers_are_thanked_by_name_only_if_they_agreed() -> None:
     # 李志强 (`world.li`) visits 王桂芳 for two hours.
     claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(hours=30))
     text = read_news_text(world.street.path)
-    assert "共2小时" in text or "新增2小时" in text  # the story takes one of two wordings, by its place and day
+    assert "1名志愿者经审核计入服务时长2小时。" in text
     assert "李志强" not in text
 
     record_consent(person=world.li, purpose=Purpose.NEWS, wording="可以写到我", by=world.worker, now=later(hours=31))
@@ -45,4 +45,4 @@ def test_help_counts_in_the_period_in_which_it_was_given_however_late_it_is_appr
     claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=12))
 
     assert "2小时" in read_news_text(world.street.path)
-    assert not list(news.build_timebank_stories(NewsPeriod(world.street.path, later(days=9), later(days=20))))
+    assert not list(list_stories("hours", NewsPeriod(world.street.path, later(days=9), later(days=20))))

@@ -16,7 +16,6 @@ import pytest
 from django.http import Http404
 from django.test import Client
 
-from mulin.apps.voice import news
 from mulin.apps.voice.actions import (
     assistance,
     deadlines,
@@ -47,6 +46,7 @@ from mulin.core.publications.news import NewsPeriod
 from mulin.core.records import checks, tasks
 from mulin.core.records.models import Attachment, Entry, Sealed
 from mulin.core.refusals import Changed, Refusal
+from tests.news_stories import list_stories
 from tests.world import NOON, World, build_jpeg, later
 
 SEVEN_DAYS = end_of_day(date(2026, 3, 9))  # the deadline of an ordinary matter that was reported at NOON
@@ -235,9 +235,9 @@ def test_whoever_heard_only_of_the_closing_is_told_that_the_result_was_wrong(wor
     assert "有误" in read_pending(number)
 
 
-@pytest.mark.parametrize(("promised", "expected_decks"), [(False, []), (True, ["桂花新村物业承诺3月9日前办好"])])
+@pytest.mark.parametrize(("promised", "expected_rows"), [(False, []), (True, [("换灯", "3月9日", "尚未到期")])])
 def test_the_newspaper_does_not_tell_a_result_that_was_taken_back(
-    world: World, *, promised: bool, expected_decks: list[str]
+    world: World, *, promised: bool, expected_rows: list[tuple[str, ...]]
 ) -> None:
     number = open_matter(world)
     if promised:
@@ -247,10 +247,10 @@ def test_the_newspaper_does_not_tell_a_result_that_was_taken_back(
         number=number, report="delivered_0", reason="报错", by=world.unit, now=later(hours=2)
     )
 
-    stories = news.build_voice_news(NewsPeriod(world.gh.path, later(days=-1), later(days=1)))
+    stories = list_stories("", NewsPeriod(world.gh.path, later(days=-1), later(days=1)))
 
-    decks = [story.deck for story in stories if story.key == f"matter:{number}"]
-    assert decks == expected_decks
+    assert f"matter:{number}" not in [story.key for story in stories]
+    assert [row[2:] for story in stories for row in story.table.rows] == expected_rows
 
 
 def test_result_cannot_be_taken_back_after_it_was_evaluated(world: World) -> None:

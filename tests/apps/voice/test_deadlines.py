@@ -24,14 +24,14 @@ from mulin.apps.voice.queries import response_classes
 from mulin.apps.voice.queries.matters import can_report_recurrence
 from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.rules import deadlines as deadlines_rules
-from mulin.apps.voice.rules import news_text
 from mulin.apps.voice.rules.deadlines import TimeAllowance
 from mulin.core.dates import ZONE, end_of_day, to_deadline_day, to_local_date
+from mulin.core.publications.news import NewsPeriod
 from mulin.core.records import checks
 from mulin.core.records.holidays import NOTICES
 from mulin.core.records.workdays import WorkingCalendar
-from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
+from tests.news_stories import list_stories
 from tests.world import NOON, World, build_jpeg, later
 
 FIRST = datetime(1986, 1, 1, tzinfo=UTC)
@@ -194,14 +194,12 @@ def test_a_version_ends_on_the_day_before_the_next_begins(world: World) -> None:
 def test_the_newspaper_calls_a_promise_late_only_after_its_day(world: World) -> None:
     number = open_matter(world)
     unit_actions.make_commitment(number=number, what="修", due=date(2026, 3, 5), by=world.unit, now=NOON)
-    lines = load_thread_entries(load_matter(number).thread)
-    deck_on_the_day, deck_after = (
-        news_text.write_matter_story(number, "楼道灯不亮", "二楼", lines, voices=1, today=date(2026, 3, day)).deck
-        for day in (5, 6)
-    )
+    (on_the_day,) = list_stories("", NewsPeriod("BG/", later(days=-1), later(days=3)))
+    (after,) = list_stories("", NewsPeriod("BG/", later(days=-1), later(days=4)))
 
-    assert deck_on_the_day.endswith("承诺3月5日前办好")
-    assert deck_after == "原定3月5日，尚未办好"
+    assert on_the_day.table.rows[0][3:] == ("3月5日", "尚未到期")
+    assert after.title.endswith("已逾期，尚未办好")
+    assert after.text[0].endswith("原定3月5日前完成：修。")
 
 
 def test_a_version_is_refused_when_it_makes_no_sense(world: World) -> None:

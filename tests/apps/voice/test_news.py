@@ -8,19 +8,20 @@ delivered in this way and evaluated as solved, and the second stays open.
 
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import date, timedelta
 
-from mulin.apps.voice import news
+from mulin.apps.voice.actions import unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.core.publications.news import NewsPeriod, Story
 from tests.apps.reports.briefs import PRIVATE, QUOTED, create_matter, create_two_matters, deliver_and_evaluate
+from tests.news_stories import list_stories
 from tests.world import NOON, World, later
 
 
 def build_stories(world: World, days: float = 7, since: float = 0, path: str = "") -> dict[str, Story]:
     """Return the stories, by their keys, of the period from `since` to `days` days after noon."""
     period = NewsPeriod(path or world.street.path, NOON + timedelta(days=since), later(days=days))
-    return {story.key: story for story in news.build_voice_news(period)}
+    return {story.key: story for story in list_stories("", period)}
 
 
 def test_a_solved_matter_is_told_from_its_beginning_with_its_photo(world: World) -> None:
@@ -28,23 +29,23 @@ def test_a_solved_matter_is_told_from_its_beginning_with_its_photo(world: World)
     story = build_stories(world)[f"matter:{solved_number}"]
     text = "".join(story.text)
 
-    assert story.title.startswith("楼道灯")
-    assert "解决" in story.title + story.deck
+    assert story.title == "“楼道灯”已解决"
     assert (story.number, story.link) == (solved_number, f"/t/{solved_number}/")
-    for word in ("灯不亮", "换灯", "3月5日", "换了", "已解决"):
-        assert word in text
+    assert text == "3月2日，居民反映“楼道灯”。灯不亮。经桂花新村物业办理，历时5天办结：换了。反映人确认解决。"
     assert QUOTED not in text
     assert PRIVATE not in text
 
 
-def test_a_promise_stands_in_the_table_with_how_it_was_kept(world: World) -> None:
-    solved_number, _other = create_two_matters(world)
-    table = build_stories(world)["promises"].table
+def test_a_promise_stands_in_the_table_until_a_story_tells_of_it(world: World) -> None:
+    solved_number, other_number = create_two_matters(world)
+    unit_actions.make_commitment(
+        number=other_number, what="查线", due=date(2026, 3, 10), by=world.unit, now=later(days=1)
+    )
+    story = build_stories(world)["promises"]
 
-    assert table is not None
-    assert table.rows == (("楼道灯", world.property.name, "换灯", "3月5日", "逾期两天办好"),)
-    assert table.labelled_rows[0][2:4] == [("承诺内容", "换灯"), ("承诺期限", "3月5日")]
-    assert table.tones == ("late",)
+    assert story.text[0].startswith("本期共有2件承诺事项：1件逾期办好，1件尚未到期。")
+    assert [row[1:] for row in story.table.rows] == [(world.property.name, "查线", "3月10日", "尚未到期")]
+    assert story.table.labelled_rows[0][2:4] == [("承诺内容", "查线"), ("承诺期限", "3月10日")]
     # A period lists the promises that were made or fell due in it. One that begins on 8 March has neither.
     assert "promises" not in build_stories(world, since=6)
     assert f"matter:{solved_number}" not in build_stories(world, path=world.yx.path)
@@ -55,32 +56,16 @@ def test_not_solved_is_told_as_it_is(world: World) -> None:
     deliver_and_evaluate(world, number, voice=number, solved=False)
     story = build_stories(world)[f"matter:{number}"]
 
-    assert story.deck == "未解决，重新办理"
-    assert "解决了" not in story.title
+    assert story.title == "“楼道灯”未解决，重新办理"
+    assert "换了" not in story.text[0]
+    assert [story.title for story in build_stories(world, days=90).values()] == ["“楼道灯”已逾期，尚未办好"]
 
 
-def test_what_is_late_is_said_with_its_holder_and_what_is_new_with_its_day(world: World) -> None:
-    create_matter(world, "灯坏了", Speaker(person=world.wang))
-    first_day_stories = build_stories(world, days=1)
+def test_the_longest_overdue_matter_has_a_story_and_the_others_a_list(world: World) -> None:
+    first, _second = (create_matter(world, "灯坏了", Speaker(person=person)) for person in (world.wang, world.li))
+    assert not build_stories(world, days=1)
 
-    assert world.property.name in first_day_stories["fresh"].text[1]
-    assert "late" not in first_day_stories
-
-    late_story = build_stories(world, days=60)["late"]
-    assert late_story.title == "一个事项逾期未办好"
-    assert world.property.name in late_story.text[1]
-
-
-def test_a_reopened_matter_has_one_state_in_the_whole_issue(world: World) -> None:
-    number = create_matter(world, "灯坏了", Speaker(person=world.wang))
-    deliver_and_evaluate(world, number, voice=number, solved=False)
-    stories = build_stories(world)
-
-    *_other_cells, state_cell = stories["promises"].table.rows[0]
-    assert state_cell == stories[f"matter:{number}"].deck
-    assert stories["promises"].text[0].endswith("：1件未解决，重新办理。")
-    assert "fresh" not in stories
-
-    stories = build_stories(world, days=90)
-    assert "late" in stories
-    assert "逾期" in stories[f"matter:{number}"].deck
+    stories = build_stories(world, days=60)
+    assert world.property.name in stories[f"matter:{first}"].text[0]
+    assert stories["late"].title == "2件事项逾期未办好"
+    assert stories["late"].text[0].count(world.property.name) == 1

@@ -18,13 +18,12 @@ class CareConfig(AppConfig):
             entry_text,
             figures,
             history,
-            news,
             paper,
             policies,
             profile,
             public_texts,
+            results,
             retention,
-            summary,
             tasks,
         )
         from mulin.apps.care.actions import (
@@ -47,6 +46,7 @@ class CareConfig(AppConfig):
         from mulin.core.people import availability, guests, note_parts
 
         policies.register_policies()
+        results.register_results()
         import_types.register_imports()
         public_texts.register_public_texts()
         history.register_history()
@@ -55,7 +55,6 @@ class CareConfig(AppConfig):
         entry_text.register_entry_text()
         figures.register_figures()
         distances.register_distances()
-        news.register_news()
         checks.register_checks()
         tasks.register_tasks()
         pair_ending.register_event_handlers()
@@ -74,4 +73,3 @@ class CareConfig(AppConfig):
         availability.register("care", weekly_visits.list_helper_busy_periods)
         guests.register_activity_source("care", pairs.list_helper_ids_to_keep)
         appointments.register(notices.TO_HOME, notices.TO_HELPER)
-        summary.register_summary()

@@ -14,7 +14,16 @@ class CollectiveConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's hooks, voter roll and event handlers with core."""
-        from mulin.apps.collective import checks, entry_text, households, motions, news, personal_data, policies, tasks
+        from mulin.apps.collective import (
+            checks,
+            entry_text,
+            households,
+            motions,
+            personal_data,
+            policies,
+            results,
+            tasks,
+        )
         from mulin.apps.collective.actions import members, resolutions
         from mulin.apps.collective.imports import import_types
         from mulin.core import events
@@ -23,9 +32,9 @@ class CollectiveConfig(AppConfig):
         from mulin.core.notifications import kinds
 
         checks.register_checks()
+        results.register_results()
         entry_text.register_entry_text()
         motions.register_draft_motion_provider()
-        news.register_news()
         tasks.register_tasks()
         personal_data.register_history()
         policies.register_policies()

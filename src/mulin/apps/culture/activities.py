@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from mulin.apps.culture import arrangements, checks, entry_text, figures, news, personal_data, tasks
+from mulin.apps.culture import arrangements, checks, entry_text, figures, news, personal_data, results, tasks
 from mulin.apps.culture.actions import place_notices, waiting_list_offers
 from mulin.apps.culture.actions.locking import THREAD
 from mulin.apps.culture.queries import activities, attendance
@@ -13,6 +13,7 @@ from mulin.core.places import bookings
 def register_activities() -> None:
     """Register the activities' checks, tasks, notifications, bookings and other hooks with core."""
     place_notices.register_admission_notifications()
+    results.register_results()
     arrangements.register_activity_obstacle_check()
     waiting_list_offers.register_seat_offer_notifications()
     checks.register_checks()

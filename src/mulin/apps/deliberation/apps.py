@@ -21,6 +21,7 @@ class DeliberationConfig(AppConfig):
             news,
             policies,
             public_texts,
+            results,
             tasks,
             worklog,
         )
@@ -47,6 +48,7 @@ class DeliberationConfig(AppConfig):
         contacts.register(notifying.APP, notifying.get_objector_contacts)
         priorities.register(self.label, list_final_spending_poll_results)
         policies.register_policies()
+        results.register_results()
         group_posts.register_group_posts()
         tasks.register_tasks()
         history.register_history()

@@ -98,6 +98,12 @@ def _build_event(meeting: Meeting, seat_count: int) -> Event:
     )
 
 
+def annotate_seat_counts(meetings: QuerySet[Meeting]) -> QuerySet[Any]:
+    """Give meetings `seat_count`. After a sitting without a quorum people sign in again, so only the last counts."""
+    in_last_sitting = Q(attendance__came_at__gte=F("starts_at") - SIGN_IN_LEAD_TIME)
+    return meetings.annotate(seat_count=Count("attendance", filter=in_last_sitting))
+
+
 def _list_events(query: EventQuery) -> Iterator[Event]:
     states = [*HELD_STATES]
     if query.unfinished:
@@ -105,14 +111,10 @@ def _list_events(query: EventQuery) -> Iterator[Event]:
     query_filter = query.build_filter(number="thread__number", path="place_path", group="convenor")
     meetings = _list_loggable_meetings(query.viewer).filter(query_filter, state__in=states)
 
-    # After a sitting without a quorum people sign in again, so only the seats of the last one count.
-    in_last_sitting = Q(attendance__came_at__gte=F("starts_at") - SIGN_IN_LEAD_TIME)
-    meetings = meetings.annotate(seat_count=Count("attendance", filter=in_last_sitting))
-
     # The work log looks a meeting up by number to show or edit it. Only then is the meeting's state loaded, which takes
     # a replay of its entries, to see whether the log may change it. Other lists skip that check.
     is_lookup_by_number = query.numbers is not None
-    for meeting in meetings.select_related("thread", "place", "convenor"):
+    for meeting in annotate_seat_counts(meetings).select_related("thread", "place", "convenor"):
         event = _build_event(meeting, meeting.seat_count)
         if is_lookup_by_number and not can_record_afterwards(load_meeting_state(meeting)):
             # The notice of a binding meeting was for this time and place.

@@ -18,22 +18,22 @@ class ElectionConfig(AppConfig):
             arrangements,
             checks,
             entry_text,
-            news,
             policies,
             procedures,
             public_texts,
             tasks,
         )
         from mulin.apps.election.actions import date_notices, results, scheduling
+        from mulin.apps.election.results import register_results
         from mulin.core import events
         from mulin.core.meetings.actions.transition import register_guard
         from mulin.core.notifications import appointments, bare_names
 
         checks.register_checks()
+        register_results()
         tasks.register_tasks()
         policies.register_policies()
         entry_text.register_entry_text()
-        news.register_news()
         procedures.register_procedures()
         arrangements.register_arrangement_checks()
         events.subscribe(events.MeetingCalled, scheduling.on_meeting_called)

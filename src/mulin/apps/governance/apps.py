@@ -14,12 +14,13 @@ class GovernanceConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's checks, policies, tasks, meeting audience and event handlers with core."""
-        from mulin.apps.governance import checks, entry_text, policies, tasks
+        from mulin.apps.governance import checks, entry_text, policies, results, tasks
         from mulin.apps.governance.actions import demands, mandates
         from mulin.core import events
         from mulin.core.meetings import audience
 
         checks.register_checks()
+        results.register_results()
         tasks.register_tasks()
         policies.register_policies()
         entry_text.register_entry_text()

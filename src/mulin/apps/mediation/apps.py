@@ -14,9 +14,10 @@ class MediationConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's checks, policies, tasks and other hooks with core."""
-        from mulin.apps.mediation import checks, entry_text, notices, policies, tasks
+        from mulin.apps.mediation import checks, entry_text, notices, policies, results, tasks
 
         checks.register_checks()
+        results.register_results()
         tasks.register_tasks()
         policies.register_policies()
         entry_text.register_entry_text()

@@ -12,11 +12,12 @@ class NearbyConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's policies, entry texts, news, checks and jobs."""
-        from mulin.apps.nearby import checks, entry_text, news, policies, public_texts
+        from mulin.apps.nearby import checks, entry_text, news, policies, public_texts, results
         from mulin.apps.nearby.actions import map_files, siting
         from mulin.apps.nearby.imports import import_types
 
         policies.register_policies()
+        results.register_results()
         import_types.register_imports()
         entry_text.register_entry_text()
         news.register_news()

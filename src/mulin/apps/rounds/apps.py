@@ -12,18 +12,18 @@ class RoundsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the policies, tasks, history, retention and the filling of forms' gaps."""
-        from mulin.apps.rounds import history, policies, retention, summary, tasks
+        from mulin.apps.rounds import history, policies, results, retention, tasks
         from mulin.apps.rounds.actions import answers, following, note_attempts
         from mulin.apps.rounds.desk import doubts, form_rounds, note_part
         from mulin.core import events
         from mulin.core.people import note_parts
 
         policies.register_policies()
+        results.register_results()
         tasks.register_tasks()
         doubts.register_review_task()
         retention.register_renewal_task()
         history.register_history()
-        summary.register_summary()
         form_rounds.register_gap_filler()
         note_parts.parts_wanted.connect(note_part.list_row_parts)
         note_parts.note_sent.connect(note_part.save_row_parts)

@@ -17,9 +17,9 @@ class SharingConfig(AppConfig):
             checks,
             entry_text,
             history,
-            news,
             policies,
             public_texts,
+            results,
             tasks,
         )
         from mulin.apps.sharing.actions import date_notices, reminders, request_expiry, response_deadlines
@@ -31,11 +31,11 @@ class SharingConfig(AppConfig):
         from mulin.core.places import bookings
 
         policies.register_policies()
+        results.register_results()
         import_types.register_imports()
         public_texts.register_public_texts()
         checks.register_checks()
         entry_text.register_entry_text()
-        news.register_news()
         tasks.register_tasks()
         catalogue.register_search()
         history.register_history()

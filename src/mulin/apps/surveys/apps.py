@@ -12,7 +12,7 @@ class SurveysConfig(AppConfig):
 
     def ready(self) -> None:
         """Register policies, tasks, the sentences of the register and the codes of paper forms."""
-        from mulin.apps.surveys import distances, policies, tasks
+        from mulin.apps.surveys import distances, policies, results, tasks
         from mulin.apps.surveys.desk.paper_entry import redirect_scanned_questionnaire
         from mulin.apps.surveys.entry_text import describe_survey_entry
         from mulin.apps.surveys.queries.results import list_survey_budget_results
@@ -24,6 +24,7 @@ class SurveysConfig(AppConfig):
         from mulin.core.takedowns import registry as takedowns
 
         policies.register_policies()
+        results.register_results()
         tasks.register_tasks()
         distances.register_survey_indicators()
         entry_text.register(("survey",), describe_survey_entry)

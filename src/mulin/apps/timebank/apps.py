@@ -19,11 +19,10 @@ class TimebankConfig(AppConfig):
             figures,
             history,
             ledger_store,
-            news,
             policies,
             profile,
             public_texts,
-            summary,
+            results,
             tasks,
         )
         from mulin.apps.timebank.actions import (
@@ -44,13 +43,13 @@ class TimebankConfig(AppConfig):
         from mulin.core.people import availability, guests, search
 
         ledger_store.register_ledger_append_only_triggers()
+        results.register_results()
         policies.register_policies()
         public_texts.register_public_texts()
         history.register_history()
         profile.register_profile()
         figures.register_figures()
         checks.register_checks()
-        news.register_news()
         tasks.register_tasks()
 
         post_migrate.connect(rule_sets.create_initial_rules, sender=self)
@@ -70,4 +69,3 @@ class TimebankConfig(AppConfig):
         availability.register_booking_remark("timebank", helping.describe_missing_time_bank_rules)
         guests.register_activity_source("timebank", helps.list_volunteer_ids_to_keep)
         appointments.register(notices.TO_RECIPIENT, notices.TO_HELPER)
-        summary.register_summary()

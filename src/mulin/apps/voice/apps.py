@@ -29,9 +29,9 @@ class VoiceConfig(AppConfig):
             profile,
             public_text_tasks,
             public_texts,
+            results,
             retention,
             search,
-            summary,
             tasks,
             ticket_rows,
         )
@@ -53,6 +53,7 @@ class VoiceConfig(AppConfig):
         from mulin.core.records import entry_text
 
         policies.register_policies()
+        results.register_results()
         import_types.register_imports()
         group_posts.register_group_posts()
         contacts.register(notifying.APP, notifying.get_speaker_contacts)
@@ -86,7 +87,6 @@ class VoiceConfig(AppConfig):
         people.register_phone_lookup(self.label, voices.list_speakers_by_given_phone)
         entry_text.register(("voice", "matter"), timeline.describe_voice_entry)
         public_texts.register_public_texts()
-        summary.register_summary()
 
 
 def _register_jobs() -> None:

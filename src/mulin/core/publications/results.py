@@ -7,24 +7,31 @@ records. This module is private; outside apps use `news.register` and `work_summ
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
 from enum import Enum
+from typing import Any
 
 from django.db.models import Q
+from django.urls import reverse
 from django.utils import translation
 
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import ANONYMOUS
-from mulin.core.i18n.date_formats import format_chinese_date
+from mulin.core.parsing.personal_details import remove_details
+from mulin.core.people.queries.details_in_text import find_personal_details
 from mulin.core.places.models import Place
+from mulin.core.places.paths import get_community_path
 from mulin.core.publications import news, work_summary
 from mulin.core.publications.work_summary import SummaryScope, SummaryTopic
-from mulin.core.records.models import Attachment
+from mulin.core.records.models import Attachment, Thread
 from mulin.core.registry import Registry
 
-_INSTANT = timedelta(microseconds=1)
+MIN_CARE_FIGURE = 5  # fewer people in care could be recognised
+PEOPLE_PER_WEIGHT = 10
+_TAKEN_DOWN = "〔已隐去"
 
 
 class ResultKind(Enum):
@@ -58,16 +65,25 @@ class ResultScope(SummaryScope):
     end: datetime
     public: bool = False
     past: bool = False
+    told: set[str] = field(default_factory=set)  # the numbers of the records that earlier sources have told of
+    loaded: dict[str, Any] = field(default_factory=dict)  # rows that several sources need
+
+    def has_day(self, day: date | None) -> bool:
+        """Return whether a day lies in the period."""
+        return day is not None and self.first_day <= day <= self.last_day
+
+    def match_period(self, column: str) -> Q:
+        """Return the condition that a row's time lies in the period."""
+        return Q((f"{column}__gte", self.start), (f"{column}__lt", self.end))
 
     def build_filter(self, *, at: str, path: str, actor: Q) -> Q:
         """Return the conditions on a row's time and place; `actor` says that the viewer recorded it."""
-        condition = Q((f"{at}__gte", self.start), (f"{at}__lt", self.end), (f"{path}__startswith", self.path))
+        condition = self.match_period(at) & Q((f"{path}__startswith", self.path))
         return condition & actor if self.own_work else condition
 
     def format_day(self, day: date) -> str:
-        """Format a day, with its year unless the whole period lies in that year."""
-        is_plain = self.first_day.year == self.last_day.year == day.year
-        return format_chinese_date(day, day if is_plain else date.min)
+        """Format a day, with its year unless the period ends in that year."""
+        return news.format_chinese_date(day, self.last_day)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -96,6 +112,7 @@ class Result:
     section: str = news.DEEDS
     news_weight: int = 5
     state: str = ""  # of a matter, in words
+    table: news.StoryTable | None = None
     photos: Sequence[Attachment] = ()  # that may be published, the best first
 
     @property
@@ -117,25 +134,92 @@ class ResultStory(news.Story):
 
 
 ResultSource = Callable[[ResultScope], Iterable[Result]]
-_sources: Registry[str, ResultSource] = Registry()
+_sources: Registry[tuple[bool, str], ResultSource] = Registry()
 _TOPIC_HEADINGS = {SummaryTopic.PARTY: Heading.PARTY, SummaryTopic.ACTIVITIES: Heading.CULTURE}
 
 
-def register(name: str, source: ResultSource) -> None:
-    """Register the source of one of Mulin's own apps."""
-    _sources.add(name, source)
+def register(name: str, source: ResultSource, *, last: bool = False) -> None:
+    """Register the source of one of Mulin's own apps; one that comes `last` leaves out what is in `scope.told`."""
+    _sources.add((last, name), source)
+
+
+def build_total(key: str, heading: Heading, sentences: Sequence[str], source: str, link: str) -> Result:
+    """Return a line of figures, which is its own category."""
+    return Result(
+        key=key, kind=ResultKind.COUNT, category=key, heading=heading, sentences=sentences, source=source, link=link
+    )
+
+
+def build_record_result(thread: Thread, heading: Heading, sentences: Sequence[str], source: str, page: str) -> Result:
+    """Return the result of one numbered record; `page` names the URL that takes its number."""
+    return Result(
+        key=f"{thread.kind}:{thread.number}",
+        kind=ResultKind.RESULT,
+        category=thread.kind,
+        heading=heading,
+        sentences=sentences,
+        link=reverse(page, args=[thread.number]),
+        source=source,
+        place_path=thread.place_path,
+        number=thread.number,
+        public=thread.public,
+    )
+
+
+def map_public_photos(threads: Iterable[Thread]) -> defaultdict[int, list[Attachment]]:
+    """Return, by thread, the public photos whose captions say what they show, the latest first."""
+    photos = Attachment.objects.filter(
+        thread__in=[thread.pk for thread in threads if thread.public],
+        audience=Attachment.PUBLIC,
+        content_type__startswith="image/",
+    )
+    photos_by_thread = defaultdict(list)
+    for photo in photos.exclude(caption="").order_by("-pk"):
+        photos_by_thread[photo.thread_id].append(photo)
+    return photos_by_thread
+
+
+def _map_printable_texts(texts: Sequence[str]) -> dict[str, str]:
+    """Return each text without residents' names, doors and telephones; nothing is left of one that was taken down."""
+    details = find_personal_details("\n".join(texts))  # all at once, so that the roll is read once
+    printable_texts = {}
+    start = 0
+    for text in texts:
+        end = start + len(text)
+        own_details = [
+            detail._replace(start=detail.start - start, end=min(detail.end, end) - start)
+            for detail in details
+            if start <= detail.start < end
+        ]
+        printable_texts[text] = "" if _TAKEN_DOWN in text else remove_details(text, own_details)
+        start = end + 1
+    return printable_texts
+
+
+def _remove_unprintable_words(results: Sequence[Result]) -> Iterator[Result]:
+    """Yield the results as they may be printed. The first sentence names the subject, so none stands without it."""
+    texts = [text for result in results for text in (result.headline, result.deck, *result.sentences)]
+    printable = _map_printable_texts(list(dict.fromkeys(texts)))
+    for result in results:
+        if printable[result.sentences[0]]:
+            sentences = [printable[text] for text in result.sentences if printable[text]]
+            headline = printable[result.headline] or printable[result.deck]
+            deck = printable[result.deck] if printable[result.headline] else ""
+            yield replace(result, sentences=sentences, headline=headline, deck=deck)
 
 
 def _collect_results(scope: ResultScope) -> list[Result]:
-    """Return every app's results, without those that another one tells of: totals first, then the weightiest."""
+    """Return every app's results: totals first, then the weightiest."""
+    results = []
     with translation.override("zh-hans"):
-        results = [result for source in _sources.values() for result in source(scope) if result.sentences]
-    if scope.public:
-        results = [result for result in results if result.public]
+        for key in sorted(_sources):
+            for result in _sources[key](scope):
+                if result.sentences and (result.public or not scope.public):
+                    results.append(result)
+                    scope.told.update(filter(None, (result.number, *result.covers)))
 
-    covered_numbers = {number for result in results for number in result.covers}
-    results = [result for result in results if result.kind != ResultKind.RESULT or result.number not in covered_numbers]
-    return sorted(results, key=lambda result: (list(ResultKind).index(result.kind), -result.weight))
+    results.sort(key=lambda result: (list(ResultKind).index(result.kind), -result.weight))
+    return list(_remove_unprintable_words(results))
 
 
 def _list_outside_results(scope: SummaryScope) -> Iterator[Result]:
@@ -153,19 +237,15 @@ def _list_outside_results(scope: SummaryScope) -> Iterator[Result]:
                     yield Result(key=key, kind=kind, category=category, heading=heading, sentences=texts)
 
 
-def _get_community_path(path: str) -> str:
-    return "/".join(path.split("/")[:2]) + "/"
-
-
 def list_results(scope: SummaryScope) -> list[Result]:
     """Return the lines that a work summary can be made of."""
     result_scope = ResultScope(**vars(scope), start=start_of_day(scope.first_day), end=end_of_day(scope.last_day))
     with translation.override("zh-hans"):
         results = [*_collect_results(result_scope), *_list_outside_results(scope)]
 
-    paths = {_get_community_path(result.place_path) for result in results}
-    names = dict(Place.objects.filter(path__in=paths).values_list("path", "name"))
-    return [replace(result, community=names.get(_get_community_path(result.place_path), "")) for result in results]
+    paths = {get_community_path(result.place_path) for result in results}
+    names = dict(Place.objects.filter(path__in=paths).exclude(parent=None).values_list("path", "name"))
+    return [replace(result, community=names.get(get_community_path(result.place_path), "")) for result in results]
 
 
 def build_public_scope(span: news.NewsPeriod) -> ResultScope:
@@ -177,8 +257,8 @@ def build_public_scope(span: news.NewsPeriod) -> ResultScope:
         last_day=to_local_date(span.until),
         now=span.until,
         period_word="本期",
-        start=span.since + _INSTANT,
-        end=span.until + _INSTANT,
+        start=span.since + timedelta.resolution,
+        end=span.until + timedelta.resolution,
         public=True,
         past=span.past,
     )
@@ -199,5 +279,7 @@ def list_result_stories(span: news.NewsPeriod) -> Iterator[ResultStory]:
             link=result.link,
             photo=str(result.photos[0].uuid) if result.photos else "",
             state=result.state,
+            table=result.table,
+            must=result.table is not None,
             result=result,
         )

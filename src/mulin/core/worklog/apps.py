@@ -15,11 +15,11 @@ class WorklogConfig(AppConfig):
     def ready(self) -> None:
         """Register the work log's job, rules, summary paragraph and event handlers."""
         from mulin.core.people.past.erased_counts import register_count_source
-        from mulin.core.worklog import archive, entry_text, erased_members, party_rules, reports, summary
+        from mulin.core.worklog import archive, entry_text, erased_members, party_rules, reports, results
 
         archive.register_archive_job()
+        results.register_results()
         entry_text.register_entry_text()
         party_rules.register_party_rules()
         reports.register_event_handlers()
-        summary.register_summary()
         register_count_source("worklog", erased_members.prepare_member_count)

@@ -87,7 +87,8 @@ def _build_ended_rounds_figure(*results: str) -> FigureType:
     def list_ended_rounds(month: Month, _now: datetime) -> QuerySet[Any]:
         # `stood` is the round's result as it stood at the end of the month.
         return (
-            Round.objects.filter(end_month=month.number)
+            Round.objects.filter(end_month__gte=month.number, end_month__lt=month.following)
+            .filter(_build_within_month_filter("ended_at", month))
             .annotate(stood=as_of.select_past_round_result(month.end), counted_in=select_round_place("end_month"))
             .filter(stood__in=[str(result) for result in results])
         )

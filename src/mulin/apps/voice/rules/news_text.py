@@ -1,30 +1,23 @@
-"""Newspaper text about matters: a thread's entries become a short story, with varied phrasing.
-
-What people wrote (commitments, progress) is quoted unchanged and joined by a few plain words. A `key` decides which of
-several wordings is used. A deck is a story's subheading, and a weight says how newsworthy the story is.
-"""
+"""What papers say of a matter and of commitments. Recorded words are joined by fixed patterns, and never changed."""
 
 from __future__ import annotations
 
-import re
-from collections.abc import Callable, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import date
-from typing import Any, Literal, NamedTuple
+from enum import Enum
+from functools import cached_property
+from typing import Literal, NamedTuple
 
 from mulin.apps.voice.rules.act_times import get_act_day
-from mulin.apps.voice.rules.matter import LIVE, compute_matter_state_from_entries
-from mulin.apps.voice.rules.state import parse_entry_date
+from mulin.apps.voice.rules.corrections import list_steps
 from mulin.core.i18n.date_formats import format_chinese_date
-from mulin.core.publications.news import choose_wording, ensure_full_stop, format_chinese_count
+from mulin.core.publications.news import ensure_full_stop, format_chinese_count
+from mulin.core.publications.result_text import extract_headline, join_recorded_texts
+from mulin.core.publications.summary_titles import quote_title
 from mulin.core.records.writing import EntryData
 
 Tone = Literal["good", "late", ""]
-MAX_QUESTION_TITLE_LENGTH = 16  # a longer title is no question
-MAX_DECK_LENGTH = 18
-_SENTENCES_PER_PARAGRAPH = 3
-_OVERDUE_WEIGHT = 5
-_PROMISED_WEIGHT = 4
 
 
 class CommitmentStatus(NamedTuple):
@@ -57,23 +50,6 @@ def compute_commitment_status(due: date, done: date | None, today: date) -> Comm
     return CommitmentStatus("尚未到期", "")
 
 
-def describe_commitment_status(promise: CommitmentStatus, state: str) -> str:
-    """Return a commitment's status text for the table; for an `UNSOLVED` one, say where its matter stands now.
-
-    `state` is the `MatterStory.state` of the matter's story in the same issue, such as 已解决, or "" if it has none.
-
-    >>> describe_commitment_status(UNSOLVED, "已解决")
-    '曾重新办理，目前：已解决'
-    """
-    if promise != UNSOLVED:
-        return promise.text
-    if not state:
-        return "当时未解决"
-    # A state such as 未解决，重新办理，再次逾期 already says that the matter was reopened.
-    is_still_reopened = state.startswith(UNSOLVED.text)
-    return state if is_still_reopened else f"曾重新办理，目前：{state}"
-
-
 def summarise_commitments(states: Sequence[CommitmentStatus], listed: int, today: date) -> tuple[str, ...]:
     """Return the summary paragraphs for the commitments table, with all figures counted here for that day."""
     on_time = sum(state.tone == "good" for state in states)
@@ -92,291 +68,144 @@ def summarise_commitments(states: Sequence[CommitmentStatus], listed: int, today
     parts = [f"{count}件{label}" for count, label in counts if count]
 
     summary = f"本期共有{len(states)}件承诺事项：" + "，".join(parts) + "。"
-    table_note = f"下表列出其中{listed}件，未兑现的优先列出。" if listed < len(states) else ""
-    return (summary + table_note, f"以上数据来自公开台账，截至{format_chinese_date(today)}。如有出入，欢迎向社区反映。")
+    table_note = f"下表列出其中{listed}件。" if listed < len(states) else ""
+    return (summary + table_note, f"以上数据截至{format_chinese_date(today, today)}。")
 
 
-def describe_overdue_matter(key: str, title: str, holder: str, due: date | None, today: date) -> str:
-    """Return a newspaper line about an overdue matter."""
-    if due is None:
-        return f"{title}。{holder}尚未反馈。"
-    days = format_chinese_count((today - due).days or 1)
-    return choose_wording(
-        key,
-        f"{title}：由{holder}承办，期限为{format_chinese_date(due, today)}，已逾期{days}天。",
-        f"{title}。{holder}尚未办好，已逾期{days}天。",
-        f"{title}。应在{format_chinese_date(due, today)}前办理，{holder}尚未反馈结果。",
-    )
+def list_lines_to_retell(history: Sequence[EntryData]) -> list[EntryData]:
+    """Return a matter's entries as corrected, without a result that was taken back and the closing that it caused.
+
+    For example, if `history` is "delivered", "settled" and a correction that takes back the delivery, the matter was
+    closed because of the wrong result. Both "delivered" and "settled" are left out.
+    """
+    # A step is an entry with its corrections applied. `step.versions` holds positions in `history`: first that of the
+    # entry itself, then that of each correction.
+    steps = list_steps(history)
+    positions_under_wrong_result: set[int] = set()
+    for step in steps:
+        if step.undone:
+            reported_position, taken_back_position = step.versions[0], step.versions[-1]
+            positions_under_wrong_result.update(range(reported_position, taken_back_position))
+
+    entries = []
+    for step in steps:
+        is_wrong_closing = step.entry.verb == "settled" and step.versions[0] in positions_under_wrong_result
+        if not step.undone and not is_wrong_closing:
+            entries.append(step.entry)
+
+    return entries
 
 
-def describe_new_matter(key: str, title: str, holder: str, due: date | None) -> str:
-    """Return a newspaper line about a newly opened matter."""
-    until = f"，最迟{format_chinese_date(due)}答复" if due else ""
-    return choose_wording(key, f"{title}。{holder}正在处理{until}。", f"{title}：已交{holder}办理{until}。")
+class Stage(Enum):
+    """How far a matter has come; the value says it in words."""
+
+    SOLVED = "已解决"
+    DONE = "已办结，待反映人评价"
+    UNJUDGED = "已办结，未收到评价"
+    EXPLAINED = "未能办成，已说明原因"
+    REOPENED = "未解决，重新办理"
+    PLANNED = "已列入计划"
+    RUNNING = "办理中"
+
+
+FINISHED_STAGES = (Stage.SOLVED, Stage.DONE, Stage.UNJUDGED)
+_STAGES = {
+    "opened": Stage.RUNNING,
+    "milestone": Stage.PLANNED,
+    "delivered": Stage.DONE,
+    "explained": Stage.EXPLAINED,
+    "reopened": Stage.REOPENED,
+}
 
 
 @dataclass(frozen=True)
 class MatterStory:
-    """A matter's newspaper story: title, subheading, paragraphs, weight and state."""
+    """The sentences on a matter, from its `lines`: the steps that stand, up to the `last_day` of a period."""
 
     title: str
-    deck: str
-    text: tuple[str, ...]
-    weight: int
-    state: str = ""
+    holder: str
+    lines: Sequence[EntryData]
+    last_day: date
+    owed_ids: Collection[str] = ()  # the commitments that were still open then
 
+    @cached_property
+    def _round(self) -> Sequence[EntryData]:
+        """The steps since the matter was last opened. What was done before did not solve it."""
+        starts = [position for position, line in enumerate(self.lines) if line.verb in ("opened", "reopened")]
+        return self.lines[starts[-1] :]
 
-Payload = dict[str, Any]
+    def _list_steps(self, *verbs: str) -> list[EntryData]:
+        return [line for line in self._round if line.verb in verbs]
 
+    @cached_property
+    def stage(self) -> Stage:
+        """How far the matter has come."""
+        step = self._list_steps("settled", "promised", *_STAGES)[-1]
+        if step.verb == "settled":
+            return Stage[step.payload["outcome"].upper()]
 
-def _narrate_commitment(key: str, on: date, payload: Payload) -> str:
-    owner = payload["owner_name"]
-    what = payload["what"].rstrip("。")
-    due = format_chinese_date(parse_entry_date(payload["due"]), on)
-    if payload.get("late"):
-        return f"{owner}在{due}的期限过后才作出承诺：{what}。"
-    return choose_wording(
-        key + payload["id"],
-        f"{owner}承诺{due}前办好：{what}。",
-        f"{owner}接单后承诺：{what}，最迟{due}完成。",
-        f"此事由{owner}承办，具体措施为：{what}，期限为{due}。",
-        f"按照承诺，{owner}将在{due}前完成：{what}。",
-        f"{owner}明确答复：{what}，不晚于{due}。",
-        f"{owner}负责办理，承诺{what}，{due}前完成。",
-    )
+        is_owed = any(promise.payload["id"] in self.owed_ids for promise in self._list_steps("promised"))
+        if step.verb == "promised" or (step.verb == "delivered" and is_owed):
+            step = self._round[0]
+        return _STAGES[step.verb]
 
+    @property
+    def raised_on(self) -> date:
+        """The day on which it was first reported."""
+        return min(get_act_day(line) for line in self.lines if line.verb in ("heard", "opened"))
 
-def _narrate_date_change(_key: str, on: date, payload: Payload) -> str:
-    if "was" not in payload:
-        return ""
-    was = format_chinese_date(parse_entry_date(payload["was"]), on)
-    due = format_chinese_date(parse_entry_date(payload["due"]), on)
-    return f"{format_chinese_date(on)}，期限由{was}调整为{due}。"
+    @property
+    def work(self) -> str:
+        """What the units reported as done, or why it cannot be done."""
+        steps = self._list_steps("delivered", "explained")
+        return join_recorded_texts(step.payload["text"] for step in steps)
 
+    @property
+    def days(self) -> int:
+        """The days from the first report until the work was done."""
+        last_step = self._list_steps("opened", "reopened", "delivered", "explained")[-1]
+        return max(1, (get_act_day(last_step) - self.raised_on).days)
 
-def _narrate_delivery(key: str, on: date, payload: Payload) -> str:
-    text = ensure_full_stop(payload["text"])
-    return choose_wording(
-        key + payload["id"],
-        f"{format_chinese_date(on)}，承办单位反馈已办好。{text}",
-        f"{text}办理结果于{format_chinese_date(on)}反馈。",
-        f"{format_chinese_date(on)}有了结果：{text}",
-    )
+    def _format_day(self, day: date) -> str:
+        return format_chinese_date(day, self.last_day)
 
+    def describe_report(self, speaker_count: int) -> str:
+        """Say when it was raised, and by how many."""
+        day = self._format_day(self.raised_on)
+        if speaker_count > 1:
+            return f"{day}起，先后有{speaker_count}位居民反映{quote_title(self.title)}。"
+        return f"{day}，{'居民反映' if speaker_count else '登记事项'}{quote_title(self.title)}。"
 
-def _narrate_progress(key: str, on: date, payload: Payload) -> str:
-    text = ensure_full_stop(payload["text"])
-    return choose_wording(
-        f"{key}{on}",
-        f"{format_chinese_date(on)}有了新进展：{text}",
-        f"{format_chinese_date(on)}，{text}",
-        f"截至{format_chinese_date(on)}，{text}",
-    )
+    def describe_work(self) -> Iterator[str]:
+        """Say who did what, or else how the matter last stood."""
+        if self._list_steps("reopened"):
+            yield "因首次办理后问题未解决，此事重新办理。"
 
-
-def _narrate_milestone(_key: str, on: date, payload: Payload) -> str:
-    text = ensure_full_stop(payload["text"])
-    due = format_chinese_date(parse_entry_date(payload["due"]), on)
-    return f"{text}下一步将在{due}前完成。"
-
-
-def _narrate_reopening(key: str, on: date, payload: Payload) -> str:
-    _solved, judged, _speakers = payload["share"]  # how many said "solved", evaluated, and could have
-    holder = payload["holder_name"]
-    if not judged:
-        return f"但问题没有解决，已交上一级{holder}重新办理。"
-    return choose_wording(
-        f"{key}{on}",
-        f"反映人表示问题没有解决，此事已交上一级{holder}重新办理。",
-        f"居民反馈问题没有解决，按规定改由{holder}重新办理。",
-        f"反映人评价为“未解决”，此事随即提级，交{holder}办理。",
-    )
-
-
-def _narrate_outcome(key: str, _on: date, payload: Payload) -> str:
-    solved, judged, _speakers = payload["share"]
-    if payload["outcome"] == "solved":
-        if judged == 1:
-            return choose_wording(
-                key,
-                "反映人确认问题已解决。",
-                "办得好不好，由反映人说了算。这位居民表示，问题已解决。",
-                "最后，反映人给出了“已解决”的评价。",
+        if explanations := self._list_steps("explained"):
+            yield f"{self.holder}说明：{self.work}"
+            yield f"依据：{ensure_full_stop(explanations[-1].payload['ground'])}"
+        elif self.stage in FINISHED_STAGES:
+            owners = {step.payload["id"]: step.payload["owner_name"] for step in self._list_steps("promised")}
+            units = dict.fromkeys(
+                owners.get(step.payload.get("id"), self.holder) for step in self._list_steps("delivered")
             )
-        return f"{format_chinese_count(judged)}位反映人参加评价，其中{format_chinese_count(solved)}位确认已解决。"
-    if payload["outcome"] == "explained":
-        return "因上述原因，此事未能办成。如情况有变，可以再次反映。"
-    return "办好后未收到评价，此事已结案，不计为解决。"
+            yield f"经{'、'.join(units) or self.holder}办理，历时{self.days}天办结：{self.work}"
+        elif steps := self._list_steps("progress", "milestone", "delivered"):
+            progress = join_recorded_texts([steps[-1].payload["text"]])
+            yield f"{self._format_day(get_act_day(steps[-1]))}的进展：{progress}"
 
+    def describe_verdict(self) -> str:
+        """Say what those who raised it have confirmed; a unit's 办结 is never called solved."""
+        if self.stage != Stage.SOLVED:
+            return {Stage.DONE: "尚待反映人评价。", Stage.UNJUDGED: "反映人未作评价。"}.get(self.stage, "")
 
-NARRATORS: dict[str, Callable[[str, date, Payload], str]] = {
-    "promised": _narrate_commitment,
-    "brought_forward": _narrate_date_change,
-    "date_agreed": _narrate_date_change,
-    "progress": _narrate_progress,
-    "milestone": _narrate_milestone,
-    "met": lambda key, on, payload: (
-        choose_wording(key, f"{format_chinese_date(on)}，各方开会协商。", f"{format_chinese_date(on)}开会讨论了此事。")
-        + ensure_full_stop(payload["text"])
-    ),
-    "delivered": _narrate_delivery,
-    "explained": lambda _key, _on, payload: (
-        f"{ensure_full_stop(payload['text'])}依据是{ensure_full_stop(payload['ground'])}"
-    ),
-    "replied": lambda _key, _on, payload: f"{payload['unit']}说：“{ensure_full_stop(payload['text'])}”",
-    "paused": lambda _key, on, _payload: f"{format_chinese_date(on)}起暂停计时，期限相应顺延。",
-    "reopened": _narrate_reopening,
-    "said_again": lambda _key, on, _payload: f"{format_chinese_date(on)}，问题再次出现。",
-    "settled": _narrate_outcome,
-}
-OUTCOMES = {"solved": "已解决", "explained": "未能办成，已说明原因"}
-PARAGRAPH_ENDING_EVENT_TYPES = frozenset({"reopened", "settled", "explained"})  # a paragraph ends behind these
+        solved_count, _judged_count, asked_count = self._list_steps("settled")[-1].payload["share"]
+        if solved_count < asked_count:
+            return f"{asked_count}位反映人中{solved_count}位确认解决。"
+        return f"{solved_count}位反映人均确认解决。" if solved_count > 1 else "反映人确认解决。"
 
-
-def _write_opening_paragraph(key: str, description: str, opened_on: date, voice_count: int) -> str:
-    day = format_chinese_date(opened_on)
-    about = ensure_full_stop(description)
-    speaker_count_text = f"先后有{format_chinese_count(voice_count)}位居民反映此事。" if voice_count > 1 else ""
-    opening = choose_wording(
-        key,
-        f"{about}{day}，社区受理了此事。",
-        f"{day}，社区受理了居民反映的一个问题。{about}",
-        f"此事于{day}受理。{about}",
-    )
-    return opening + speaker_count_text
-
-
-def _narrate_entries(key: str, entries: Sequence[EntryData]) -> list[str]:
-    """Return the paragraphs that tell a matter's steps."""
-    paragraphs = []
-    sentences: list[str] = []
-    for entry in entries:
-        if entry.verb in NARRATORS:
-            sentences.append(NARRATORS[entry.verb](key, get_act_day(entry), entry.payload))
-        ends_paragraph = entry.verb in PARAGRAPH_ENDING_EVENT_TYPES or len(sentences) == _SENTENCES_PER_PARAGRAPH
-        if sentences and ends_paragraph:
-            paragraphs.append("".join(sentences))
-            sentences = []
-    if sentences:
-        paragraphs.append("".join(sentences))
-    return paragraphs
-
-
-def write_matter_story(
-    key: str,
-    title: str,
-    description: str,
-    lines: Sequence[EntryData],
-    *,
-    voices: int,
-    today: date,
-    overdue: bool = False,
-    history: Sequence[EntryData] = (),
-) -> MatterStory:
-    """Write a matter's newspaper story, from its opening to its state today.
-
-    `lines` are the entries to retell, without the steps that were taken back. They must include one whose verb is in
-    `DECK_BUILDERS`. `history` are all the entries as they were written, which are replayed to find the open
-    commitments; it defaults to `lines`.
-    """
-    opened = next(entry for entry in lines if entry.verb == "opened")
-    opened_on = get_act_day(opened)
-    paragraphs = [_write_opening_paragraph(key, description, opened_on, voices), *_narrate_entries(key, lines)]
-
-    turning_point = next(entry for entry in reversed(lines) if entry.verb in DECK_BUILDERS)
-    status_deck, status_weight = _describe_current_status(
-        turning_point, history or lines, opened_on=opened_on, today=today, overdue=overdue
-    )
-    outcome = turning_point.payload.get("outcome", "")  # only the entry that closes a matter has one
-    state = OUTCOMES.get(outcome, status_deck or "办理中")
-
-    if outcome == "solved":
-        result = next((entry.payload["text"] for entry in reversed(lines) if entry.verb == "delivered"), "")
-        headline, deck = _choose_solved_matter_headline(key, title, extract_subheading(result), status_deck)
-    else:
-        headline, deck = title, status_deck
-
-    was_reopened = any(entry.verb == "reopened" for entry in lines)
-    weight = status_weight + 1 if was_reopened else status_weight
-    return MatterStory(headline, deck, tuple(paragraphs), weight, state)
-
-
-def _describe_current_status(
-    turning_point: EntryData, history: Sequence[EntryData], *, opened_on: date, today: date, overdue: bool
-) -> tuple[str, int]:
-    """Return the subheading and weight of the matter's latest turn, unless it is overdue or has an open commitment."""
-    days_taken = (get_act_day(turning_point) - opened_on).days
-    deck, weight = DECK_BUILDERS[turning_point.verb](turning_point.payload, days_taken)
-    if overdue:
-        overdue_deck = f"{deck}，再次逾期" if turning_point.verb == "reopened" else "已逾期，尚未办好"
-        return overdue_deck, max(weight, _OVERDUE_WEIGHT)
-    return _describe_next_commitment(history, today) or (deck, weight)
-
-
-def _describe_next_commitment(entries: Sequence[EntryData], today: date) -> tuple[str, int] | None:
-    """Return the subheading and weight for the open commitment due first, or None if there is none."""
-    state = compute_matter_state_from_entries(entries)
-    if state is None or state.phase not in LIVE:
-        return None
-
-    owners = {entry.payload["id"]: entry.payload["owner_name"] for entry in entries if entry.verb == "promised"}
-    waiting = [(commitment.due, owners[commitment.id]) for commitment in state.commitments if not commitment.delivered]
-    if not waiting:
-        return None
-
-    due, owner = min(waiting)
-    if due < today:
-        return f"原定{format_chinese_date(due, today)}，尚未办好", _OVERDUE_WEIGHT
-    return f"{owner}承诺{format_chinese_date(due, today)}前办好", _PROMISED_WEIGHT
-
-
-def extract_subheading(text: str) -> str:
-    """Return the leading clauses of a text that stand alone and fit below a headline, or "" if none do.
-
-    >>> extract_subheading("请来老石匠，十九级，每级錾了六道，没用机器，桥没受震。")
-    '请来老石匠，十九级，每级錾了六道'
-    """
-    subheading = ""
-    for clause in re.split("(?<=[，；。：])", text.strip()):  # each clause keeps its closing mark
-        if len(subheading + clause) > MAX_DECK_LENGTH or subheading.endswith("。"):
-            break
-        subheading += clause
-
-    subheading = subheading.rstrip("，；。：")
-    return subheading if subheading.count("“") == subheading.count("”") else ""
-
-
-def _choose_solved_matter_headline(key: str, title: str, result: str, deck: str) -> tuple[str, str]:
-    """Return the title and subheading of a solved matter, varied so that a page does not repeat itself."""
-    if len(title) > MAX_QUESTION_TITLE_LENGTH or title.endswith(("？", "。", "！")):
-        return title, deck
-    if not result:
-        return choose_wording(key, (f"{title}？\n解决了", deck), (title, deck))
-    return choose_wording(
-        key, (f"{title}？\n解决了", result), (title, deck), (title, f"{result}：解决了"), (title, f"解决了：{result}")
-    )
-
-
-def _describe_closed_matter(payload: Payload, days: int) -> tuple[str, int]:
-    """Return the subheading and news weight of a closed matter's story, by its outcome."""
-    decks = {
-        "solved": (f"从受理到解决，用时{format_chinese_count(max(1, days))}天", 6),
-        "explained": ("未能办成，原因已说明", 5),
-        "unjudged": ("已办好，未收到评价", 3),
-    }
-    return decks[payload["outcome"]]
-
-
-# For each step that can be a story's latest turn, a function that returns its subheading and news weight.
-DECK_BUILDERS: dict[str, Callable[[Payload, int], tuple[str, int]]] = {
-    "settled": _describe_closed_matter,
-    "reopened": lambda _payload, _days: ("未解决，重新办理", 6),
-    "explained": lambda _payload, _days: ("无法办理，已说明原因", 5),
-    "delivered": lambda _payload, _days: ("已办好，待反映人评价", 5),
-    "met": lambda _payload, _days: ("已开会协商", 4),
-    "milestone": lambda payload, _days: (
-        f"已列入计划，下一步{format_chinese_date(parse_entry_date(payload['due']))}前",
-        4,
-    ),
-    "promised": lambda _payload, _days: ("", 4),  # see `_describe_next_commitment`
-}
+    def write_headline(self, state: str) -> tuple[str, str]:
+        """Return the headline and the line below it: what was done, if that is said in few words, and the state."""
+        status = f"{quote_title(self.title)}{state}"
+        headline = extract_headline(self.work) if self.stage in FINISHED_STAGES else ""
+        return (headline, status) if headline else (status, "")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Iterator
+from dataclasses import replace
 from datetime import date, datetime
 from typing import NamedTuple
 
@@ -35,8 +36,9 @@ from mulin.core.people.personal_models import DormantLink, Link, PersonalModel, 
 from mulin.core.people.queries.absences import describe_absence
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import get_community_path
-from mulin.core.publications import work_summary
-from mulin.core.publications.work_summary import SummaryPart, SummaryScope, SummaryTopic, join_counted_clauses
+from mulin.core.publications import results
+from mulin.core.publications.results import MIN_CARE_FIGURE, Heading, Result, ResultScope, build_total
+from mulin.core.publications.work_summary import SummaryScope, join_counted_clauses
 from mulin.core.records.day_corrections import mark_late_entry
 
 ONE_YEAR = 366
@@ -135,15 +137,23 @@ def _count_erased_contacts(kind: str, scope: SummaryScope) -> int:
     return sum_erased_counts(rows.filter(actor=scope.viewer.ref) if scope.own_work else rows)
 
 
-def _list_summary_parts(scope: SummaryScope) -> Iterator[SummaryPart]:
+def _list_results(scope: ResultScope) -> Iterator[Result]:
+    if scope.public:
+        return
+
     in_scope = scope.build_filter(at="at", path="place__path", actor=Q(actor=scope.viewer.ref))
     counted = _collect_counted_contacts(ContactRecord.objects.filter(in_scope))
     visit_count = sum(not contact.is_call for contact in counted) + _count_erased_contacts(_VISITS, scope)
     call_count = sum(contact.is_call for contact in counted) + _count_erased_contacts(_CALLS, scope)
 
     opening = "" if scope.own_work else "社区工作人员"
-    sentences = join_counted_clauses((visit_count, "入户走访{}户次"), (call_count, "电话联系{}人次"), opening=opening)
-    yield SummaryPart(SummaryTopic.VISITS, sentences)
+    clauses = [(visit_count, "入户走访{}户次"), (call_count, "电话联系{}人次")]
+    sentences = join_counted_clauses(*clauses, opening=opening)
+    material = join_counted_clauses(
+        *((count, text) for count, text in clauses if count >= MIN_CARE_FIGURE), opening=opening
+    )
+    total = build_total("contacts", Heading.SERVICES, sentences, "走访记录", reverse("people:list"))
+    yield replace(total, material="".join(material))
 
 
 @CONTACTS.declare
@@ -210,5 +220,5 @@ def register_contact_record() -> None:
     )
     history.register("contacts", _list_contact_history, history.Topic.VISITS)
     history.register("returns", _list_returns_home, history.Topic.VISITS)
-    work_summary.register("contacts", _list_summary_parts)
+    results.register("contacts", _list_results)
     register_count_source("contacts", _prepare_contact_count)

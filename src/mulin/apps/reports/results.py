@@ -1,0 +1,188 @@
+"""The summary's figures and problems of residents' reports, counted as in the monthly report; and proposals."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from datetime import date, datetime
+from typing import Any
+from urllib.parse import urlencode
+
+from django.db.models import Count, Q, QuerySet
+from django.urls import reverse
+
+from mulin.apps.reports.models import Brief
+from mulin.apps.reports.queries.month import FIGURE_TYPES
+from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.queries.as_of import rewind_overdue_matters_in_memory
+from mulin.apps.voice.queries.categories import get_category_name
+from mulin.apps.voice.rules.matter import LIVE, Outcome
+from mulin.apps.voice.rules.month import Month
+from mulin.core.dates import end_of_day, start_of_day, to_deadline_day, to_local_date
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.paths import get_community_path
+from mulin.core.publications import results
+from mulin.core.publications.result_text import join_recorded_texts
+from mulin.core.publications.results import (
+    Heading,
+    Result,
+    ResultKind,
+    ResultScope,
+    build_total,
+)
+from mulin.core.publications.summary_titles import quote_title
+from mulin.core.publications.work_summary import join_counted_clauses
+
+MIN_RECURRENCES = 3
+_OVERDUE_WEIGHT = 1000  # no other problem pushes it out of a draft
+MAX_LISTED_MATTERS = 8
+
+
+@dataclass(frozen=True, kw_only=True)
+class _Days(Month):
+    """Any range of days, where the monthly report's figures ask for a month."""
+
+    first_day: date
+    last_day: date
+
+    @property
+    def start(self) -> datetime:
+        return start_of_day(self.first_day)
+
+    @property
+    def end(self) -> datetime:
+        return end_of_day(self.last_day)
+
+    @property
+    def following(self) -> int:
+        return Month(100 * self.last_day.year + self.last_day.month).following
+
+
+def _select_counted(figure_name: str, scope: ResultScope) -> QuerySet[Any]:
+    days = _Days(100 * scope.first_day.year + scope.first_day.month, first_day=scope.first_day, last_day=scope.last_day)
+    rows: QuerySet[Any] = FIGURE_TYPES[figure_name].rows(days, scope.now).filter(counted_in__below=scope.path)
+    return rows
+
+
+def _select_reports(scope: ResultScope) -> QuerySet[Voice]:
+    reports = _select_counted("heard", scope)
+    return reports.filter(recorded_by=scope.viewer.ref) if scope.own_work else reports
+
+
+def _link_matters(**filters: str) -> str:
+    return f"{reverse('voice:matters')}?{urlencode(filters)}"
+
+
+def _describe_change(scope: ResultScope, total: int) -> str:
+    if scope.earlier is None:
+        return ""
+
+    first_day, last_day, name = scope.earlier
+    earlier_total = _select_reports(replace(scope, first_day=first_day, last_day=last_day)).count()
+    if not earlier_total:  # Mulin may not have been in use then
+        return ""
+    if earlier_total == total:
+        return f"，与{name}持平"
+    direction = "增加" if total > earlier_total else "减少"
+    return f"，比{name}{direction}{abs(total - earlier_total)}件"
+
+
+def _count_reports(scope: ResultScope) -> Result:
+    states = Counter(_select_reports(scope).values_list("state", flat=True))
+    verb = "登记" if scope.own_work else "收到"
+    sentences = join_counted_clauses(
+        (states.total(), f"{scope.period_word}共{verb}居民诉求{{}}件{_describe_change(scope, states.total())}"),
+        (states[Voice.State.ANSWERED], "当场答复{}件"),
+        (states[Voice.State.REFERRED], "转有关部门{}件"),
+    )
+    if not scope.own_work:
+        clauses = {
+            "opened": "受理事项{}件",
+            "delivered": "承办单位办结{}项",
+            "solved": "居民确认解决{}件",
+            "not_solved": "评为未解决{}件",
+        }
+        sentences += join_counted_clauses(*((_select_counted(name, scope).count(), clauses[name]) for name in clauses))
+    total = build_total("reports", Heading.SERVICES, sentences, "事项", _link_matters(place=scope.path))
+    return replace(total, weight=1)  # it opens its paragraph
+
+
+def _describe_delay(matter: Matter, scope: ResultScope) -> str:
+    due = scope.format_day(to_deadline_day(matter.due_at or scope.now))
+    return f"{quote_title(matter.title)}由{matter.holder.name}承办，期限为{due}。"
+
+
+def _list_overdue_problem(scope: ResultScope) -> Iterator[Result]:
+    matters = list(_select_counted("late", scope).select_related("holder", "thread").order_by("due_at", "pk"))
+    if scope.end <= scope.now:
+        matters = rewind_overdue_matters_in_memory(matters, scope.end)
+
+    untold_matters = [matter for matter in matters if matter.thread.number not in scope.told]
+    named_matters = untold_matters[:MAX_LISTED_MATTERS] if scope.public else matters[:1]
+    if named_matters:
+        first_delay, *other_delays = (_describe_delay(matter, scope) for matter in named_matters)
+        opening = f"截至{scope.format_day(scope.last_day)}，{len(matters)}件事项逾期未办结。"
+        sentences = [opening, f"其中{first_delay}" if len(matters) > 1 else first_delay, *other_delays]
+        total = build_total("late", Heading.SERVICES, sentences, "事项", _link_matters(state="late", place=scope.path))
+        headline = f"{len(matters)}件事项逾期未办好"
+        yield replace(
+            total, kind=ResultKind.PROBLEM, weight=_OVERDUE_WEIGHT, public=True, headline=headline, news_weight=6
+        )
+
+
+def _list_recurring_problems(scope: ResultScope) -> Iterator[Result]:
+    """Yield each kind of matter that came up again and again in one compound or hamlet, or else in one community."""
+    estates = Place.objects.filter(path__below=scope.path, kind__in=(Kind.COMPOUND, Kind.HAMLET))
+    estate_names = dict(estates.values_list("path", "name"))
+
+    groups = defaultdict(list)
+    for matter in _select_counted("opened", scope).exclude(category="other").order_by("pk"):
+        estate_paths = (path for path in estate_names if matter.counted_in.startswith(path))
+        groups[next(estate_paths, get_community_path(matter.counted_in)), matter.category].append(matter)
+
+    for (path, category), matters in groups.items():
+        if len(matters) < MIN_RECURRENCES:
+            continue
+        unsolved_count = sum(matter.phase in LIVE or matter.outcome == Outcome.EXPLAINED for matter in matters)
+        sentences = join_counted_clauses(
+            (len(matters), scope.period_word + "受理{}件"),
+            (unsolved_count, "目前仍有{}件未解决"),
+            opening=f"{estate_names.get(path, '')}{get_category_name(category)}方面的问题多次出现，",
+        )
+        link = _link_matters(place=path, category=category)
+        total = build_total(f"recurring:{path}{category}", Heading.SERVICES, sentences, "事项", link)
+        yield replace(total, kind=ResultKind.PROBLEM, place_path=path, weight=len(matters))
+
+
+def _list_proposals(scope: ResultScope) -> Iterator[Result]:
+    has_news = scope.match_period("published_at") | Q(answered_on__range=(scope.first_day, scope.last_day))
+    briefs = Brief.objects.filter(has_news, place_path__below=scope.path, thread__public=True)
+    for brief in briefs.annotate(matter_count=Count("matters")).select_related("thread").order_by("pk"):
+        day = to_local_date(brief.published_at or scope.now)
+        headline = f"向{brief.asked}提出建议{quote_title(brief.title)}"
+        sentences = [f"{scope.format_day(day)}，{headline}。"]
+        if brief.answered_on and scope.has_day(brief.answered_on):
+            day = brief.answered_on
+            headline = f"{brief.asked}答复{quote_title(brief.title)}"
+            sentences.append(f"{scope.format_day(day)}收到答复：{join_recorded_texts([brief.answer])}")
+
+        result = results.build_record_result(brief.thread, Heading.SERVICES, sentences, "建议", "reports:brief")
+        yield replace(result, day=day, headline=headline, weight=brief.matter_count)
+
+
+def _list_results(scope: ResultScope) -> Iterator[Result]:
+    if not scope.public:
+        yield _count_reports(scope)
+    if scope.own_work:
+        return
+
+    yield from _list_proposals(scope)
+    if not scope.past:
+        yield from _list_overdue_problem(scope)
+    if not scope.public:
+        yield from _list_recurring_problems(scope)
+
+
+def register_results() -> None:
+    results.register("reports", _list_results, last=True)

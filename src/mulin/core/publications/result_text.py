@@ -1,0 +1,46 @@
+"""Recorded words as parts of a result's sentences. They are quoted, joined or cut between clauses, never reworded."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+
+from mulin.core.publications.news import ensure_full_stop
+
+_REFERENCE = re.compile(r"（[A-Z0-9]+-\d{4}-\d{6}-\d）")
+_HEADLINE_LENGTHS = range(8, 23)  # fewer characters, such as 已处理完毕, do not say what was done
+
+
+def join_recorded_texts(texts: Iterable[str]) -> str:
+    """Join texts and their lines into one sentence, without repeats and reference numbers in brackets.
+
+    >>> join_recorded_texts(["装灯。", "装灯", "续签合同（HT-2026-000043-4）。"])
+    '装灯；续签合同。'
+    """
+    lines = [_REFERENCE.sub("", line).strip().rstrip("。；，") for text in texts for line in text.splitlines()]
+    sentence = "；".join(dict.fromkeys(filter(None, lines)))
+    return f"{sentence}。" if sentence.endswith("）") else ensure_full_stop(sentence)
+
+
+def extract_headline(text: str) -> str:
+    """Return a text's first sentence if it can stand as a headline, or "". A part of it might say the opposite.
+
+    >>> extract_headline("中心花园装了8张长椅。位置由居民选定。"), extract_headline("已处理。")
+    ('中心花园装了8张长椅', '')
+    """
+    sentence = text.partition("。")[0]
+    is_whole = sentence.count("“") == sentence.count("”")
+    return sentence if is_whole and len(sentence) in _HEADLINE_LENGTHS else ""
+
+
+def describe_item_result(disposition: str) -> str:
+    """Return an agenda item's result as the end of a sentence that begins with its meeting.
+
+    >>> describe_item_result("通过：加装路灯"), describe_item_result("先试一个月")
+    ('表决通过：加装路灯。', '的商议结果为：先试一个月。')
+    """
+    verdict, _colon, words = disposition.partition("：")
+    verb = {"通过": "表决通过", "未通过": "表决未通过", "定了": "议定"}.get(verdict)
+    if verb and words:
+        return f"{verb}：{join_recorded_texts([words])}"
+    return f"的商议结果为：{join_recorded_texts([disposition])}"
