@@ -19,9 +19,9 @@ from mulin.apps.sheets.rules.setup import (
     BY_ROW,
     EMPTY,
     FACT,
-    HEAD,
     IS,
     LISTS,
+    RELATIVES,
     TYPED,
     Slot,
     hash_form_headings,
@@ -83,13 +83,13 @@ def is_open_to_answers(opened: OpenForm, slot: Slot) -> bool:
     """Return whether a column's empty cells may be filled by a resident's answer at the door.
 
     The assignment's `source` says what the column is filled with. A column from the records can be asked for if it
-    holds an attribute of the resident (FACT), one of the household's head (HEAD), or a yes or no about the resident's
+    holds an attribute of the resident (FACT), one of a relative (RELATIVES), or a yes or no about the resident's
     sex or age (IS). Any other column can be asked for if nothing else fills it: it has no source (EMPTY), is chosen
     by hand for each row (BY_ROW), or is to get the same typed `text` in every row (TYPED) but has none.
     """
     assignment = opened.setup.get(slot)
     if assignment.fact:
-        return assignment.source.startswith((FACT, HEAD, IS)) and assignment.fact not in _NOT_ASKED
+        return assignment.source.startswith((FACT, *RELATIVES, IS)) and assignment.fact not in _NOT_ASKED
     return assignment.source in {EMPTY, BY_ROW, TYPED} and not assignment.text
 
 
@@ -98,7 +98,7 @@ def _find_editable_fact(opened: OpenForm, slot: Slot) -> str:
     assignment = opened.setup.get(slot)
     key = "birth_date" if assignment.fact in _FROM_BIRTH_DATE else assignment.fact
     fact = opened.catalogue.get(key)
-    is_own_fact = not assignment.source.startswith(HEAD)
+    is_own_fact = not assignment.source.startswith(tuple(RELATIVES))
     if fact and is_editable_fact(fact) and is_own_fact:
         return key
     return ""

@@ -16,7 +16,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date, datetime
 from functools import partial
-from itertools import pairwise, takewhile
+from itertools import takewhile
 
 from django.db.models import QuerySet
 
@@ -24,17 +24,14 @@ from mulin.apps.sheets.models import Fill, RememberedForm
 from mulin.apps.sheets.queries.count_changes import asks_for_changes
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules import labels, titles
-from mulin.apps.sheets.rules.headings.contacts import drop_contacts_of_notice, propose_contacts_of_emergency_list
-from mulin.apps.sheets.rules.headings.guesses import is_guess
 from mulin.apps.sheets.rules.headings.households import (
     drop_ambiguous_household_columns,
     infer_person_or_household_rows,
     propose_member_sources,
 )
 from mulin.apps.sheets.rules.headings.people_words import is_about_third_party
-from mulin.apps.sheets.rules.headings.proposals import propose_data_sources_for_fields
+from mulin.apps.sheets.rules.headings.proposals import propose_assignments
 from mulin.apps.sheets.rules.headings.records import map_form_fields_to_record_fields
-from mulin.apps.sheets.rules.headings.single_slots import FindFact
 from mulin.apps.sheets.rules.population_words import strip_population_words
 from mulin.apps.sheets.rules.setup import (
     AS_LABELLED,
@@ -42,6 +39,7 @@ from mulin.apps.sheets.rules.setup import (
     EMPTY,
     FACT,
     IS,
+    MEMBER,
     SERIAL,
     VISITS,
     FormSetup,
@@ -225,16 +223,16 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     find_fact_key = partial(_find_fact_key, opened)
 
     # The first proposal reads each heading as a fact about a resident. Its result helps to infer the mode.
-    sources_by_heading = propose_data_sources_for_fields(slots, find_fact_key)
-    sources_by_heading |= propose_contacts_of_emergency_list(slots, title)
+    by_heading = propose_assignments(slots, find_fact_key, title)
+    sources_by_heading = {key: assignment.source for key, assignment in by_heading.items()}
     record_type = _find_record_type_for_columns(opened, slots, default_to_first=mode == RowMode.RECORDS)
     if not mode:
         texts = " ".join((title, *opened.parsed.notes))
         mode = _infer_form_row_meaning(opened, slots, sources_by_heading, texts, has_source=record_type is not None)
 
-    # The final proposal depends on the mode. Only counts and lists of residents build on the first one.
+    # The final proposal depends on the mode.
     if mode == RowMode.ONE:  # only a form without a table has this mode, so `slots` are its blanks
-        proposed_sources = _propose_sources_for_one_person(slots, title, find_fact_key)
+        proposed_sources = _propose_sources_for_one_person(opened, sources_by_heading, title)
     elif mode == RowMode.RECORDS:  # the rows are records other than residents
         proposed_sources = map_form_fields_to_record_fields(slots, record_type) if record_type else {}
     elif mode == RowMode.COUNTS:
@@ -242,7 +240,7 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     else:
         columns = [slot for slot in all_slots if not slot.blank]
         proposed_sources = _complete_sources_for_list(opened, columns, sources_by_heading, mode)
-    assignments = _build_assignments(slots, proposed_sources, mode)
+    assignments = {key: _build_assignment(source, by_heading[key], mode) for key, source in proposed_sources.items()}
     if mode != RowMode.RECORDS:
         assignments |= _propose_counted_blanks(opened)
 
@@ -264,25 +262,18 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     )
 
 
-def _build_assignments(slots: Sequence[Slot], proposed_sources: dict[str, str], mode: str) -> dict[str, SlotAssignment]:
-    """Assign each slot its proposed source, and mark the proposals that a worker should check."""
-    assignments = {}
-    for previous, slot in pairwise([None, *slots]):
-        if not slot or slot.key not in proposed_sources:
-            continue
-
-        if mode == RowMode.COUNTS:
-            is_unsure = True
-        elif mode == RowMode.RECORDS:
-            is_unsure = False
-        else:
-            is_unsure = is_guess(slot, previous, proposed_sources)
-        assignments[slot.key] = SlotAssignment(proposed_sources[slot.key], guessed=is_unsure)
-    return assignments
+def _build_assignment(source: str, by_heading: SlotAssignment, mode: str) -> SlotAssignment:
+    """Return a slot's assignment, which is sure only if the heading alone gives that source beyond doubt."""
+    if mode == RowMode.RECORDS or source.startswith(MEMBER):
+        return SlotAssignment(source, guessed=not source)
+    return SlotAssignment(source, guessed=mode == RowMode.COUNTS or by_heading != SlotAssignment(source))
 
 
-def _propose_sources_for_one_person(blanks: Sequence[Slot], title: str, find: FindFact) -> dict[str, str]:
-    proposed_sources = drop_contacts_of_notice(blanks, propose_data_sources_for_fields(blanks, find), title)
+def _propose_sources_for_one_person(opened: OpenForm, by_heading: dict[str, str], title: str) -> dict[str, str]:
+    blanks = opened.slots
+    find = partial(_find_fact_key, opened)
+    unassigned_blanks = [slot for slot in blanks if not by_heading[slot.key]]
+    proposed_sources = by_heading | _propose_fields_from_saved_forms(opened, unassigned_blanks)
     of_household = FACT + "head_name" in proposed_sources.values() and FACT + "name" not in proposed_sources.values()
     if of_household:
         proposed_sources = drop_ambiguous_household_columns(blanks, proposed_sources)

@@ -4,7 +4,7 @@ A fact is a field of the roll, the register of residents. A mark is a yes/no fac
 a detail such as the grade. Each column of a form has a source, a string that says what fills it:
 
 - `FACT`, as in "fact:phone": the resident's own fact.
-- `HEAD`, as in "head:phone": that of the head of the resident's household.
+- `HEAD`, as in "head:phone": that of the head of the resident's household. Other `RELATIVES` are alike.
 - `MEMBER`, as in "member:phone": that of a household member who is listed on the resident's form.
 - `OR_NO` and a mark's key: the mark, with 否 (no) where none is recorded.
 - `IS`, as in "is:sex:female": whether the resident meets a condition on sex or age.
@@ -15,7 +15,7 @@ a detail such as the grade. Each column of a form has a source, a string that sa
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date
 from uuid import UUID
 
@@ -24,6 +24,7 @@ from django.utils.translation import gettext_noop
 
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules.labels import is_value_within_condition
+from mulin.apps.sheets.rules.relatives import Member, find_relative
 from mulin.apps.sheets.rules.setup import (
     FACT,
     HEAD,
@@ -32,6 +33,7 @@ from mulin.apps.sheets.rules.setup import (
     MARKS,
     MEMBER,
     OR_NO,
+    RELATIVES,
     TABLE,
     RowMode,
     SlotAssignment,
@@ -47,6 +49,7 @@ from mulin.core.places.queries import get_community_path
 
 PURPOSE = gettext_noop("填写上级的表格")
 DETAIL = ".detail"
+_SPOUSE_BY_SEX: dict[object, tuple[str, ...]] = {"male": ("夫", "丈夫"), "female": ("妻", "妻子")}
 _HOUSEHOLD_FACTS = (
     "address",
     "household_size",
@@ -120,6 +123,8 @@ def _list_sources(opened: OpenForm) -> set[str]:
 def _list_named_fact_keys(sources: Iterable[str]) -> set[str]:
     """Return the keys of the facts that these sources name, such as "sex" for "is:sex:female"."""
     keys = {SlotAssignment(source=source).fact for source in sources}
+    if "relation" in keys:  # a form may offer 妻 and 夫 in place of 配偶
+        keys.add("sex")
     return keys | {key.removesuffix(DETAIL) for key in keys}  # a mark's detail needs the mark too
 
 
@@ -127,11 +132,18 @@ def _list_own_fact_keys(opened: OpenForm, sources: Collection[str]) -> set[str]:
     """Return the keys of the facts to load about the row's own resident, as opposed to the head or other members."""
     keys = _list_named_fact_keys(source for source in sources if source.startswith((FACT, OR_NO, IS)))
     if MARKS in sources:
-        keys |= {key for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO}
+        keys |= {key for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO or key.endswith(DETAIL)}
     return keys
 
 
-def _convert_resident_value_for_form(fact: Fact, roll_values: Mapping[str, facts.Value]) -> Value:
+def _build_tag_word(tag: Fact, roll_values: Mapping[str, facts.Value]) -> Word:
+    """Return the word for a resident's tag, which its detail makes more precise: 二级残疾 for 残疾."""
+    word = get_fact_word(tag)
+    detail = roll_values.get(tag.key + DETAIL)
+    return replace(word, precise=(f"{detail}{word.label}", f"{word.label}{detail}")) if detail else word
+
+
+def _convert_resident_value_for_form(opened: OpenForm, fact: Fact, roll_values: Mapping[str, facts.Value]) -> Value:
     """Return a fact's value as the form's cells need it.
 
     None means that the value is unknown, and is reported as missing. `NotRecorded` means that there is none to know,
@@ -145,8 +157,12 @@ def _convert_resident_value_for_form(fact: Fact, roll_values: Mapping[str, facts
         return value
 
     # Any other text becomes a `Word`, whose spellings are later matched with the form's drop-down or codes.
+    if fact.key.endswith(DETAIL):
+        return Word(value, _build_tag_word(opened.catalogue[fact.key.removesuffix(DETAIL)], roll_values).precise)
+
+    precise = _SPOUSE_BY_SEX.get(roll_values.get("sex"), ()) if (fact.key, value) == ("relation", "spouse") else ()
     choice = next((candidate for candidate in fact.choices if candidate.code == value), None)
-    return Word(choice.spellings[0], choice.spellings) if choice else Word(value)
+    return Word(choice.spellings[0], choice.spellings, precise) if choice else Word(value)
 
 
 def _map_sources_to_values(
@@ -159,10 +175,12 @@ def _map_sources_to_values(
         fact = opened.catalogue.get(fact_key)
         if source == MARKS:
             values[source] = tuple(
-                get_fact_word(tag) for key, tag in opened.catalogue.items() if roll_values.get(key) is True
+                _build_tag_word(tag, roll_values)
+                for key, tag in opened.catalogue.items()
+                if roll_values.get(key) is True
             )
         elif fact and source.startswith(FACT):
-            values[source] = _convert_resident_value_for_form(fact, roll_values)
+            values[source] = _convert_resident_value_for_form(opened, fact, roll_values)
         elif fact and source.startswith(OR_NO):
             values[source] = bool(roll_values[fact.key])
         elif source.startswith(IS):
@@ -231,35 +249,46 @@ def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -
         _note_refused_phone(opened, subject, FACT + "phone", person)
 
     _add_table_values(opened, subjects, sources, log=log)
-    if head_sources := [source for source in sources if source.startswith(HEAD)]:
-        _add_values_of_heads(opened, people, subjects, head_sources, log=log)
+    _add_values_of_relatives(opened, subjects, sources, log=log)
     return subjects
 
 
-def _add_values_of_heads(
-    opened: OpenForm,
-    people: Sequence[Person],
-    subjects: Sequence[RowSubject],
-    head_sources: Sequence[str],
-    *,
-    log: bool,
-) -> None:
-    """Add to each person's row the values of their household's head, whose data the row then discloses too."""
-    households = facts.group_households(people, viewer=opened.viewer, day=opened.day, now=opened.now)
-    head_by_member: dict[int, Person] = {}
-    for household in households:
-        if household.has_head:
-            head_by_member |= {member.pk: household.head for member in household.chosen}  # those among `people`
+def _find_relatives(opened: OpenForm, people: Sequence[Person], prefix: str) -> dict[int, Person]:
+    """Return, by each resident's primary key, the member of their household whom a source's prefix means."""
+    households = group_by_household(opened, people)
+    if prefix == HEAD:
+        headed_households = [household for household in households if household.has_head]
+        return {person.pk: household.head for household in headed_households for person in household.chosen}
 
-    heads = set(head_by_member.values())
-    head_values = _load_facts(opened, heads, _list_named_fact_keys(head_sources), log=log)
-    for person, subject in zip(people, subjects, strict=True):
-        if head := head_by_member.get(person.pk):
-            subject.people += (head.uuid,)
-            for source in head_sources:
-                fact = opened.catalogue[source.removeprefix(HEAD)]
-                subject.values[source] = _convert_resident_value_for_form(fact, head_values[head.pk])
-            _note_refused_phone(opened, subject, HEAD + "phone", head)
+    everybody = {person.pk: person for household in households for person in household.members}
+    sexes = _load_facts(opened, everybody.values(), {"sex"}, log=False)
+    members = {pk: Member(pk, person.relation, sexes[pk]["sex"]) for pk, person in everybody.items()}
+    relatives = {}
+    for household in households:
+        housemates = [members[person.pk] for person in household.members] if household.has_head else []
+        for person in household.chosen:
+            if relative := find_relative(prefix, members[person.pk], housemates):
+                relatives[person.pk] = everybody[relative.pk]
+    return relatives
+
+
+def _add_values_of_relatives(
+    opened: OpenForm, subjects: Sequence[RowSubject], sources: Collection[str], *, log: bool
+) -> None:
+    """Add to each row the values of the resident's relatives, whose data the row then discloses too."""
+    people = [subject.person for subject in subjects if subject.person]
+    for prefix in RELATIVES:
+        own_sources = {source: source.replace(prefix, FACT) for source in sources if source.startswith(prefix)}
+        if not own_sources:
+            continue
+
+        relatives = _find_relatives(opened, people, prefix)
+        roll_values = _load_facts(opened, set(relatives.values()), _list_named_fact_keys(own_sources), log=log)
+        for person, subject in zip(people, subjects, strict=True):
+            if relative := relatives.get(person.pk):
+                subject.people += (relative.uuid,)
+                subject.values |= _read_values_as_own(opened, own_sources, roll_values[relative.pk])
+                _note_refused_phone(opened, subject, prefix + "phone", relative)
 
 
 def load_member_rows(opened: OpenForm, members: Sequence[Person], *, log: bool) -> list[RowSubject]:
@@ -319,6 +348,7 @@ def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool
         subjects.append(subject)
 
     _add_table_values(opened, subjects, sources, log=log)
+    _add_values_of_relatives(opened, subjects, sources - own_sources.keys(), log=log)
     return subjects
 
 

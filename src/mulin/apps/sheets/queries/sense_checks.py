@@ -22,7 +22,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_columns_or_blanks
 from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
 from mulin.apps.sheets.rules.parts import Whole, find_wholes
-from mulin.apps.sheets.rules.setup import FACT, HEAD, MEMBER, SERIAL, RowMode, Slot, SlotAssignment
+from mulin.apps.sheets.rules.setup import FACT, MEMBER, RELATIVES, SERIAL, RowMode, Slot
 from mulin.apps.sheets.rules.value_formats import matches_resident_roll_value
 from mulin.core.parsing.identity_numbers import extract_birth_date, parse_identity_number
 from mulin.core.people.queries.personal_details import parse_sex_from_identity_number
@@ -30,7 +30,6 @@ from mulin.core.refusals import catch_refusal
 from mulin.engines.workbook import Row, format_value_for_column
 
 MOST_NAMED = 5
-_NAME_SOURCES = (FACT + "name", FACT + "head_name")
 _IDENTITY_FACTS = ("id_number", "sex", "birth_date", "age")
 _LABEL_SOURCES = (SERIAL, FACT + "street", FACT + "community", FACT + "grid")
 _SEXES = {"male": "男", "female": "女"}
@@ -212,74 +211,21 @@ def _name_cell(planned_row: PlannedRow, slot: Slot) -> str:
     return " · ".join(filter(None, (planned_row.subject.label, slot.label)))
 
 
-def _is_own_identity_source(assignment: SlotAssignment) -> bool:
-    return assignment.source.startswith(FACT) and assignment.fact in _IDENTITY_FACTS
-
-
-def _asks_only_for_head_name(opened: OpenForm) -> bool:
-    """Return whether the form has a field for the name of the household's head, but none for the resident's own."""
-    return opened.setup.is_about_household
-
-
-def _list_misplaced_identity_slots(opened: OpenForm) -> list[Slot]:
-    """Return the fields that are set to a resident's own sex, age or number, but seem to ask for the head's."""
-    identity_slots = [slot for slot in opened.slots if _is_own_identity_source(opened.setup.get(slot))]
-    if _asks_only_for_head_name(opened):
-        return identity_slots
-    return [slot for slot in identity_slots if _is_repeated_after_head_name(opened, slot)]
-
-
-def _is_repeated_after_head_name(opened: OpenForm, slot: Slot) -> bool:
-    """Return whether a field follows the head's name and asks for what the form already asked about the resident.
-
-    In "name | sex | head's name | sex", the second "sex" must be the head's. In "name | head's name | sex", the only
-    "sex" may well be the resident's.
-    """
-    if not _follows_head_name(opened, slot):
-        return False
-    source = opened.setup.get(slot).source
-    return any(
-        opened.setup.get(earlier_slot).source == source and not _follows_head_name(opened, earlier_slot)
-        for earlier_slot in _list_slots_before(opened, slot)
-    )
-
-
-def _follows_head_name(opened: OpenForm, slot: Slot) -> bool:
-    """Return whether the nearest name before a field is that of the household's head."""
-    for earlier_slot in reversed(_list_slots_before(opened, slot)):
-        source = opened.setup.get(earlier_slot).source
-        if source in _NAME_SOURCES:
-            return source == FACT + "head_name"
-    return False
-
-
-def _list_slots_before(opened: OpenForm, slot: Slot) -> Sequence[Slot]:
-    return opened.slots[: opened.slots.index(slot)]
-
-
-def _is_every_row_about_head(opened: OpenForm) -> bool:
-    """Return whether each row of the plan is filled for the head of a household, and never for another member."""
-    if opened.setup.mode == RowMode.HOUSEHOLDS:
-        return True
-    if not _asks_only_for_head_name(opened):
-        return False
-
-    # Rows that the file came with are matched to residents by name, and the only name in them is the head's.
-    completes_uploaded_rows = opened.has_rows
-    is_one_copy_per_head = opened.setup.mode == RowMode.ONE
-    return completes_uploaded_rows or is_one_copy_per_head
-
-
 def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     """Leave out a resident's own details where a reader would take them for those of the household's head.
 
     For example, a list of residents may have the columns "head's name | ID number". In the row for the head's son, the
     son's number would stand beside his father's name.
     """
-    if _is_every_row_about_head(opened):
+    # Any other form that names only the head has a row or a copy for each head.
+    lists_members = opened.setup.mode in {RowMode.PEOPLE, RowMode.MEMBERS} and not opened.has_rows
+    if not (lists_members and opened.setup.is_about_household):
         return
 
-    for slot in _list_misplaced_identity_slots(opened):
+    for slot in opened.slots:
+        if opened.setup.get(slot).source.removeprefix(FACT) not in _IDENTITY_FACTS:
+            continue
+
         planned_rows = [
             planned_row for planned_row in plan.rows if planned_row.is_filled(slot) and not _is_head(planned_row)
         ]
@@ -287,8 +233,7 @@ def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
             planned_row.cells[slot.key] = None
         if planned_rows:
             question = _(
-                "%(column)s：该列紧邻户主姓名，填入其他成员的信息容易混淆，已留空（%(names)s）。"
-                "请在“调整各列”中改为户主的信息。"
+                "%(column)s：该列紧邻户主姓名，填入其他成员的信息容易混淆，已留空（%(names)s）。请改为户主的信息。"
             )
             yield question % {"column": slot.label, "names": _name_rows(planned_rows)}
 
@@ -305,7 +250,7 @@ def _check_identity_numbers(opened: OpenForm, plan: FillPlan, uploaded_rows: Map
     slots_by_person: dict[tuple[str, int], dict[str, Slot]] = {}
     for slot in opened.slots:
         assignment = opened.setup.get(slot)
-        if assignment.source.startswith((FACT, HEAD, MEMBER)) and assignment.fact in _IDENTITY_FACTS:
+        if assignment.source.startswith((FACT, *RELATIVES, MEMBER)) and assignment.fact in _IDENTITY_FACTS:
             owner_prefix = assignment.source.removesuffix(assignment.fact)
             line_number = slot.blank.line if slot.blank else 0
             slots_by_fact = slots_by_person.setdefault((owner_prefix, line_number), {})

@@ -31,7 +31,7 @@ LISTS = (RowMode.PEOPLE, RowMode.HOUSEHOLDS, RowMode.MEMBERS)
 VISITS = "visits"  # the one type of record whose rows a selection of residents narrows
 
 # What a slot is filled with. Those that end in a colon are followed by the key of a fact, or by a query.
-EMPTY = ""
+EMPTY = ""  # 我自己填: nothing is ever written
 TYPED = "typed"
 BY_ROW = "by-row"
 SERIAL = "serial"
@@ -41,6 +41,15 @@ TODAY = "today"
 PLACE = "place"
 FACT = "fact:"  # the resident's own
 HEAD = "head:"  # that of the head of the resident's household
+RELATIVES = {  # the head and others in the resident's household, with what headings call them
+    HEAD: "户主",
+    "spouse:": "配偶",
+    "father:": "父亲",
+    "mother:": "母亲",
+    "parent:": "家长",
+    "husband:": "男方",
+    "wife:": "女方",
+}
 MEMBER = "member:"  # that of the household's member on this line of a form for one person
 OR_NO = "or-no:"  # 否 where no mark is recorded
 IS = "is:"  # followed by a condition on sex or age: whether the resident meets it
@@ -99,7 +108,7 @@ class Slot:
 class SlotAssignment:
     """The data source chosen for a form field, with the code confirmed for each value ("" for an empty cell).
 
-    `guessed` holds from an unsure proposal until a worker has seen it.
+    `guessed` holds from an unsure proposal, or an unknown heading, until a worker has confirmed it.
     """
 
     source: str = EMPTY
@@ -110,7 +119,7 @@ class SlotAssignment:
     @property
     def fact(self) -> str:
         """Return the key of the resident data field that fills this form field, or an empty string."""
-        if not self.source.startswith((FACT, HEAD, MEMBER, OR_NO, IS)):
+        if not self.source.startswith((FACT, *RELATIVES, MEMBER, OR_NO, IS)):
             return ""
         _prefix, key, *_condition = self.source.split(":")  # fact:phone, or is:sex:female
         return key

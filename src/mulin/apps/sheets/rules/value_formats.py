@@ -42,6 +42,7 @@ class Word:
 
     label: str
     spellings: tuple[str, ...] = ()
+    precise: tuple[str, ...] = ()  # narrower words that are true of this resident, such as 妻 for 配偶
 
 
 @dataclass(frozen=True)
@@ -112,6 +113,17 @@ def find_matching_choice(word: Word, choices: Sequence[str]) -> str | None:
     if not matches:
         matches = [choice for choice, text in entries.items() if set(words) & set(text.split("/"))]  # 户主/本人
     return matches[0] if len(matches) == 1 else None
+
+
+def _refine_word(word: Word, choices: Sequence[str]) -> Word:
+    """Return a more precise word if the choices divide this one, as 重度残疾 and 一般残疾 divide 残疾."""
+    if not word.precise or find_matching_choice(word, choices):
+        return word
+
+    precise_words = [Word(label) for label in word.precise]
+    is_divided = sum(word.label in choice for choice in choices) > 1
+    offered_words = (precise for precise in precise_words if find_matching_choice(precise, choices))
+    return next(offered_words, precise_words[0] if is_divided else word)
 
 
 def has_code_in_example_row(slot: Slot) -> bool:
@@ -199,9 +211,10 @@ def format_value_for_form_field(
     if isinstance(value, bool):
         formatted = _format_yes_no(slot, assignment, title, value=value)
     elif isinstance(value, Word):
-        formatted = _format_choice_value_for_form(value, slot, assignment, notes)
+        formatted = _format_choice_value_for_form(_refine_word(value, slot.choices), slot, assignment, notes)
     elif isinstance(value, tuple):
-        formatted = _format_resident_status_flags(value, slot, assignment)
+        words = tuple(_refine_word(word, slot.choices) for word in value)
+        formatted = _format_resident_status_flags(words, slot, assignment)
     elif isinstance(value, NotRecorded) or value == "":
         return FormattedValue(None)
     else:
