@@ -111,7 +111,7 @@ def test_form_is_filled_from_the_resident_records_with_two_presses(visitor: Clie
     page = desk.follow(visitor.post(path, {"stop": "form"}))
     assert "与上次对比" in page
 
-    filled_file = desk.press("下载填好的表").content
+    filled_file = desk.press("确认并下载").content
     # The form is a list of old-age allowances. Its title and headings take three rows, and its last row is the total.
     *rows, _total_row = read_rows(filled_file, first=4)
 

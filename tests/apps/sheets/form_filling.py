@@ -92,7 +92,17 @@ def _read_form_values(form: Any) -> dict[str, list[str]]:
 
 def _map_labels_to_field_names(form: Any) -> dict[str, str]:
     labels = [label for label in form.xpath(".//label[@for]") if label.text]
-    return {label.text.strip(): label.get("for").removeprefix("id_") for label in labels}
+    names = {label.text.strip(): label.get("for").removeprefix("id_") for label in labels}
+
+    # On 核对表格, "B 性别" is a row's source, "B 性别：女" one of its values, and "B 性别：统一填写的内容" its text.
+    for row in form.xpath(".//tr[th[@scope='row']]"):
+        heading = row[0].text_content().strip()
+        for name in row.xpath(".//*[starts-with(@name, 'source_')]/@name"):
+            names[heading] = name
+            names[f"{heading}：统一填写的内容"] = name.replace("source", "text")
+        for word in row.xpath("following-sibling::tr[1]//label/b"):
+            names[f"{heading}：{word.text}"] = word.getparent().get("for").removeprefix("id_")
+    return names
 
 
 class Desk:
@@ -160,11 +170,15 @@ class Desk:
 
         form_id = button.get("form")
         form = page.get_element_by_id(form_id) if form_id else next(button.iterancestors("form"))
-        return self.client.post(button.get("formaction") or address, dict(form.form_values()))
+        pressed = {button.get("name"): button.get("value")} if button.get("name") else {}
+        return self.client.post(button.get("formaction") or address, dict(form.form_values()) | pressed)
 
 
 def read_text(response: Any) -> str:
     page = lxml.html.fromstring(response.text)
+    for option in page.xpath("//*[@data-columns]//option[not(@selected)]"):
+        option.drop_tree()
+
     main_elements = page.xpath("//main")
     content = main_elements[0] if main_elements else page
     text = " ".join(content.itertext())

@@ -104,7 +104,7 @@ def test_refilling_next_month_lists_who_was_added_and_removed(worker, roll):
     assert "与上次对比 2026年6月30日" in page
     assert "新增 共 1 人 顾秀珍 减少 共 1 人 周德明 (已迁出或去世)" in page
 
-    rows = read_rows(worker.press("下载填好的表").content)
+    rows = read_rows(worker.press("确认并下载").content)
     names = [name for _number, name, *_rest in map(str.split, rows)]
     assert names == ["沈桂英", "陆阿根", "顾秀珍", "吴月娥", "蒋宝林"]
     assert Handover.objects.filter(recipient="街道民政办").count() == 2
@@ -165,7 +165,7 @@ def test_codes_are_confirmed_once_and_a_missing_one_is_asked(worker):
 
     # The codes are remembered, so the next time the form is downloaded without a question.
     worker.upload(form)
-    response = worker.press("下载填好的表")
+    response = worker.press("确认并下载")
     assert read_rows(response.content) == expected
 
 

@@ -57,7 +57,7 @@ def test_the_office_counts_by_community_and_an_unknown_one_stays_empty(office):
     page = office.upload(BY_COMMUNITY)
     assert "青石桥社区：档案中没有该区域的居民，已留空（不填 0）。" in page
 
-    response = office.press("下载填好的表")
+    response = office.press("确认并下载")
     assert read_rows(response.content, first=4) == [HB, GH, QS, "合计 11 8 4 3 5 3"]
     assert not Handover.objects.exists()
 

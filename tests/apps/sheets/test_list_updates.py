@@ -66,7 +66,7 @@ def test_next_months_file_is_one_press_after_its_upload(world, roll, worker):
 
     page = worker.upload(june_file, "6月津贴.xlsx")
     worker.do("rows", row_3=str(roll["shen91"].uuid))  # says which of the two 沈桂英 the first person is
-    response = worker.press("下载填好的表")
+    response = worker.press("确认并下载")
 
     assert "新增 共 2 人 陆阿根 顾秀珍 减少 共 1 人 周德明 (已迁出或去世)" in page
     assert "吴月娥 83 → 84" in page

@@ -9,7 +9,7 @@ import pytest
 
 from mulin.apps.sheets.queries.initial_setup import propose_reference_date
 from mulin.apps.sheets.rules import labels, titles, value_formats
-from mulin.apps.sheets.rules.headings.proposals import propose_data_sources_for_fields
+from mulin.apps.sheets.rules.headings.proposals import propose_assignments
 from mulin.apps.sheets.rules.setup import Slot, SlotAssignment
 from mulin.apps.sheets.rules.value_formats import Word
 from mulin.core.people import facts
@@ -34,12 +34,12 @@ def find_fact_key(heading: str, catalogue) -> str:
 @pytest.mark.parametrize(
     ("heads", "expected"),
     [
-        # Of other people, the records know only the emergency contact.
-        ("姓名 紧急联系人 关系 联系电话 是否独居", "name mark.contact - - mark.alone"),
+        # Outside the household, the records know only the emergency contact.
+        ("姓名 紧急联系人 关系 联系电话 是否独居", "name mark.contact - mark.contact_phone mark.alone"),
         # Plain headings after the name of a proxy (代办人) are the proxy's.
         ("姓名 电话 代办人姓名 身份证号 电话", "name phone - - -"),
         # After the spouse (配偶), 本人 (self) returns to the resident.
-        ("姓名 配偶姓名 配偶身份证号 本人电话", "name - - phone"),
+        ("姓名 配偶姓名 配偶身份证号 本人电话", "name spouse:name spouse:id_number phone"),
         # The only home address is the resident's, even after the columns of a guardian (监护人).
         ("姓名 监护人/姓名 监护人/电话 家庭住址", "name - - address"),
         # The group "basic information" is about the resident, but that of the paired Party member is not.
@@ -56,6 +56,10 @@ def find_fact_key(heading: str, catalogue) -> str:
         ("姓名 结对党员 联系电话", "name - -"),
         # A repeated heading is filled only once.
         ("姓名 电话 电话", "name phone -"),
+        # Under another heading, the number is proposed again.
+        ("姓名 电话 手机", "name phone phone"),
+        ("学生姓名 家长姓名 联系电话", "name parent:name parent:phone"),
+        ("女方姓名 电话 男方 电话", "wife:name wife:phone husband:name husband:phone"),
     ],
 )
 def test_headings_about_other_people_get_none_of_the_residents_facts(catalogue, heads, expected):
@@ -66,9 +70,9 @@ def test_headings_about_other_people_get_none_of_the_residents_facts(catalogue, 
     """
     slots = [build_slot(heading, number) for number, heading in enumerate(heads.split(), 1)]
 
-    sources = propose_data_sources_for_fields(slots, partial(find_fact_key, catalogue=catalogue))
+    assignments = propose_assignments(slots, partial(find_fact_key, catalogue=catalogue))
 
-    fact_keys = [source.removeprefix("fact:") or "-" for source in sources.values()]
+    fact_keys = [assignment.source.removeprefix("fact:") or "-" for assignment in assignments.values()]
     assert " ".join(fact_keys) == expected
 
 
@@ -89,9 +93,9 @@ def test_a_drop_down_decides_which_question_about_hukou_is_asked(catalogue, head
     """
     slot = build_slot(heading, choices=choices)
 
-    sources = propose_data_sources_for_fields([slot], partial(find_fact_key, catalogue=catalogue))
+    assignments = propose_assignments([slot], partial(find_fact_key, catalogue=catalogue))
 
-    assert sources == {"1": expected}
+    assert assignments == {"1": SlotAssignment(expected)}
 
 
 @pytest.mark.parametrize(

@@ -80,7 +80,7 @@ def test_a_remembered_form_is_filled_from_a_residents_record(worker, roll):
     assert address in worker.client.get(f"/desk/people/{roll['wu'].uuid}/").text
 
     worker.follow(worker.press("填写此表", address))
-    name, _sex, _born, _ethnicity, _number, _phone, marks, *_rest = read_values(worker.press("下载填好的表").content)
+    name, _sex, _born, _ethnicity, _number, _phone, marks, *_rest = read_values(worker.press("确认并下载").content)
     assert name == "吴月娥"
     assert marks == "□独居 ☑低保 ☑残疾"
 

@@ -143,7 +143,7 @@ def test_a_workbooks_sheets_are_filled_in_one_go_and_remembered(worker):
     assert Handover.objects.count() == 3  # one is logged for each list of people, and none for the counts
 
     worker.follow(worker.press("再次填写", "/desk/sheets/"))
-    response = worker.press("下载填好的表")
+    response = worker.press("确认并下载")
     assert read_first_rows(response.content) == rows
 
 

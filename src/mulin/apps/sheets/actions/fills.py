@@ -24,6 +24,7 @@ from mulin.apps.sheets.queries.handed_counts import serialize_handed_counts
 from mulin.apps.sheets.queries.other_sheets import PlannedSheet, build_answer_prefix, plan_other_sheets
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
+from mulin.apps.sheets.queries.recalled_columns import open_choice_memory
 from mulin.apps.sheets.queries.row_subjects import list_withheld_form_fields
 from mulin.apps.sheets.rules.setup import (
     LISTS,
@@ -46,6 +47,7 @@ from mulin.core.places.models import Place
 from mulin.core.refusals import require
 from mulin.engines.workbook import empty_form
 
+FORGET = "forget"  # the answer that the choices are for this one file
 _MAX_FILE_STEM_LENGTH = 110  # leaves room for the extension in `RememberedForm.file_name`
 
 
@@ -158,15 +160,18 @@ def remember_form_setup(*, fill: Fill, opened: OpenForm, by: Viewer, now: dateti
     return fill.form
 
 
+def _remember_columns(opened: OpenForm) -> None:
+    if memory := open_choice_memory(opened):
+        memory.remember({(slot.key,): opened.setup.get(slot).source for slot in opened.slots}, now=opened.now)
+
+
 def confirm_proposed_setup(setup: FormSetup, plan: FillPlan) -> FormSetup:
     """Return the setup marked as checked, with the guesses and codes that the worker was shown in the preview."""
     slots = {key: replace(assignment, guessed=False) for key, assignment in setup.slots.items()}
     # A code is how the form wants a word of the resident's record to be written in one slot.
     for (slot_key, word), spelling in plan.new_codes.items():
-        # For a slot with boxes to tick, the value is a list of the boxes' words. One word ticks exactly one box.
-        code = spelling.value[0] if isinstance(spelling.value, list) else str(spelling.value)
         assignment = slots[slot_key]
-        slots[slot_key] = replace(assignment, codes={**assignment.codes, word: code})
+        slots[slot_key] = replace(assignment, codes={**assignment.codes, word: spelling.code})
     return replace(setup, slots=slots, checked=True)
 
 
@@ -261,8 +266,12 @@ def hand_over_filled_form(
         for sheet in filled_sheets:
             log_form_handover(sheet.opened, sheet.plan, recipient, purpose)
         mark_form_fill_done(fill, confirmed_form, plan)
-        if fill.collection_id is None:  # the office's setup is not for a community to replace
+        if opened.answers.get(FORGET):
+            Fill.objects.filter(pk=fill.pk).update(form=None)
+        elif fill.collection_id is None:  # the office's setup is not for a community to replace
             remember_form_setup(fill=fill, opened=confirmed_form, by=by, now=now)
+            for sheet in filled_sheets:
+                _remember_columns(sheet.opened)
 
     named_people = dict.fromkeys(uuid for sheet in filled_sheets for uuid in sheet.plan.people)
     return download, list(named_people)

@@ -15,8 +15,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.actions import fills
 from mulin.apps.sheets.forms.fills import PersonForm, RecordKeyForm, ResidentSelectionForm
+from mulin.apps.sheets.forms.mapping import MappingForm
 from mulin.apps.sheets.forms.rows import RowsForm
-from mulin.apps.sheets.forms.setup import CodesForm, ColumnsForm, LayoutForm, OtherSheetsForm
+from mulin.apps.sheets.forms.setup import LayoutForm, OtherSheetsForm
 from mulin.apps.sheets.models import Fill
 from mulin.apps.sheets.queries import setup_changes
 from mulin.apps.sheets.queries.form_loading import OpenForm
@@ -48,11 +49,7 @@ class SheetCorrections:
     def build_actions(self) -> dict[str, Action]:
         """Return the actions that change what is filled in."""
         opened = self.opened
-        actions = {
-            "who": self._build_selection_action(),
-            "columns": self._build_columns_action(),
-            "codes": self._build_codes_action(),
-        }
+        actions = {"who": self._build_selection_action()}
         if self.setup.mode == RowMode.ONE:  # a form about one resident
             actions["person"] = self._build_person_action()
         elif self.setup.mode == RowMode.RECORDS and opened.layout is None:  # a form about one record, without a table
@@ -112,7 +109,6 @@ class SheetCorrections:
             button=_("保存"),
             note=_("不选条件则包含全部居民。") if is_empty_list else "",
             icon="funnel",
-            frequent=is_about_one_resident,
             edits=True,
         )
 
@@ -124,27 +120,13 @@ class SheetCorrections:
             setup = setup_changes.adjust_title(self.fill, self.opened, setup, day)
         self._store(setup, day=day, place=form.cleaned_data.get("place"), answers=form.answers)
 
-    def _build_columns_action(self) -> Action:
-        return Action(
-            _("调整各列"),
-            lambda form: self._store(replace(self.setup, slots=form.assignments)),
-            partial(ColumnsForm, opened=self.opened),
-            button=_("保存"),
-            note=_("下载填好的表后，该设置将对所有社区生效。“统一填写”的内容和所选的登记表仅用于本社区。"),
-            fields="sheets/columns_fields.html",
-            icon="layout-list",
-            edits=True,
-        )
-
-    def _build_codes_action(self) -> Action:
-        return Action(
-            _("核对写法"),
-            lambda form: self._store(form.build_setup()),
-            partial(CodesForm, opened=self.opened, plan=self.plan),
-            offered=bool(self.plan.codes),
-            button=_("保存"),
-            note=_("请核对档案中的各项内容在本表中的写法，只需核对一次。"),
-            icon="list-checks",
+    def save_mapping(self, form: MappingForm) -> None:
+        """Store the choices made on the page itself."""
+        day = form.cleaned_data["day"] or self.opened.day
+        setup = setup_changes.adjust_title(self.fill, self.opened, form.build_setup(), day)
+        is_unticked = "day" in form.data and "remember" not in form.data  # a program may send single fields
+        self._store(
+            setup, day=day if day != self.opened.day else None, answers={fills.FORGET: "yes" if is_unticked else ""}
         )
 
     def _build_person_action(self) -> Action:

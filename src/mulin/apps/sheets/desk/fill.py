@@ -11,11 +11,14 @@ A gap is a column that the records leave empty for some people. A round is a doo
 
 from __future__ import annotations
 
+import json
+from collections.abc import Mapping
 from dataclasses import replace
 from functools import cached_property, partial
-from typing import Any
+from typing import Any, cast
 from uuid import UUID
 
+from django.contrib import messages
 from django.http import Http404, HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -26,9 +29,11 @@ from mulin.apps.sheets import encryption
 from mulin.apps.sheets.actions import collections, fills, submissions
 from mulin.apps.sheets.desk.corrections import SheetCorrections
 from mulin.apps.sheets.desk.preview.page import FillPreview
+from mulin.apps.sheets.desk.preview.slots import list_slot_rows
 from mulin.apps.sheets.desk.preview.values import SHOWN_NAMES
 from mulin.apps.sheets.desk.questions import Question, list_other_sheet_questions, list_questions
 from mulin.apps.sheets.forms.fills import FileRecipientForm, SendToCommunitiesForm
+from mulin.apps.sheets.forms.mapping import MappingForm
 from mulin.apps.sheets.forms.setup import MODES
 from mulin.apps.sheets.models import Answer, Fill
 from mulin.apps.sheets.policies import COLLECT_PERMISSION
@@ -47,14 +52,18 @@ from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, Disclosure, mark_as_download
 from mulin.core.exports.form_gaps import FormGap, GappedForm, GapRound, get_gap_filler
+from mulin.core.forms.concurrent_edits import get_form_snapshot
 from mulin.core.people.models import Person
 from mulin.core.people.past.limits import list_limits_of_past_roll
 from mulin.core.places.models import Kind
 from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.submit import get_form_status_code
 from mulin.core.workbench import Action, Link, Record, render_record, serve_record
+from mulin.core.workbench.action_pages import get_requested_action
+from mulin.core.workbench.inline_actions import InlineForms
 
 _FIRST_OTHER_SHEET_NUMBER = 2  # the main sheet is number 1
-_NOTHING_LEFT_TO_ASK = ""  # the next step of a form that can be downloaded with one click
+_PAGE_ACTIONS = ("columns", "codes")  # the names under which the page's own form is sent
 
 
 def serve_filled_file(download: Download, people: list[UUID], field: str = "name") -> HttpResponse:
@@ -97,11 +106,6 @@ class FillPage:
         return [*list_questions(self.opened, self.plan), *other_sheet_questions]
 
     @property
-    def needs_confirmation(self) -> bool:
-        """Return whether any question or guessed code still needs a worker's confirmation."""
-        return bool(self.questions or self.plan.new_codes or any(sheet.plan.new_codes for sheet in self.other_sheets))
-
-    @property
     def purpose(self) -> str:
         """Return what the file is handed over for, with any month in it changed to that of the form's new title.
 
@@ -114,7 +118,7 @@ class FillPage:
         """Return the words on the download button; a form left empty is not called filled."""
         other_plans = (sheet.plan for sheet in self.other_sheets)
         is_empty = all(plan.is_empty and not plan.update for plan in (self.plan, *other_plans))
-        return _("原样下载") if is_empty else _("下载填好的表")
+        return _("原样下载") if is_empty else _("确认并下载")
 
     @property
     def kind(self) -> str:
@@ -162,16 +166,16 @@ class FillPage:
             ),
         )
 
-    def download_filled_form(self, form: FileRecipientForm) -> HttpResponse:
-        """Fill in the form, log the handover and return the file."""
+    def download_filled_form(self, answers: Mapping[str, Any]) -> HttpResponse:
+        """Fill in the form, log the handover and return the file; `answers` are those of a `FileRecipientForm`."""
         download, people = fills.hand_over_filled_form(
             fill=self.fill,
             opened=self.opened,
-            recipient=form.cleaned_data.get("recipient", ""),
-            purpose=form.cleaned_data.get("purpose", ""),
+            recipient=answers.get("recipient", ""),
+            purpose=answers.get("purpose", ""),
             by=self.viewer,
             now=self.opened.now,
-            in_old_format=form.cleaned_data.get("old_format", False),
+            in_old_format=answers.get("old_format", False),
         )
         logged_field = self.opened.record_type.field if self.opened.record_type else "name"
         return serve_filled_file(download, people, logged_field)
@@ -207,32 +211,28 @@ class FillPage:
             actions["send"] = self._build_send_action()
         return actions
 
-    def _build_download_action(self) -> Action:
-        """Return the action that asks for the recipient, purpose and file format, then downloads the filled file.
-
-        When nothing is left to ask, the page has its own button that downloads with one click. This action is then
-        labelled as the way to change the remembered answers, and is left out of the menu if there are none to change.
-        """
-        setup = self.setup
-        default_recipient = _("社区公示栏") if setup.wall else ""  # `wall`: the list will be posted publicly
-        converted_from = setup.old_format  # "xls" or "doc" if the upload was converted from that, and otherwise ""
-        initial = {
-            "recipient": setup.recipient or default_recipient,
+    @property
+    def last_handover(self) -> dict[str, Any]:
+        """Return the recipient, purpose and file format as they were last time."""
+        default_recipient = _("社区公示栏") if self.setup.wall else ""  # `wall`: the list will be posted publicly
+        return {
+            "recipient": self.setup.recipient or default_recipient,
             "purpose": self.purpose,
-            "old_format": setup.returns_old,  # the checkbox to convert it back, as it was left last time
+            "old_format": self.setup.returns_old,
         }
-        has_answers_to_change = self.names_people or bool(converted_from)
-        is_one_click = self.find_next_step() == _NOTHING_LEFT_TO_ASK
+
+    def _build_download_action(self) -> Action:
+        """Return the action that asks for the recipient, purpose and file format, then downloads the filled file."""
         handover_note = _("接收单位、用途和所含栏目将记入表中每位居民的查阅记录，居民本人可见。系统不保存填好的文件。")
         return Action(
-            _("更换单位或用途后下载") if is_one_click else self.download_label,
-            self.download_filled_form,
+            _("更换单位或用途后下载") if self.setup.recipient else _("下载"),
+            lambda form: self.download_filled_form(form.cleaned_data),
             partial(
                 FileRecipientForm,
-                initial=initial,
+                initial=self.last_handover,
                 names_people=self.names_people,
-                needs_confirmation=self.needs_confirmation,
-                old_format=converted_from,
+                needs_confirmation=bool(self.questions),
+                old_format=self.setup.old_format,
             ),
             offered=not self.plan.refusal,
             success="",
@@ -240,7 +240,7 @@ class FillPage:
             intro="sheets/confirm.html",
             icon="download",
             button=self.download_label,
-            in_menu=has_answers_to_change or not is_one_click,
+            in_menu=bool(self.setup.recipient or self.setup.old_format or self.fill.collection_id),
         )
 
     def _build_submit_action(self) -> Action:
@@ -251,7 +251,7 @@ class FillPage:
         return Action(
             _("报送街道"),
             self.submit_to_office,
-            partial(FileRecipientForm, names_people=False, needs_confirmation=self.needs_confirmation),
+            partial(FileRecipientForm, names_people=False, needs_confirmation=bool(self.questions)),
             offered=not self.plan.refusal,
             success=_("已报送。"),
             note=note,
@@ -279,48 +279,48 @@ class FillPage:
         )
 
     def find_next_step(self) -> str:
-        """Return the name of the next action, or "" if the file can be downloaded with one click."""
-        if self.plan.refusal:
-            return self._find_remedy()
-        if any(match.is_open for match in self.plan.matches):
-            return "rows"
+        """Return the name of the action that has to come before confirming, or "" if the page itself will do."""
+        if not self.plan.refusal:
+            return "rows" if any(match.is_open for match in self.plan.matches) else ""
+        if self.setup.mode == RowMode.ONE:
+            return "who" if self.opened.answers.get(FOR_EACH) else "person"
+        return "record" if self.setup.mode == RowMode.RECORDS and not self.opened.layout else ""
+
+    def save_choices(self, form: MappingForm) -> HttpResponse | str:
+        """Store the page's choices. Once they are confirmed, download the file, unless something is left to ask."""
+        SheetCorrections(self.request, self.fill, self.opened, self.plan).save_mapping(form)
+        if not form.is_confirmed:
+            messages.success(self.request, _("已按您的选择更新，请核对将填入的值后确认。"))
+            return self.request.path
         if self.opened.is_other_sheet:
-            return _NOTHING_LEFT_TO_ASK
+            return reverse("sheets:fill", args=[self.fill.uuid])
         if self.fill.collection_id is not None:
-            return "submit"
+            return f"{self.request.path}?do=submit"
 
+        confirmed = replace(self.opened, setup=form.build_setup(), answers=json.loads(self.fill.answers))
+        page = FillPage(self.request, self.fill, confirmed)
         is_handover_known = bool(self.setup.recipient and self.setup.purpose) or not self.names_people
-        if is_handover_known and not self.needs_confirmation:
-            return _NOTHING_LEFT_TO_ASK
-        return "download"
+        if page.questions or not is_handover_known:
+            return f"{self.request.path}?do=download"
+        return page.download_filled_form(self.last_handover)
 
-    def _find_remedy(self) -> str:
-        """Return the name of the action that supplies what the form still lacks before it can be filled.
+    def serve(self, record: Record) -> HttpResponse:
+        """Show 核对表格 or take its form, or else serve one of the other actions."""
+        request = self.request
+        if get_requested_action(request) not in {"", *_PAGE_ACTIONS}:
+            return serve_record(request, replace(record, context=self.build_context), self.build_actions())
 
-        The actions are those of `SheetCorrections`: "record" asks for a record's number, "person" picks one resident,
-        "who" selects residents by conditions, and "columns" assigns a data source to each column.
-        """
-        has_table = self.opened.layout is not None
-        is_about_one_subject = not has_table and self.setup.mode != RowMode.COUNTS
-        if is_about_one_subject:
-            if self.setup.mode == RowMode.RECORDS:
-                return "record"
-            wants_copy_for_everybody = self.opened.answers.get(FOR_EACH)
-            return "who" if wants_copy_for_everybody else "person"
+        build_form = partial(MappingForm, opened=self.opened, plan=self.plan)
+        actions = dict.fromkeys(_PAGE_ACTIONS, Action("", self.save_choices, build_form, success="", edits=True))
+        page_forms = InlineForms(request, actions, default_post=get_requested_action(request))
+        if response := page_forms.submit(record.url):
+            return response
 
-        # A `fact` is a field of a resident's record. If no column takes one, the columns are what is missing.
-        fills_facts = any(assignment.fact for assignment in self.setup.slots.values())
-        reads_resident_records = self.setup.mode == RowMode.COUNTS or fills_facts
-        if not reads_resident_records:
-            return "columns"
-
-        # An empty table gets its people from the selection, so that is the thing to choose or change.
-        if not self.opened.has_rows:
-            return "who"
-
-        # A table that came with people needs a selection only if its list is to be updated by adding and removing rows.
-        lacks_selection_for_update = self.setup.update_rows and self.setup.query is None
-        return "who" if lacks_selection_for_update else "columns"
+        form = cast("MappingForm", page_forms.get_form(page_forms.posted_name or "columns"))
+        record = replace(record, context=partial(self._build_preview_context, form))
+        response = render_record(request, record, self.build_actions(), next_step=self.find_next_step())
+        response.status_code = get_form_status_code(request)
+        return response
 
     def _list_limits_of_day(self) -> list[str]:
         """Return what the roll of an earlier day cannot know; figures of population change have their questions."""
@@ -332,31 +332,26 @@ class FillPage:
         return list_limits_of_past_roll(opened.day, today, lambda path: path.startswith(opened.place.path))
 
     def build_context(self) -> dict[str, Any]:
-        """Return the template context of the form-filling page and of its action pages' side panel."""
-        opened = self.opened
-        preview = FillPreview(opened, self.plan)
-        numbered_sheets = enumerate(self.other_sheets, _FIRST_OTHER_SHEET_NUMBER)
-        context = {
-            "fill": self.fill,
-            "opened": opened,
-            "plan": self.plan,
+        """Return the template context that the page shares with those of its actions."""
+        return {"fill": self.fill, "opened": self.opened, "plan": self.plan, "questions": self.questions}
+
+    def _build_preview_context(self, form: MappingForm) -> dict[str, Any]:
+        preview = FillPreview(self.opened, self.plan)
+        preview.log_previewed_people()
+        return self.build_context() | {
+            "form": form,
+            "snapshot": get_form_snapshot(form),
+            "columns": list_slot_rows(form, preview.table),
             "preview": preview,
-            "questions": self.questions,
+            "warnings": [question for question in self.questions if question.action != "columns"],
+            "changes": compare_with_previous_list(self.fill, self.opened, self.plan),
             "limits": self._list_limits_of_day(),
-            "others": [(number, sheet, FillPreview(sheet.opened, sheet.plan)) for number, sheet in numbered_sheets],
-            "purpose": self.purpose,
+            "others": list(enumerate(self.other_sheets, _FIRST_OTHER_SHEET_NUMBER)),
             "download_label": self.download_label,
             "kind": self.kind,
-            "one_press": self.find_next_step() == _NOTHING_LEFT_TO_ASK and not opened.is_other_sheet,
             "most": SHOWN_NAMES,
             "rounds": self.rounds,
         }
-        shows_preview = self.request.method != "POST" and "do" not in self.request.GET
-        if shows_preview:
-            context["changes"] = compare_with_previous_list(self.fill, opened, self.plan)
-            preview.log_previewed_people()
-
-        return context
 
 
 def _show_unavailable_form_fill(request: Request, fill: Fill, record: Record) -> HttpResponse:
@@ -400,9 +395,7 @@ def show_form_fill(request: Request, uuid: UUID) -> HttpResponse:
     if opened is None:
         return _show_unavailable_form_fill(request, fill, record)
 
-    page = FillPage(request, fill, opened)
-    record = replace(record, context=page.build_context)
-    return serve_record(request, record, page.build_actions(), next_step=page.find_next_step())
+    return FillPage(request, fill, opened).serve(record)
 
 
 @declare_page_access(verb=FILL_PERMISSION, post=True)
@@ -417,9 +410,6 @@ def show_other_sheet(request: Request, uuid: UUID, number: int) -> HttpResponse:
     if opened is None:
         raise Http404
 
-    page = FillPage(request, fill, opened)
     first_url = reverse("sheets:fill", args=[fill.uuid])
     title = opened.setup.title or opened.parsed.title or opened.parsed.sheet
-    record = replace(record, title=title, parent=Link(record.title, first_url), context=page.build_context)
-    next_step = page.find_next_step() or Link(_("返回并下载整个文件"), first_url)
-    return serve_record(request, record, page.build_actions(), next_step=next_step)
+    return FillPage(request, fill, opened).serve(replace(record, title=title, parent=Link(record.title, first_url)))

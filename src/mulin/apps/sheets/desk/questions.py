@@ -12,7 +12,7 @@ from mulin.apps.sheets.queries import sources
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.other_sheets import PlannedSheet
 from mulin.apps.sheets.queries.plan import FillPlan
-from mulin.apps.sheets.rules.setup import RowMode
+from mulin.apps.sheets.rules.setup import IDENTIFYING_SOURCES, LISTS, RowMode
 
 DOUBTS = {
     "sheet": gettext_lazy("文件中的其他工作表也含有表格，当前填写的是“%(sheet)s”。"),
@@ -31,14 +31,20 @@ class Question(NamedTuple):
 
 def list_questions(opened: OpenForm, plan: FillPlan) -> list[Question]:
     """Return what is unsure, or makes no sense, in one sheet."""
-    questions = [*_list_layout_doubts(opened), *_list_guessed_fields(opened)]
-    questions += [Question(text, "columns") for text in plan.questions]
+    questions = [*_list_layout_doubts(opened), *map(Question, plan.questions), *_list_proposals(opened, plan)]
 
     # It is normal for no empty cell to be filled when an uploaded list is being brought up to date (`update`), which
     # may only remove rows, or when a community submits a file that it completed itself (`is_submission`).
     needs_values = not (plan.update or opened.setup.is_submission)
     if plan.is_empty and needs_values and not plan.refusal:
         questions.append(Question(_("未填写任何单元格，表格与上传时相同。")))
+    elif (
+        opened.setup.mode in LISTS
+        and not opened.has_rows
+        and plan.rows
+        and not opened.find_column_by_source(*IDENTIFYING_SOURCES)
+    ):
+        questions.append(Question(_("没有填入姓名或身份证号，看不出每行是谁。请选择哪一列填姓名。")))
     return questions
 
 
@@ -68,17 +74,16 @@ def _list_layout_doubts(opened: OpenForm) -> Iterator[Question]:
             yield Question(str(DOUBTS[doubt]) % placeholders, action="layout")
 
 
-def _list_guessed_fields(opened: OpenForm) -> Iterator[Question]:
-    guessed_slots = [slot for slot in opened.slots if opened.setup.get(slot).guessed and opened.setup.get(slot).source]
-    # The preview of a count table already describes whom each row and column counts, so its guesses need no question.
-    if not guessed_slots or opened.setup.mode == RowMode.COUNTS:
-        return
+def _list_proposals(opened: OpenForm, plan: FillPlan) -> Iterator[Question]:
+    """Yield in words the unsure sources and codes, for a worker who has not confirmed them on the sheet's page."""
+    guessed_slots = [slot for slot in opened.slots if opened.setup.get(slot).guessed]
+    proposals = []
+    if guessed_slots and opened.setup.mode != RowMode.COUNTS:  # a count has questions of its own
+        labels = {source: label for _title, group in sources.list_data_options(opened) for source, label in group}
+        proposals = [(slot.label, labels.get(opened.setup.get(slot).source)) for slot in guessed_slots]
+    proposals += [
+        (f"{opened.slots_by_key[key].label} {word}", value.code) for (key, word), value in plan.new_codes.items()
+    ]
 
-    labels = dict(sources.list_data_source_choices(opened))
-    guesses = []
-    for slot in guessed_slots:
-        source_label = labels.get(opened.setup.get(slot).source, "")
-        guesses.append(f"{slot.label} → {source_label}")
-
-    text = _("无法判断以下栏目应填谁的信息，暂填居民本人的信息：%(fields)s。") % {"fields": _("；").join(guesses)}
-    yield Question(text, action="columns")
+    if texts := [f"{asked} → {answer}" for asked, answer in proposals if answer]:
+        yield Question(_("以下填法由系统推测：%(fields)s。") % {"fields": _("；").join(texts)}, action="columns")

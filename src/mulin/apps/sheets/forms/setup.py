@@ -1,9 +1,8 @@
-"""Forms to correct how a sheet is read and filled: sheets, header rows, columns and codes."""
+"""Forms to correct how a sheet is read: which sheets, and their header rows."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
 
@@ -11,19 +10,14 @@ from django import forms
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.sheets.queries import sources
-from mulin.apps.sheets.queries.form_loading import OpenForm, has_identity_number
+from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.other_sheets import list_other_sheet_names, propose_other_sheet
-from mulin.apps.sheets.queries.plan import FillPlan
-from mulin.apps.sheets.rules.setup import EMPTY, TYPED, FormSetup, RowMode, Slot, SlotAssignment
-from mulin.apps.sheets.rules.value_formats import Word, find_matching_choice
+from mulin.apps.sheets.rules.setup import FormSetup, RowMode
 from mulin.core.exports import row_sources
 from mulin.core.forms.fields import WholeNumberField
 from mulin.core.parsing import normalize_input
-from mulin.core.places.normalization import collapse_whitespace
 
 LAST_HEAD_ROW = 200
-_MOST_CODE_FIELDS = 200  # values beyond this number get no field, and keep their proposed code
 ROWS_AT_ONCE = 50
 MODES = {
     RowMode.PEOPLE: gettext_lazy("一人一行"),
@@ -149,131 +143,3 @@ class OtherSheetsForm(forms.Form):
                 raise forms.ValidationError(_("“%(sheet)s”中没有可填写的表格。") % {"sheet": name})
 
         return setups
-
-
-class ColumnsForm(forms.Form):
-    """A form to choose, for each field of an uploaded form, its data source or a fixed typed value."""
-
-    def __init__(self, *args: Any, opened: OpenForm, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.opened = opened
-        fact_choices = sources.list_data_source_choices(opened)
-        fact_choices += [(source, column.label) for source, column in opened.table_columns.items()]
-        self.slots = {index: slot for index, slot in enumerate(opened.slots) if slot.writable}
-        for index, slot in self.slots.items():
-            assignment = opened.setup.get(slot)
-            label = format_form_field_label(slot)
-            choices = sources.list_field_data_source_choices(opened, slot, fact_choices)
-            self.fields[f"source_{index}"] = forms.ChoiceField(
-                label=label, choices=choices, initial=assignment.source, required=False
-            )
-            self.fields[f"text_{index}"] = forms.CharField(
-                label=_("%(column)s：统一填写的内容") % {"column": label},
-                initial=assignment.text,
-                max_length=100,
-                required=False,
-            )
-            self.fields[f"text_{index}"].widget.attrs["placeholder"] = _("统一填写的内容")
-
-    def list_pairs(self) -> Iterator[tuple[forms.BoundField, forms.BoundField]]:
-        """Yield the data-source input and the fixed-text input for each field of the uploaded form."""
-        return ((self[f"source_{index}"], self[f"text_{index}"]) for index in self.slots)
-
-    def clean(self) -> None:
-        """Leave in `assignments` what each field of the uploaded form is filled with."""
-        self.assignments = dict(self.opened.setup.slots)
-        for index, slot in self.slots.items():
-            self.assignments[slot.key] = self._clean_assignment(index, slot)
-
-    def _clean_assignment(self, index: int, slot: Slot) -> SlotAssignment:
-        """Return what fills a field: the chosen data source, or one text for all rows if the source is TYPED."""
-        saved = self.opened.setup.get(slot)
-        text_field = f"text_{index}"
-        chosen_source = self.cleaned_data.get(f"source_{index}", EMPTY)
-        text = collapse_whitespace(self.cleaned_data.get(text_field, ""))
-
-        has_new_text = bool(text) and text != saved.text
-        if has_new_text and _conflicts_with_new_text(chosen_source, saved):
-            self.add_error(text_field, _("如需统一填写此列，请在左侧选择“统一填写”。"))
-
-        # A worker may type a text and forget to choose TYPED, so a new text is always validated as if they had.
-        source = TYPED if has_new_text else chosen_source
-        fixed_text = self._validate_fixed_text(text_field, slot, text) if source == TYPED else ""
-        codes = saved.codes if source == saved.source else {}
-        return SlotAssignment(source, fixed_text, codes)
-
-    def _validate_fixed_text(self, name: str, slot: Slot, text: str) -> str:
-        if has_identity_number(text):
-            self.add_error(name, _("身份证号不能统一填写，请在居民档案中登记。"))
-        elif text and slot.choices and text not in slot.choices:
-            if matching_choice := find_matching_choice(Word(text), slot.choices):
-                return matching_choice
-            self.add_error(name, _("此列只能填写：%(choices)s") % {"choices": _("、").join(slot.choices[:20])})
-        return text
-
-
-def _conflicts_with_new_text(chosen_source: str, saved: SlotAssignment) -> bool:
-    """Return whether it is an error to submit a newly typed text together with this data source."""
-    if chosen_source in {TYPED, EMPTY}:
-        return False
-    if chosen_source != saved.source:  # the worker chose another source and typed a text at once
-        return True
-    # A text may replace a source such as today's date, but not a `fact`: a field of a resident's data, such as a phone.
-    return bool(saved.fact)
-
-
-def format_form_field_label(slot: Slot) -> str:
-    """Return a form field's label, with the letter or number that tells it from others of the same name.
-
-    A slot is one of three things. A `blank` is a single place to write in; if it is part of a small table, such as
-    that of family members, `line` is its line there, from 1 ("姓名 2"). A `column` of the main table gets its letter
-    ("B 姓名"). A labelled row of a count table gets its row number in the sheet ("5 党员").
-    """
-    if slot.blank and slot.blank.line:
-        return f"{slot.blank.heading} {slot.blank.line}"
-    if slot.column:
-        return f"{slot.column.letter} {slot.label}"
-    return f"{slot.row_number} {slot.label}" if slot.row_number else slot.label
-
-
-class CodesForm(forms.Form):
-    """A form to choose the code to write for each resident value that a code list lacks or spells otherwise."""
-
-    def __init__(self, *args: Any, opened: OpenForm, plan: FillPlan, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.opened = opened
-        slots = {slot.key: slot for slot in opened.slots}
-        # A word is a value as the resident data spells it, and its code is what the form wants instead: for example,
-        # "2" for the word 女. `plan.codes` is keyed by (slot key, word). The fields go by column, then by word.
-        positions = {key: index for index, key in enumerate(slots)}
-        sorted_words = sorted((positions[key], word, key) for key, word in plan.codes)
-        self.words = [(key, word) for _position, word, key in sorted_words[:_MOST_CODE_FIELDS]]
-
-        for key, word in self.words:
-            slot = slots[key]
-            proposed_code = plan.codes[key, word].value
-            field_options: dict[str, Any] = {"label": f"{slot.label}：{word}", "required": False}
-            # For a field with boxes to tick, the code is a list that holds the one box to be ticked.
-            field_options["initial"] = proposed_code[0] if isinstance(proposed_code, list) else proposed_code
-
-            name = self._build_field_name(key, word)
-            if slot.choices:
-                choices = [("", _("留空")), *((choice, choice) for choice in slot.choices)]
-                self.fields[name] = forms.ChoiceField(choices=choices, **field_options)
-            else:
-                self.fields[name] = forms.CharField(max_length=40, **field_options)
-
-    def _build_field_name(self, key: str, word: str) -> str:
-        """Name a form field after its value, as resident data may gain values between display and submission."""
-        position = [slot.key for slot in self.opened.slots].index(key)
-        return f"code_{position}_{word.encode().hex()[:80]}"
-
-    def build_setup(self) -> FormSetup:
-        """Return the setup with the confirmed codes."""
-        slots = dict(self.opened.setup.slots)
-        for key, word in self.words:
-            name = self._build_field_name(key, word)
-            if name in self.data:
-                codes = {**slots[key].codes, word: self.cleaned_data[name]}
-                slots[key] = replace(slots[key], codes=codes)
-        return replace(self.opened.setup, slots=slots)

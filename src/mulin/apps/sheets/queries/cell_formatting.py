@@ -156,6 +156,7 @@ class CellFormatter:
         # 男. The plan lists each such word once for the slot, so that the worker can confirm or change the code.
         if formatted.word:
             self.plan.codes[slot.key, formatted.word] = formatted
+            self.plan.code_counts[slot.key, formatted.word] += 1
         elif value is None and self._is_yes_no_fact(assignment.fact):
             # The roll does not record that somebody lacks a tag, so the cell stays empty instead of saying 否. The
             # preview warns with the number of such cells, but only for a column that expects 是 or 否 in each row.

@@ -23,6 +23,7 @@ from django.db.models import QuerySet
 from mulin.apps.sheets.models import Fill, RememberedForm
 from mulin.apps.sheets.queries.count_changes import asks_for_changes
 from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.queries.recalled_columns import recall_columns
 from mulin.apps.sheets.rules import labels, titles
 from mulin.apps.sheets.rules.headings.households import (
     drop_ambiguous_household_columns,
@@ -38,6 +39,7 @@ from mulin.apps.sheets.rules.setup import (
     BY_ROW,
     EMPTY,
     FACT,
+    IDENTIFYING_SOURCES,
     IS,
     MEMBER,
     SERIAL,
@@ -67,8 +69,6 @@ _COUNTING_WORD = re.compile("数|计|人口|户|岁|其中")  # number, total, p
 _FIGURE_LABEL = re.compile("[人户]数|人口|其中")
 _VISIT_LOG_TITLE = re.compile("[走探]访.{0,4}(?:记录|台账|日志)")
 MONTH_DAYS = 30.44
-NAMES = (FACT + "name", FACT + "head_name")
-_IDENTIFYING_SOURCES = {*NAMES, FACT + "id_number"}
 
 
 def is_for_public_posting(opened: OpenForm, title: str) -> bool:
@@ -252,7 +252,7 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     if record_type and mode == RowMode.RECORDS:
         record_type_name = record_type.name
 
-    return replace(
+    setup = replace(
         opened.setup,
         mode=mode,
         source=record_type_name,  # which app's records the rows are; not a slot's source
@@ -260,6 +260,7 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
         query=query,
         wall=opened.setup.wall or is_for_public_posting(opened, title),
     )
+    return recall_columns(replace(opened, setup=setup))
 
 
 def _build_assignment(source: str, by_heading: SlotAssignment, mode: str) -> SlotAssignment:
@@ -272,8 +273,7 @@ def _build_assignment(source: str, by_heading: SlotAssignment, mode: str) -> Slo
 def _propose_sources_for_one_person(opened: OpenForm, by_heading: dict[str, str], title: str) -> dict[str, str]:
     blanks = opened.slots
     find = partial(_find_fact_key, opened)
-    unassigned_blanks = [slot for slot in blanks if not by_heading[slot.key]]
-    proposed_sources = by_heading | _propose_fields_from_saved_forms(opened, unassigned_blanks)
+    proposed_sources = by_heading
     of_household = FACT + "head_name" in proposed_sources.values() and FACT + "name" not in proposed_sources.values()
     if of_household:
         proposed_sources = drop_ambiguous_household_columns(blanks, proposed_sources)
@@ -336,7 +336,6 @@ def _complete_sources_for_list(
     proposed = dict(by_heading)
     if mode != RowMode.HOUSEHOLDS:  # beside a household, 60岁以上 asks how many members are that old
         proposed |= _propose_data_for_tick_columns(opened, [slot for slot in columns if not proposed[slot.key]])
-    proposed |= _propose_fields_from_saved_forms(opened, [slot for slot in columns if not proposed[slot.key]])
 
     if mode == RowMode.HOUSEHOLDS:
         proposed = drop_ambiguous_household_columns(columns, proposed)
@@ -364,7 +363,7 @@ def _infer_form_row_meaning(
     count_like_slots = [slot for slot in slots if slot.heads and (is_summary or _COUNTING_WORD.search(slot.label))]
     has_count_label = any(labels.parse_count_table_label(slot.heads[-1], vocabulary) for slot in count_like_slots)
 
-    names_people = any(source in _IDENTIFYING_SOURCES for source in proposed.values())
+    names_people = any(source in IDENTIFYING_SOURCES for source in proposed.values())
     names_people |= any(slot.heads[-1:] == ("姓名",) and not is_about_third_party(slot) for slot in slots)
     if opened.layout.kind == "counts" or (has_count_label and not names_people):
         return RowMode.COUNTS
@@ -378,7 +377,7 @@ def _infer_form_row_meaning(
 
 def _asks_for_counts(opened: OpenForm, blanks: Sequence[Slot], proposed: dict[str, str]) -> bool:
     """Return whether a form of labels and blanks names nobody, and asks for several numbers of residents."""
-    if any(source in _IDENTIFYING_SOURCES for source in proposed.values()):
+    if any(source in IDENTIFYING_SOURCES for source in proposed.values()):
         return False
 
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
@@ -459,30 +458,3 @@ def _propose_data_for_tick_columns(opened: OpenForm, unassigned_slots: Sequence[
             proposed_sources[slot.key] = FACT + "age"
 
     return proposed_sources
-
-
-def _propose_fields_from_saved_forms(opened: OpenForm, unassigned_slots: Sequence[Slot]) -> dict[str, str]:
-    """Return the resident fields that workers chose for these headings in other forms, where all agreed."""
-    wanted_keys = {
-        slot.key for slot in unassigned_slots if slot.writable and slot.heads and not is_about_third_party(slot)
-    }
-    # A slot whose heading names a fact was left unassigned on purpose. For example, a bare 电话 after another person's
-    # name is that person's telephone. What the same heading meant in other forms must not override this.
-    wanted_keys -= {
-        slot.key
-        for slot in unassigned_slots
-        if slot.heads and facts.find_fact_by_heading(slot.heads[-1], opened.catalogue.values())
-    }
-    if not wanted_keys:
-        return {}
-
-    sources_by_key: dict[str, set[str]] = {}
-    for stored_setup in RememberedForm.objects.values_list("setup", flat=True):
-        setup = FormSetup.from_json(stored_setup)
-        if setup.mode == RowMode.RECORDS:
-            continue
-        for key in wanted_keys & setup.slots.keys():
-            if setup.slots[key].fact in opened.catalogue:
-                sources_by_key.setdefault(key, set()).add(setup.slots[key].source)
-
-    return {key: chosen_sources.pop() for key, chosen_sources in sources_by_key.items() if len(chosen_sources) == 1}

@@ -5,7 +5,7 @@ A slot is a column or a single blank of the form. The roll is the register of re
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from uuid import UUID
 
@@ -85,6 +85,7 @@ class FillPlan:
     missing: defaultdict[str, list[RowSubject]] = field(default_factory=lambda: defaultdict(list))
     unrecorded: defaultdict[str, int] = field(default_factory=lambda: defaultdict(int))
     codes: dict[tuple[str, str], FormattedValue] = field(default_factory=dict)
+    code_counts: Counter[tuple[str, str]] = field(default_factory=Counter)
 
     matches: list[RowMatch] = field(default_factory=list)  # the resident whom each uploaded row means
     differences: list[CellDifference] = field(default_factory=list)

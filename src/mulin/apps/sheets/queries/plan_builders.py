@@ -85,7 +85,7 @@ def _compute_resident_list_values(formatter: CellFormatter, reported: Sequence[P
     # A column reads either one fact or, with the source `MARKS`, all of a resident's tags.
     assignments = (opened.setup.get(slot) for slot in opened.slots)
     reads_roll = any(assignment.fact or assignment.source == MARKS for assignment in assignments)
-    require(reads_roll, _("没有可从档案填写的列。请在“调整各列”中指定，或在“调整表头”中更正列名所在行。"))
+    require(reads_roll, _("没有可从档案填写的列。请在下方选择，或修改表头所在行。"))
     people = _select_residents(opened, plan, selection) if reported is None else reported
 
     columns = list_writable_columns(opened)
@@ -158,7 +158,7 @@ def _compute_prefilled_row_values(formatter: CellFormatter, *, log: bool) -> Non
         plan.rows = [PlannedRow(RowSubject(label="", url=""), row_number=row.number) for row in rows]
         return
 
-    require(identifying_slot, _("表中已有内容，但未识别到姓名或身份证号列。请在“调整各列”中指定。"))
+    require(identifying_slot, _("表中已有内容，但未识别到姓名或身份证号列。请在下方选择。"))
     id_number_slot = opened.find_column_by_source(FACT + "id_number")
     require(
         any(matching.read_cell_text(row, slot) for row in rows for slot in (identifying_slot, id_number_slot)),
@@ -210,7 +210,7 @@ def _compute_record_list_values(formatter: CellFormatter) -> None:
         return
 
     key_slot = opened.find_column_by_source(FACT + record_type.key)
-    require(key_slot, _("表中已有内容，但未识别到编号列。请在“调整各列”中指定。"))
+    require(key_slot, _("表中已有内容，但未识别到编号列。请在下方选择。"))
     keys = [matching.read_cell_text(row, key_slot) for row in opened.layout.rows]
     records = row_subjects.load_non_resident_record_rows(opened, [key for key in keys if key])
     record_by_key = {_normalize_record_key(subject.values.get(FACT + record_type.key)): subject for subject in records}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules.setup import (
@@ -23,10 +24,20 @@ from mulin.apps.sheets.rules.setup import (
     RowMode,
     Slot,
 )
+from mulin.core.imports.column_preview import Options
 from mulin.core.people.facts import FactType
 
 Choices = list[tuple[str, str]]
-_HOUSEHOLD_HEAD_FACTS = ("id_number", "phone", "sex", "birth_date", "age")
+_RELATIVE_LABELS = {
+    HEAD: gettext_lazy("户主的%(fact)s"),
+    "spouse:": gettext_lazy("配偶的%(fact)s"),
+    "father:": gettext_lazy("父亲的%(fact)s"),
+    "mother:": gettext_lazy("母亲的%(fact)s"),
+    "parent:": gettext_lazy("家长的%(fact)s"),
+    "husband:": gettext_lazy("男方的%(fact)s"),
+    "wife:": gettext_lazy("女方的%(fact)s"),
+}
+_RELATIVES_FACTS = ("name", "id_number", "phone", "sex", "birth_date", "age")
 
 
 def _list_count_table_choices(opened: OpenForm) -> Choices:
@@ -42,32 +53,33 @@ def _list_count_table_choices(opened: OpenForm) -> Choices:
     return choices
 
 
-def list_data_source_choices(opened: OpenForm) -> Choices:
-    """Return the data fields on offer for a form, from the resident roll or from the form's type of record."""
+def list_data_options(opened: OpenForm) -> Options:
+    """Return in groups the data on offer for a form, from the roll and the tables or from its type of record."""
     if opened.setup.mode == RowMode.RECORDS:
         columns = opened.record_type.columns if opened.record_type else ()
-        return [(FACT + column.key, str(column.title)) for column in columns]
+        return [("", [(FACT + column.key, str(column.title)) for column in columns])]
 
     if opened.setup.mode == RowMode.COUNTS:
-        return _list_count_table_choices(opened)
+        return [("", _list_count_table_choices(opened))]
 
-    catalogue = opened.catalogue
-    choices = []
-    for key, fact in catalogue.items():
-        source = MARKS if key == "mark" else FACT + key
-        choices.append((source, str(fact.label)))
+    details: Choices = []
+    tags: Choices = []
+    for key, fact in opened.catalogue.items():
+        group = tags if key.startswith("mark") or fact.type == FactType.YES_NO else details
+        group.append((MARKS if key == "mark" else FACT + key, str(fact.label)))
+        if fact.type == FactType.YES_NO:
+            tags.append((OR_NO + key, _("%(fact)s（未登记的填“否”）") % {"fact": fact.label}))
 
-    choices += [
-        (OR_NO + key, _("%(fact)s（未登记的填“否”）") % {"fact": fact.label})
-        for key, fact in catalogue.items()
-        if fact.type == FactType.YES_NO
+    relatives = [
+        (prefix + key, str(label) % {"fact": fact.label})
+        for prefix, label in _RELATIVE_LABELS.items()
+        for key, fact in opened.catalogue.items()
+        if key in _RELATIVES_FACTS or opened.setup.uses_source(prefix + key)
+        if prefix + key != HEAD + "name"  # which is a fact of its own
     ]
-    choices += [
-        (HEAD + key, _("户主的%(fact)s") % {"fact": catalogue[key].label})
-        for key in _HOUSEHOLD_HEAD_FACTS
-        if key in catalogue
-    ]
-    return choices
+    tables = [(source, column.label) for source, column in opened.table_columns.items()]
+    groups = {_("居民档案"): details, _("标签和自定义列"): tags, _("登记表"): tables, _("同户家人"): relatives}
+    return [(title, choices) for title, choices in groups.items() if choices]
 
 
 def _list_choices_for_kind_of_slot(opened: OpenForm, slot: Slot) -> Choices:
@@ -87,28 +99,23 @@ def _list_choices_for_kind_of_slot(opened: OpenForm, slot: Slot) -> Choices:
     if opened.has_rows and slot.choices:
         choices.append((BY_ROW, _("逐行选择")))
 
-    # A form for one person may have a small table of the family. Only its blanks have a `planned_row`, counted from 1.
-    is_in_table_of_members = slot.blank and slot.blank.line
-    if is_in_table_of_members and opened.setup.mode == RowMode.ONE:
+    if slot.line and opened.setup.mode == RowMode.ONE:
         choices += [
             (MEMBER + key, _("家庭成员的%(fact)s") % {"fact": fact.label}) for key, fact in opened.catalogue.items()
         ]
     return choices
 
 
-def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choices) -> Choices:
-    """Return all choices for filling one form field: constants, serial numbers and data fields (`of_facts`).
-
-    A slot is a table's `column`, a count table's row, or a `blank` outside any table.
-    """
-    choices = [(EMPTY, _("留空")), (TYPED, _("统一填写"))]
+def list_slot_options(opened: OpenForm, slot: Slot, data_options: Options) -> Options:
+    """Return all choices for filling one slot: constants, serial numbers and the form's `data_options`."""
+    choices = [(EMPTY, _("我自己填")), (TYPED, _("统一填写"))]
     # A blank beside a table, such as the reporting unit above it, is about no resident and can take no data field.
     is_blank_beside_table = slot.blank and opened.layout
     if is_blank_beside_table:
-        return [*choices, (PLACE, _("填报单位名称")), (TODAY, _("填表日期"))]
-
-    choices += _list_choices_for_kind_of_slot(opened, slot)
-    choices += of_facts
+        choices += [(PLACE, _("填报单位名称")), (TODAY, _("填表日期"))]
+        data_options = []
+    else:
+        choices += _list_choices_for_kind_of_slot(opened, slot)
 
     # A source such as "is:sex:female" says whether the resident meets a condition on sex or age. It is derived from the
     # slot's heading when the form is first set up. There is no list of such conditions, so it can only be kept.
@@ -116,6 +123,7 @@ def list_field_data_source_choices(opened: OpenForm, slot: Slot, of_facts: Choic
     if current_source.startswith(IS):
         choices.append((current_source, _("是否为“%(label)s”") % {"label": slot.label}))
 
-    if current_source not in dict(choices):
+    options = [("", choices), *data_options]
+    if not any(current_source in dict(group) for _title, group in options):
         choices.append((current_source, _("上次的选择（当前不可用）")))
-    return choices
+    return options

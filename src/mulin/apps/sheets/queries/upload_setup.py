@@ -23,6 +23,7 @@ from mulin.apps.sheets.models import Collection, Fill, RememberedForm
 from mulin.apps.sheets.queries import initial_setup, other_sheets, submissions
 from mulin.apps.sheets.queries.count_changes import find_counted_period, find_named_day
 from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
+from mulin.apps.sheets.queries.recalled_columns import check_uploaded_values, recall_columns
 from mulin.apps.sheets.rules.population_words import find_title_period
 from mulin.apps.sheets.rules.setup import (
     AS_LABELLED,
@@ -91,14 +92,6 @@ def _choose_title(opened: OpenForm, file_title: str) -> str:
     return (printed_title or file_title)[:_MAX_TITLE_LENGTH]
 
 
-def _apply_first_setup(
-    opened: OpenForm, remembered: RememberedForm | None, title: str, last_fill: Fill | None
-) -> OpenForm:
-    if remembered:
-        return _apply_remembered_setup(opened, remembered, title, last_fill)
-    return _apply_setup_from_headings(opened, title)
-
-
 def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank: bool) -> Proposal:
     """Propose how to fill an upload; a list that this place has filled before is brought up to date.
 
@@ -112,7 +105,11 @@ def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank:
 
     # `last_fill` is None if there is no `same_form`, or if this place has never completed it.
     last_fill = initial_setup.list_completed_form_fills(same_form, opened.place).first()
-    proposed = _apply_first_setup(opened, form_with_same_headings, title, last_fill)
+    if form_with_same_headings:
+        proposed = _apply_remembered_setup(opened, form_with_same_headings, title, last_fill)
+    else:
+        proposed = _apply_setup_from_headings(opened, title)
+    proposed = replace(proposed, setup=check_uploaded_values(proposed))
 
     if last_fill is None and proposed.came_filled:
         # A worker may have downloaded a list and added columns, so that only its title still identifies it.
@@ -246,7 +243,17 @@ def _apply_remembered_setup(
     if is_other_form:
         setup = _keep_only_columns(setup)
     setup = _complete_setup_from_file(setup, opened, title, is_other_form=is_other_form)
-    return replace(opened, setup=setup, parsed=parse_form_file(opened.data, setup, opened.viewer))
+    opened = replace(opened, setup=setup, parsed=parse_form_file(opened.data, setup, opened.viewer))
+    if last_fill or fits_either_kind:
+        return opened
+
+    # What another community has chosen is only a proposal here, unless the heading says the same.
+    own_slots = initial_setup.propose_form_setup(opened, title, mode=setup.mode).slots
+    slots = dict(setup.slots)
+    for key, own in own_slots.items():
+        lent = slots.get(key, own)
+        slots[key] = replace(lent, guessed=own.guessed or own.source != lent.source)
+    return replace(opened, setup=recall_columns(replace(opened, setup=replace(setup, slots=slots))))
 
 
 def _adapt_setup_to_file(stored_setup: FormSetup, opened: OpenForm) -> FormSetup:

@@ -56,6 +56,8 @@ IS = "is:"  # followed by a condition on sex or age: whether the resident meets 
 TABLE = "table:"  # followed by the key of a column of one of the community's own tables
 AS_LABELLED = "as-labelled"  # in a count table: count the residents whom the row's or column's own label describes
 COUNT = "count:"
+# The sources by which a reader can tell whom a row is about.
+IDENTIFYING_SOURCES = {FACT + "name", FACT + "head_name", FACT + "id_number", "husband:name", "wife:name"}
 DAY_PARTS = {"年": "year", "月": "month", "日": "day"}  # the headings of a date that is split over three slots
 # A condition on a place within a source or a query, such as community= or grid%3A.
 _PLACE_CONDITION = re.compile(r"(?:^|[:&=])(?:community|grid|building|compound)(?:=|%3A)")
@@ -83,6 +85,11 @@ class Slot:
     def heading(self) -> str:
         """Return the slot's own heading, without those of the groups above it."""
         return self.heads[-1] if self.heads else ""
+
+    @property
+    def line(self) -> int:
+        """Return the line, from 1, of a blank in a small table such as that of the family; otherwise 0."""
+        return self.blank.line if self.blank else 0
 
     @property
     def choices(self) -> tuple[str, ...]:

@@ -66,6 +66,11 @@ class FormattedValue:
     word: str = ""
     needs_confirmation: bool = False
 
+    @property
+    def code(self) -> str:
+        """Return what stands for the word; of boxes to tick, one word ticks exactly one."""
+        return self.value[0] if isinstance(self.value, list) else str(self.value or "")
+
 
 def _normalize_text(text: str) -> str:
     return "".join(normalize_input(text).casefold().split())

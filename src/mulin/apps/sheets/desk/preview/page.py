@@ -12,16 +12,14 @@ from typing import Any
 
 from mulin.apps.sheets.desk.preview import access_log
 from mulin.apps.sheets.desk.preview.remarks import list_remarks
-from mulin.apps.sheets.desk.preview.slots import describe_assignments, is_required_column, list_empty_slots
 from mulin.apps.sheets.desk.preview.table import PreviewTable
 from mulin.apps.sheets.desk.preview.values import SHOWN_NAMES, format_cell_value, format_masked_value
-from mulin.apps.sheets.forms.setup import format_form_field_label
 from mulin.apps.sheets.queries.files import write_filled_file
-from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.queries.form_loading import OpenForm, list_writable_columns
 from mulin.apps.sheets.queries.matching import RowMatch
 from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
 from mulin.apps.sheets.queries.row_subjects import RowSubject
-from mulin.apps.sheets.rules.setup import TABLE
+from mulin.apps.sheets.rules.setup import EMPTY, TABLE, TYPED, Slot
 from mulin.core.refusals import catch_refusal, require
 from mulin.engines.workbook import Filled
 
@@ -62,25 +60,11 @@ class FillPreview:
         return list_remarks(self.opened, self.plan, filled)
 
     @property
-    def assignments(self) -> list[tuple[str, str]]:
-        """Return each slot's label with a description of where its data comes from."""
-        return describe_assignments(self.opened, self.plan)
-
-    @property
-    def empty_slots(self) -> list[tuple[str, bool]]:
-        """Return the label of each slot that nothing fills, with whether the form requires it."""
-        return list_empty_slots(self.opened, self.plan)
-
-    @property
-    def blanks(self) -> list[tuple[str, object]]:
-        """Return the label and value of each blank outside the table that gets filled."""
-        filled_blanks = (
-            (self.opened.slots_by_key[key], value) for key, value in self.plan.blanks.items() if value is not None
-        )
-        return [
-            (format_form_field_label(slot), format_masked_value(self.opened, slot, value))
-            for slot, value in filled_blanks
-        ]
+    def own_slots(self) -> list[Slot]:
+        """Return the columns, or the blanks of a form without a table, that are left to the worker."""
+        slots = [slot for slot in list_writable_columns(self.opened) if slot.line <= 1]
+        assignments = ((slot, self.opened.setup.get(slot)) for slot in slots)
+        return [slot for slot, assignment in assignments if assignment.source in {EMPTY, TYPED} and not assignment.text]
 
     @property
     def missing(self) -> list[dict[str, Any]]:
@@ -97,7 +81,7 @@ class FillPreview:
                         "is_from_table": source.startswith(TABLE),
                         "count": len(subjects),
                         "subjects": subjects[:SHOWN_NAMES],
-                        "required": is_required_column(slot),
+                        "required": slot.column and slot.column.required,
                     }
                 )
         return gaps
@@ -111,25 +95,6 @@ class FillPreview:
                 if figure.count and figure.count.uncounted:
                     cells.append((f"{planned_row.subject.label} · {self.opened.slots_by_key[key].label}", figure.count))
         return cells[:SHOWN_NAMES]
-
-    @property
-    def unknown_codes(self) -> list[tuple[str, str]]:
-        """Return the resident data values that have no entry yet in their column's list of allowed codes."""
-        unknown_words = []
-        for (slot_key, word), code in self.plan.codes.items():
-            if code.needs_confirmation and code.value is None:
-                unknown_words.append((self.opened.slots_by_key[slot_key].label, word))
-        return unknown_words
-
-    @property
-    def new_codes(self) -> list[tuple[str, str, str]]:
-        """Return (column, value, code) for each guessed code that needs confirmation."""
-        codes = []
-        for slot in self.opened.slots_by_key.values():  # in the order of the columns
-            for (slot_key, word), code in self.plan.new_codes.items():
-                if slot_key == slot.key:
-                    codes.append((slot.label, word, format_cell_value(slot, code.value)))
-        return codes
 
     @property
     def shown_differences(self) -> list[tuple[PlannedRow, str, object, object]]:

@@ -78,7 +78,7 @@ def _name_empty_cells(opened: OpenForm, plan: FillPlan, cells: list[tuple[str, s
 def _explain_unrecorded_tags(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     for key, row_count in plan.unrecorded.items():
         if row_count:
-            message = _("%(column)s：有 %(n)s 行在档案中未登记，已留空。如确认都应填“否”，可在“调整各列”中设置。")
+            message = _("%(column)s：有 %(n)s 行在档案中未登记，已留空。如确认都应填“否”，可在“取自”中选择。")
             yield message % {"column": opened.slots_by_key[key].label, "n": row_count}
 
 

@@ -1,4 +1,4 @@
-"""The table of a preview: the first rows of a list, or those of a count table.
+"""The values that a preview shows: the first ones of each slot, and all those of a count table.
 
 A slot is a part of the form that can be filled: a column, a labelled row of a count table, or a blank outside the
 table. `opened.layout` is the table as it was uploaded, and `plan` holds what will be written into it.
@@ -9,6 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
+from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.desk.preview.values import format_cell_value, format_masked_value
@@ -16,10 +17,10 @@ from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
 from mulin.apps.sheets.rules.setup import SERIAL, RowMode, Slot
 from mulin.core.workbench import Cell
-from mulin.engines.workbook import Part
 
 SHOWN_ROWS = 3
 SHOWN_COUNTS = 200
+_LONGEST_SAMPLE = 40
 
 
 @dataclass
@@ -46,45 +47,28 @@ class PreviewTable:
         return [slot for slot in self.opened.slots_by_key.values() if slot.column and not slot.column.hidden]
 
     @property
-    def headings(self) -> list[tuple[str, str]]:
-        """Return each visible column's label, and in a count table whom it counts."""
-        return [(slot.label, self.plan.measure_descriptions.get(slot.key, "")) for slot in self.columns]
-
-    @property
-    def rows(self) -> list[tuple[str, str, list[Cell]]]:
-        """Return the label, whom it counts, and the cells, for the first rows of a list or those of a count table."""
-        # A count table has one planned row for each row slot, in the same order, with a description of whom it counts.
-        # Other tables have no row slots, so all their rows get "".
-        descriptions = [
-            self.plan.measure_descriptions.get(slot.key, "")
-            for slot in self.opened.slots_by_key.values()
-            if slot.row_number
+    def rows(self) -> list[tuple[str, list[Cell]]]:
+        """Return the label and the cells of each row of a count table."""
+        return [
+            (planned_row.subject.label, [self._build_cell(planned_row, slot, number) for slot in self.columns])
+            for number, planned_row in enumerate(self.shown_rows, 1)
         ]
 
-        table_rows = []
-        for index, planned_row in enumerate(self.shown_rows):
-            label = self._get_row_label(planned_row)
-            description = descriptions[index] if index < len(descriptions) else ""
-            cells = [self._build_cell(planned_row, slot, serial_number=index + 1) for slot in self.columns]
-            table_rows.append((label, description, cells))
-        return table_rows
+    def list_samples(self, slot: Slot) -> list[str]:
+        """Return a slot's first values as they will be written, with private numbers masked."""
+        if slot.column:
+            numbered_rows = enumerate(self.plan.rows[:SHOWN_ROWS], 1)
+            texts = [self._build_cell(planned_row, slot, number).text for number, planned_row in numbered_rows]
+        elif slot.blank:
+            lines = [other for other in self.opened.slots if other.line and other.heads == slot.heads]
+            blanks = lines if slot.line == 1 else [slot]
+            texts = [format_masked_value(self.opened, blank, self.plan.blanks.get(blank.key)) for blank in blanks]
+        else:
+            return []
 
-    @property
-    def has_labels(self) -> bool:
-        """Return whether the table's rows have labels of their own, as in a count table."""
-        return any(slot.row_number for slot in self.opened.slots_by_key.values()) or bool(self._parts)
-
-    @property
-    def _parts(self) -> tuple[Part, ...]:
-        """Return the labelled sections of a new list; empty for a count table or a pre-filled sheet."""
-        if not self.opened.layout or self.opened.has_rows or self.is_counts:
-            return ()
-        return self.opened.layout.parts
-
-    def _get_row_label(self, planned_row: PlannedRow) -> str:
-        if self._parts:
-            return self._parts[planned_row.part].label
-        return planned_row.subject.label if self.has_labels else ""
+        if not any(texts):
+            return [] if self.plan.refusal else [_("（留空）")]
+        return [Truncator(str(text or "—")).chars(_LONGEST_SAMPLE) for text in texts]
 
     def _build_cell(self, planned_row: PlannedRow, slot: Slot, serial_number: int) -> Cell:
         if figure := planned_row.figures.get(slot.key):
@@ -100,10 +84,7 @@ class PreviewTable:
         if self._shows_serial_number(slot):
             return Cell(str(serial_number))
 
-        text = format_masked_value(self.opened, slot, planned_row.cells.get(slot.key))
-        is_link = bool(text) and self._names_subject(slot)
-        href = planned_row.subject.url if is_link else ""
-        return Cell(text, href=href)
+        return Cell(format_masked_value(self.opened, slot, planned_row.cells.get(slot.key)))
 
     def _find_uploaded_value(self, planned_row: PlannedRow, slot: Slot) -> Any:
         """Return what the uploaded file holds in a cell, or None if it holds nothing or that is not kept."""
@@ -135,9 +116,3 @@ class PreviewTable:
             return True
         # A locked column is never written to and so has no source, but a locked serial column has its own numbers.
         return bool(slot.column and slot.column.serial and slot.column.locked)
-
-    def _names_subject(self, slot: Slot) -> bool:
-        """Return whether a column holds the resident's name, or the key of the record that a row is about."""
-        fact = self.opened.setup.get(slot).fact
-        record_type = self.opened.record_type
-        return fact == "name" or (record_type is not None and fact == record_type.key)

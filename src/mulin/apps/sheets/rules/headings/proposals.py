@@ -1,7 +1,7 @@
 """Proposing the sources of a form about residents. Only an exact heading whose person is beyond doubt is sure.
 
-A heading's owner says whose fact it asks for, as 配偶 does in 配偶电话. A plain heading, such as 电话, is about the person
-who was named last. A person is written as the prefix of their sources: `FACT` for the resident, `HEAD` for the head.
+A heading's owner says whose fact it asks for, as 配偶 does in 配偶电话. A plain heading, such as 电话, is about the
+person named last. A person is written as the prefix of their sources: `FACT` for the resident, `HEAD` for the head.
 """
 
 from __future__ import annotations
@@ -46,6 +46,7 @@ def propose_assignments(slots: Sequence[Slot], find_fact: FindFact, title: str =
     readings = _read_slots(slots, find_fact)
     people = _identify_owners(readings, title)
     assignments: dict[str, SlotAssignment] = {}
+    names_resident = any(reading.key == "name" and people[reading.owner] == FACT for reading in readings)
     last_named = FACT
     follows_others = False  # the slot before is not about the resident
     for slot, reading in zip(slots, readings, strict=True):
@@ -59,11 +60,17 @@ def propose_assignments(slots: Sequence[Slot], find_fact: FindFact, title: str =
         is_clear_owner = person == HEAD or (person == FACT and is_main_person_role(reading.owner or "本人"))
         source = _build_source(person, reading.key)
         is_repeated = source in used_sources and slot.heading not in DAY_PARTS
+        is_printed_twice = any(other.label == slot.label and other.key in assignments for other in slots)
+        if is_repeated and is_printed_twice and reading.key in {"phone", "id_number"}:  # it asks for another number
+            source = EMPTY
+
         is_sure = source and reading.is_exact and is_clear_owner and not is_in_doubt and not is_repeated
         assignments[slot.key] = _adjust_to_position(slot, SlotAssignment(source, guessed=not is_sure), title)
 
         last_named = _find_last_named(slot, reading, person, last_named)
-        follows_others = is_about_third_party(slot) or "单位" in slot.heading
+        if last_named == HEAD and not names_resident:  # the row is then about the head
+            last_named = FACT
+        follows_others = not source.startswith(FACT) and (is_about_third_party(slot) or "单位" in slot.heading)
     return assignments
 
 
@@ -71,7 +78,7 @@ def _read_slots(slots: Sequence[Slot], find_fact: FindFact) -> list[Reading]:
     readings: list[Reading] = []
     for slot in slots:
         previous_key = readings[-1].key if readings else ""
-        if slot.blank and (slot.blank.line or "家庭成员" in "".join(slot.heads[:-1])):  # a small table of other people
+        if slot.line or (slot.blank and "家庭成员" in "".join(slot.heads[:-1])):  # a small table of other people
             readings.append(Reading())
         elif slot.label in RELATIVES.values() and not find_fact(slot.label):
             readings.append(Reading("name", slot.label))
@@ -116,13 +123,10 @@ def _choose_person(
 
     if last_named == HEAD:
         # In "head | ID | name" and "name | ID | head | ID" it is the head's, but not in "name | head | ID".
-        is_name_to_come = FACT + "name" not in used_sources and any(other.key == "name" for other in readings)
+        is_name_to_come = FACT + "name" not in used_sources
         is_of_head = (is_repeated or is_name_to_come) and reading.key not in {"address", "relation"}
         return HEAD if is_of_head else FACT
 
-    is_same_heading_again = is_repeated and "#" in slot.key
-    if is_same_heading_again and last_named == FACT and reading.key in {"phone", "id_number"}:
-        return _STRANGER
     return last_named
 
 
