@@ -56,9 +56,10 @@ def test_title_and_headings_fill_a_list(worker, roll):
     page = worker.upload(AGED, "补贴名册.xlsx")
 
     assert "年龄：80 岁及以上" in page
-    assert "共 5 行，当前显示 3 行" in page
+    assert "共 5 行" in page
+    assert "B 老人姓名 沈桂英 陆阿根 周德明 姓名" in page
     assert "身份证号：1 行在档案中未登记 蒋宝林" in page
-    assert "留空的栏目 开户银行" in page
+    assert "请确认 1 项 G 开户银行 （留空） 我自己填" in page
     assert "990101********0124" in page
     assert roll.numbers["shen91"] not in page
     assert f"/desk/people/{roll['jiang'].uuid}/" in worker.client.get(worker.url).text
@@ -119,7 +120,7 @@ def test_the_street_shares_columns_but_not_typed_values(worker, world, roll):
 
     other_desk = Desk(signed_in("yx-worker", "worker", roll.hb))
     page = other_desk.upload(build_sheet("2026年7月独居老人名单", "慰问金 姓名 几岁", note=JUNE))
-    assert "留空的栏目 慰问金" in page
+    assert "A 慰问金 （留空）" in page
     assert read_rows(other_desk.download()) == ["_ 许文彬 65"]
     assert RememberedForm.objects.count() == 1
 
@@ -128,8 +129,8 @@ def test_the_street_shares_columns_but_not_typed_values(worker, world, roll):
     assert "B 几岁 年龄" in page
 
     # What a heading means is remembered even for a form with other headings beside it.
-    page = other_desk.upload(build_sheet("独居老人走访表", "序号 姓名 几岁 住址"))
-    assert "C 几岁 年龄" in page
+    page = other_desk.upload(build_sheet("独居老人走访表", "序号 姓名 几岁 住址", note=JUNE))
+    assert "C 几岁 65 年龄" in page
 
 
 def test_ticks_are_filled_and_examples_and_contact_columns_are_skipped(worker):
@@ -151,7 +152,7 @@ def test_codes_are_confirmed_once_and_a_missing_one_is_asked(worker):
     form = build_sheet("流动人口登记表", "*姓名 *性别 出生日期(YYYYMMDD) 与户主关系 *民族", lists=lists)
     page = worker.upload(form)
 
-    assert "表中没有“配偶”选项" in page
+    assert "配偶 1 行 留空" in page
     assert "民族：2 行在档案中未登记 必填" in page
     assert "女 → 2-女" in worker.read("?do=download")
 
@@ -159,7 +160,7 @@ def test_codes_are_confirmed_once_and_a_missing_one_is_asked(worker):
     response = worker.post("download", recipient="派出所")
     assert response.status_code == 422
 
-    worker.do("codes", **{"与户主关系：配偶": "99-其他"})
+    worker.do("codes", **{"D 与户主关系：配偶": "99-其他"})
     expected = ["杨小兰 2-女 19900816 01-户主 _", "龙志强 1-男 19881201 99-其他 _"]
     assert read_rows(worker.download()) == expected
 
@@ -288,7 +289,7 @@ def test_the_head_row_can_be_corrected(worker):
     worker.upload(build_sheet("独居人员名单", "姓名 性别 年龄", "人名 男女 几岁", note=JUNE), head_row=2)
 
     page = worker.do("layout", first=3, last=3)
-    assert "B 男女 性别" in page
+    assert "B 男女 女 女 性别" in page
 
     # Of the new headings only 男女 is recognised. The worker explains 人名 but not 几岁, which stays empty.
     worker.do("columns", **{"A 人名": "fact:name"})
@@ -324,7 +325,7 @@ def test_typed_values_are_checked(worker):
     }
     page = read_text(worker.post("columns", **changes))
 
-    assert "请在左侧选择“统一填写”" in page
+    assert "请在“取自”中选择“统一填写”" in page
     assert "此列只能填写：正式、预备" in page
     assert "身份证号不能统一填写" in page
 

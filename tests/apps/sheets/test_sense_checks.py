@@ -49,7 +49,7 @@ def test_a_part_is_counted_within_its_whole_or_stays_empty(worker, rows, merges,
 def test_the_preview_says_whom_each_column_counts(worker):
     page = worker.upload(build_sheet("社区基本情况统计表", "社区 低保人数 其中：女", free=1, note=JUNE))
 
-    assert "其中:女 低保：是；性别：女" in page
+    assert "低保：是；性别：女" in page
 
 
 def test_a_row_inherits_the_bracket_that_was_not_understood_and_the_answer_about_it(worker):
@@ -141,8 +141,8 @@ def test_a_form_left_empty_is_not_called_filled(worker):
 @pytest.mark.parametrize(
     ("headings", "row", "guess"),
     [
-        # The records have no employer (工作单位).
-        ("姓名 工作单位 家庭住址 性别", "吴月娥 _ 桂花北院2幢201 女", ""),
+        # The records have no employer (工作单位), and what follows one is only a proposal.
+        ("姓名 工作单位 家庭住址 性别", "吴月娥 _ 桂花北院2幢201 女", "家庭住址 → 现住址"),
         ("会员姓名 所属楼栋 行政村（社区）名称 是否享受低保待遇", "吴月娥 2幢 桂花新村社区 是", ""),
         # Two kinds of people are named. The first is guessed to be the resident, and the second stays empty.
         ("残疾军人姓名 残疾军人性别 烈士姓名 烈士性别", "吴月娥 女 _ _", "残疾军人姓名 → 姓名"),
@@ -159,17 +159,18 @@ def test_a_form_left_empty_is_not_called_filled(worker):
     ],
 )
 def test_a_heading_is_read_by_its_core_word_and_a_guess_is_asked_about(worker, headings, row, guess):
-    page = worker.upload(build_sheet("残疾人名单", headings, note=JUNE))
+    worker.upload(build_sheet("残疾人名单", headings, note=JUNE))
+    page = worker.read("?do=download")
 
     assert read_rows(worker.download()) == [row]
     if guess:
         assert guess in page
     else:
-        assert "无法判断以下栏目" not in page
+        assert "系统推测" not in page
         assert "无法确定" not in page
     # `page` was read before the download. Downloading confirms the guesses, so the question is gone now.
-    page_after_download = worker.read()
-    assert "无法判断以下栏目" not in page_after_download
+    page_after_download = worker.read("?do=download")
+    assert "系统推测" not in page_after_download
     assert "无法确定" not in page_after_download
 
 
@@ -177,5 +178,6 @@ def test_a_heading_is_read_by_its_core_word_and_a_guess_is_asked_about(worker, h
 def test_a_contact_is_the_emergency_contact_only_where_the_title_says_so(worker, title, mapped):
     page = worker.upload(build_sheet(title, "房间号 姓名 联系人姓名 联系人固定电话 联系人手机"))
 
-    is_read_as_emergency_contact = "C 联系人姓名 紧急联系人 D 联系人固定电话 留空 E 联系人手机 紧急联系电话" in page
+    is_read_as_emergency_contact = "C 联系人姓名 紧急联系人" in page and "E 联系人手机 紧急联系电话" in page
+    assert "D 联系人固定电话 我自己填" in page
     assert is_read_as_emergency_contact is mapped
