@@ -12,15 +12,18 @@ A row is written as its cells between blanks; _ is an empty cell. The first pers
 from __future__ import annotations
 
 import io
+import json
 from datetime import date, datetime
 
 import openpyxl
 import pytest
 import time_machine
+from openpyxl.drawing.image import Image as Drawing
+from PIL import Image
 
 from mulin.apps.sheets.models import Fill, RememberedForm
 from mulin.core.dates import ZONE
-from mulin.core.people.models import Person
+from mulin.core.people.models import Handover, Person
 from tests.apps.sheets.form_filling import (
     Desk,
     build_document,
@@ -176,3 +179,94 @@ def test_a_list_in_word_is_updated_too(worker):
 
     _headings, *rows = read_document_rows(worker.download())
     assert rows == ["1 蒋宝林 93 620002", "2 沈桂英 91 _", "3 周德明 85 _"]
+
+
+def download_in_june(world, blank: bytes, name: str = "表.xlsx") -> bytes:
+    with time_machine.travel(JUNE):
+        desk = Desk(signed_in("gh-colleague", "worker", world.gh))
+        desk.upload(blank, name)
+        return desk.download()
+
+
+def change_record(person: Person, **values: object) -> None:
+    Person.objects.filter(pk=person.pk).update(**values)
+
+
+def move_in_with(person: Person, host: Person, **values: object) -> None:
+    change_record(person, place=host.place, place_path=host.place_path, household=host.household, **values)
+
+
+def test_written_cells_follow_the_roll_and_typed_ones_stay(world, roll, worker):
+    headings = "序号 姓名 住址 户主姓名 家庭人口 电话 金额"
+    blank = build_sheet("2026年6月高龄津贴花名册", headings, note="填报日期：    年  月  日")
+    june_file = type_into(download_in_june(world, blank), F3="13900009999", G5=300)
+    change_record(roll["zhou"], left_on=date(2026, 6, 20))
+    change_record(roll["wu"], phone="13700000005")
+    change_record(roll["shen91"], phone="13700000001")
+    move_in_with(roll["jiang"], roll["yang"], relation="father")
+
+    page = worker.upload(june_file)
+    july_file = worker.download()
+
+    assert "1 处已填内容与档案不一致，将保留表中内容：电话。" in page
+    assert "电话 · 吴月娥 138****0005 → 137****0005" in page
+    assert "13700000005" not in page
+    assert read_rows(july_file)[:3] == [
+        "1 沈桂英 桂花新村1幢101 沈桂英 1 13900009999 _",
+        "2 吴月娥 桂花北院2幢201 _ 2 13700000005 300",
+        "3 蒋宝林 桂花新村3幢401 杨小兰 3 13800000008 _",
+    ]
+    assert "2026年7月10日" in openpyxl.load_workbook(io.BytesIO(july_file)).active["A8"].value
+    assert "金额" in json.loads(Handover.objects.latest("pk").columns)
+
+    change_record(roll["jiang"], phone="13700000008")
+    assert "处已填内容与档案不一致" not in worker.upload(july_file)
+    assert "蒋宝林 138****0008 → 137****0008" in worker.read()
+    assert "沈桂英 139****9999 → 137****0001" in worker.follow(worker.press("不一致的内容以档案为准"))
+    assert "吴月娥 138****0005 → 137****0005" in worker.upload(june_file), "an older file is recognised too"
+
+
+def test_a_households_row_passes_to_its_new_head_with_what_was_typed(world, roll, worker):
+    blank = build_sheet("低保户花名册", "序号 户主姓名 家庭人口 金额")
+    june_file = type_into(download_in_june(world, blank), D3=500, D4=900)
+    change_record(roll["zhou"], left_on=date(2026, 6, 20))
+    change_record(roll["wu"], relation="head")
+
+    assert "周德明已迁出或去世，该户仍有其他成员" in worker.upload(june_file)
+    assert read_rows(worker.download()) == ["1 沈桂英 1 500", "2 吴月娥 2 900"]
+
+
+@pytest.mark.parametrize("extension", ["xlsx", "docx"])
+def test_a_baby_joins_the_rows_of_its_household(world, roll, worker, extension):
+    title, headings = "全体居民花名册", "序号 姓名 家庭人口 出生日期"
+    is_word = extension == "docx"
+    blank = build_document(title, [headings, "_ _ _ _"]) if is_word else build_sheet(title, headings)
+    june_file = download_in_june(world, blank, f"表.{extension}")
+    move_in_with(roll["xu"], roll["lu"], relation="sons_son", birth_date=date(2026, 7, 1), birth_year=2026)
+    change_record(roll["shen91"], birth_date=date(1935, 3, 9))
+
+    worker.upload(june_file, f"表.{extension}")
+    rows = read_document_rows(worker.download())[1:] if is_word else read_rows(worker.download())
+
+    assert [row[:7] for row in rows[1:5]] == ["2 陆阿根 3", "3 顾秀珍 3", "4 许文彬 3", "5 周德明 3"]
+    assert "1935-03-09" in rows[0] or "1935年3月9日" in rows[0]
+
+
+def test_a_list_for_last_month_takes_in_no_birthday_of_this_month(world, worker):
+    worker.upload(download_in_june(world, build_sheet("2026年5月高龄津贴花名册", HEADINGS)))
+    updated_file = worker.download()
+
+    assert read_title(updated_file) == "2026年6月高龄津贴花名册"
+    assert read_rows(updated_file)[4:] == ["5 陆阿根 80 _"]
+
+
+def test_rows_are_not_replaced_beside_their_old_photos(worker):
+    book = openpyxl.load_workbook(io.BytesIO(OWN_LIST))
+    photo, file = io.BytesIO(), io.BytesIO()
+    Image.new("RGB", (4, 4)).save(photo, "PNG")
+    book.active.add_image(Drawing(photo), "D3")
+    book.save(file)
+
+    worker.upload(file.getvalue())
+
+    assert "A3 所在行含有图片" in worker.do("who", replace_rows="on")

@@ -104,6 +104,8 @@ class Listed(models.Model):
 
     fill = models.ForeignKey(Fill, on_delete=models.CASCADE, related_name="listed")
     person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")
+    written = models.TextField(blank=True, default="", db_default="")  # see `queries.written_cells`
+    on_first_sheet = models.BooleanField(default=True, db_default=True)
 
     class Meta:
         constraints = (models.UniqueConstraint(fields=["fill", "person"], name="listed_once_in_a_fill"),)

@@ -5,20 +5,29 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterator, Mapping, Sequence
 
-from mulin.engines.workbook.book import Workbook
+from mulin.engines.workbook.book import Saved, Workbook
 from mulin.engines.workbook.copies import NOT_XML
 from mulin.engines.workbook.detection import detect_sheet_layout, read_form
 from mulin.engines.workbook.labels import find_fillable_form_fields, plan_edits_to_fill_form
 from mulin.engines.workbook.layout import Document, Filled, Layout, ListUpdate, Problem, ReadBackError
 from mulin.engines.workbook.package import BadWorkbookError, OfficePackage
-from mulin.engines.workbook.removal import erase_links_and_comments
-from mulin.engines.workbook.sheet import Value
+from mulin.engines.workbook.removal import (
+    erase_links_and_comments,
+    erase_pictures_in_cells,
+    require_rows_without_pictures,
+)
+from mulin.engines.workbook.sheet import CellRefusedError, Value
 from mulin.engines.workbook.single_person_forms import list_single_person_form_cells
 from mulin.engines.workbook.slots import Answer, apply_text_edits
 from mulin.engines.workbook.table_layout import list_fillable_fields_outside_table
 from mulin.engines.workbook.table_writer import TableWriter, Values
 from mulin.engines.workbook.word import WordFile
-from mulin.engines.workbook.word_sheets import build_workbook_of_tables, copy_sheet_into_document, list_word_sheets
+from mulin.engines.workbook.word_sheets import (
+    WordSheet,
+    build_workbook_of_tables,
+    copy_sheet_into_document,
+    list_word_sheets,
+)
 from mulin.engines.workbook.word_tables import is_word_document
 from mulin.engines.workbook.writer import FormWriter
 
@@ -72,11 +81,7 @@ def fill_sheet(
     update = update or ListUpdate()
     if layout.extension == "docx":  # its tables are filled as a workbook, and then copied back
         word_sheets = list_word_sheets(OfficePackage(data))
-        if update.removed and not replace:
-            first_removed_row = min(update.removed)
-            moving_rows = {row.number for row in layout.rows if row.number >= first_removed_row}
-            word_sheets[layout.sheet].require_rows_without_pictures(moving_rows)
-
+        update = _fit_update_to_pictures(word_sheets[layout.sheet], layout, update, replace=replace)
         workbook = build_workbook_of_tables(word_sheets)
         sheet_layout = dataclasses.replace(layout, extension="xlsx")
         filled = fill_sheet(
@@ -107,6 +112,8 @@ def fill_sheet(
             writer.write_cells(update.changed, overwrite=True)
 
         saved = writer.save()
+        if update.below and not is_further_copy:
+            saved = _move_new_rows_up(writer, saved, parts, update.below)
         files.append(saved.data)
         problems += writer.problems
         uncomputed = uncomputed or saved.uncomputed
@@ -115,6 +122,36 @@ def fill_sheet(
 
     problems += _list_unwritten_values(rows, rows_written)
     return Filled(files, problems, uncomputed, rows_added)
+
+
+def _fit_update_to_pictures(sheet: WordSheet, layout: Layout, update: ListUpdate, *, replace: bool) -> ListUpdate:
+    """Refuse to take rows out from beside a Word table's pictures; new rows then stay at the end."""
+    rows = [row.number for row in layout.rows]
+    if replace and layout.kind == "rows":
+        sheet.require_rows_without_pictures(rows)
+    elif update.removed:
+        sheet.require_rows_without_pictures(rows[rows.index(min(update.removed)) :])
+
+    try:
+        sheet.require_rows_without_pictures(rows if update.below else ())
+    except CellRefusedError:
+        return dataclasses.replace(update, below={})
+    return update
+
+
+def _move_new_rows_up(writer: TableWriter, saved: Saved, parts: Sequence[int], below: Mapping[int, int]) -> Saved:
+    """Move new rows below those that they follow, unless the sheet is protected or has pictures in its rows."""
+    indexes = sorted(range(len(parts)), key=parts.__getitem__) or range(len(writer.new_rows))  # written part by part
+    new_rows = zip(indexes, writer.new_rows, strict=True)
+    leaders = {row: writer.find_row(below[index]) for index, row in new_rows if index in below}
+    rows = {*writer.new_rows, *(writer.find_row(row.number) for row in writer.layout.rows)}
+
+    mover = TableWriter(saved.data, writer.layout)  # added rows exist as cells only in the saved file
+    try:
+        mover.reorder_rows(sorted(rows, key=lambda row: (leaders.get(row, row), row)))
+    except CellRefusedError:
+        return saved
+    return mover.save()
 
 
 def _write_new_rows(writer: TableWriter, rows: Sequence[Values], parts: Sequence[int], start: int) -> int:
@@ -145,8 +182,13 @@ def _prepare_table(writer: TableWriter, update: ListUpdate, *, clear: bool) -> N
     """Take out of a table whatever is not to stay in it."""
     if update.title:
         writer.replace_title(update.title)
+    if update.days:
+        writer.replace_days(update.days)
 
     if clear:
+        if writer.layout.kind == "rows":
+            require_rows_without_pictures(writer.book.package, writer.sheet, writer.kept)
+            erase_pictures_in_cells(writer.sheet, writer.kept)
         writer.clear_existing_rows()
     elif update.removed:
         writer.remove_rows(update.removed)

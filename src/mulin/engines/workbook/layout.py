@@ -158,6 +158,8 @@ class ListUpdate:
     removed: frozenset[int] = frozenset()
     changed: Mapping[tuple[int, int], Value] = field(default_factory=dict)  # written over what the cell holds
     title: str = ""  # in place of `Layout.title`
+    below: Mapping[int, int] = field(default_factory=dict)  # by a new row's index, the row that it is to follow
+    days: Mapping[date, date] = field(default_factory=dict)  # replaced above and below the table
 
 
 @dataclass(frozen=True)

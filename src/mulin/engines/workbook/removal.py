@@ -41,7 +41,11 @@ def require_movable_rows(package: OfficePackage, sheet: Sheet, rows: Collection[
     """Refuse rows that are protected, or over which a picture floats, as it would stay beside somebody else."""
     if sheet.protected:
         raise CellRefusedError("locked", format_cell_reference(min(rows), 1))
+    require_rows_without_pictures(package, sheet, rows)
 
+
+def require_rows_without_pictures(package: OfficePackage, sheet: Sheet, rows: Collection[int]) -> None:
+    """Refuse rows over which a picture floats."""
     for part in package.list_related(sheet.part, "drawing").values():
         for picture in package.parse(part).iter(f"{DRAWING}pic"):
             # A drawing counts rows from 0; a picture without an anchor row gets row 0, which is in no list.
@@ -133,3 +137,12 @@ def erase_links_and_comments(package: OfficePackage, sheet: Sheet, rows: Collect
                 if parse_cell_range(comment.get("ref")).top in rows:
                     for text in comment.iter(tag):
                         text.text = ""
+
+
+def erase_pictures_in_cells(sheet: Sheet, rows: Collection[int]) -> None:
+    """Empty the cells in which WPS shows a picture; it does so by a formula, which clearing a row would leave."""
+    for row in rows:
+        for cell in sheet.cells[row].values():
+            if "DISPIMG" in cell.findtext(FORMULA, default=""):
+                cell[:] = []
+                cell.attrib.pop("t", None)

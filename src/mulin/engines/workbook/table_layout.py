@@ -117,7 +117,7 @@ def _add_texts_around_table(
     book: Workbook, grid: SheetView, header: TableHeader, body: TableBody, layout: Layout
 ) -> Layout:
     """Complete a layout with its title, notes and blanks, and with what the notes say about its columns."""
-    outer_cells = grid.list_fields(_list_rows_outside_table(grid, layout))
+    outer_cells = grid.list_fields(list_rows_outside_table(grid, layout))
     title = find_form_title([cell for cell in outer_cells if cell.area.top < header.top])
 
     texts = [cell.text.strip() for cell in outer_cells if cell.area.top not in body.repeated_heads]
@@ -163,11 +163,12 @@ def list_fillable_fields_outside_table(grid: SheetView, layout: Layout) -> list[
     """Return the blanks to fill in above and below a table."""
     figures = list_figures_above(grid, layout.head_rows[0])
     figure_rows = {figure.fields[0].area.top for figure in figures}
-    other_rows = [row for row in _list_rows_outside_table(grid, layout) if row not in figure_rows]
+    other_rows = [row for row in list_rows_outside_table(grid, layout) if row not in figure_rows]
     return [*figures, *find_fillable_form_fields(grid.list_fields(other_rows))]
 
 
-def _list_rows_outside_table(grid: SheetView, layout: Layout) -> list[int]:
+def list_rows_outside_table(grid: SheetView, layout: Layout) -> list[int]:
+    """Return the first rows above and below a table that hold anything."""
     table_rows = {*layout.free_rows, *layout.example_rows, *(row.number for row in (*layout.rows, *layout.total_rows))}
     top, bottom = layout.head_rows
     rows = [row for row in sorted(grid.sheet.cells) if row not in table_rows and not top <= row <= bottom]

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import dataclasses
 import math
+import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from datetime import date
 from typing import NamedTuple
 
 from mulin.engines.workbook import removal
@@ -14,9 +16,11 @@ from mulin.engines.workbook.layout import Column, Layout, Part
 from mulin.engines.workbook.references import LAST_ROW, Area, format_cell_reference, parse_cell_range
 from mulin.engines.workbook.sheet import CellRefusedError, Value
 from mulin.engines.workbook.slots import replace_words
+from mulin.engines.workbook.table_layout import list_rows_outside_table
 from mulin.engines.workbook.writer import FormWriter
 
 Values = Mapping[int, Value]
+_WRITTEN_DAY = re.compile(r"(\d{4})( ?[-./年] ?)(\d\d?)( ?[-./月] ?)(\d\d?)")
 
 
 class _InheritedValue(NamedTuple):
@@ -43,6 +47,7 @@ class TableWriter(FormWriter):
         self.free = list(layout.free_rows)  # the rows that can take a new entry
         self.moves: dict[int, int] = {}  # the rows that have changed place, by their number in the file as it came
         self.insertions: list[tuple[int, int]] = []  # after which row, and how many
+        self.new_rows: list[int] = []  # the rows that have taken a new entry, in the order of writing
         self.renumbered = False  # whether the serial numbers printed in the free rows must be overwritten
 
     @property
@@ -111,6 +116,10 @@ class TableWriter(FormWriter):
         self._empty_and_move_rows(removed, new_row_by_old)
         self._release_rows(sorted(new_row_by_old[old_row] for old_row in removed))
         self.renumber_entries(rows_by_part)
+
+    def reorder_rows(self, order: Sequence[int]) -> None:
+        """Put these rows into the given order; their serial numbers stay in place."""
+        self._empty_and_move_rows((), dict(zip(order, sorted(order), strict=True)))
 
     def _release_rows(self, empty_rows: Sequence[int]) -> None:
         """Turn these `kept` rows, which no longer hold an entry, into `free` ones."""
@@ -209,6 +218,22 @@ class TableWriter(FormWriter):
                 if new_text:
                     self.write(row, column, new_text)
                     return
+
+    def replace_days(self, days: Mapping[date, date]) -> None:
+        """Change days above and below the table, such as that of filing, keeping the way in which they are written."""
+
+        def replace_day(match: re.Match[str]) -> str:
+            day = days_by_numbers.get((int(match[1]), int(match[3]), int(match[5])))
+            width = 2 if "0" in (match[3][0], match[5][0]) else 1
+            return f"{day.year}{match[2]}{day.month:0{width}}{match[4]}{day.day:0{width}}" if day else match[0]
+
+        days_by_numbers = {(old.year, old.month, old.day): new for old, new in days.items()}
+        for row in list_rows_outside_table(self.grid, self.layout):
+            for column, value in list(self.shown[row].items()):
+                if isinstance(value, date) and value in days:
+                    self.write(row, column, days[value])
+                elif isinstance(value, str) and (text := _WRITTEN_DAY.sub(replace_day, value)) != value:
+                    self.write(row, column, text)
 
     def find_row(self, row: int) -> int:
         """Return the present number of a row of the file as it came."""
@@ -470,6 +495,7 @@ class TableWriter(FormWriter):
             if index < len(rows):
                 self._write_serials(sheet_row, panel, rows[index], index, serial=serial, overwrite=must_renumber)
                 self._write_other_values(sheet_row, panel, rows[index], index)
+                self.new_rows.append(sheet_row)
             elif must_renumber:
                 self._renumber_empty_place(sheet_row, panel, serial=serial)
 

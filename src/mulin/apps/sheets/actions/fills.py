@@ -7,7 +7,7 @@ form that has only labelled blanks, such as an application for one person.
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import date, datetime
 from uuid import UUID
@@ -21,6 +21,7 @@ from mulin.apps.sheets.queries import files
 from mulin.apps.sheets.queries.counted_changes import serialize_counted_changes
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm, may_contain_personal_data, parse_form_file
 from mulin.apps.sheets.queries.handed_counts import serialize_handed_counts
+from mulin.apps.sheets.queries.list_updates import hash_written_rows
 from mulin.apps.sheets.queries.other_sheets import PlannedSheet, build_answer_prefix, plan_other_sheets
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
@@ -179,6 +180,14 @@ def log_form_handover(opened: OpenForm, plan: FillPlan, recipient: str, purpose:
     """Log, for each person in a filled form, that their data was handed over, and in which columns."""
     used_keys = {key for planned_row in plan.rows for key, value in planned_row.cells.items() if value is not None}
     used_keys -= list_withheld_form_fields(opened)
+    # What the file came with leaves with it, whoever wrote it.
+    file_rows = opened.layout.rows if opened.layout and opened.has_rows else ()
+    filled_columns = {column for row in file_rows for column in (*row.values, *row.results) if column not in row.open}
+    used_keys |= {
+        slot.key
+        for slot in opened.slots
+        if slot.column and slot.column.number in filled_columns and not slot.column.serial
+    }
     columns = [slot.label for slot in opened.slots if slot.key in used_keys]
 
     people = [
@@ -192,7 +201,7 @@ def log_form_handover(opened: OpenForm, plan: FillPlan, recipient: str, purpose:
         )
 
 
-def mark_form_fill_done(fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
+def mark_form_fill_done(fill: Fill, opened: OpenForm, plan: FillPlan, others: Sequence[PlannedSheet] = ()) -> None:
     """Mark a form as filled in and record which residents it listed."""
     fill.setup = opened.setup.to_json()
     fill.done_at = opened.now
@@ -207,7 +216,18 @@ def mark_form_fill_done(fill: Fill, opened: OpenForm, plan: FillPlan) -> None:
         listed_people = set(plan.listed_residents)
     if opened.setup.mode != RowMode.ONE:  # a form for one resident may be made out again, for the next
         fill.listed.all().delete()
-    Listed.objects.bulk_create([Listed(fill=fill, person=person) for person in listed_people], ignore_conflicts=True)
+
+    hashes_by_person = {person: set[str]() for person in listed_people}
+    for sheet in (PlannedSheet(opened, plan), *others):
+        if sheet.opened.setup.mode in LISTS:
+            for person, hashes in hash_written_rows(sheet.opened, sheet.plan):
+                hashes_by_person.setdefault(person, set()).update(hashes)
+
+    rows = [
+        Listed(fill=fill, person=person, written=" ".join(sorted(hashes)), on_first_sheet=person in listed_people)
+        for person, hashes in hashes_by_person.items()
+    ]
+    Listed.objects.bulk_create(rows, ignore_conflicts=True)
 
 
 def _confirm_all_sheets(opened: OpenForm, plan: FillPlan, other_sheets: list[PlannedSheet]) -> FormSetup:
@@ -265,7 +285,7 @@ def hand_over_filled_form(
         Fill.objects.select_for_update().filter(pk=fill.pk).values("pk").first()
         for sheet in filled_sheets:
             log_form_handover(sheet.opened, sheet.plan, recipient, purpose)
-        mark_form_fill_done(fill, confirmed_form, plan)
+        mark_form_fill_done(fill, confirmed_form, plan, filled_sheets[1:])
         if opened.answers.get(FORGET):
             Fill.objects.filter(pk=fill.pk).update(form=None)
         elif fill.collection_id is None:  # the office's setup is not for a community to replace

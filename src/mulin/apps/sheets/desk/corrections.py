@@ -22,6 +22,7 @@ from mulin.apps.sheets.models import Fill
 from mulin.apps.sheets.queries import setup_changes
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.initial_setup import propose_form_setup
+from mulin.apps.sheets.queries.list_updates import TAKE_ROLL, limit_day_to_title
 from mulin.apps.sheets.queries.other_sheets import list_other_sheet_names
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.single_forms import FOR_EACH, RECORD
@@ -60,6 +61,8 @@ class SheetCorrections:
             if self.setup.mode in LISTS:
                 actions["update"] = self._build_update_action()
                 actions["keep_rows"] = self._build_keep_rows_action()
+                actions["take_roll"] = self._build_typed_cells_action(_("不一致的内容以档案为准"), "yes")
+                actions["keep_typed"] = self._build_typed_cells_action(_("保留手工填写的内容"), "")
 
         # The layout of a form that the office sent is the office's to set. A community may adjust it only for a copy
         # that it has completed itself and uploaded, which is what `is_submission` marks.
@@ -185,7 +188,9 @@ class SheetCorrections:
             _("按档案更新名单"),
             self.start_update,
             offered=not self.setup.update_rows,
-            note=_("将移除不再符合条件的人员，补入新增人员，并更新年龄和标题中的月份。其他内容不变，下载前可预览。"),
+            note=_(
+                "将移除不再符合条件的人员，补入新增人员，并更新系统填写的内容、年龄和标题中的月份。手工填写的内容不变，下载前可预览。"
+            ),
             success="",
             icon="rotate-ccw",
         )
@@ -195,7 +200,15 @@ class SheetCorrections:
         day = setup_changes.choose_update_day(self.fill, self.opened)
         setup = replace(self.setup, update_rows=True, replace_rows=False)
         setup = setup_changes.adjust_title(self.fill, self.opened, setup, day)
+        if not (self.is_sent_by_office or self.opened.is_other_sheet or self.opened.parsed.day):
+            day = limit_day_to_title(setup.title, day)
         self._store(setup, day=day)
+
+    def _build_typed_cells_action(self, label: str, answer: str) -> Action:
+        def store_answer(_form: object) -> None:
+            self._store(self.setup, answers={TAKE_ROLL: answer})
+
+        return Action(label, store_answer, offered=self.setup.update_rows, success="", in_menu=False)
 
     def _build_keep_rows_action(self) -> Action:
         return Action(

@@ -64,7 +64,7 @@ def write_filled_file(opened: OpenForm, plan: FillPlan, others: Sequence[Planned
     except CellRefusedError as error:
         message = _("表格的 %(cell)s 处无法填写或增加行，请撤销工作表保护后重新上传。")
         if error.reason == "picture":
-            message = _("%(cell)s 所在行含有图片，删除其他行后图片会错位。请先删除图片，或手工删除行。")
+            message = _("%(cell)s 所在行含有图片，名单变动后图片会错位。请先删除图片，或手工删除行。")
         raise Refusal(message % {"cell": error.cell}) from error
     except BadWorkbookError as error:
         raise Refusal(str(REFUSALS[error.reason])) from error
@@ -157,7 +157,11 @@ def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
         blanks=_map_values_to_blanks(opened, plan.blanks),
         replace=opened.setup.replace_rows and opened.came_filled,
         update=ListUpdate(
-            removed=_list_removed_row_numbers(plan), changed=overwriting_values, title=opened.setup.title
+            removed=_list_removed_row_numbers(plan),
+            changed=overwriting_values,
+            title=opened.setup.title,
+            below={index: new_row.below_row for index, new_row in enumerate(new_rows) if new_row.below_row},
+            days=plan.update.days if plan.update else {},
         ),
     )
 

@@ -15,7 +15,7 @@ from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
 from mulin.apps.sheets.queries.initial_setup import list_completed_form_fills
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.row_subjects import PURPOSE, sort_in_roll_order
-from mulin.apps.sheets.rules.setup import LISTS, FormSetup
+from mulin.apps.sheets.rules.setup import LISTS, FormSetup, strip_dates_from_title
 from mulin.core import gate
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
@@ -71,7 +71,9 @@ def open_stored_form_file(fill: Fill, viewer: Viewer, now: datetime, secret: str
     is_day_prescribed = parsed.day or fill.collection_id
     follows_today = is_kept_for_round and fill.day == to_local_date(fill.made_at) and not is_day_prescribed
     day = to_local_date(now) if follows_today else fill.day
-    return OpenForm(data, parsed, setup, fill.place, day, viewer, now, answers)
+    return OpenForm(
+        data, parsed, setup, fill.place, day, viewer, now, answers, title_key=strip_dates_from_title(fill.title)
+    )
 
 
 def find_conversion_job(fill: Fill, viewer: Viewer) -> Job | None:
@@ -92,7 +94,9 @@ class ListChanges:
 def list_people_in_filled_form(fill: Fill, viewer: Viewer) -> list[Person]:
     """Return the residents listed in a filled form whom the viewer may see."""
     return sort_in_roll_order(
-        gate.filter_visible(Person.objects.filter(pk__in=fill.listed.values("person")), viewer, "list")
+        gate.filter_visible(
+            Person.objects.filter(pk__in=fill.listed.filter(on_first_sheet=True).values("person")), viewer, "list"
+        )
     )
 
 

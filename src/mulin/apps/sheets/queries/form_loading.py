@@ -192,6 +192,7 @@ class OpenForm:
     now: datetime
     answers: Mapping[str, str] = field(default_factory=dict)
     is_other_sheet: bool = False  # one of the first sheet's `FormSetup.others`
+    title_key: str = ""  # that of `RememberedForm`, once the upload is stored
 
     @cached_property
     def slots(self) -> list[Slot]:

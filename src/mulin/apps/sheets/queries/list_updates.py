@@ -1,4 +1,4 @@
-"""Bringing the list in a worker's own file up to date: who goes, who comes, and whose age has changed.
+"""Bringing the list in a worker's own file up to date: who goes, who comes, and which cells have changed.
 
 The roll is the register of residents. `plan.matches` ties each row of the file to a resident, and `plan.rows` are the
 rows to be written. A list may be divided into parts, such as one for each age band. A placement is a pair of a part's
@@ -8,22 +8,27 @@ index and a resident who belongs there.
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Sequence
-from itertools import count
+from collections.abc import Iterator, Sequence
+from datetime import date
+from itertools import count, product
 from typing import Any
 from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.queries import row_subjects
+from mulin.apps.sheets.queries import row_subjects, written_cells
 from mulin.apps.sheets.queries.cell_formatting import CellFormatter
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_writable_columns
 from mulin.apps.sheets.queries.list_parts import assign_rows_to_sections
-from mulin.apps.sheets.queries.matching import RowMatch
-from mulin.apps.sheets.queries.plan import CellDifference, PlannedRow, PlannedUpdate
+from mulin.apps.sheets.queries.matching import RowMatch, pass_rows_to_survivors
+from mulin.apps.sheets.queries.plan import CellDifference, FillPlan, PlannedRow, PlannedUpdate
 from mulin.apps.sheets.queries.row_subjects import RowSubject
+from mulin.apps.sheets.queries.written_cells import hash_cell
+from mulin.apps.sheets.rules.population_words import find_title_period
 from mulin.apps.sheets.rules.setup import HOUSEHOLD_SERIAL, SERIAL, RowMode
+from mulin.apps.sheets.rules.titles import find_title_month
 from mulin.apps.sheets.rules.value_formats import WrittenValue, matches_resident_roll_value
+from mulin.core.dates import to_local_date
 from mulin.core.people.facts import SelectionCount
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal, require
@@ -31,6 +36,7 @@ from mulin.engines.workbook import Column, Layout, Row, format_value_for_column
 
 KEEP = "keep"
 REMOVE = "remove"
+TAKE_ROLL = "take_roll"  # the key of the answer that typed cells are to follow the roll too
 FEWEST_TO_QUESTION = 3  # rows; where more than these and more than half go, the selection is probably wrong
 
 
@@ -39,8 +45,29 @@ def build_fate_key(row_number: int) -> str:
     return f"fate:{row_number}"
 
 
-def plan_list_update(formatter: CellFormatter, *, log: bool) -> None:
-    """Turn the plan of a list whose rows are matched into one that also removes, adds and ages its rows.
+def limit_day_to_title(title: str, day: date) -> date:
+    """Return `day`, or the end of the month or quarter in a title if that is earlier."""
+    period = find_title_period(title, day) if find_title_month(title, day) else None
+    return min(day, period.last) if period else day
+
+
+def start_list_update(opened: OpenForm, plan: FillPlan, download_days: Sequence[date]) -> PlannedUpdate:
+    """Begin the update of a list whose rows are matched, before their values are loaded."""
+    if passed_matches := pass_rows_to_survivors(opened, plan.matches):
+        question = _("%(names)s已迁出或去世，该户仍有其他成员。请核对该行手工填写的内容（如银行账号）是否仍适用。")
+        plan.questions.append(question % {"names": _("、").join(match.name for match in passed_matches)})
+    if limit_day_to_title(opened.setup.title or opened.parsed.title, opened.day) < opened.day:
+        question = _("统计日期（%(day)s）晚于标题中的月份，名单会包含此后的变动。")
+        plan.questions.append(question % {"day": opened.day})
+
+    days = dict.fromkeys(download_days, to_local_date(opened.now))
+    if opened.parsed.day:
+        days[opened.parsed.day] = opened.day
+    return PlannedUpdate(days=days)
+
+
+def plan_list_update(formatter: CellFormatter, update: PlannedUpdate, *, log: bool) -> None:
+    """Turn the plan of a list whose rows are matched into one that also removes, adds and corrects its rows.
 
     `formatter` also carries the open form and the plan that is changed here. With `log`, access to sensitive values is
     logged.
@@ -61,12 +88,12 @@ def plan_list_update(formatter: CellFormatter, *, log: bool) -> None:
     subjects = row_subjects.load_person_or_household_rows(opened, people, log=log)
     placements = assign_rows_to_sections(opened, plan, subjects)
 
-    update = PlannedUpdate()
-    plan.update = update
     _choose_rows_to_remove(opened, update, plan.matches, subjects, undecided_people)
     _drop_removed_rows(formatter, {match.row.number for match in update.removed})
-    _update_ages(formatter, update, layout)
+    _update_cells(formatter, update, layout)
+    _ask_about_typed_cells(plan)
     _add_rows(formatter, update, layout, placements)
+    _place_rows_with_households(plan, layout)
 
     if len(update.removed) > max(FEWEST_TO_QUESTION, len(plan.matches) / 2):
         question = _("表中共 %(all)s 行，将删除其中 %(n)s 行。请检查筛选条件是否正确、居民档案是否登记齐全。")
@@ -120,30 +147,94 @@ def _drop_removed_rows(formatter: CellFormatter, row_numbers: set[int]) -> None:
         subjects[:] = [subject for subject in subjects if id(subject) not in dropped_ids]
 
 
-def _update_ages(formatter: CellFormatter, update: PlannedUpdate, layout: Layout) -> None:
-    """Write the age on the reference date over an older one, also where it is a band or a tick."""
+def _update_cells(formatter: CellFormatter, update: PlannedUpdate, layout: Layout) -> None:
+    """Let the cells that Mulin wrote follow the roll. Of the typed ones only ages do, unless the worker asks for it."""
     opened = formatter.opened
     plan = formatter.plan
-    rows = {row.number: row for row in layout.rows}
-    age_slots = [slot for slot in list_writable_columns(opened) if opened.setup.get(slot).fact == "age"]
+    matches = {match.row.number: match for match in plan.matches if match.person and match.reason != "left"}
+    differences = {(cell.planned_row.row_number, cell.slot.key): cell for cell in plan.differences}
+    # A cell that is merged over several rows is no one resident's.
+    shared_cells = {(row.number - up, column) for row in layout.rows for column in row.continued for up in (0, 1)}
+
+    for planned_row, slot in product(plan.rows, written_cells.list_following_columns(opened)):
+        match = matches.get(planned_row.row_number)
+        if not match or not slot.column or (match.row.number, slot.column.number) in shared_cells:
+            continue
+        old_value = match.row.values.get(slot.column.number)
+        if old_value is None or slot.column.number in match.row.open:
+            continue
+
+        cell_key = (match.row.number, slot.key)
+        old_hash = hash_cell(slot, old_value)
+        new_value = formatter.format_for_comparison(planned_row.subject, slot)
+        assignment = opened.setup.get(slot)
+        if old_hash in match.written:
+            is_outdated = hash_cell(slot, new_value) != old_hash and slot.key not in formatter.withheld_slot_keys
+        elif assignment.fact == "age" and planned_row.subject.values.get(assignment.source) is not None:
+            is_outdated = _is_cell_outdated(slot.column, old_value, _add_printed_age_unit(new_value, old_value))
+        elif cell_key in differences and opened.answers.get(TAKE_ROLL):
+            is_outdated = True
+        else:
+            continue
+
+        differences.pop(cell_key, None)
+        if is_outdated:
+            new_value = _add_printed_age_unit(formatter.format_slot_value(planned_row.subject, slot), old_value)
+            planned_row.changed_cells[slot.key] = new_value
+            update.changes.append(CellDifference(planned_row, slot, old_value, new_value))
+
+    plan.differences = list(differences.values())
+
+
+def _ask_about_typed_cells(plan: FillPlan) -> None:
+    """Ask about the cells that stay although the roll says otherwise, unless the last download confirmed them."""
+    confirmed_hashes = {match.row.number: match.written for match in plan.matches}
+    labels = []
+    for cell in plan.differences:
+        difference_hash = hash_cell(cell.slot, cell.sheet_value, cell.roll_value)
+        if difference_hash not in confirmed_hashes[cell.planned_row.row_number]:
+            labels.append(cell.slot.label)
+
+    if labels:
+        question = _("%(n)s 处已填内容与档案不一致，将保留表中内容：%(columns)s。")
+        plan.questions.append(question % {"n": len(labels), "columns": _("、").join(dict.fromkeys(labels))})
+
+
+def _place_rows_with_households(plan: FillPlan, layout: Layout) -> None:
+    last_rows: dict[tuple[int, int], int] = {}  # by part and household
+    for planned_row in plan.rows:  # those of the file come first
+        household_id = planned_row.subject.person.household_id if planned_row.subject.person else None
+        if household_id and planned_row.row_number:
+            last_rows[find_part_of_row(layout, planned_row.row_number), household_id] = planned_row.row_number
+        elif household_id:
+            planned_row.below_row = last_rows.get((planned_row.part, household_id), 0)
+
+
+def hash_written_rows(opened: OpenForm, plan: FillPlan) -> Iterator[tuple[Person, set[str]]]:
+    """Yield each listed resident with the hashes by which the next update knows her row and Mulin's cells in it."""
+    formatter = CellFormatter(opened, plan)
+    slots = written_cells.list_following_columns(opened)
+    matches = {match.row.number: match for match in plan.matches}
+    title_hash = written_cells.hash_title(opened.setup.title or opened.parsed.title)
     for planned_row in plan.rows:
-        for slot in age_slots:
-            if not slot.column:
-                continue
-            old_age = rows[planned_row.row_number].values.get(slot.column.number)
-            is_age_known = planned_row.subject.values.get(opened.setup.get(slot).source) is not None
-            if old_age is None or not is_age_known:
-                continue
+        subject = planned_row.subject
+        if not subject.person:
+            continue
 
-            new_age = _add_printed_age_unit(formatter.format_for_comparison(planned_row.subject, slot), old_age)
-            if _is_cell_outdated(slot.column, old_age, new_age):
-                planned_row.changed_cells[slot.key] = new_age
-                update.age_changes.append(CellDifference(planned_row, slot, old_age, new_age))
+        match = matches.get(planned_row.row_number)
+        cells = read_row_cells(opened, match.row, planned_row) if match else planned_row.cells
+        hashes = {title_hash, written_cells.hash_row_identity(opened, cells)}
+        for slot in slots:
+            if planned_row.is_filled(slot) or slot.key in planned_row.changed_cells:
+                # An answer from the door is not the roll's value, and so counts as typed.
+                hashes.add(hash_cell(slot, formatter.format_for_comparison(subject, slot)))
+            elif match and hash_cell(slot, cells.get(slot.key)) in match.written:
+                hashes.add(hash_cell(slot, cells.get(slot.key)))
+        yield subject.person, hashes
 
-    # `plan.differences` shows the worker the cells that disagree with the roll and are left as they are. Outdated ages
-    # were noted there before the update, but are now rewritten.
-    age_keys = {slot.key for slot in age_slots}
-    plan.differences = [difference for difference in plan.differences if difference.slot.key not in age_keys]
+    for cell in plan.differences if plan.update else ():
+        if person := cell.planned_row.subject.person:
+            yield person, {hash_cell(cell.slot, cell.sheet_value, cell.roll_value)}
 
 
 def _add_printed_age_unit(new_age: WrittenValue, old_age: object) -> WrittenValue:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from datetime import date
 from decimal import Decimal
@@ -9,7 +10,9 @@ from decimal import Decimal
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.sheets.queries.form_loading import OpenForm
-from mulin.apps.sheets.rules.setup import FACT, Slot
+from mulin.apps.sheets.queries.written_cells import EarlierDownload, hash_cell, hash_row_identity, read_cells_by_slot
+from mulin.apps.sheets.rules.setup import FACT, RowMode, Slot
+from mulin.core import gate
 from mulin.core.parsing import identity_numbers
 from mulin.core.people.matching.cells import resolve_cells
 from mulin.core.people.matching.mention import Mention
@@ -47,6 +50,8 @@ class RowMatch:
     reason: str = ""
     answered: bool = False
     question: str = ""
+    written: set[str] = field(default_factory=set)  # the hashes of the row's last download
+    is_of_household: bool = False  # Mulin wrote the row for a whole household, whoever its head is now
 
     @property
     def reason_text(self) -> str:
@@ -132,3 +137,44 @@ def match_rows_to_residents(opened: OpenForm) -> list[RowMatch]:
         matches.append(match)
 
     return matches
+
+
+def recognize_written_rows(opened: OpenForm, matches: list[RowMatch], download: EarlierDownload) -> None:
+    """Give each row the resident for whom it was downloaded, who may have moved or been renamed since."""
+    identities = [hash_row_identity(opened, read_cells_by_slot(opened, match.row)) for match in matches]
+    unique_identities = {identity for identity, count in Counter(identities).items() if count == 1}
+    ids_by_identity = defaultdict(list)
+    for person_id, hashes in download.hashes.items():
+        for identity in hashes & unique_identities:
+            ids_by_identity[identity].append(person_id)
+
+    residents = Person.objects.filter(place_path__startswith=opened.place.path)
+    people = gate.filter_visible(residents, opened.viewer, "list").in_bulk(download.hashes)
+    name_slot = opened.find_column_by_source(FACT + "name", FACT + "head_name")
+    for match, identity in zip(matches, identities, strict=True):
+        person_ids = ids_by_identity[identity]
+        if len(person_ids) == 1 and person_ids[0] in people and not (match.person or match.answered):
+            match.person = people[person_ids[0]]
+            match.answered = True
+            match.reason = "left" if has_departed(match.person, opened.day) else ""
+            match.question = ""
+
+        match.written = download.hashes.get(match.person.pk, set()) if match.person else set()
+        if opened.setup.mode == RowMode.HOUSEHOLDS and match.written and name_slot:
+            match.is_of_household = not match.name or hash_cell(name_slot, match.name) in match.written
+
+
+def pass_rows_to_survivors(opened: OpenForm, matches: list[RowMatch]) -> list[RowMatch]:
+    """Keep a household's row when its head has died or left and others stay; return those rows."""
+    listed_households = {match.person.household_id for match in matches if match.person and match.reason != "left"}
+    matches_by_household = {
+        match.person.household_id: match
+        for match in matches
+        if match.person and match.is_of_household and match.person.household_id not in listed_households
+    }
+    members = gate.filter_visible(Person.objects.filter(household__in=matches_by_household), opened.viewer, "list")
+    survivors = {member.household_id: member for member in members if not has_departed(member, opened.day)}
+    for household_id, survivor in survivors.items():
+        matches_by_household[household_id].person = survivor
+        matches_by_household[household_id].reason = ""
+    return [matches_by_household[household_id] for household_id in survivors]

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from dataclasses import dataclass, field
+from datetime import date
 from uuid import UUID
 
 from mulin.apps.sheets.queries.count_tables import CountCell
@@ -30,6 +31,7 @@ class PlannedRow:
     figures: dict[str, CountCell] = field(default_factory=dict)  # in a count table, how each cell was counted
     part: int = 0  # the index of its section, in a list that has several
     changed_cells: dict[str, WrittenValue] = field(default_factory=dict)  # written over what the row held
+    below_row: int = 0  # a new row follows this one of the uploaded sheet, the last of its household
 
     def is_filled(self, slot: Slot) -> bool:
         """Return whether something is written into the row's cell."""
@@ -38,7 +40,7 @@ class PlannedRow:
 
 @dataclass(frozen=True)
 class CellDifference:
-    """A pre-filled cell that disagrees with the roll and is left unchanged."""
+    """A pre-filled cell that disagrees with the roll."""
 
     planned_row: PlannedRow
     slot: Slot
@@ -53,7 +55,8 @@ class PlannedUpdate:
     added: list[Person] = field(default_factory=list)
     removed: list[RowMatch] = field(default_factory=list)
     moved: list[RowMatch] = field(default_factory=list)
-    age_changes: list[CellDifference] = field(default_factory=list)
+    changes: list[CellDifference] = field(default_factory=list)
+    days: dict[date, date] = field(default_factory=dict)  # the new day for each old one around the table
     outdated_row_numbers: set[int] = field(default_factory=set)  # the rows that would go unless the worker keeps them
 
 

@@ -18,13 +18,14 @@ from mulin.apps.sheets.queries.count_plans import plan_counts
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_writable_columns
 from mulin.apps.sheets.queries.initial_setup import propose_resident_query
 from mulin.apps.sheets.queries.list_parts import assign_rows_to_sections, describe_ambiguous_form_sections
-from mulin.apps.sheets.queries.list_updates import plan_list_update
+from mulin.apps.sheets.queries.list_updates import plan_list_update, start_list_update
 from mulin.apps.sheets.queries.plan import CellDifference, FillPlan, PlannedRow
 from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.queries.sense_checks import check_plan_for_sense
 from mulin.apps.sheets.queries.single_forms import plan_form_for_one_record, plan_forms_for_residents
+from mulin.apps.sheets.queries.written_cells import find_earlier_download
 from mulin.apps.sheets.rules import value_formats
-from mulin.apps.sheets.rules.setup import BY_ROW, FACT, MARKS, VISITS, RowMode, Slot
+from mulin.apps.sheets.rules.setup import BY_ROW, FACT, HOUSEHOLD_SERIAL, MARKS, VISITS, RowMode, Slot
 from mulin.apps.sheets.rules.value_formats import WrittenValue
 from mulin.core.people.facts import Selection, SelectionCount
 from mulin.core.people.models import Person
@@ -106,7 +107,9 @@ def _note_difference(formatter: CellFormatter, planned_row: PlannedRow, slot: Sl
     is_same = any(
         value_formats.matches_resident_roll_value(sheet_value, value, fact_key) for value in (roll_value, coded_value)
     )
-    if _says_something(formatter, roll_value) and not is_same:
+    # A head who has died leaves the roll without one.
+    may_be_former_head = fact_key == "head_name" and formatter.plan.update is not None
+    if (may_be_former_head or _says_something(formatter, roll_value)) and not is_same:
         formatter.plan.differences.append(CellDifference(planned_row, slot, sheet_value, roll_value))
 
 
@@ -166,12 +169,20 @@ def _compute_prefilled_row_values(formatter: CellFormatter, *, log: bool) -> Non
     )
 
     plan.matches = matching.match_rows_to_residents(opened)
+    download = find_earlier_download(opened)
+    matching.recognize_written_rows(opened, plan.matches, download)
+    if opened.setup.update_rows:
+        plan.update = start_list_update(opened, plan, download.days)
     plan.scope_description = _("表中已有人员，仅补全空白")
 
-    present_matches = (match for match in plan.matches if match.reason != "left")
+    present_matches = [match for match in plan.matches if match.reason != "left"]
     present_people = list(dict.fromkeys(match.person for match in present_matches if match.person))
     subjects = row_subjects.load_person_rows(opened, present_people, log=log)
     subject_by_person = dict(zip(present_people, subjects, strict=True))
+    members = {match.person.uuid: match.person for match in present_matches if match.person and match.is_of_household}
+    for household in row_subjects.load_household_rows(opened, list(members.values()), log=log) if members else ():
+        del household.values[HOUSEHOLD_SERIAL]  # the file has its own numbers
+        subject_by_person |= {members[uuid]: household for uuid in household.people if uuid in members}
 
     for match in plan.matches:
         if match.person is None:
@@ -182,8 +193,8 @@ def _compute_prefilled_row_values(formatter: CellFormatter, *, log: bool) -> Non
             empty_subject = row_subjects.build_empty_row_for_person(match.person)
             _complete_existing_row(formatter, match.row, empty_subject, is_matched=False)
 
-    if opened.setup.update_rows:
-        plan_list_update(formatter, log=log)
+    if plan.update:
+        plan_list_update(formatter, plan.update, log=log)
 
 
 def _compute_record_list_values(formatter: CellFormatter) -> None:

@@ -23,6 +23,7 @@ from mulin.apps.sheets.models import Collection, Fill, RememberedForm
 from mulin.apps.sheets.queries import initial_setup, other_sheets, submissions
 from mulin.apps.sheets.queries.count_changes import find_counted_period, find_named_day
 from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
+from mulin.apps.sheets.queries.list_updates import limit_day_to_title
 from mulin.apps.sheets.queries.recalled_columns import check_uploaded_values, recall_columns
 from mulin.apps.sheets.rules.population_words import find_title_period
 from mulin.apps.sheets.rules.setup import (
@@ -185,7 +186,8 @@ def _follow_last_fill_in_all_sheets(opened: OpenForm, last_fill: Fill | None, *,
         for other_sheet in other_sheets.open_other_sheets(opened)
     }
     main_setup = _follow_last_fill(opened, last_fill, is_stored_blank=is_stored_blank)
-    return replace(opened, setup=replace(main_setup, others=other_setups))
+    day = opened.day if opened.parsed.day else limit_day_to_title(main_setup.title, opened.day)
+    return replace(opened, day=day, setup=replace(main_setup, others=other_setups))
 
 
 def _follow_last_fill(opened: OpenForm, last_fill: Fill | None, *, is_stored_blank: bool) -> FormSetup:

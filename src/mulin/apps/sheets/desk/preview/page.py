@@ -13,7 +13,7 @@ from typing import Any
 from mulin.apps.sheets.desk.preview import access_log
 from mulin.apps.sheets.desk.preview.remarks import list_remarks
 from mulin.apps.sheets.desk.preview.table import PreviewTable
-from mulin.apps.sheets.desk.preview.values import SHOWN_NAMES, format_cell_value, format_masked_value
+from mulin.apps.sheets.desk.preview.values import SHOWN_NAMES, format_masked_value
 from mulin.apps.sheets.queries.files import write_filled_file
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_writable_columns
 from mulin.apps.sheets.queries.matching import RowMatch
@@ -34,7 +34,7 @@ class FillPreview:
     def __post_init__(self) -> None:
         self.table = PreviewTable(self.opened, self.plan)
         self.differences = self.plan.differences[:SHOWN_NAMES]  # pre-filled cells that disagree with the roll
-        self.age_changes = self.plan.update.age_changes[:SHOWN_NAMES] if self.plan.update else []
+        self.cell_changes = self.plan.update.changes[:SHOWN_NAMES] if self.plan.update else []
 
     @cached_property
     def _written(self) -> tuple[Filled | None, str]:
@@ -108,15 +108,16 @@ class FillPreview:
         return differences
 
     @property
-    def changed_ages(self) -> list[tuple[RowSubject, str, str]]:
-        """Return each resident whose age an update changes, with the old and the new value."""
+    def changed_cells(self) -> list[tuple[RowSubject, str, object, object]]:
+        """Return the resident, the column, and the old and the new value of each cell that an update changes."""
         return [
             (
                 change.planned_row.subject,
-                format_cell_value(change.slot, change.sheet_value),
-                format_cell_value(change.slot, change.roll_value),
+                change.slot.label,
+                format_masked_value(self.opened, change.slot, change.sheet_value),
+                format_masked_value(self.opened, change.slot, change.roll_value),
             )
-            for change in self.age_changes
+            for change in self.cell_changes
         ]
 
     @property
@@ -129,7 +130,7 @@ class FillPreview:
     def log_previewed_people(self) -> None:
         """Log access to the data of the people whose values or names the preview shows."""
         shown_rows = self.table.shown_rows
-        differing_rows = [difference.planned_row for difference in (*self.differences, *self.age_changes)]
+        differing_rows = [difference.planned_row for difference in (*self.differences, *self.cell_changes)]
 
         access_log.log_people_in_rows(self.opened, [*shown_rows, *differing_rows])
         access_log.log_household_members_on_form(self.opened, shown_rows)

@@ -12,7 +12,7 @@ from typing import Any
 from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.desk.preview.values import format_cell_value, format_masked_value
+from mulin.apps.sheets.desk.preview.values import format_masked_value
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
 from mulin.apps.sheets.rules.setup import SERIAL, RowMode, Slot
@@ -73,8 +73,8 @@ class PreviewTable:
     def _build_cell(self, planned_row: PlannedRow, slot: Slot, serial_number: int) -> Cell:
         if figure := planned_row.figures.get(slot.key):
             return Cell(str(figure.count.number), href=figure.count.url) if figure.count else Cell("—")
-        if slot.key in planned_row.changed_cells:  # only ages are written over, and they need no masking
-            return Cell(format_cell_value(slot, planned_row.changed_cells[slot.key]))
+        if slot.key in planned_row.changed_cells:
+            return Cell(format_masked_value(self.opened, slot, planned_row.changed_cells[slot.key]))
 
         uploaded_value = self._find_uploaded_value(planned_row, slot)
         if uploaded_value is not None:
