@@ -44,6 +44,22 @@ def _draw_colour_swatches(drawing: Drawing, face: Face, type_: Type, y: float) -
         drawing.words(contrast_text, (x + 3, y + 20), 3.2, type_.plain, text_colour)
 
 
+def _draw_letterhead_and_marks(sheet: Drawing, face: Face, type_: Type, contact: Contact) -> None:
+    """Draw the letterhead and the mark alone, where a guide has no signpost."""
+    colours = face.palette
+    sheet.fill(build_rectangle(251.8, 57.8, wide=98.4, high=139), colours.line)
+    sheet.fill(build_rectangle(252, 58, wide=98, high=138.6), WHITE)
+    sheet.place(stationery.draw_letterhead(face, type_, contact), (252, 58), wide=98)
+
+    marks = (
+        ("标志", lockups.draw_logo_without_text(face), 60),
+        ("单色印刷", lockups.draw_logo_without_text(face, "ink"), 132),
+    )
+    for label, mark, top in marks:
+        sheet.place(mark, (358, top), wide=42)
+        sheet.words(label, (379, top + 51), 4.4, type_.plain, colours.quiet, anchor="middle")
+
+
 def guide(
     face: Face,
     type_: Type,
@@ -79,5 +95,7 @@ def guide(
         sheet.place(plates.door(face, type_, room), (20 + number * 114, 148), wide=110)
     if pointers:
         sheet.place(post(face, type_, in_order(pointers)[:4]), (252, 58), wide=148)
+    else:
+        _draw_letterhead_and_marks(sheet, face, type_, contact)
     sheet.place(stationery.draw_notice_board_header(face, type_, contact, board), (20, 209), wide=380)
     return sheet
