@@ -301,6 +301,25 @@ def test_few_pieces_get_few_pages_and_larger_print(story_count, allowed_page_cou
     assert_lines_end_as_planned(layout)
 
 
+def test_short_stories_fill_one_page_in_single_blocks_beside_their_photos():
+    sentence = "居民反映后，居委会用十九天修好了坡道。"  # 19 characters
+    texts = [[sentence * 6, "“总算能出门了。”——一位反映人"], [sentence * 3], [sentence * 10 + "反映人都说解决了。"]]
+    stories = [
+        replace(story, text=list(map(Paragraph, text)), link="") for story, text in zip(ISSUE, texts, strict=False)
+    ]
+
+    for layout in (fit_to_one_page(*stories), fit_to_fewest_pages(stories, (1, 2), node_budget=1)):
+        assert_layout_is_valid(layout, stories)
+        (page,) = layout.pages
+        assert [len({column for column, _row, _run in frame.text}) for frame in page] == [1, 1, 1]
+        assert page[0].photo.columns >= 3
+        assert not collect_text_cells(page[0]) & collect_box_cells(page[0].photo)
+        assert [run.kind for _column, _row, run in page[0].text] == ["text", "quote", "quote"]
+
+    assert layout.white_percent < 10
+    assert_lines_end_as_planned(layout)
+
+
 def test_headings_never_stand_at_the_foot_of_a_column(layout):
     for frame in list_frames(layout):
         for (column, _, run), (next_column, _, _) in pairwise(frame.text):

@@ -47,6 +47,7 @@ class CellPlan(NamedTuple):
     division: Division
     text: tuple[PlacedBlock, ...]
     empty_lines: int
+    text_columns: int = 1  # how many columns each line spans
 
 
 @dataclass(frozen=True)

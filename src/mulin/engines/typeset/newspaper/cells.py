@@ -14,7 +14,8 @@ from mulin.engines.typeset.newspaper.cell_costs import IMPOSSIBLE_COST
 from mulin.engines.typeset.newspaper.cell_plans import MIN_TEXT_ROWS, NO_FIGURE, CellBody, CellPlan, FigureSize
 from mulin.engines.typeset.newspaper.copyfit import CharWidths, break_into_lines
 from mulin.engines.typeset.newspaper.grid import COLUMNS, Grid
-from mulin.engines.typeset.newspaper.headlines import SMALL, Headline, HeadlineBreakCosts, lay_out_headline
+from mulin.engines.typeset.newspaper.headlines import Headline, HeadlineBreakCosts, lay_out_headline
+from mulin.engines.typeset.newspaper.single_block import find_single_block_plan
 from mulin.engines.typeset.newspaper.story_parts import (
     LEAD_PRIORITY,
     MAJOR_PRIORITY,
@@ -27,8 +28,6 @@ CostsByHeight = npt.NDArray[np.int64]
 """By height in rows; `IMPOSSIBLE_COST` where it cannot be."""
 
 GAP: Final = 1  # the empty row at the foot of a cell, which parts it from the next
-CAPTION_LINE_POINTS: Final = 12
-_CAPTION_PADDING_POINTS: Final = 9
 _CROP_RANGE: Final = (0.78, 1.28)  # of a photo's own height
 
 
@@ -45,6 +44,8 @@ def _count_headline_sizes_to_skip(story_part: StoryPart, columns: int) -> int:
     if priority < LEAD_PRIORITY:
         # A story that is wide only because the page has room gets no larger headline for it.
         sizes_to_skip += max(0, columns - get_preferred_story_width(priority))
+        if story_part.blocks_by_width:  # a few lines of text cannot carry a large headline
+            sizes_to_skip += 3
     if story_part.is_continuation:
         sizes_to_skip += 2
     return sizes_to_skip
@@ -103,7 +104,7 @@ class CellLayouts:
             return ()
 
         caption = f"{photo.caption}　{photo.credit} 摄" if photo.credit else photo.caption
-        characters_per_line = int(self.grid.get_span_width(columns) / SMALL)
+        characters_per_line = int(self.grid.get_span_width(columns) / self.grid.small_size)
         return break_into_lines(caption, characters_per_line, 0, self._char_widths)
 
     def get_wrapped_table(self, index: int, columns: int) -> WrappedTable | None:
@@ -137,11 +138,17 @@ class CellLayouts:
         headline_and_gap_rows = self.get_headline(index, columns).rows + GAP
         figure_sizes = self._list_figure_sizes(index, columns)
 
+        story_part = self.story_parts[index]
+        least_body_rows = 1 if story_part.blocks_by_width else MIN_TEXT_ROWS
+
         plans = {}
-        for height in range(headline_and_gap_rows + MIN_TEXT_ROWS, self.max_height + 1):
+        for height in range(headline_and_gap_rows + least_body_rows, self.max_height + 1):
             body_rows = height - headline_and_gap_rows
-            body = CellBody(self.story_parts[index], columns, body_rows, self._has_fillers)
-            if plan := body.find_cheapest_plan(figure_sizes):
+            if story_part.blocks_by_width:
+                plan = find_single_block_plan(story_part, columns, body_rows, figure_sizes)
+            else:
+                plan = CellBody(story_part, columns, body_rows, self._has_fillers).find_cheapest_plan(figure_sizes)
+            if plan:
                 plans[height] = plan
         return plans
 
@@ -167,7 +174,7 @@ class CellLayouts:
         priority = self.story_parts[index].story.priority
         # The lead's photo should be visible from across the street.
         min_columns = 2 if priority == LEAD_PRIORITY and story_columns > 2 else 1
-        columns_allowed_by_priority = 2 if priority < MAJOR_PRIORITY else COLUMNS
+        columns_allowed_by_priority = 3 if priority < MAJOR_PRIORITY else COLUMNS
         max_columns = min(story_columns, columns_allowed_by_priority)
 
         pixel_width, pixel_height = pixels
@@ -177,7 +184,7 @@ class CellLayouts:
         for photo_columns in range(min_columns, max_columns + 1):
             photo_points = self.grid.get_span_width(photo_columns) * pixel_height / pixel_width
             caption_lines = self.get_caption_lines(index, photo_columns)
-            caption_points = len(caption_lines) * CAPTION_LINE_POINTS + _CAPTION_PADDING_POINTS
+            caption_points = self.grid.get_caption_height(len(caption_lines))
 
             min_rows = math.ceil((photo_points * min_crop + caption_points) / points_per_row)
             max_rows = math.floor((photo_points * max_crop + caption_points) / points_per_row)

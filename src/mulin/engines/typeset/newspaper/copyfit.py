@@ -49,7 +49,7 @@ class LineBlock:
     `opens` and `closes` say whether the paragraph begins and ends here; a part that goes on elsewhere does not.
     """
 
-    kind: Literal["text", "head", "jump", "code"]
+    kind: Literal["text", "head", "jump", "code", "quote"]
     lines: tuple[str, ...]
     opens: bool = True
     closes: bool = True

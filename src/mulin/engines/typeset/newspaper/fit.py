@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final, NamedTuple
 
 from mulin.engines.typeset.document import BadSheet
@@ -15,9 +15,8 @@ from mulin.engines.typeset.newspaper.cell_plans import FILLER_ROW_RANGE
 from mulin.engines.typeset.newspaper.cells import GAP, CellLayouts
 from mulin.engines.typeset.newspaper.copyfit import CharWidths, LineBlock
 from mulin.engines.typeset.newspaper.frames import (
-    FOLIO_ROWS,
-    MASTHEAD_ROWS,
     find_empty_rows_at_page_bottom,
+    list_story_rows,
     position_stories_on_page,
 )
 from mulin.engines.typeset.newspaper.grid import A3, COLUMNS, Grid
@@ -51,7 +50,8 @@ class _IssueFitter:
 
     grid: Grid
     pins: Mapping[str, int]
-    rows_by_page: list[int]
+    story_rows: list[range]  # of each page
+    single_blocks: Mapping[str, Mapping[int, tuple[LineBlock, ...]]]  # `StoryPart.blocks_by_width`, by story key
     break_costs: HeadlineBreakCosts
     headline_widths: CharWidths
     has_fillers: bool
@@ -77,8 +77,13 @@ class _IssueFitter:
             stories = [(story, blocks) for story, blocks in stories if story.key not in incomplete_keys]
 
     def _attempt_fit(self, stories: Sequence[_StoryWithLines]) -> _FitAttempt:
-        pages = len(self.rows_by_page)
+        rows_by_page = [len(rows) for rows in self.story_rows]
+        pages = len(rows_by_page)
         story_parts, pinned_pages, refused_stories = _split_stories_and_pin_pages(stories, self.grid, self.pins, pages)
+        split_keys = {story_part.story.key for story_part in story_parts if story_part.is_continuation}
+        for index, story_part in enumerate(story_parts):
+            if story_part.story.key not in split_keys:
+                story_parts[index] = replace(story_part, blocks_by_width=self.single_blocks[story_part.story.key])
 
         # `cells` lays out one story at a given size, `solver` arranges one page, and `search` assigns stories to pages.
         cells = CellLayouts(
@@ -87,15 +92,16 @@ class _IssueFitter:
             self.break_costs,
             self.headline_widths,
             has_fillers=self.has_fillers,
-            tallest_page_rows=max(self.rows_by_page),
+            tallest_page_rows=max(rows_by_page),
         )
         solver = PageSolver(cells, fillers=self.has_fillers)
-        search = PageAssignmentSearch(cells, solver, self.rows_by_page, pinned_pages)
+        search = PageAssignmentSearch(cells, solver, rows_by_page, pinned_pages)
         search.run(random.Random(self.seed), self.node_budget)  # noqa: S311 - a search, not a secret
 
         solved_pages = [search.get_solved_page(page) for page in range(pages)]
         frames_by_page = [
-            position_stories_on_page(cells, solver, number, page) for number, page in enumerate(solved_pages)
+            position_stories_on_page(cells, solver, number, page, self.story_rows[number].start)
+            for number, page in enumerate(solved_pages)
         ]
         unplaced_parts = _find_unplaced_parts(story_parts, [frame for frames in frames_by_page for frame in frames])
         return _FitAttempt(solved_pages, frames_by_page, unplaced_parts, refused_stories, search, solver)
@@ -160,11 +166,15 @@ def fit_stories_to_pages(
         (story, measuring.break_story_into_lines(story, grid.measure, body_widths, headline_widths))
         for story in stories
     ]
-    rows_by_page = [grid.rows - MASTHEAD_ROWS] + [grid.rows - FOLIO_ROWS] * (pages - 1)
+    single_blocks = {
+        story.key: measuring.break_story_at_each_width(story, grid, body_widths, headline_widths) for story in stories
+    }
+    story_rows = list_story_rows(grid, pages)
     fitter = _IssueFitter(
         grid=grid,
         pins=pins,
-        rows_by_page=rows_by_page,
+        story_rows=story_rows,
+        single_blocks=single_blocks,
         break_costs=break_costs,
         headline_widths=headline_widths,
         has_fillers=bool(printable_fillers),
@@ -174,7 +184,7 @@ def fit_stories_to_pages(
     attempt, dropped = fitter.fit_whole_stories(stories_with_lines)
 
     # A strip is the empty space at the foot of a page.
-    strips = [find_empty_rows_at_page_bottom(page, grid) for page in attempt.solved_pages]
+    strips = list(map(find_empty_rows_at_page_bottom, attempt.solved_pages, story_rows))
     empty_rows_by_page = [_count_unfilled_rows(strip, printable_fillers) for strip in strips]
     all_frames = [frame for frames in attempt.frames_by_page for frame in frames]
     return Layout(
@@ -186,7 +196,7 @@ def fit_stories_to_pages(
         remarks=tuple(_list_editor_warnings(all_frames, empty_rows_by_page)),
         missing=sanitizer.missing,
         white=_count_empty_lines(all_frames, empty_rows_by_page),
-        room=sum(rows_by_page) * COLUMNS,
+        room=sum(map(len, story_rows)) * COLUMNS,
         nodes=attempt.solver.nodes,
     )
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass, replace
 from typing import Final
 
 COLUMNS: Final = 5
+_SMALL_SIZE: Final = 8.5
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -30,6 +32,20 @@ class Grid:
     gutter: int
     rows: int
     times: float = 1.0
+    normal: Grid | None = None  # the grid that this one enlarges
+
+    @property
+    def small_size(self) -> float:
+        """Return the font size of captions and bylines, which grows less than the text."""
+        return round(_SMALL_SIZE / math.sqrt(self.times), 1)
+
+    def get_caption_height(self, line_count: int) -> float:
+        """Return the points that a caption takes below its photo."""
+        return line_count * round(self.small_size * 1.4) + 9
+
+    def count_rows_for(self, normal_rows: float) -> int:
+        """Return how many rows hold something that keeps its size in larger print, such as the masthead."""
+        return math.ceil(normal_rows * (self.normal or self).times / self.times)
 
     def get_span_width(self, columns: int) -> int:
         """Return the width in points of a number of columns and the gutters between them."""
@@ -67,4 +83,5 @@ def scale_grid_for_large_print(grid: Grid, measure: int) -> Grid:
         measure=measure,
         rows=int(grid.rows / scale),
         times=grid.times * scale,
+        normal=grid.normal or grid,
     )

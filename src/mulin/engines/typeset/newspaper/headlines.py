@@ -42,6 +42,8 @@ HEADLINE_PADDING: Final = 9  # points above and below
 UNFIT: Final = 1_000
 DECK: Final = 12.5
 SMALL: Final = 8.5
+_SMALLEST_SIZE: Final = 13
+_SMALLEST_DECK: Final = 9
 GOOD_LINE_ENDS: Final = frozenset("的了着过吗呢吧")  # after these a line may well end
 GOOD_LINE_STARTS: Final = frozenset("把被给让和与在从为向对也都就不没有还又再请您我你他她这那")
 # Words of two characters that must not be split, although the second is in `GOOD_LINE_STARTS`. For example, a line
@@ -119,11 +121,14 @@ class Headline:
     byline: tuple[str, ...]
     rows: int
     doubtful: bool
+    deck_size: float = DECK
+    byline_size: float = SMALL
 
     @property
     def height(self) -> float:
         """Return the headline's height in points, without padding."""
-        return len(self.lines) * self.size * LEADING + len(self.deck) * DECK * 1.4 + len(self.byline) * SMALL * 1.6
+        title_height = len(self.lines) * self.size * LEADING
+        return title_height + len(self.deck) * self.deck_size * 1.4 + len(self.byline) * self.byline_size * 1.6
 
 
 def _compute_chinese_latin_spacing(text: str) -> list[int]:
@@ -282,7 +287,8 @@ def lay_out_headline(
     """
     width = grid.get_span_width(columns)
     skipped_sizes = min(modest, len(SIZES[columns]) - 2)  # the two smallest always remain
-    sizes = SIZES[columns][skipped_sizes:]
+    # In larger print a headline keeps its size on paper, as long as it stands out from the text.
+    sizes = [max(_SMALLEST_SIZE, round(size / grid.times)) for size in SIZES[columns][skipped_sizes:]]
 
     options = []  # in order of preference
     for size, max_lines in _list_sizes_and_line_counts(sizes, usual_max_lines=LINES[columns]):
@@ -299,10 +305,22 @@ def lay_out_headline(
     if best is None:
         return Headline(lines=(), size=sizes[-1], deck=(), byline=(), rows=UNFIT, doubtful=False)
 
-    deck_lines = break_into_lines(deck, int(width / DECK), indent=0, widths=widths) if deck else ()
-    byline_lines = break_into_lines(story.byline, int(width / SMALL), indent=0, widths=widths) if story.byline else ()
+    deck_size = max(_SMALLEST_DECK, min(DECK, best.size / 2))
+    deck_lines = break_into_lines(deck, int(width / deck_size), indent=0, widths=widths) if deck else ()
+    byline_lines = (
+        break_into_lines(story.byline, int(width / grid.small_size), indent=0, widths=widths) if story.byline else ()
+    )
     is_doubtful = best.break_cost >= DOUBTFUL_BREAK_COST
-    headline = Headline(best.lines, best.size, deck_lines, byline_lines, rows=0, doubtful=is_doubtful)
+    headline = Headline(
+        best.lines,
+        best.size,
+        deck_lines,
+        byline_lines,
+        rows=0,
+        doubtful=is_doubtful,
+        deck_size=deck_size,
+        byline_size=grid.small_size,
+    )
     # The number of rows follows from `Headline.height`, so it is filled in afterwards.
     rows = math.ceil((headline.height + HEADLINE_PADDING) / grid.pitch - _ROW_OVERHANG)
     return replace(headline, rows=rows)

@@ -47,6 +47,8 @@ class Frame:
         Where a small text fills the foot; None without one.
     white
         Lines that stay empty.
+    text_columns
+        How many columns each line of the text spans.
 
     """
 
@@ -61,6 +63,7 @@ class Frame:
     text: tuple[PlacedBlock, ...]
     filler: Box | None
     white: int
+    text_columns: int = 1
 
 
 @dataclass(frozen=True)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import math
+import re
 from collections.abc import Iterable
 from copy import copy
 from typing import Final, TypeVar
@@ -31,6 +32,8 @@ from mulin.engines.typeset.rendering import TEMPLATES
 ANY_LENGTH: Final = 10**6  # the sanitiser adds no break points, since copyfitting breaks long runs
 MAX_PART_SHARE: Final = 0.6  # of a page's lines, for one part of a piece
 FIRST_PART_SHARE: Final = 0.35  # of a page's lines, before the first jump
+_SHORTEST_LINE: Final = 10  # characters
+_QUOTATION: Final = re.compile("(“[^“”]+”)(——.+)")  # with its speaker
 
 
 def measure_char_widths(book: FontBook, texts: Iterable[str]) -> tuple[CharWidths, CharWidths]:
@@ -115,13 +118,18 @@ def make_filler_text_printable(filler: Filler, ink: TextSanitizer) -> Filler:
     )
 
 
-def break_story_into_lines(story: Story, measure: int, plain: CharWidths, bold: CharWidths) -> tuple[LineBlock, ...]:
+def break_story_into_lines(
+    story: Story, measure: int, plain: CharWidths, bold: CharWidths, *, pulls_quotes: bool = False
+) -> tuple[LineBlock, ...]:
     """Break a story's text into lines, followed by its QR code; a trailing heading is left out."""
     line_blocks: list[LineBlock] = []
     for block in story.text:
         for paragraph in split_paragraphs([block.text]):
             if isinstance(block, Heading):
                 line_blocks.append(LineBlock("head", break_into_lines(paragraph, measure, indent=0, widths=bold)))
+            elif (quotation := _QUOTATION.fullmatch(paragraph)) and pulls_quotes:
+                parts = [break_into_lines(words, measure, indent=0, widths=bold) for words in quotation.groups()]
+                line_blocks += [LineBlock("quote", lines) for lines in parts]
             else:
                 line_blocks.append(LineBlock("text", break_into_lines(paragraph, measure, indent=2, widths=plain)))
 
@@ -133,6 +141,24 @@ def break_story_into_lines(story: Story, measure: int, plain: CharWidths, bold: 
         line_blocks.append(LineBlock("code", ("扫码打开", story.number, "", "")))
 
     return tuple(line_blocks)
+
+
+def break_story_at_each_width(
+    story: Story, grid: Grid, plain: CharWidths, bold: CharWidths
+) -> dict[int, tuple[LineBlock, ...]]:
+    """Return a story's lines by the number of columns that they span; nothing if it is to flow through columns.
+
+    A text stands in one block if it is short, or if the print is so large that one column is too narrow to read.
+    """
+    if not story.is_short and grid.measure >= _SHORTEST_LINE:
+        return {}
+
+    measures = {columns: grid.get_span_width(columns) // grid.size for columns in range(1, COLUMNS + 1)}
+    return {
+        columns: break_story_into_lines(story, measure, plain, bold, pulls_quotes=True)
+        for columns, measure in measures.items()
+        if measure >= _SHORTEST_LINE
+    }
 
 
 def split_long_story(

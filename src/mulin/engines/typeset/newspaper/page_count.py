@@ -12,7 +12,9 @@ from mulin.engines.typeset.newspaper.layout import Layout
 from mulin.engines.typeset.newspaper.search import MOST_ON_A_PAGE
 from mulin.engines.typeset.newspaper.story import Filler, Story
 
-LARGER_PRINT_MEASURES: Final = (13, 12, 11, 10)  # characters to a line
+LARGER_PRINT_MEASURES: Final = (13, 12, 11, 10, 9, 8, 7, 6)  # characters to a column
+WALL_MEASURE: Final = 8  # about 16 points, which suits short stories on a notice board
+_WHITE_PERCENT_PER_STEP: Final = 2.5  # the white that such stories accept for each step towards that print
 DROP_ONE_IN: Final = 10  # one piece in so many may wait for the next issue before there are more pages
 FULL_PAGE_WHITE_PERCENT: Final = 2  # percent of white at which a page looks full
 TRIAL_NODE_BUDGET: Final = 300  # search steps for each try; the layout that is chosen then gets the whole budget
@@ -78,13 +80,25 @@ def fit_to_fewest_pages(
             break
 
     best = min(layouts, key=lambda layout: len(layout.dropped))
+    short_share = sum(story.is_short for story in items) / len(items)
     for measure in LARGER_PRINT_MEASURES:
         larger_print = try_newspaper_layout(len(best.pages), measure)
-        if len(larger_print.dropped) > len(best.dropped):
+        if len(larger_print.dropped) > len(best.dropped) + 1:  # a single one may be the short search's bad luck
             break
-        # Larger print is meant to use up empty space. It is passed over if it leaves more of the pages empty than the
-        # best layout so far, unless they look full all the same.
-        if larger_print.white_percent <= max(FULL_PAGE_WHITE_PERCENT, best.white_percent):
+        if _rank_layout(larger_print, short_share) <= _rank_layout(best, short_share):
             best = larger_print
 
-    return try_newspaper_layout(len(best.pages), best.grid.measure, node_budget)
+    improved = try_newspaper_layout(len(best.pages), best.grid.measure, node_budget)
+    return min(improved, best, key=_count_lost_stories)
+
+
+def _count_lost_stories(layout: Layout) -> tuple[int, int]:
+    """Return a key that is lowest for the layout that holds the most required stories, and then the most of all."""
+    required_count = sum(frame.story.must and not frame.part for page in layout.pages for frame in page)
+    return -required_count, len(layout.dropped)
+
+
+def _rank_layout(layout: Layout, short_share: float) -> tuple[float, ...]:
+    """Return a key that is lowest for the layout that loses least, and then looks fullest in a print that suits it."""
+    print_penalty = short_share * _WHITE_PERCENT_PER_STEP * abs(layout.grid.measure - WALL_MEASURE)
+    return *_count_lost_stories(layout), max(FULL_PAGE_WHITE_PERCENT, layout.white_percent) + print_penalty

@@ -8,7 +8,8 @@ is divided by it stays the same on paper. Pages are numbered from 0. Character w
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from itertools import product
 from typing import Any, Final, cast
 
@@ -17,12 +18,10 @@ import typst
 from mulin.engines.typeset.dates import format_chinese_date, format_chinese_weekday
 from mulin.engines.typeset.fonts import FontBook
 from mulin.engines.typeset.glyphs import TextSanitizer
-from mulin.engines.typeset.newspaper.cells import CAPTION_LINE_POINTS
 from mulin.engines.typeset.newspaper.copyfit import DEFAULT_WIDTHS, EM, OPENING, CharWidths, LineBlock
-from mulin.engines.typeset.newspaper.frames import MASTHEAD_ROWS
+from mulin.engines.typeset.newspaper.frames import FOOT_ROWS, MASTHEAD_ROWS
 from mulin.engines.typeset.newspaper.grid import COLUMNS, Grid
 from mulin.engines.typeset.newspaper.headlines import (
-    DECK,
     LEADING,
     SMALL,
     HeadlineBreakCosts,
@@ -90,11 +89,15 @@ def render_issue_pngs(paper: Newspaper, layout: Layout, *, ppi: int = 90, book: 
 def build_page_elements(paper: Newspaper, layout: Layout, ink: TextSanitizer) -> list[list[PageElement]]:
     """Return the drawing elements of each page of an issue, in reading order."""
     filler_queue = list(layout.fillers)
+    normal_layout = replace(layout, grid=layout.grid.normal or layout.grid)
+    scale = normal_layout.grid.times / layout.grid.times
     pages = []
     for number, frames in enumerate(layout.pages):
-        is_front_page = number == 0
-        header = _draw_masthead(paper, layout, ink) if is_front_page else _draw_page_header(paper, layout, number, ink)
-        elements = list(header)
+        if number == 0:
+            header = _draw_masthead(paper, normal_layout, ink)
+        else:
+            header = _draw_page_header(paper, normal_layout, number, ink)
+        elements = _scale_elements(header, scale)
         for frame in frames:
             elements += _draw_story(layout.grid, frame, paper.colour)
         elements += _draw_story_separators(layout.grid, frames)
@@ -104,28 +107,41 @@ def build_page_elements(paper: Newspaper, layout: Layout, ink: TextSanitizer) ->
             if box:
                 elements += _draw_filler_panel(layout.grid, box, filler_queue, paper.colour)
 
-        elements += _draw_page_foot(paper, layout, number, ink)
+        elements += _scale_elements(_draw_page_foot(paper, normal_layout, number, ink), scale)
         pages.append(elements)
 
     return pages
 
 
+def _scale_elements(elements: Iterable[PageElement], scale: float) -> list[PageElement]:
+    """Scale a page's head or foot, which is drawn on the normal grid so that it is the same in every issue."""
+    lengths = ("x", "y", "w", "h", "size")
+    return [element | {name: element[name] * scale for name in lengths if name in element} for element in elements]
+
+
 def _draw_page_foot(paper: Newspaper, layout: Layout, number: int, sanitizer: TextSanitizer) -> Iterator[PageElement]:
-    """Draw the imprint below the front page and the proof line below the last page."""
+    """Draw the telephone and the imprint below the front page and the proof line below the last page."""
     grid = layout.grid
     left = grid.get_column_left(0)
     bottom = grid.get_row_top(grid.rows)
     width = grid.get_span_width(COLUMNS)
-    proof_top = bottom + 5
+
+    if number == 0:
+        rule_top = grid.get_row_top(grid.rows - FOOT_ROWS) + 4
+        label = "政务服务热线" if paper.phone == "12345" else "有事找我们"
+        yield _build_ruled_line_element(left, rule_top, width, height=2.5, colour=paper.colour)
+        yield _build_text_element(left, rule_top + 8, width, [f"{label}　{paper.phone}"], size=17, bold=True)
 
     if paper.imprint and number == 0:
         lines = [sanitizer.make_printable(paper.imprint)]
-        yield _build_text_element(left, bottom + 2, width, lines, size=7.5 / grid.times, align="center")
-        proof_top = bottom + 11  # a single page has both lines
+        yield _build_text_element(left, bottom + 10, width, lines, size=7.5 / grid.times)
 
     if paper.proof and number == len(layout.pages) - 1:
         lines = [sanitizer.make_printable(paper.proof)]
-        yield _build_text_element(left, proof_top, width, lines, size=8, align="center", colour=SOFT)
+        proof_top = bottom - 8 if number == 0 else bottom + 5  # on a single page, beside the telephone
+        yield _build_text_element(
+            grid.get_column_left(2), proof_top, grid.get_span_width(3), lines, size=9, align="right", colour=SOFT
+        )
 
 
 def _build_typst_compiler(
@@ -336,7 +352,7 @@ def _draw_story_headline(grid: Grid, frame: Frame, colour: str) -> Iterator[Page
     spare_height = available_height - headline.height - _HEADLINE_BOTTOM_MARGIN
     space_above = max(_LEAST_SPACE_ABOVE_HEADLINE, spare_height * _SHARE_OF_SPACE_ABOVE_HEADLINE)
     y = grid.get_row_top(box.row) + space_above
-    is_wide = box.columns >= 3
+    is_wide = box.columns >= 3 and len({column for column, _row, _block in frame.text}) > 1
     align = "center" if is_wide else "left"
     face = "serif" if is_wide else "sans"
 
@@ -346,22 +362,26 @@ def _draw_story_headline(grid: Grid, frame: Frame, colour: str) -> Iterator[Page
 
     y += len(headline.lines) * headline.size * LEADING
     if headline.deck:
-        yield _build_text_element(x, y + 2, width, headline.deck, size=DECK, align=align, colour=colour, leading=0.4)
-        y += len(headline.deck) * DECK * 1.4
+        yield _build_text_element(
+            x, y + 2, width, headline.deck, size=headline.deck_size, align=align, colour=colour, leading=0.4
+        )
+        y += len(headline.deck) * headline.deck_size * 1.4
     if headline.byline:
-        yield _build_text_element(x, y + 2, width, headline.byline, size=SMALL, align=align, colour=SOFT, leading=0.5)
+        yield _build_text_element(
+            x, y + 2, width, headline.byline, size=headline.byline_size, align=align, colour=SOFT, leading=0.5
+        )
 
 
 def _draw_story_text(grid: Grid, frame: Frame, colour: str) -> Iterator[PageElement]:
     for column, row, block in frame.text:
         if block.kind == "code":
-            yield from _draw_story_qr_code(grid, column, row, block, frame.story.link)
+            yield from _draw_story_qr_code(grid, column, row, block, frame)
             continue
 
         placement = {
             "x": grid.get_column_left(column),
             "y": grid.get_row_top(row),
-            "w": grid.get_span_width(1),
+            "w": grid.get_span_width(frame.text_columns),
             "lines": block.lines,
         }
         indent: float = 0
@@ -376,7 +396,7 @@ def _draw_photo(grid: Grid, photo: Photo, box: Box, caption: Sequence[str]) -> I
     x = grid.get_column_left(box.column)
     y = grid.get_row_top(box.row)
     width = grid.get_span_width(box.columns)
-    height = box.rows * grid.pitch - len(caption) * CAPTION_LINE_POINTS - 9
+    height = box.rows * grid.pitch - grid.get_caption_height(len(caption))
     yield {
         "kind": "photo",
         "x": x,
@@ -386,7 +406,7 @@ def _draw_photo(grid: Grid, photo: Photo, box: Box, caption: Sequence[str]) -> I
         "svg": photo.crop_to_svg(width * grid.times, height * grid.times),
         "alt": photo.alt,
     }
-    yield _build_text_element(x, y + height + 4, width, caption, SMALL, colour=SOFT, leading=0.35)
+    yield _build_text_element(x, y + height + 4, width, caption, grid.small_size, colour=SOFT, leading=0.35)
 
 
 def _choose_cell_colour_and_bold(tone: str, *, is_heading_row: bool, is_last_column: bool) -> tuple[str, bool]:
@@ -440,11 +460,12 @@ def _draw_table(
         yield _build_ruled_line_element(table_left, row_top, width, HAIRLINE, rule_colour)
 
 
-def _draw_story_qr_code(grid: Grid, column: int, row: int, block: LineBlock, link: str) -> Iterator[PageElement]:
+def _draw_story_qr_code(grid: Grid, column: int, row: int, block: LineBlock, frame: Frame) -> Iterator[PageElement]:
     """Draw a small QR code at the end of a story, with its register number beside it.
 
     `block.lines` holds the caption, padded with empty lines to the number of rows that are reserved for the code.
     """
+    link = frame.story.link
     margin_above = 8  # points, like the next two
     margin_below = 6
     caption_gap = 8
@@ -455,7 +476,7 @@ def _draw_story_qr_code(grid: Grid, column: int, row: int, block: LineBlock, lin
     qr_box = {"x": x, "y": y, "w": side, "h": side}
     yield {"kind": "photo", "svg": draw_qr_code(link).svg, "alt": "二维码：" + link} | qr_box
 
-    text_width = grid.get_span_width(1) - side - caption_gap
+    text_width = grid.get_span_width(frame.text_columns) - side - caption_gap
     lines = []
     for line in filter(None, block.lines):
         lines += _split_register_number_into_lines(line, text_width)

@@ -19,6 +19,7 @@ from mulin.engines.typeset.large_print import Heading, Paragraph
 from mulin.engines.typeset.newspaper.table import Table
 
 LONGEST: Final = 30_000
+SHORT_STORY_LENGTH: Final = 200  # characters; a shorter text is never split into columns
 MOST_PIXELS: Final = {"JPEG": 120_000_000}  # a JPEG is read at the size that is needed
 MAX_NON_JPEG_PIXELS: Final = 40_000_000
 PRINT_PPI: Final = 200
@@ -146,6 +147,11 @@ class Story:
 
         for block in self.text:
             document.validate_text("正文", block.text, most=LONGEST, needed=False)
+
+    @property
+    def is_short(self) -> bool:
+        """Return whether the text is too short to be split into columns."""
+        return sum(len(block.text) for block in self.text) < SHORT_STORY_LENGTH
 
 
 @dataclass(frozen=True)

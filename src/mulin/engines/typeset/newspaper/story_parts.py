@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from collections.abc import Mapping
+from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Final
 
@@ -26,6 +27,8 @@ class StoryPart:
     photo_pixels: tuple[int, int] | None  # width and height
     continued_from: str = ""  # the line that names the page of the previous part
     table: Table | None = None
+    # For a text that stands in one block: its lines, by the number of columns that they span.
+    blocks_by_width: Mapping[int, tuple[LineBlock, ...]] = field(default_factory=dict)
 
     @property
     def is_continuation(self) -> bool:

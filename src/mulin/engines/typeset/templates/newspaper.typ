@@ -61,6 +61,7 @@
     set par(justify: false)
     heading(level: 3, it.lines.join(linebreak()))
   }
+  else if it.kind == "quote" { set text(weight: 700, fill: rgb(it.colour)); it.lines.join(linebreak()) }
   else if it.kind == "jump" { set text(font: fonts.sans, size: 0.9em, fill: rgb(it.colour)); align(right, it.lines.first()) }
   else if it.kind == "photo" { image(bytes(it.svg), format: "svg", width: it.w * unit, height: it.h * unit, alt: it.alt) }
   else if it.kind == "rule" { rect(width: it.w * unit, height: it.h * unit, fill: rgb(it.colour)) }
