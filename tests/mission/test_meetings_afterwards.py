@@ -78,6 +78,7 @@ def test_a_hearing_goes_from_its_notice_to_published_answers_in_five_forms(
     paper = read_word_text(record.follow("下载台账").content)
     assert paper.startswith("桂花社区居民听证会记录")
     assert f"{SECOND}（赞成）：第二辆加价。\n答复（未采纳）：明年再议。" in paper
+    assert "决定：照意见修改后施行。" in paper
 
     # One opinion was misheard. The other's answer is corrected in a form that was opened before that was put right.
     form = record.follow("编辑")

@@ -66,7 +66,7 @@ def get_branch_arguments() -> dict[str, Any]:
     return {"group": Group.objects.get(key=BRANCH_KEY).uuid}
 
 
-for name in ("worklog:list", "worklog:new", "reports:summary"):
+for name in ("worklog:list", "worklog:new", "worklog:visits", "reports:summary"):
     page(name, get_no_arguments, sign_in=as_secretary, desk=True)
 for query in ("?line=0123456789abcdef", "?material=1"):
     page("reports:summary", get_no_arguments, query=query, sign_in=as_secretary, desk=True)

@@ -40,6 +40,9 @@ from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from mulin.engines.tally import Reading
 from tests.apps.election.election_setup import CREW, FOUR_WIN, Poll
+from tests.browsers import signed_in
+from tests.browsing import Page
+from tests.new_street import read_word_text
 
 
 def list_next_ballot_names(poll):
@@ -103,6 +106,14 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
 
     results.record_committee_handover(on=hall.today, **hall.how)
     assert hall.file.row.due_on is None
+
+    # The work log lists the election and prints its votes, but neither changes nor counts it.
+    browser = signed_in("gh-log", "worker", world.gh)
+    log = Page(browser, f"/desk/worklog/?from={hall.today}&to={hall.today}")
+    record = log.follow("下载")
+    assert "主任：丁一30票（当选）" in read_word_text(record.content)
+    assert "缺照片" not in log.text
+    assert record.open("./?do=edit").status == 404
 
     # The news names the elected; the ledger names nobody.
     stories = news.collect_stories(news.NewsPeriod("BG/", hall.now - timedelta(days=1), hall.now))

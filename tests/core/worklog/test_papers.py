@@ -91,6 +91,14 @@ def test_a_month_gives_the_record_the_archive_and_the_summary(street: NewStreet)
     media_names = [name for name in zipfile.ZipFile(io.BytesIO(record)).namelist() if "media/" in name]
     assert len(media_names) == 3  # two photos and the sign-in sheet
 
+    # The log of visits.
+    visit_log = street.open("/desk/worklog/visits/")
+    lines = read_word_text(visit_log.follow("下载台账").content).splitlines()
+    assert lines[0] == "桂花社区2026年12月走访台账"
+    assert lines[3] == "1|2026年12月1日|钱美芳|3幢302|高立群|帮扶人走访|联系上本人"
+    assert lines[-1] == "10|2026年12月10日|孙国平|3幢303|桂明月|上门走访|联系上本人"
+    assert "共4条记录" in read_word_text(visit_log.open("?channel=helper").follow("下载台账").content)
+
     # The archive of the talks and the party day.
     worklog_page = street.open("/desk/worklog/")
     assert "共 6 场，142 人次" in worklog_page.text  # 23 + 12 + 46 + 38 + 18, and 5 at the party day

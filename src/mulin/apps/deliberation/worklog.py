@@ -6,9 +6,10 @@ work log, has `thread.public` set to False.
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from datetime import datetime
+from functools import partial
 from operator import itemgetter
 from typing import Any, cast
 
@@ -19,7 +20,9 @@ from django.utils.translation import gettext as _
 from mulin.apps.deliberation.actions import writeups
 from mulin.apps.deliberation.models import Duty, Opinion, Remark, Speech
 from mulin.apps.deliberation.queries.duties import list_rating_sentences
+from mulin.apps.deliberation.queries.logged_minutes import load_logged_minutes
 from mulin.apps.deliberation.queries.meeting import describe_vote_and_validity, load_meeting_record
+from mulin.apps.deliberation.rules.minutes import format_item_result
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind
@@ -43,7 +46,16 @@ from mulin.core.worklog import sources
 from mulin.core.worklog.models import Category, PartyForm
 from mulin.core.worklog.proceedings import SittingQuestions, StepElsewhere, WrittenOpinion
 from mulin.core.worklog.queries import PERMISSION
-from mulin.core.worklog.sources import Attendee, Event, EventDetails, EventFacts, EventQuery, EventSource, OpenItem
+from mulin.core.worklog.sources import (
+    Attendee,
+    Event,
+    EventDetails,
+    EventFacts,
+    EventMinutes,
+    EventQuery,
+    EventSource,
+    OpenItem,
+)
 
 SOURCE = "meetings"
 KINDS = {
@@ -168,18 +180,21 @@ def _list_speeches(meeting: Meeting) -> list[str]:
     return [line for _at, line in timed_lines]
 
 
-def _list_results(meeting: Meeting, state: MeetingState) -> Iterator[str]:
-    for item in state.items.values():
-        verdict, _colon, motion = item.disposition.partition("：")
-        if motion and verdict in ("通过", "未通过"):
-            yield f"{item.title}：表决{verdict}“{motion}”"
-        elif item.disposition:
-            yield f"{item.title}：{item.disposition}"
-
+def _map_duty_sentences(meeting: Meeting) -> dict[str, str]:
+    """Return what is to be done, by the sentence that also says who does it by when."""
     duties = Duty.objects.filter(resolution__meeting=meeting).exclude(resolution__state="revoked")
-    for duty in duties.select_related("owner").order_by("pk"):
-        yield f"由{duty.owner.name}在{format_full_chinese_date(duty.due_on)}前完成：{duty.what}"
+    return {
+        f"由{duty.owner.name}在{format_full_chinese_date(duty.due_on)}前完成：{duty.what}": duty.what
+        for duty in duties.select_related("owner").order_by("pk")
+    }
 
+
+def _list_results(state: MeetingState, duty_sentences: Iterable[str]) -> Iterator[str]:
+    for item in state.items.values():
+        if item.disposition:
+            yield f"{item.title}：{format_item_result(item.disposition)}"
+
+    yield from duty_sentences
     if state.summary:
         yield state.summary
 
@@ -257,6 +272,7 @@ def _load_details(event: Event) -> EventDetails:
     can_add_results = is_binding or can_record_afterwards(state)
     expected = recording.map_expected_attendees(meeting) if can_add_results else {}
     counted_motions = [motion for motion in record.room_state.motions.values() if motion.vote]
+    duties = _map_duty_sentences(meeting)
 
     return EventDetails(
         attendees=[Attendee(seat.name, seat.person) for seat in seats.select_related("person").order_by("pk")],
@@ -264,7 +280,7 @@ def _load_details(event: Event) -> EventDetails:
         notice=list(_list_notice_lines(state)),
         speeches=_list_speeches(meeting),
         votes=[f"“{motion.text}”：{describe_vote_and_validity(state, motion)}" for motion in counted_motions],
-        results=list(_list_results(meeting, state)),
+        results=list(_list_results(state, duties)),
         ratings=list_rating_sentences(meeting),
         open_items=[
             OpenItem(order, item.title, needs_result=bool(item.about) and not is_binding)
@@ -273,6 +289,7 @@ def _load_details(event: Event) -> EventDetails:
         ],
         kind_name=_get_kind_name(meeting, state),
         questions=_build_questions(meeting, state),
+        load_minutes=partial(load_logged_minutes, record, duties) if meeting.thread.public else EventMinutes,
     )
 
 

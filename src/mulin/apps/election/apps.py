@@ -22,6 +22,7 @@ class ElectionConfig(AppConfig):
             procedures,
             public_texts,
             tasks,
+            worklog,
         )
         from mulin.apps.election.actions import date_notices, results, scheduling
         from mulin.apps.election.results import register_results
@@ -32,6 +33,7 @@ class ElectionConfig(AppConfig):
         checks.register_checks()
         register_results()
         tasks.register_tasks()
+        worklog.register_work_log()
         policies.register_policies()
         entry_text.register_entry_text()
         procedures.register_procedures()

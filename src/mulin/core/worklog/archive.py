@@ -58,7 +58,7 @@ def _add_event(archive: zipfile.ZipFile, position: int, event: Event, viewer: Vi
 def _run_archive_job(work: JobRun) -> None:
     """Write the ZIP to a local file and store it at the end, so that a killed job simply begins again."""
     viewer = get_job_viewer(work)
-    latest_first = queries.list_events_by_key(set(work.facts["events"]), viewer)
+    latest_first = queries.list_events_by_key(set(work.facts["events"]), viewer, with_read_only=True)
     events = list(reversed(latest_first))
 
     with tempfile.TemporaryFile() as zip_file:

@@ -19,13 +19,13 @@ from mulin.core import storage
 from mulin.core.dates import to_local_date
 from mulin.core.exports import word
 from mulin.core.gate import Viewer
-from mulin.core.i18n.date_formats import format_full_chinese_date
+from mulin.core.i18n.date_formats import format_chinese_date, format_full_chinese_date
 from mulin.core.i18n.numerals import format_chinese_numeral
 from mulin.core.records.models import Attachment
 from mulin.core.worklog import queries
 from mulin.core.worklog.models import Category
 from mulin.core.worklog.periods import Period
-from mulin.core.worklog.sources import Event, EventDetails
+from mulin.core.worklog.sources import Event, EventDetails, EventMinutes
 
 COLUMN_WIDTHS = (24, 62, 24, 46)  # mm
 PHOTO_BOX = (56, 42)  # mm; two fit side by side, with the margin that LibreOffice adds to each
@@ -37,6 +37,8 @@ _FONT_POINTS = 12
 _MAX_TITLE_IN_FILE_NAME = 50
 _PHOTOS_PER_LINE = 2
 ACTIVITY_CATEGORIES = (Category.ACTIVITY, Category.SERVICE, Category.PARTY_DAY)
+# The facts of a meeting's minutes that have their own place in the record.
+_PLACED_FACTS = frozenset({"时间", "地点", "召集单位", "主持", "记录", "应到", "实到", "缺席"})
 RECORD_NAMES = {
     Category.TALK: "恳谈议事记录",
     Category.ACTIVITY: "活动记录",
@@ -171,9 +173,12 @@ def _add_photo_row(table: Table, label: str, photos: Sequence[Attachment]) -> No
             _add_picture(paragraph, photo, PHOTO_BOX)
 
 
-def _add_attendance_rows(table: Table, event: Event, details: EventDetails, viewer: Viewer) -> None:
+def _add_attendance_rows(
+    table: Table, event: Event, details: EventDetails, minutes: EventMinutes, viewer: Viewer
+) -> None:
     members = queries.list_expected_members(event, details, viewer)
-    absentees = queries.list_absentees(event, details, members)
+    facts = dict(minutes.facts)
+    entitled = f"{event.proceedings.entitled}人" if event.proceedings.entitled else facts.get("应到", "")
     headcount = f"{event.headcount}人" if event.headcount else ""
 
     if members and queries.is_for_whole_branch(event):
@@ -183,13 +188,61 @@ def _add_attendance_rows(table: Table, event: Event, details: EventDetails, view
     elif event.category == Category.SERVICE and event.minutes:
         hours = round(event.minutes / 60, 1)
         _add_double_row(table, ("参加人数", headcount), ("服务时长", f"{hours:g}小时"))
-    else:
-        _add_wide_row(table, "参加人数", [headcount])
+    elif entitled:
+        _add_double_row(table, ("应到人数", entitled), ("实到人数", facts.get("实到", headcount)))
+    elif not event.read_only_kind:
+        _add_wide_row(table, "参加人数", [facts.get("实到", headcount)])
 
     if details.attendees:
         _add_wide_row(table, "参加人员", [format_attendees(event, details)])
-    if absentees:
-        _add_wide_row(table, "未到人员", ["、".join(absentees)])
+
+    typed_absentees = event.proceedings.absent
+    absent_members = queries.list_absentees(event, details, members) or minutes.absentees
+    absentees = [typed_absentees, *(name for name in absent_members if name not in typed_absentees), facts.get("缺席")]
+    if any(absentees):
+        _add_wide_row(table, "未到人员", ["、".join(filter(None, absentees))])
+
+
+def _add_minutes_rows(table: Table, event: Event, details: EventDetails, minutes: EventMinutes) -> None:
+    """Add the text of the minutes, and then what only the staff's own record holds."""
+    lines = [line for heading, paragraphs in minutes.sections for line in (heading, *paragraphs) if line]
+    headings = {heading for heading, _paragraphs in minutes.sections}
+    for paragraph in _add_wide_row(table, "主要内容", lines, height=30).paragraphs:
+        if paragraph.text in headings:
+            paragraph.runs[0].bold = True
+
+    further_rows = {
+        "表决情况": [vote.describe() for vote in event.proceedings.votes],
+        "议定事项": event.writeup.agreed.splitlines() if event.writeup else [],
+        "评议情况": [rating for rating in details.ratings if rating not in lines],
+        "发言记录": list_content_lines(event, details),
+        "纪要状态": [minutes.status],
+    }
+    for label, row_lines in further_rows.items():
+        if any(row_lines):
+            _add_wide_row(table, label, row_lines)
+
+
+def _add_writeup_rows(table: Table, event: Event, details: EventDetails) -> None:
+    content_cell = _add_wide_row(table, "主要内容", list_content_lines(event, details), height=30)
+    content_cell.vertical_alignment = WD_CELL_VERTICAL_ALIGNMENT.TOP
+    if details.votes:
+        _add_wide_row(table, "表决情况", details.votes)
+    if agreed_lines := list_agreed_lines(event, details):
+        _add_wide_row(table, "议定事项", agreed_lines, height=14)
+    if details.ratings:
+        _add_wide_row(table, "评议情况", details.ratings)
+
+
+def _get_recorder(event: Event, minutes: EventMinutes) -> str:
+    return event.proceedings.recorder or dict(minutes.facts).get("记录") or queries.get_recorder_name(event)
+
+
+def _get_chair(event: Event, minutes: EventMinutes) -> str:
+    published_chair = dict(minutes.facts).get("主持", "")
+    if minutes.chair not in published_chair:  # the public minutes give a resident's capacity, and no name
+        return minutes.chair
+    return published_chair or event.proceedings.chair
 
 
 def _describe_sheets(event: Event) -> str:
@@ -204,7 +257,9 @@ def _describe_sheets(event: Event) -> str:
     return "；".join(parts)
 
 
-def _add_record_table(document: Document, event: Event, details: EventDetails, viewer: Viewer) -> None:
+def _add_record_table(
+    document: Document, event: Event, details: EventDetails, minutes: EventMinutes, viewer: Viewer
+) -> None:
     noun = "活动" if event.category in ACTIVITY_CATEGORIES else "会议"
     table = document.add_table(rows=0, cols=len(COLUMN_WIDTHS), style="Table Grid")
     table.autofit = False
@@ -213,21 +268,25 @@ def _add_record_table(document: Document, event: Event, details: EventDetails, v
 
     event_form = "、".join(event.counts_as_labels) or details.kind_name or str(event.category.label)
     _add_wide_row(table, f"{noun}主题", [event.title])
-    _add_double_row(table, ("时间", format_event_time(event)), ("地点", event.room))
+    facts = dict(minutes.facts)
+    _add_double_row(
+        table, ("时间", facts.get("时间") or format_event_time(event)), ("地点", facts.get("地点", event.room))
+    )
     organiser = event.group.name if event.group else event.place.name
     _add_double_row(table, ("组织单位", organiser), (f"{noun}形式", event_form))
+    if chair := _get_chair(event, minutes):
+        _add_double_row(table, ("主持人", chair), ("记录人", _get_recorder(event, minutes)))
     if notice_lines := list_notice_lines(event, details):
         _add_wide_row(table, "通知", notice_lines)
-    _add_attendance_rows(table, event, details, viewer)
+    _add_attendance_rows(table, event, details, minutes, viewer)
+    for name, value in minutes.facts:
+        if value and name not in _PLACED_FACTS:
+            _add_wide_row(table, name, value.splitlines())
 
-    content_cell = _add_wide_row(table, "主要内容", list_content_lines(event, details), height=30)
-    content_cell.vertical_alignment = WD_CELL_VERTICAL_ALIGNMENT.TOP
-    if details.votes:
-        _add_wide_row(table, "表决情况", details.votes)
-    if agreed_lines := list_agreed_lines(event, details):
-        _add_wide_row(table, "议定事项", agreed_lines, height=14)
-    if details.ratings:
-        _add_wide_row(table, "评议情况", details.ratings)
+    if minutes.sections:
+        _add_minutes_rows(table, event, details, minutes)
+    else:
+        _add_writeup_rows(table, event, details)
 
     if event.photos:
         _add_photo_row(table, f"{noun}照片", event.photos)
@@ -235,8 +294,7 @@ def _add_record_table(document: Document, event: Event, details: EventDetails, v
         _add_wide_row(table, "附件", [_describe_sheets(event)])
 
 
-def _add_signature_line(document: Document, event: Event) -> None:
-    recorder = queries.get_recorder_name(event)
+def _add_signature_line(document: Document, event: Event, recorder: str) -> None:
     if event.writeup and not event.own_url:  # one without a page of its own was entered afterwards
         recorder += f"（{format_full_chinese_date(to_local_date(event.writeup.recorded_at))}补记）"
 
@@ -255,19 +313,26 @@ def _add_sheet_pages(document: Document, event: Event) -> None:
             _add_picture(document.add_paragraph(style=word.IN_TABLES), sheet, SHEET_BOX)
 
 
+def _name_record(event: Event, details: EventDetails) -> str:
+    if event.category == Category.PARTY_MEETING and len(event.counts_as) == 1:
+        return f"{event.counts_as_labels[0]}记录"
+    if details.kind_name and event.category in (Category.TALK, Category.WORK):
+        return f"{details.kind_name}记录"
+    return RECORD_NAMES[event.category]
+
+
 def render_event_record(event: Event, viewer: Viewer) -> bytes:
     """Render an event's record as a Word file, with its photos and the signed sheet."""
     with translation.override("zh-hans"):
         details = queries.load_event_details(event)
-        is_named_by_kind = details.kind_name and event.category == Category.TALK
-        record_name = f"{details.kind_name}记录" if is_named_by_kind else RECORD_NAMES[event.category]
-        title = word.clean_document_text(event.place.name + record_name)
+        minutes = details.load_minutes()
+        title = word.clean_document_text(event.place.name + _name_record(event, details))
         document = word.create_official_document(title, author=event.place.name, made_at=timezone.now())
         document.sections[0].top_margin = document.sections[0].bottom_margin = Mm(24)  # a usual record is one page
         document.add_heading(title, level=0)
 
-        _add_record_table(document, event, details, viewer)
-        _add_signature_line(document, event)
+        _add_record_table(document, event, details, minutes, viewer)
+        _add_signature_line(document, event, _get_recorder(event, minutes))
         _add_sheet_pages(document, event)
         return word.save_document(document)
 
@@ -284,9 +349,9 @@ def render_index(events: Sequence[Event], period: Period) -> bytes:
         rows = [
             (
                 str(position),
-                f"{event.day.month}月{event.day.day}日",
+                format_chinese_date(event.day, period.first),
                 event.title,
-                str(event.category.label),
+                event.kind_label,
                 event.group.name if event.group else event.place.name,
                 str(event.headcount or "—"),
                 str(len(event.photos)),
@@ -300,7 +365,8 @@ def render_index(events: Sequence[Event], period: Period) -> bytes:
     column_widths = (10, 25, 39, 18, 29, 11, 10, 14)
     word.add_table(document, headings, cells, column_widths)
 
-    total_line = f"共{len(events)}场，{sum(event.headcount for event in events)}人次。"
+    attendance = sum(event.headcount for event in events)
+    total_line = f"共{len(events)}场，{attendance}人次。" if attendance else f"共{len(events)}场。"
     total_paragraph = document.add_paragraph(total_line, style=word.IN_TABLES)
     total_paragraph.paragraph_format.space_before = Pt(8)
     return word.save_document(document)

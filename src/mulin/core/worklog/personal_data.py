@@ -62,6 +62,8 @@ class WriteupData(PersonalModel[Writeup]):
             proceedings = parse_proceedings(writeup.proceedings)
             all_lines = [
                 *writeup.agreed.splitlines(),
+                f"主持人：{proceedings.chair}",
+                f"记录人：{proceedings.recorder}",
                 *(opinion.describe() for opinion in proceedings.opinions),
                 *(vote.describe() for vote in proceedings.votes),
                 *(totals.describe() for totals in proceedings.ratings),

@@ -116,6 +116,9 @@ class Proceedings:
     procedure: str = ""
     title: str = ""
     entitled: int = 0
+    chair: str = ""
+    recorder: str = ""
+    absent: str = ""
     opinions: Sequence[WrittenOpinion] = ()
     votes: Sequence[WrittenVote] = ()
     ratings: Sequence[RatingTotals] = ()

@@ -90,7 +90,8 @@ class ProceedingsFields:
         self.opinions = self._add_opinions()
         self.votes = self._add_binding_votes() if self.publishes_votes else self._add_recorded_votes()
         self.ratings = self._add_ratings()
-        self.sections = [section for section in (self.opinions, self.votes, self.ratings) if section.rows]
+        self.roles = self._add_roles()
+        self.sections = [section for section in (self.roles, self.opinions, self.votes, self.ratings) if section.rows]
 
     def _add_procedure_fields(self, procedures: Sequence[Procedure]) -> Procedure:
         if not procedures:
@@ -128,6 +129,17 @@ class ProceedingsFields:
         }
         self.form.fields.update({name: fields[name] for name in self.questions.formalities})
         return {name: self.form[name] for name in self.questions.formalities}
+
+    def _add_roles(self) -> Section:
+        fields = {
+            "chair": _build_name_field(_("主持人")),
+            "recorder": _build_name_field(_("记录人"), _("不填则为录入人")),
+            "absent": _build_name_field(_("缺席人员")),
+        }
+        if "chair" in self.formalities:
+            del fields["chair"]
+        row = self._add_row("role", 0, fields, vars(self.stored))
+        return Section(_("主持、记录和缺席"), "", [row], can_grow=False)
 
     def _add_row(self, prefix: str, index: int | str, fields: Fields, initial: Mapping[str, Any]) -> Row:
         row = {}
@@ -311,4 +323,5 @@ class ProceedingsFields:
             opinions=[replace(opinion, uuid=opinion.uuid or str(uuid4())) for opinion in opinions if opinion.text],
             votes=self._list_votes(binding=False),
             ratings=[RatingTotals(**values) for _row, values in self._iter_filled_rows(self.ratings)],
+            **self._read_row(self.roles.rows[0]),
         )

@@ -17,6 +17,7 @@ from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, Membership
 from mulin.core.groups.queries import list_group_memberships, may_see_member_list
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.people.models import ErasedCount
 from mulin.core.people.past.erased_counts import sum_erased_counts
 from mulin.core.places.normalization import build_name_key
@@ -62,20 +63,20 @@ def list_events(query: EventQuery) -> list[Event]:
     return sorted(events, key=lambda event: (event.starts_at, event.thread.pk), reverse=True)
 
 
-def list_events_by_key(keys: Collection[str], viewer: Viewer) -> list[Event]:
+def list_events_by_key(keys: Collection[str], viewer: Viewer, *, with_read_only: bool = False) -> list[Event]:
     """Return those of the events with these keys ("<thread number>/<order>") that the viewer may see."""
     numbers = set()
     for key in keys:
         number, _slash, _order = key.partition("/")
         numbers.add(number)
 
-    query = EventQuery(viewer=viewer, numbers=numbers, unfinished=True)
+    query = EventQuery(viewer=viewer, numbers=numbers, unfinished=True, with_read_only=with_read_only)
     return [event for event in list_events(query) if event.key in keys]
 
 
-def get_event_or_404(key: str, viewer: Viewer) -> Event:
+def get_event_or_404(key: str, viewer: Viewer, *, with_read_only: bool = False) -> Event:
     """Return the event with this key, held or still to be finished, if the viewer may see it."""
-    events = list_events_by_key({key}, viewer)
+    events = list_events_by_key({key}, viewer, with_read_only=with_read_only)
     if not events:
         raise Http404
     return events[0]
@@ -234,7 +235,9 @@ def list_likely_duplicates(facts: EventFacts, viewer: Viewer) -> list[Event]:
 
 
 def get_recorder_name(event: Event) -> str:
-    """Return the name of whoever first wrote an event up, or ""."""
+    """Return the name of the recorder that was typed, or else of whoever first wrote an event up, or ""."""
+    if event.proceedings.recorder:
+        return event.proceedings.recorder
     if event.writeup is None:
         return ""
     return get_public_actor_names([event.writeup.recorded_by]).get(event.writeup.recorded_by, "")
@@ -267,4 +270,4 @@ def compose_group_post(event: Event) -> str:
 
     organiser = event.group.name if event.group else event.place.name
     attendance = f"，{event.headcount}人参加" if event.headcount else ""
-    return f"{event.day.month}月{event.day.day}日{day_part}，{organiser}{verb}“{event.title}”{ending}{attendance}。"
+    return f"{format_chinese_date(event.day)}{day_part}，{organiser}{verb}“{event.title}”{ending}{attendance}。"

@@ -55,6 +55,8 @@ class Event:
     `starts_at` at midnight means that the time was not recorded. `own_url` is the staff page of an event that was
     planned in Mulin, which is public; one entered afterwards has none. `fixed` names the fields of `EventFacts` that
     the log cannot change. `queries` fills in `writeup` and `files`.
+
+    An event with a `read_only_kind`, such as an election, is only listed and printed, and has no page in the log.
     """
 
     source: str
@@ -72,6 +74,7 @@ class Event:
     own_url: str = ""
     is_held: bool = True
     fixed: frozenset[str] = frozenset()
+    read_only_kind: str = ""
     writeup: Writeup | None = None
     files: list[Attachment] = field(default_factory=list)
 
@@ -83,6 +86,8 @@ class Event:
     @property
     def url(self) -> str:
         """Return the address of the event's page in the work log."""
+        if self.read_only_kind:
+            return self.own_url
         return reverse("worklog:event", args=[self.thread.number, self.order])
 
     @property
@@ -100,6 +105,11 @@ class Event:
     def category(self) -> Category:
         """Return the kind under which the event is filed."""
         return Category(self.writeup.category if self.writeup else self.default_category)
+
+    @property
+    def kind_label(self) -> str:
+        """Return what lists call the event's kind."""
+        return self.read_only_kind or str(self.category.label)
 
     @property
     def proceedings(self) -> Proceedings:
@@ -131,12 +141,12 @@ class Event:
     @property
     def lacks_photos(self) -> bool:
         """Return whether photos are wanted and missing."""
-        return not self.photos and (self.writeup is None or self.writeup.needs_photos)
+        return not self.photos and (self.writeup.needs_photos if self.writeup else not self.read_only_kind)
 
     @property
     def lacks_sheet(self) -> bool:
         """Return whether the signed sheet is wanted and missing."""
-        return not self.sheets and (self.writeup is None or self.writeup.needs_sheet)
+        return not self.sheets and (self.writeup.needs_sheet if self.writeup else not self.read_only_kind)
 
     @property
     def version(self) -> str:
@@ -164,6 +174,17 @@ class OpenItem:
 
 
 @dataclass(frozen=True, kw_only=True)
+class EventMinutes:
+    """A meeting's minutes: named facts, and paragraphs under headings. Only staff read `chair` and `absentees`."""
+
+    facts: Sequence[tuple[str, str]] = ()
+    sections: Sequence[tuple[str, Sequence[str]]] = ()
+    status: str = ""
+    chair: str = ""
+    absentees: Sequence[str] = ()
+
+
+@dataclass(frozen=True, kw_only=True)
 class EventDetails:
     """What an event's own app knows beyond its summary, as Chinese sentences."""
 
@@ -178,6 +199,7 @@ class EventDetails:
     kind_name: str = ""  # of a meeting, such as 居民听证会
     questions: SittingQuestions = field(default_factory=SittingQuestions)
     outcome: str | None = None  # an announced activity's public summary, once it can be written
+    load_minutes: Callable[[], EventMinutes] = EventMinutes  # only the Word record needs them
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -210,6 +232,7 @@ class EventQuery:
     group: Group | None = None
     numbers: Collection[str] | None = None
     unfinished: bool = False
+    with_read_only: bool = False
 
     def build_filter(self, *, number: str, path: str, group: str) -> Q:
         """Return the conditions for rows with a column `starts_at`; the arguments name their other columns."""

@@ -12,7 +12,7 @@ from django.utils.translation import ngettext, override
 from mulin.apps.deliberation.paper.page_layout import format_meeting_time
 from mulin.apps.deliberation.queries.duties import list_rating_sentences
 from mulin.apps.deliberation.queries.meeting import AgendaItemSummary, MeetingPage, MeetingRecord, build_meeting_page
-from mulin.apps.deliberation.rules.minutes import MinutesSection, ParsedMinutes, format_minutes_text
+from mulin.apps.deliberation.rules.minutes import MinutesSection, ParsedMinutes, format_item_result, format_minutes_text
 from mulin.apps.deliberation.rules.room import ROOM_EVENT_TYPES
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
@@ -98,7 +98,7 @@ def _add_full_stop(text: str) -> str:
     return f"{sentence}。"
 
 
-def _list_agenda_item_paragraphs(topic: AgendaItemSummary) -> Iterator[str]:
+def _list_agenda_item_paragraphs(topic: AgendaItemSummary, held_at: datetime | None) -> Iterator[str]:
     """Yield an item's paragraphs: speeches by side, opinions, option ballots, votes, the outcome and the duties."""
     for title, texts in topic.sides:
         yield f"{title}：{' '.join(_add_full_stop(text) for text in texts)}"
@@ -127,13 +127,13 @@ def _list_agenda_item_paragraphs(topic: AgendaItemSummary) -> Iterator[str]:
 
     if outcome := topic.result_text:  # "" if it only repeats a passed motion
         template = _("留待下次：%(text)s") if topic.item.postponed else _("决定：%(text)s")
-        yield template % {"text": outcome}
+        yield template % {"text": format_item_result(outcome)}
 
     for progress in topic.owed:  # the duties assigned under this item
         facts = {
             "what": progress.duty.what,
             "owner": progress.duty.owner.title,
-            "day": format_short_date(progress.duty.due_on),
+            "day": format_short_date(progress.duty.due_on, seen_from=held_at),
         }
         yield _("由%(owner)s在%(day)s前完成：%(what)s") % facts
 
@@ -149,7 +149,7 @@ def _compose_minutes_text(record: MeetingRecord, now: datetime) -> str:
     page = build_meeting_page(record, ANONYMOUS, now=now, standalone=True)
     sections = []
     for position, topic in enumerate(page.topics, 1):
-        paragraphs = tuple(_list_agenda_item_paragraphs(topic))
+        paragraphs = tuple(_list_agenda_item_paragraphs(topic, record.meeting.starts_at))
         if not paragraphs:
             paragraphs = (_("无发言记录。"),)
         sections.append(MinutesSection(f"{format_chinese_numeral(position)}、{topic.item.title}", paragraphs))

@@ -32,6 +32,16 @@ class ParsedMinutes:
     parts: Sequence[MinutesSection] = field(default_factory=tuple)
 
 
+def format_item_result(result: str) -> str:
+    """Word an agenda item's stored result so that it can follow a colon.
+
+    >>> format_item_result("通过：加插座"), format_item_result("下月再议。")
+    ('表决通过“加插座”', '下月再议。')
+    """
+    verdict, _colon, motion = result.partition("：")
+    return f"表决{verdict}“{motion}”" if motion and verdict in ("通过", "未通过") else result
+
+
 def format_minutes_text(minutes: ParsedMinutes) -> str:
     """Format structured minutes as one plain text."""
     facts = [f"{name}：{value}" for name, value in minutes.facts]

@@ -33,7 +33,7 @@ def _disclose_attendees(events: Iterable[Event]) -> Disclosure:
 @declare_page_access(verb=queries.PERMISSION)
 def download_event_record(request: Request, number: str, order: int) -> HttpResponse:
     """Download an event's record as a Word file."""
-    event = queries.get_event_or_404(f"{number}/{order}", request.viewer)
+    event = queries.get_event_or_404(f"{number}/{order}", request.viewer, with_read_only=True)
     if not event.is_held:
         raise Http404
 
@@ -68,7 +68,7 @@ def download_archive(request: Request, job: UUID) -> HttpResponse:
         Job.objects.filter(kind=archive.JOB, asked_by=viewer.ref), viewer, "read", uuid=job
     )
     event_keys = set(archive_job.asked["events"])
-    events = queries.list_events_by_key(event_keys, viewer)
+    events = queries.list_events_by_key(event_keys, viewer, with_read_only=True)
     file = list_temporary_files(str(job), viewer).last()
     size = storage.get_file_size(file.path) if file else 0
 

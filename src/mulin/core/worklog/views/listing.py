@@ -17,6 +17,7 @@ from mulin.core.dates import choose_default_month, last_day_of_month
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
+from mulin.core.people.changes.contacts import CONTACT_PERMISSION
 from mulin.core.people.note_parts import build_note_url
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_permitted_places
@@ -27,7 +28,7 @@ from mulin.core.workbench.action_pages import Link
 from mulin.core.workbench.columns import Cell, Column
 from mulin.core.workbench.filters import Filter
 from mulin.core.workbench.list_request import ListRequest
-from mulin.core.worklog import archive, deleted, queries
+from mulin.core.worklog import archive, deleted, queries, visits
 from mulin.core.worklog.forms import RestoreForm, list_organising_groups
 from mulin.core.worklog.models import Category, PartyForm
 from mulin.core.worklog.periods import (
@@ -74,7 +75,7 @@ def _list_columns(*, with_places: bool) -> list[Column]:
     return [
         Column(gettext_lazy("主题"), lambda event: Cell(event.title, href=event.url), sort="title"),
         Column(gettext_lazy("日期"), "day", sort="starts_at"),
-        Column(gettext_lazy("类型"), "category__label", sort="category"),
+        Column(gettext_lazy("类型"), "kind_label", sort="category"),
         Column(gettext_lazy("社区"), "place__title", shown=with_places),
         Column(gettext_lazy("组织"), "group__title", shown=False),
         Column(gettext_lazy("地点"), "room", shown=False),
@@ -157,11 +158,26 @@ def _build_tabs(list_request: ListRequest, selected_events: Sequence[Event]) -> 
     ]
 
 
+def list_period_links(list_request: ListRequest, period: Period) -> list[tuple[str, str, bool]]:
+    """Return the label and address of each usual period, and whether it is the one shown."""
+    links = []
+    for name in SHOWN_PERIODS:
+        url = list_request.build_url(*PERIOD_PARAMETERS, period=name)
+        is_current = get_named_period(name, timezone.localdate()) == period
+        links.append((str(PERIOD_LABELS[name]), url, is_current))
+    return links
+
+
+def _list_period_events(viewer: Viewer, period: Period) -> list[Event]:
+    query = EventQuery(viewer=viewer, first_day=period.first, last_day=period.last, with_read_only=True)
+    return queries.list_events(query)
+
+
 def _choose_default_period(viewer: Viewer, today: date) -> Period:
     """Return this month, or in its first days last month and those days, so that a new record is never out of sight."""
 
     def has_events(first: date) -> bool:
-        return bool(queries.list_events(EventQuery(viewer=viewer, first_day=first, last_day=last_day_of_month(first))))
+        return bool(_list_period_events(viewer, Period(first, last_day_of_month(first))))
 
     this_month = get_period_of_day(today, MONTH)
     first_day = choose_default_month(today, has_events)
@@ -181,7 +197,8 @@ def list_work_log(request: Request) -> HttpResponse:
         period = _choose_default_period(request.viewer, today)
         summary_query = get_period_of_day(period.first, MONTH).query  # a summary is of one month
 
-    events = queries.list_events(EventQuery(viewer=request.viewer, first_day=period.first, last_day=period.last))
+    events = _list_period_events(request.viewer, period)
+    visit_count = visits.select_visits(request.viewer, period).count()
     places = list(list_permitted_places(request.viewer, queries.PERMISSION, ended=True))
     listing = Listing(
         title=TITLE,
@@ -195,26 +212,22 @@ def list_work_log(request: Request) -> HttpResponse:
             Link(_("补记走访"), build_note_url(how="visit"), "door-open"),
         ],
         primary=Link(_("补记"), reverse("worklog:new"), "plus"),
-        empty=_("该时段暂无记录"),
+        empty=_("该时段没有会议和活动，走访记录见“走访台账”") if visit_count else _("该时段暂无记录"),
     )
 
     # The tabs and the download depend on the filtered rows, so they are added to the listing afterwards.
     list_request = ListRequest(request, listing)
     selected_events = list(list_request.select_rows(events))
     tabs = _build_tabs(list_request, selected_events)
+    if CONTACT_PERMISSION in request.viewer.verbs:
+        tabs.append(ListTab(_("走访台账"), reverse("worklog:visits", query=period.query), visit_count))
     download_action = _build_download_action(request, selected_events, period)
     listing = replace(
         listing, views=tabs, actions={"download": download_action, "restore": _build_restore_action(request)}
     )
 
-    period_links = []
-    for name in SHOWN_PERIODS:
-        url = list_request.build_url(*PERIOD_PARAMETERS, period=name)
-        is_current = get_named_period(name, today) == period
-        period_links.append((PERIOD_LABELS[name], url, is_current))
-
     context = {
-        "periods": period_links,
+        "periods": list_period_links(list_request, period),
         "event_count": len(selected_events),
         "attendance": sum(event.headcount for event in selected_events),
     }
