@@ -10,7 +10,13 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from mulin.apps.press.rules.issue_composition import PieceEdit, drop_duplicate_stories
+from mulin.apps.press.rules.issue_composition import (
+    ComposedPiece,
+    PieceEdit,
+    PiecePhoto,
+    choose_lead_story,
+    drop_duplicate_stories,
+)
 from mulin.core.publications.news import Story
 
 LAMP = Story(key="matter:GH-1", number="GH-1", section="", title="灯", text=("修好了。" * 20,), weight=8)
@@ -44,3 +50,26 @@ def test_meeting_on_several_matters_replaces_them_unless_an_editor_insists() -> 
     two_matter_talk = replace(TALK, about=("GH-1", "GH-4"))
     assert find_dropped([LAMP, two_matter_talk]) == {LAMP.key: "谈灯"}
     assert not find_dropped([LAMP, STORY], edits={LAMP.key: PieceEdit(must=True)})
+
+
+def test_article_written_on_an_event_replaces_its_story_and_takes_its_photo() -> None:
+    activity = replace(LAMP, key="held:GH-1", photo="dumplings")
+    short_report = replace(STORY, text=("好。",), about=("GH-1",))
+
+    (piece,), _titles = drop_duplicate_stories([activity, short_report], {})
+
+    assert (piece.key, piece.photo) == (STORY.key, "dumplings")
+
+
+def test_lead_is_the_solved_matter_with_a_photo_that_most_people_raised() -> None:
+    article = ComposedPiece(key="article", section="", title="", text=(), weight=9, photo=PiecePhoto("f", "灯", "灯"))
+    pieces = [
+        article,
+        replace(article, key="few"),
+        replace(article, key="many", weight=5),
+        replace(article, key="plain", photo=None),
+    ]
+
+    ranked_pieces = choose_lead_story(pieces, {"few": 2, "many": 6, "plain": 9})
+
+    assert [piece.key for piece in ranked_pieces if piece.weight == 10] == ["many"]

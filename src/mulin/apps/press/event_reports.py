@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.press.actions import articles, photos
-from mulin.apps.press.rules.blocks import Paragraph
+from mulin.apps.press.rules.blocks import Paragraph, Picture
 from mulin.core import storage
 from mulin.core.forms.fields import TokenForm
 from mulin.core.people.queries.details_in_text import find_personal_details, remove_personal_details
@@ -22,8 +22,11 @@ from mulin.core.records.writing import write_to_register
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 from mulin.core.worklog import queries, sources
+from mulin.core.worklog.models import Category
 from mulin.core.worklog.proceedings import Proceedings
 from mulin.core.worklog.sources import Event
+
+_LONGEST_HEADLINE = 40
 
 
 class EventReportForm(TokenForm):
@@ -72,15 +75,29 @@ def _list_draft_paragraphs(event: Event) -> list[str]:
     return [opening, *unnamed_points, *_list_proceedings_paragraphs(event.proceedings, names)]
 
 
+def _find_agreed_headline(event: Event, public_paragraphs: list[str]) -> str:
+    """Return a headline from the first short thing that a talk agreed on, or ""."""
+    agreed_lines = event.writeup.agreed.splitlines() if event.writeup and event.category == Category.TALK else []
+    for line in agreed_lines:
+        if line in public_paragraphs and len(line) <= _LONGEST_HEADLINE:
+            return f"议定：{line.rstrip('。；')}"
+    return ""
+
+
 def _create_draft(request: Request, event: Event, form: EventReportForm) -> str:
     by = request.viewer
     now = timezone.now()
     chosen_photos = [photo for photo in event.photos if str(photo.uuid) in form.cleaned_data.get("photos", ())]
     title = remove_personal_details(event.title) or str(event.category.label)
-    content = articles.ArticleContent(title, tuple(map(Paragraph, _list_draft_paragraphs(event))))
+    paragraphs = _list_draft_paragraphs(event)
+    pictures = [Picture(number) for number in range(1, len(chosen_photos) + 1)]
+    headline = _find_agreed_headline(event, paragraphs) or title
+    content = articles.ArticleContent(headline, (*map(Paragraph, paragraphs), *pictures))
 
     with write_to_register(by=by, now=now):
-        article = articles.create_article(said=content, place=event.place, by=by, now=now, key=form.cleaned_data["key"])
+        article = articles.create_article(
+            said=content, place=event.place, by=by, now=now, key=form.cleaned_data["key"], about=event.key
+        )
         details = photos.PhotoDetails(alt=title, credit=event.place.name)
         if not article.photos.exists():  # a repeated submission returns the draft that has them already
             for photo in chosen_photos:

@@ -15,6 +15,7 @@ from mulin.core.records.models import Attachment
 
 SECTIONS = {Kind.STORY: "大家写的", Kind.NOTICE: "告诉您", Kind.LETTER: "来信", Kind.PRAISE: "好人好事"}
 WEIGHTS = {Kind.STORY: 7, Kind.NOTICE: 6, Kind.LETTER: 5, Kind.PRAISE: 7}
+FROM_ISSUE = "issue"  # the `about` of a notice made of an issue's pieces, which would only repeat them
 _MAX_ARTICLES = 40
 
 
@@ -76,6 +77,7 @@ def _build_news_story_from_article(article: Article) -> Story:
         weight=WEIGHTS[Kind(article.kind)],
         place_path=article.place_path,
         number=number,
+        about=(article.event_number,) if article.about else (),
         photo=str(photo.file.uuid) if photo else "",
     )
 
@@ -83,7 +85,7 @@ def _build_news_story_from_article(article: Article) -> Story:
 def list_news_stories_from_articles(span: NewsPeriod) -> Iterator[Story]:
     """Yield a newspaper piece for up to 40 unexpired articles published in a period."""
     articles = list_published_articles(span.path, span.until, since=span.since).filter(publish_at__lte=span.until)
-    for article in articles[:_MAX_ARTICLES]:
+    for article in articles.exclude(about=FROM_ISSUE)[:_MAX_ARTICLES]:
         story = _build_news_story_from_article(article)
         if story.text:
             yield story

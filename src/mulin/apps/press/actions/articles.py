@@ -121,12 +121,14 @@ def record_last_author(article: Article, by: Viewer) -> None:
 CONTENT_FIELDS = ("kind", "section", "title", "title_en", "deck", "byline", "blocks", "expire_at", "version")
 
 
-def create_article(*, said: ArticleContent, place: Place, by: Viewer, now: datetime, key: str = "") -> Article:
+def create_article(
+    *, said: ArticleContent, place: Place, by: Viewer, now: datetime, key: str = "", about: str = ""
+) -> Article:
     """Create a draft article with a register number that is not public yet."""
     if not by.can(WRITE, place.path):
         raise Http404
 
-    article = Article(place=place, place_path=place.path, made_by=by.ref, made_at=now)
+    article = Article(place=place, place_path=place.path, made_by=by.ref, made_at=now, about=about)
     _set_article_content(article, said)
     with write_to_register(by=by, now=now) as writer:
         earlier_uuid = idempotency.claim_form_token(key, now=now)

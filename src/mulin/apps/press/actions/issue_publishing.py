@@ -13,6 +13,7 @@ from mulin.apps.press.models.issues import Correction, Issue, Output
 from mulin.apps.press.queries import issues as queries
 from mulin.apps.press.queries.reviewers import choose_review_permission
 from mulin.apps.press.rules import editions, permits
+from mulin.apps.press.rules.issue_composition import CHOSEN_PHOTO
 from mulin.core import gate, storage
 from mulin.core.access.second_person import describe_task_taker
 from mulin.core.exports.pdf_response import find_print_theme
@@ -52,6 +53,12 @@ def store_newspaper_issue_pdfs(
         Output.objects.create(issue=issue, kind=kind, file=file)
         hashes[str(kind)] = file.sha256
     return hashes
+
+
+def _set_audience_of_chosen_photos(issue: Issue, audience: str) -> None:
+    """Show or hide the photos that an issue took from the work log, which are public only while it is."""
+    files = [piece.photo.file for piece in issue.pieces if piece.photo]
+    Attachment.objects.filter(uuid__in=files, role=CHOSEN_PHOTO).update(audience=audience)
 
 
 def _require_newspaper_ready_to_print(issue: Issue, by: Viewer, now: datetime) -> None:
@@ -99,6 +106,8 @@ def publish_newspaper_issue(*, uuid: UUID, version: int, by: Viewer, now: dateti
 
         pdfs = {Output.Kind.PAPER: bytes(issue.sheet), Output.Kind.LARGE: large_print_pdf}
         hashes = store_newspaper_issue_pdfs(issue, writer.thread, pdfs, now)
+        if not issue.internal:
+            _set_audience_of_chosen_photos(issue, Attachment.PUBLIC)
 
         issue.state = Issue.State.PRINTED
         issue.printed_at = now
@@ -141,6 +150,7 @@ def unpublish_newspaper_issue(*, uuid: UUID, by: Viewer, now: datetime) -> Issue
         issue.version += 1  # so that a form opened earlier cannot publish it again
         issue.laid = issue.version  # the pages stay as they were laid out, so the proof counts as fresh
         issue.save(update_fields=["state", "printed_at", "sheet", "version", "laid"])
+        _set_audience_of_chosen_photos(issue, Attachment.STAFF)
         writer.add_entry("issue_taken_back", name=issue.name, issue=issue.number)
 
         for output in outputs:

@@ -20,9 +20,9 @@ from django.utils.translation import gettext_lazy
 from PIL import Image
 
 from mulin import canon
-from mulin.apps.press.models import Photo
 from mulin.apps.press.models.issues import Issue, Page, Slot
 from mulin.apps.press.queries import issues as queries
+from mulin.apps.press.queries.issue_offers import name_pieces_with_unchecked_photos
 from mulin.apps.press.rules import issue_composition, permits
 from mulin.apps.press.rules.issue_composition import PAGE_COUNTS, ComposedPiece, PieceEdit
 from mulin.core import gate, jobs
@@ -238,10 +238,12 @@ class LayoutResult:
     refusal_reasons: dict[str, str]
 
 
-def _fit_newspaper_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], now: datetime) -> LayoutResult:
+def _fit_newspaper_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece]) -> LayoutResult:
     """Lay out an issue's highest-weighted pieces and record why any piece cannot be printed."""
     photos = queries.read_photo_files(pieces)
     pinned_pages = {key: page for key, page in issue.slots.values_list("key", "page") if page}
+    if lead := next((piece for piece in pieces if piece.weight >= issue_composition.LEAD_WEIGHT), None):
+        pinned_pages.setdefault(lead.key, 1)
 
     def rank_piece(piece: ComposedPiece) -> tuple[bool, bool, int]:
         """Sort pinned pieces first, then required ones, then the heaviest."""
@@ -270,7 +272,6 @@ def _fit_newspaper_pieces_on_pages(issue: Issue, pieces: list[ComposedPiece], no
         pins={key: page for key, page in pinned_pages.items() if key in story_keys},
         seed=issue.seed,
         node_budget=issue.node_budget,
-        fillers=queries.list_newspaper_filler_texts(issue, now),
     )
     return LayoutResult(pieces, layout, refusal_reasons)
 
@@ -295,13 +296,9 @@ def _apply_printing_permit_to_issue(issue: Issue, now: datetime) -> list[str]:
 
 def _warn_about_unchecked_photos(pieces: list[ComposedPiece]) -> list[str]:
     """Return a remark naming the pieces whose photo no editor has checked for recognisable people."""
-    files = [piece.photo.file for piece in pieces if piece.photo]
-    checked_files = {
-        str(file_uuid) for file_uuid in Photo.objects.filter(file__uuid__in=files).values_list("file__uuid", flat=True)
-    }
-    titles = [f"《{piece.heading}》" for piece in pieces if piece.photo and piece.photo.file not in checked_files]
+    titles = name_pieces_with_unchecked_photos(pieces)
     remark = _("%(titles)s的照片尚未登记其中的人物。请打开稿件，填写照片中能认出的人，或勾选“不用照片”。")
-    return [remark % {"titles": "".join(titles)}] if titles else []
+    return [remark % {"titles": titles}] if titles else []
 
 
 def _collect_and_fit_pieces(issue: Issue, now: datetime) -> LayoutResult:
@@ -313,7 +310,7 @@ def _collect_and_fit_pieces(issue: Issue, now: datetime) -> LayoutResult:
     slots = list(issue.slots.all())
     edits_by_key = {slot.key: slot.edit for slot in slots}
     stories, duplicate_titles = issue_composition.drop_duplicate_stories(offered_stories, edits_by_key)
-    fitted = _fit_newspaper_pieces_on_pages(issue, queries.compose_issue_pieces(issue, slots, stories), now)
+    fitted = _fit_newspaper_pieces_on_pages(issue, queries.compose_issue_pieces(issue, slots, stories))
     for key, title in duplicate_titles.items():
         fitted.refusal_reasons[key] = f"与《{title}》内容重复。如需同时刊登，请设为必登。"
     return fitted

@@ -20,10 +20,13 @@ from mulin.apps.press.actions.articles import (
     record_last_author,
     redact_article,
 )
+from mulin.apps.press.actions.issue_publishing import KIND
 from mulin.apps.press.actions.praise import take_down_praise_articles
 from mulin.apps.press.actions.redaction import redact_newspaper_issues
 from mulin.apps.press.models import Article, Issue, Photo, Praise, State
-from mulin.core import gate
+from mulin.apps.press.queries.issue_offers import list_offered_photos
+from mulin.apps.press.rules.issue_composition import CHOSEN_PHOTO
+from mulin.core import gate, storage
 from mulin.core.dates import to_local_date
 from mulin.core.events import ConsentWithdrawn
 from mulin.core.gate import SYSTEM, Viewer
@@ -31,6 +34,7 @@ from mulin.core.people.actions.consents import record_consent
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented
 from mulin.core.people.rules.consent import may_be_under_14
+from mulin.core.places.place_entries import write_place_register_entries
 from mulin.core.publications import news
 from mulin.core.records import attachments
 from mulin.core.records.models import Attachment
@@ -79,25 +83,60 @@ def _get_article_uuid(photo: Photo) -> UUID:
     return photo.article.uuid
 
 
+def _copy_photo_for_newspaper(file: Attachment, issue: Issue, by: Viewer, now: datetime) -> Attachment:
+    data = storage.read_file(file.path) or b""
+    with write_place_register_entries(
+        issue.place_path, kind=KIND, title=issue.name, by=by, now=now, public=True
+    ) as writer:
+        copy = attachments.create_attachment(writer.thread, data, role=CHOSEN_PHOTO, now=now)
+        writer.add_entry("article_photo", files=[copy.sha256])
+    return copy
+
+
+def _choose_piece_photo(issue: Issue, key: str, chosen: str, by: Viewer, now: datetime) -> Attachment:
+    """Give a piece one of its offered photos; one from the work log stays private, and the newspaper gets a copy."""
+    slot = issue.slots.get(key=key)
+    file = next((photo.file for photo in list_offered_photos(slot, by) if str(photo.file.uuid) == chosen), None)
+    if file is None:
+        raise Refusal(_("该稿件没有照片。"))
+
+    if file.audience != Attachment.PUBLIC:
+        file = _copy_photo_for_newspaper(file, issue, by, now)
+    issue.slots.filter(key=key).update(photo=file.uuid, no_photo=False)
+    return file
+
+
 def record_people_on_photo(
-    *, issue: Issue, key: str, people: str, shown: Sequence[Person], by: Viewer, now: datetime
+    *,
+    issue: Issue,
+    key: str,
+    people: str,
+    shown: Sequence[Person],
+    by: Viewer,
+    now: datetime,
+    chosen: str = "",
+    caption: str = "",
 ) -> Photo:
-    """Record who is on a photo that a newspaper story took from the matter it reports; earlier names are kept.
+    """Record who is on a newspaper story's photo, or on the `chosen` one that replaces it; earlier names are kept.
 
     `key` identifies the story among the issue's pieces. `shown` are the recognisable people, and `people` is the
-    `Photo.People` code that says whether they agreed.
+    `Photo.People` code that says whether they agreed. `caption` serves a photo that has none.
     """
     gate.require_permission(by, PUBLISH, issue)
     _require_pictured_people_named(people, shown)
     photo_files = [piece.photo.file for piece in issue.pieces if piece.key == key and piece.photo]
     with transaction.atomic():
-        # An article's photo is left out, because its people were recorded when it was added to the article.
-        file = Attachment.objects.select_for_update().filter(uuid__in=photo_files).exclude(role="article").first()
+        file: Attachment | None
+        if chosen:
+            file = _choose_piece_photo(issue, key, chosen, by, now)
+        else:  # the people on an article's photo were recorded when it was added to the article
+            file = Attachment.objects.select_for_update().filter(uuid__in=photo_files).exclude(role="article").first()
         if file is None:
             raise Refusal(_("该稿件没有照片。"))
 
         # `number` counts an article's photos from 1. This photo belongs to no article.
-        defaults = {"number": 0, "alt": file.caption[:_MAX_ALT_LENGTH], "people": people, "by": by.ref, "at": now}
+        alt = (file.caption or caption)[:_MAX_ALT_LENGTH]
+        defaults = {"number": 0, "alt": alt, "people": people, "by": by.ref, "at": now}
         photo, _created = Photo.objects.get_or_create(file=file, defaults=defaults)
         recorded_people = list(photo.shown.order_by("pk"))
         new_people = [person for person in dict.fromkeys(shown) if person not in recorded_people]

@@ -175,7 +175,7 @@ def rewrite_newspaper_issues(change: TextChange) -> None:
             _recall_printed_newspaper_issue(issue, change.now)
 
 
-def _redo_printed_newspaper_layout(issue: Issue, pages: int, laid_at: datetime) -> Layout:
+def _redo_printed_newspaper_layout(issue: Issue, pages: int) -> Layout:
     """Lay out a printed issue again with each piece on its old page, or else with one more page.
 
     Raises
@@ -184,20 +184,15 @@ def _redo_printed_newspaper_layout(issue: Issue, pages: int, laid_at: datetime) 
         A piece would be lost.
     """
     pieces = issue.pieces
-    fillers = queries.list_newspaper_filler_texts(issue, laid_at)
     photos = queries.read_photo_files(pieces)
     pinned_pages = {piece.key: piece.page for piece in pieces}
     stories = [
         replace(issue_composition.build_typesetter_story(piece, photos, issue.site), must=True) for piece in pieces
     ]
 
-    layout = fit_to_fewest_pages(
-        stories, [pages], pins=pinned_pages, seed=issue.seed, node_budget=REFIT_NODE_BUDGET, fillers=fillers
-    )
+    layout = fit_to_fewest_pages(stories, [pages], pins=pinned_pages, seed=issue.seed, node_budget=REFIT_NODE_BUDGET)
     if layout.dropped:
-        layout = fit_to_fewest_pages(
-            stories, [pages + 1], seed=issue.seed, node_budget=issue.node_budget, fillers=fillers
-        )
+        layout = fit_to_fewest_pages(stories, [pages + 1], seed=issue.seed, node_budget=issue.node_budget)
 
     if layout.dropped:
         raise BadSheet("稿件", layout.dropped[0].reason)
@@ -240,7 +235,7 @@ def reprint_newspaper_issue(*, uuid: UUID, pages: int, now: datetime) -> None:
     laid_at = issue.laid_at or now
     recalled_content = issue.content
     paper = queries.build_masthead(issue, laid_at)
-    layout = _redo_printed_newspaper_layout(issue, pages, laid_at)
+    layout = _redo_printed_newspaper_layout(issue, pages)
     placed_pieces = queries.assign_pieces_to_pages(issue.pieces, map_pieces_to_start_pages(layout))
     issue.content = issue_composition.dump_newspaper_pieces(placed_pieces)
 

@@ -18,17 +18,25 @@ from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.apps.press.actions import issue_publishing, permits, photos
 from mulin.apps.press.actions import issues as actions
-from mulin.apps.press.actions.articles import WRITE
+from mulin.apps.press.actions.articles import WRITE, ArticleContent, create_article
 from mulin.apps.press.actions.issues import JOB, PUBLISH
 from mulin.apps.press.desk.articles import LAYOUT
 from mulin.apps.press.forms.issues import IssueCorrectionForm, IssueSettingsForm, NewIssueForm, PrintIssueForm, SlotForm
+from mulin.apps.press.models import Kind, Photo
 from mulin.apps.press.models.issues import Issue, Slot
+from mulin.apps.press.news import FROM_ISSUE
+from mulin.apps.press.queries import issue_offers
 from mulin.apps.press.queries import issues as queries
+from mulin.apps.press.rules.blocks import Block, Heading, Paragraph
+from mulin.apps.press.rules.editions import format_table_sentences
+from mulin.apps.press.rules.issue_composition import MIN_PIECES
 from mulin.core import gate
 from mulin.core.access import actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.act_day import ActDayForm
+from mulin.core.forms.fields import TokenForm
+from mulin.core.gate import Viewer
 from mulin.core.jobs.models import Job, State
 from mulin.core.people.matching.name_lists import (
     resolve_resident_list,
@@ -175,15 +183,23 @@ def _build_issue_timeline(issue: Issue) -> list[TimelineItem]:
     return items
 
 
-def _build_issue_page_context(issue: Issue) -> dict[str, Any]:
+def _build_issue_page_context(issue: Issue, viewer: Viewer) -> dict[str, Any]:
     # Pieces in page order (`stands` is the page); of the rest, those left out or no longer offered come last.
     slots = list(issue.slots.order_by(F("stands").asc(nulls_last=True), "out", "gone", "-offered_weight", "pk"))
     job = None
     if issue.state == Issue.State.LAYOUT:
         job = Job.objects.filter(key=f"{JOB}:{issue.uuid}:{issue.version}").first()
 
+    is_editable = not issue.printed_at and viewer.can(PUBLISH, issue.place_path)
+    events = issue_offers.list_issue_events(issue, viewer) if is_editable else []
+    pictured_numbers = {piece.number for piece in issue.pieces if piece.photo}
+    piece_count = len(issue.pieces) if issue.fresh else sum(not slot.out and not slot.gone for slot in slots)
+
     return {
         "issue": issue,
+        "is_thin": is_editable and piece_count < MIN_PIECES,
+        "unreported": issue_offers.filter_unreported_events(events),
+        "numbers_with_unused_photos": {event.thread.number for event in events if event.photos} - pictured_numbers,
         "state": _build_issue_state_cell(issue),
         "back_until": undo_window.find_undo_deadline(issue.printed_at, timezone.now()),
         "standing": [slot for slot in slots if slot.stands],
@@ -196,7 +212,7 @@ def _build_issue_page_context(issue: Issue) -> dict[str, Any]:
     }
 
 
-def _build_issue_staff_page(issue: Issue) -> Record:
+def _build_issue_staff_page(issue: Issue, viewer: Viewer) -> Record:
     return Record(
         dated=issue if issue.sample_on else None,
         title=_format_issue_title(issue),
@@ -205,14 +221,28 @@ def _build_issue_staff_page(issue: Issue) -> Record:
         layout=LAYOUT,
         template="press/issue_desk.html",
         facts="press/issue_side.html",
-        context=partial(_build_issue_page_context, issue),
+        context=partial(_build_issue_page_context, issue, viewer),
     )
+
+
+def _draft_notice(issue: Issue, key: str, by: Viewer) -> str:
+    """Draft a notice from the few pieces of an issue, and return its address."""
+    blocks: list[Block] = []
+    for piece in issue.pieces:
+        blocks.append(Heading(piece.heading))
+        blocks += [Heading(text) if is_heading else Paragraph(text) for is_heading, text in piece.blocks]
+        blocks += map(Paragraph, format_table_sentences(piece))
+
+    content = ArticleContent(f"{issue.place.name}近期情况", tuple(blocks), kind=Kind.NOTICE)
+    notice = create_article(said=content, place=issue.place, by=by, now=timezone.now(), key=key, about=FROM_ISSUE)
+    return reverse("press:write", args=[notice.thread.number])
 
 
 def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"uuid": issue.uuid, "by": request.viewer, "now": timezone.now()}
     is_printed = issue.printed_at is not None
     own_rewrites = issue.slots.filter(written_by=request.viewer.ref).exclude(stands=None)
+    unchecked_titles = issue_offers.name_pieces_with_unchecked_photos(issue.pieces)
     settings_form = partial(
         IssueSettingsForm, initial={name: getattr(issue, name) for name in ("name", "motto", "day", "pages", "leaflet")}
     )
@@ -237,7 +267,7 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
             lambda form: issue_publishing.publish_newspaper_issue(
                 version=form.cleaned_data["version"] or 0, **action_kwargs
             ),
-            partial(PrintIssueForm, initial={"version": issue.version}),
+            partial(PrintIssueForm, initial={"version": issue.version}, unchecked_titles=unchecked_titles),
             offered=issue.state == Issue.State.PROOF and not own_rewrites.exists(),
             note=f"{audience_note} {undo_note}",
             icon="newspaper",
@@ -253,6 +283,16 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
             success="",
             icon="layout-list",
             edits=True,
+        ),
+        "notice": Action(
+            _("改发公告"),
+            lambda form: _draft_notice(issue, form.cleaned_data["key"], request.viewer),
+            TokenForm,
+            offered=not is_printed and 0 < len(issue.pieces) < MIN_PIECES,
+            note=_("将用本期稿件生成一份公告草稿。本期保留，有了新稿件可重新排版。"),
+            button=_("生成草稿"),
+            success=_("草稿已保存。"),
+            icon="file-text",
         ),
         "other": Action(
             _("更换版式"),
@@ -298,7 +338,7 @@ def _serve_proof_to_colleague(request: Request, issue: Issue, print_action: Acti
         print_action.run(form)
         return reverse("press:issue", args=[issue.place.code, issue.number])
 
-    record = replace(_build_issue_staff_page(issue), parent=None)
+    record = replace(_build_issue_staff_page(issue, request.viewer), parent=None)
     return serve_record(request, record, {"print": replace(print_action, run=print_and_leave)}, next_step="print")
 
 
@@ -333,7 +373,9 @@ def show_issue_record(request: Request, uuid: UUID) -> HttpResponse:
     else:
         next_step = public_link or ""
 
-    return serve_record(request, _build_issue_staff_page(issue), issue_actions, next_step=next_step, links=links)
+    return serve_record(
+        request, _build_issue_staff_page(issue, request.viewer), issue_actions, next_step=next_step, links=links
+    )
 
 
 @declare_page_access(verb=WRITE)
@@ -351,7 +393,7 @@ def serve_issue_action(request: Request, uuid: UUID, what: str) -> HttpResponse:
     issue = _get_staff_issue_or_404(request, uuid)
     if (action := _build_issue_actions(request, issue).get(what)) is None:
         raise Http404
-    return serve_action(request, _build_issue_staff_page(issue), action)
+    return serve_action(request, _build_issue_staff_page(issue, request.viewer), action)
 
 
 @declare_page_access(verb=PUBLISH, post=True)
@@ -362,8 +404,12 @@ def edit_newspaper_piece(request: Request, uuid: UUID, slot: UUID) -> HttpRespon
     issue = _get_staff_issue_or_404(request, uuid)
     piece_slot = get_object_or_404(Slot, issue=issue, uuid=slot)
     placed_piece = next((candidate for candidate in issue.pieces if candidate.key == piece_slot.key), None)
-    # An article's photo already has its consents; only a matter's photo needs the people on it named.
-    needs_people_named = bool(placed_piece and placed_piece.photo) and not piece_slot.key.startswith("article:")
+    placed_file = placed_piece.photo.file if placed_piece and placed_piece.photo else ""
+    # An article's own photo already has its consents.
+    needs_people_named = bool(placed_file) and not Photo.objects.filter(file__uuid=placed_file).exclude(article=None)
+    other_photos = [
+        photo for photo in issue_offers.list_offered_photos(piece_slot, viewer) if str(photo.file.uuid) != placed_file
+    ]
 
     def save_piece_changes(form: SlotForm) -> None:
         cleaned = form.cleaned_data
@@ -371,7 +417,7 @@ def edit_newspaper_piece(request: Request, uuid: UUID, slot: UUID) -> HttpRespon
             people_category = cleaned.get("people", "")  # one of `Photo.People`
             named_people = resolve_resident_list(form, "shown", viewer)
             with transaction.atomic():
-                actions.update_newspaper_piece_slot(
+                saved_slot = actions.update_newspaper_piece_slot(
                     uuid=uuid,
                     slot=slot,
                     edit=form.to_piece_edit(),
@@ -382,7 +428,14 @@ def edit_newspaper_piece(request: Request, uuid: UUID, slot: UUID) -> HttpRespon
                 )
                 if people_category or named_people:
                     photos.record_people_on_photo(
-                        issue=issue, key=piece_slot.key, people=people_category, shown=named_people, by=viewer, now=now
+                        issue=issue,
+                        key=piece_slot.key,
+                        people=people_category,
+                        shown=named_people,
+                        chosen=cleaned.get("photo", ""),
+                        caption=cleaned.get("caption") or saved_slot.heading,
+                        by=viewer,
+                        now=now,
                     )
         except Refusal:
             # Give the form the current version, so that the editor can save the same input again.
@@ -393,7 +446,7 @@ def edit_newspaper_piece(request: Request, uuid: UUID, slot: UUID) -> HttpRespon
     action = Action(
         _("编辑稿件"),
         save_piece_changes,
-        partial(SlotForm, slot=piece_slot, pages=issue.most_pages, pictured=needs_people_named),
+        partial(SlotForm, slot=piece_slot, pages=issue.most_pages, pictured=needs_people_named, photos=other_photos),
         button=_("保存并重排"),
         success="",
         intro="press/issue_slot.html",
@@ -401,7 +454,7 @@ def edit_newspaper_piece(request: Request, uuid: UUID, slot: UUID) -> HttpRespon
         note=_("修改仅对本期有效。改写正文后，须由其他同事审定出版。"),
     )
     subject = replace(
-        _build_issue_staff_page(issue),
+        _build_issue_staff_page(issue, request.viewer),
         facts="press/issue_piece.html",
         context=lambda: {"slot": piece_slot, "piece": placed_piece},
     )

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 from django import forms
+from django.utils.html import format_html
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.press.actions.issues import IssueSettings
 from mulin.apps.press.forms.articles import PhotoForm
 from mulin.apps.press.models import Photo
 from mulin.apps.press.models.issues import Slot
+from mulin.apps.press.queries.issue_offers import OfferedPhoto
 from mulin.apps.press.rules.issue_composition import LEAD_WEIGHT, PAGE_COUNTS, PieceEdit
 from mulin.core.forms.fields import DayField, TokenField
 from mulin.core.forms.public_text import PublicTextField
@@ -63,6 +66,10 @@ class SlotForm(forms.Form):
     out = forms.BooleanField(label=_("本期不刊登"), required=False)
     must = forms.BooleanField(label=_("必须刊登"), required=False)
     no_photo = forms.BooleanField(label=_("不用照片"), required=False)
+    photo = forms.ChoiceField(label=_("选用照片"), widget=forms.RadioSelect, required=False)
+    caption = PublicTextField(
+        label=_("照片说明"), max_length=60, required=False, help_text=_("用于新选的、还没有说明的照片。不填则用标题。")
+    )
     people = forms.ChoiceField(
         label=_("照片中的人员"), choices=Photo.People.choices, widget=forms.RadioSelect, required=False
     )
@@ -93,7 +100,17 @@ class SlotForm(forms.Form):
         help_text=_("改写正文后，文中数据不再自动更新。清空此栏可恢复原文。小标题前请加 # 和空格。"),
     )
 
-    def __init__(self, *args: Any, slot: Slot, pages: int, pictured: bool = False, **kwargs: Any) -> None:
+    field_order = ("title", "deck", "photo", "caption", "people", "shown", "no_photo", "text")
+
+    def __init__(
+        self,
+        *args: Any,
+        slot: Slot,
+        pages: int,
+        pictured: bool = False,
+        photos: Sequence[OfferedPhoto] = (),
+        **kwargs: Any,
+    ) -> None:
         """Set up a newspaper piece's fields; `pictured` means it has a matter's photo whose people must be named."""
         initial = {name: getattr(slot, name) for name in ("version", *PieceEdit.__dataclass_fields__)}
         offered_texts = {"title": slot.offered, "deck": slot.offered_deck, "text": slot.offered_text}
@@ -104,7 +121,8 @@ class SlotForm(forms.Form):
         kwargs["initial"] = initial
         super().__init__(*args, **kwargs)
         self._slot = slot
-        if not pictured:
+        self._offer_photos(photos)
+        if not pictured and not photos:
             del self.fields["people"], self.fields["shown"]
 
         page_choices = [
@@ -116,6 +134,25 @@ class SlotForm(forms.Form):
         default_label = _("默认：%(n)s") % {"n": slot.offered_weight}
         weight_choices = [("", default_label), *((weight, weight) for weight in range(LEAD_WEIGHT, 0, -1))]
         self.fields["weight"].choices = weight_choices  # type: ignore[attr-defined]
+
+    def _offer_photos(self, photos: Sequence[OfferedPhoto]) -> None:
+        if not photos:
+            del self.fields["photo"], self.fields["caption"]
+            return
+
+        image = '<img class="offered-photo" src="{}" alt="{} {}" loading="lazy">'
+        choices = [
+            (str(photo.file.uuid), format_html(image, photo.url, _("照片"), number))
+            for number, photo in enumerate(photos, 1)
+        ]
+        self.fields["photo"].choices = [("", _("保持不变")), *choices]  # type: ignore[attr-defined]
+
+    def clean_people(self) -> str:
+        """Require a word on the people in a newly chosen photo."""
+        people: str = self.cleaned_data["people"]
+        if self.cleaned_data.get("photo") and not people:
+            raise forms.ValidationError(_("请说明所选照片中有没有能认出的人。"))
+        return people
 
     def to_piece_edit(self) -> PieceEdit:
         """Return the editor's changes to a newspaper piece; unedited text still follows the original story."""
@@ -141,3 +178,11 @@ class PrintIssueForm(forms.Form):
     """The form that carries the version of the proof the editor saw."""
 
     version = forms.IntegerField(widget=forms.HiddenInput, required=False, min_value=0, max_value=10**9)
+
+    def __init__(self, *args: Any, unchecked_titles: str = "", **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if unchecked_titles:
+            self.fields["no_faces"] = forms.BooleanField(
+                label=_("%(titles)s的照片中没有能认出的人") % {"titles": unchecked_titles},
+                help_text=_("如有，请先编辑该稿件，登记本人同意或勾选“不用照片”。"),
+            )

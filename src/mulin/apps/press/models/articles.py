@@ -62,6 +62,7 @@ class Article(models.Model):
     publish_at = models.DateTimeField(null=True, blank=True)
     expire_at = models.DateTimeField(null=True, blank=True)
     why = models.CharField(max_length=300, blank=True)  # the public reason for a withdrawal
+    about = models.CharField(max_length=32, blank=True, default="", db_default="")  # the key of a work log's event
     unreviewed_at = models.DateTimeField(null=True)
     unreviewed_by = models.TextField(blank=True, default="")
 
@@ -75,6 +76,11 @@ class Article(models.Model):
     def heading(self) -> str:
         """Return the title in the visitor's language, if there is a translation."""
         return choose_localized_name(self.title, self.title_en)
+
+    @property
+    def event_number(self) -> str:
+        """Return the register number of the event that the article was written on, or ""."""
+        return self.about.partition("/")[0]
 
     @property
     def parts(self) -> tuple[Block, ...]:
@@ -144,7 +150,7 @@ class Photo(models.Model):
     `focus_x` and `focus_y` are percentages from the left and from the top. `shown` are the recognisable
     residents: each has consented (`people.Consent`, whose subject is the article's number), and the
     photo is removed when one of them withdraws. `names` are their names as they agreed to have them
-    printed. Without an article it is a matter's photo, whose people an editor named for the newspaper.
+    printed. Without an article it is a photo whose people an editor named for the newspaper.
     """
 
     class People(models.TextChoices):

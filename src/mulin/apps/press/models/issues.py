@@ -117,6 +117,7 @@ class Slot(models.Model):
     page = models.PositiveSmallIntegerField(null=True, blank=True)  # the page an editor pinned it to
     out = models.BooleanField(default=False)  # an editor left it out
     no_photo = models.BooleanField(default=False)
+    photo = models.UUIDField(null=True, blank=True)  # the file that an editor chose
     written_by = models.CharField(max_length=60, blank=True, default="")
     stale = models.BooleanField(default=False)
     stands = models.PositiveSmallIntegerField(null=True, blank=True)
@@ -130,6 +131,11 @@ class Slot(models.Model):
     def heading(self) -> str:
         """Return the newspaper piece's printed title on one line."""
         return (self.title or self.offered).replace("\n", "").replace("\r", "")
+
+    @property
+    def number(self) -> str:
+        """Return the register number of the record that the piece tells of; a round-up has none."""
+        return self.key.partition(":")[2]
 
     @property
     def edit(self) -> PieceEdit:

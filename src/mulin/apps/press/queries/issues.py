@@ -1,4 +1,4 @@
-"""Queries for newspaper issues: candidate pieces, photos, masthead, fillers and printed issues."""
+"""Queries for newspaper issues: candidate pieces, photos, masthead and printed issues."""
 
 from __future__ import annotations
 
@@ -13,37 +13,33 @@ from django.utils.translation import gettext as _
 from mulin.apps.press.models import Article, Permit, Photo
 from mulin.apps.press.models.issues import Correction, Issue, Slot
 from mulin.apps.press.rules import issue_composition
-from mulin.apps.press.rules.issue_composition import CHECK_CODE_KEY, ComposedPiece, PiecePhoto
+from mulin.apps.press.rules.issue_composition import ComposedPiece, PiecePhoto
 from mulin.core import gate, storage
-from mulin.core.dates import ZONE, to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.exports.pdf_response import find_print_theme
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
-from mulin.core.i18n.date_formats import format_chinese_date, format_chinese_datetime, format_full_chinese_date
-from mulin.core.meetings.models import Meeting
+from mulin.core.i18n.date_formats import format_chinese_date, format_full_chinese_date
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path
 from mulin.core.publications import news
 from mulin.core.publications.news import HELP, NewsPeriod, Story, ensure_full_stop
+from mulin.core.publications.results import ResultKind, ResultStory
 from mulin.core.records.models import Attachment, Day, Entry
-from mulin.engines.typeset.newspaper import Filler, Newspaper
+from mulin.engines.typeset.newspaper import Newspaper
 
-UPCOMING_MEETING_WINDOW = timedelta(days=45)
-_MAX_MEETING_FILLERS = 3
 # The typesetter refuses longer texts.
 _MAX_PUBLISHER_LENGTH = 26
-_MAX_FILLER_LENGTH = 60
 
 
 def list_candidate_newspaper_pieces(issue: Issue, now: datetime) -> list[Story]:
-    """Return all candidate pieces for an issue: news since the last issue, check code and corrections."""
+    """Return all candidate pieces for an issue: news since the last issue, and corrections."""
     # The demo data prints issues with a `now` in the past, when the register already has later entries. With `past`,
     # the stories leave out what is known only of the present, such as how many matters are overdue.
     is_backdated = Entry.objects.filter(at__gt=now + timedelta(days=1)).exists()
     stories = news.collect_stories(NewsPeriod(issue.place_path, since=issue.since, until=now, past=is_backdated))
     return [
         *issue_composition.boost_top_stories_per_section(stories),
-        *_build_check_code_news_story(now),
         *_build_corrections_news_story(issue),
     ]
 
@@ -51,24 +47,6 @@ def list_candidate_newspaper_pieces(issue: Issue, now: datetime) -> list[Story]:
 def _find_last_sealed_register_day(now: datetime) -> Day | None:
     """Return the latest sealed day of the register before today, or None."""
     return Day.objects.filter(date__lt=to_local_date(now)).order_by("-date").first()
-
-
-def _build_check_code_news_story(now: datetime) -> Iterable[Story]:
-    """Yield the newspaper story with the register's check code, which proves that no record was rewritten."""
-    sealed_day = _find_last_sealed_register_day(now)
-    if sealed_day:
-        yield Story(
-            key=CHECK_CODE_KEY,
-            section=HELP,
-            title="请留存本期校验码",
-            text=(
-                f"公开台账和爱心储蓄卡账目每天生成校验码。{format_chinese_date(sealed_day.date)}的校验码为{sealed_day.code}。",
-                "以往记录如被改动，校验码就会不符。您可以扫码核对，也可以到社区窗口当面核对。",
-            ),
-            weight=5,
-            must=True,
-            link=reverse("register-check") + f"?code={sealed_day.code}",
-        )
 
 
 def _build_corrections_news_story(issue: Issue) -> Iterable[Story]:
@@ -112,14 +90,32 @@ def get_newspaper_piece_photos(pieces: Sequence[Story]) -> dict[str, PiecePhoto]
     return photos_by_file
 
 
-def compose_issue_pieces(issue: Issue, slots: Iterable[Slot], pieces: Sequence[Story]) -> list[ComposedPiece]:
+def _apply_chosen_photos(stories: Sequence[Story], slots: Sequence[Slot]) -> list[Story]:
+    """Give stories the photos that editors chose, unless one was deleted or taken down since."""
+    files = Attachment.objects.filter(uuid__in=[slot.photo for slot in slots if slot.photo])
+    usable_files = gate.filter_visible(files, ANONYMOUS, "read") | files.filter(role=issue_composition.CHOSEN_PHOTO)
+    usable_uuids = set(usable_files.values_list("uuid", flat=True))
+    chosen_photos = {slot.key: str(slot.photo) for slot in slots if slot.photo in usable_uuids}
+    return [replace(story, photo=chosen_photos.get(story.key, story.photo)) for story in stories]
+
+
+def _count_reporters_if_solved(story: Story) -> int:
+    if not isinstance(story, ResultStory) or not story.key.startswith("matter:"):
+        return 0
+    is_solved = story.result.kind == ResultKind.RESULT and story.state.startswith("已解决")
+    return story.result.weight if is_solved else 0
+
+
+def compose_issue_pieces(issue: Issue, slots: Sequence[Slot], pieces: Sequence[Story]) -> list[ComposedPiece]:
     """Return the pieces that go into an issue, with the editors' changes applied."""
     edits = {slot.key: slot.edit for slot in slots}
+    pieces = _apply_chosen_photos(pieces, slots)
     photos_by_file = get_newspaper_piece_photos(pieces)
     community_paths = {get_community_path(piece.place_path) for piece in pieces if piece.place_path}
     community_names = dict(Place.objects.filter(path__in=community_paths).values_list("path", "name"))
 
     composed_pieces = []
+    reporter_counts = {}
     for piece in pieces:
         edit = edits.get(piece.key)
         if not edit or edit.out:  # it has no slot in this issue, or an editor left it out
@@ -131,8 +127,10 @@ def compose_issue_pieces(issue: Issue, slots: Iterable[Slot], pieces: Sequence[S
         byline = "　".join(part for part in (community, piece.number) if part)
         photo = photos_by_file.get(piece.photo)
         composed_pieces.append(issue_composition.apply_piece_edit(piece, edit, byline=byline, photo=photo))
+        if not edit.weight:
+            reporter_counts[piece.key] = _count_reporters_if_solved(piece)
 
-    return issue_composition.choose_lead_story(composed_pieces)
+    return issue_composition.choose_lead_story(composed_pieces, reporter_counts)
 
 
 def read_photo_files(pieces: Iterable[ComposedPiece]) -> dict[str, bytes]:
@@ -212,27 +210,6 @@ def build_masthead(issue: Issue, now: datetime) -> Newspaper:
         link=link,
         proof=check_code_line,
     )
-
-
-def list_newspaper_filler_texts(issue: Issue, now: datetime) -> tuple[Filler, ...]:
-    """Return short texts, true on the given day, that fill the space at the foot of columns."""
-    phone = choose_duty_phone(issue.place, find_subdistrict())
-    fillers = [Filler("有话想说？", f"请拨打 {phone} 或到社区窗口，件件有回音。")]
-
-    meetings = Meeting.objects.filter(
-        place_path__below=issue.place_path,
-        state=Meeting.State.NOTICED,
-        starts_at__range=(now, now + UPCOMING_MEETING_WINDOW),
-    )
-    for meeting in meetings.order_by("starts_at", "pk")[:_MAX_MEETING_FILLERS]:
-        if meeting.starts_at:
-            text = f"{format_chinese_datetime(meeting.starts_at.astimezone(ZONE))}，{meeting.room}：{meeting.title}"
-            fillers.append(Filler("欢迎参加", text[:_MAX_FILLER_LENGTH]))
-
-    fillers.append(Filler("看报不方便？", f"本期有大字版，也可请人朗读。电话 {phone}。"))
-    fillers.append(Filler("急事不要等", "报警打 110，火警打 119，急救打 120。"))
-    fillers.append(Filler("回执请收好", "凭编号和查询码可查询办理进度，办好后请您评价。"))
-    return tuple(fillers)
 
 
 def list_printed_issues(place: str = "") -> QuerySet[Issue]:

@@ -16,12 +16,16 @@ from mulin.core.publications import news
 from mulin.engines import typeset
 from mulin.engines.typeset import newspaper
 from mulin.engines.typeset.newspaper import Story
+from mulin.engines.typeset.newspaper.story import SHORT_STORY_LENGTH
 
 HEADING = "# "  # begins a line that is a heading
 SECTION_MIN_WEIGHT = 7
-QR_CODE_WEIGHT = 8  # a piece of this weight or more, or a required one, gets a QR code
+QR_CODE_WEIGHT = 8  # a long piece of this weight or more, or a required one, gets a QR code
 LEAD_WEIGHT = 10  # the first piece of the paper
-CHECK_CODE_KEY = "heads"  # key of the piece that carries the check code
+CHECK_CODE_KEY = "heads"  # key of the piece that carried the check code in earlier issues
+CHOSEN_PHOTO = "newspaper-photo"  # the role of the newspaper's copy of a photo from the work log
+MIN_PIECES = 3  # with fewer, a notice is offered
+RECORD_KEYS = ("matter:", "meeting:", "held:", "election:")  # of the stories that tell of one record
 MAX_CAPTION_LENGTH = 120
 PAGE_COUNTS = (1, 2, 4, 8)
 MAX_TITLE_LENGTH = 120
@@ -182,6 +186,10 @@ def _find_replacing_piece(
     A matter is covered by a story that is already kept, or by an article that quotes its number. An article that
     quotes the story's own number, such as that of the meeting it reports on, covers all of the story's matters.
     """
+    for article in articles:
+        if story.number in article.about:  # it was written on this very event
+            return article
+
     # An article that is less than half as long as the story only mentions the subject, so it cannot replace it.
     story_length = len(text_by_key[story.key])
     long_articles = [article for article in articles if 2 * len(text_by_key[article.key]) >= story_length]
@@ -203,12 +211,12 @@ def drop_duplicate_stories(
     """Return the pieces without those that repeat another, and `{dropped key: title of the piece that replaces it}`.
 
     A piece's key says what it is. An article ("article:") is written by a person, whereas a story is generated from
-    the records of a matter ("matter:") or a meeting ("meeting:"). Only stories are dropped, and never one that an
+    the record of a matter or an event (`RECORD_KEYS`). Only stories are dropped, and never one that an
     editor has prioritized.
 
     A story gives way to an article that quotes its register number and is at least half as long. Between stories,
     the one that covers more matters wins, then the one of higher weight. The piece that is kept takes the weight of
-    the one it replaces, if that is higher.
+    the one it replaces, if that is higher, and its photo if it has none.
 
     >>> lamp = news.Story(key="matter:7", section="", title="灯", text=("修好了。",), number="GH-7", weight=8)
     >>> story = news.Story(key="article:9", section="", title="灯亮了", text=("见 GH-7。",), number="GH-9")
@@ -221,7 +229,7 @@ def drop_duplicate_stories(
     text_by_key = {piece.key: edit_by_key[piece.key].text or "".join(piece.text) for piece in included}
 
     articles = [piece for piece in included if piece.key.startswith("article:")]
-    stories = [piece for piece in included if piece.key.startswith(("matter:", "meeting:"))]
+    stories = [piece for piece in included if piece.key.startswith(RECORD_KEYS)]
 
     def rank_story(piece: news.Story) -> tuple[bool, int, int]:
         is_prioritized = _is_story_prioritized_by_editor(edit_by_key[piece.key])
@@ -234,32 +242,41 @@ def drop_duplicate_stories(
     kept_by_number: dict[str, news.Story] = {}  # for each matter's register number, the kept story that covers it
     duplicate_titles = {}
     weights = {piece.key: piece.weight for piece in pieces}
+    photos = {piece.key: piece.photo for piece in pieces}
     for story in stories:
         replacement = _find_replacing_piece(story, kept_by_number, articles, text_by_key)
         if replacement and not _is_story_prioritized_by_editor(edit_by_key[story.key]):
             replacement_title = edit_by_key[replacement.key].title or replacement.title
             duplicate_titles[story.key] = replacement_title.replace("\n", "")
             weights[replacement.key] = max(weights[replacement.key], story.weight)
+            photos[replacement.key] = photos[replacement.key] or story.photo
         else:
             for number in _list_covered_numbers(story):
                 kept_by_number.setdefault(number, story)
 
-    kept_pieces = [replace(piece, weight=weights[piece.key]) for piece in pieces if piece.key not in duplicate_titles]
+    kept_pieces = [
+        replace(piece, weight=weights[piece.key], photo=photos[piece.key])
+        for piece in pieces
+        if piece.key not in duplicate_titles
+    ]
     return kept_pieces, duplicate_titles
 
 
-def _rank_as_lead(piece: ComposedPiece) -> tuple[bool, int, int]:
-    """Return a key that is highest for the best lead: one without a table, then by weight, then by length."""
+def _rank_as_lead(piece: ComposedPiece, reporter_count: int) -> tuple[int, ...]:
     is_prose = not piece.table
+    pictured_reporters = reporter_count if piece.photo else 0
     photo_bonus = _PHOTO_LEAD_BONUS if piece.photo else 0
-    return is_prose, piece.weight + photo_bonus, len(piece.text)
+    return is_prose, pictured_reporters, piece.weight + photo_bonus, reporter_count, len(piece.text)
 
 
-def choose_lead_story(pieces: Sequence[ComposedPiece]) -> list[ComposedPiece]:
-    """Choose the lead story, unless an editor did: the highest-weighted piece, favouring one with a photo."""
+def choose_lead_story(pieces: Sequence[ComposedPiece], reporter_counts: Mapping[str, int]) -> list[ComposedPiece]:
+    """Choose the lead, unless an editor did: the solved matter with a photo that most residents raised.
+
+    `reporter_counts` has the keys of solved matters. Without one the weight decides, favouring a piece with a photo.
+    """
     if not pieces or any(piece.weight >= LEAD_WEIGHT for piece in pieces):
         return list(pieces)
-    lead = max(pieces, key=_rank_as_lead)
+    lead = max(pieces, key=lambda piece: _rank_as_lead(piece, reporter_counts.get(piece.key, 0)))
     return [replace(piece, weight=LEAD_WEIGHT) if piece is lead else piece for piece in pieces]
 
 
@@ -273,7 +290,8 @@ def build_typesetter_story(piece: ComposedPiece, photos: Mapping[str, bytes], si
     """
     is_prominent = piece.must or piece.weight >= QR_CODE_WEIGHT
     qr_code_link = ""
-    if is_prominent and site and piece.link:
+    is_long = len("".join(piece.text)) >= SHORT_STORY_LENGTH
+    if is_prominent and is_long and site and piece.link:
         qr_code_link = site + piece.link
 
     text_blocks: list[typeset.Heading | typeset.Paragraph] = [
