@@ -108,7 +108,7 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
     assert hall.file.row.due_on is None
 
     # The work log lists the election and prints its votes, but neither changes nor counts it.
-    browser = signed_in("gh-log", "worker", world.gh)
+    browser = signed_in("gh-worker", "worker", world.gh)
     log = Page(browser, f"/desk/worklog/?from={hall.today}&to={hall.today}")
     record = log.follow("下载")
     assert "主任：丁一30票（当选）" in read_word_text(record.content)
