@@ -353,7 +353,7 @@ def _infer_form_row_meaning(
     """Infer what one row of a form stands for; `has_source` says that its columns fit another app's records."""
     if has_source:
         return RowMode.RECORDS
-    if asks_for_changes(opened) and _IDENTIFYING_SOURCES.isdisjoint(proposed.values()):
+    if asks_for_changes(opened) and IDENTIFYING_SOURCES.isdisjoint(proposed.values()):
         return RowMode.COUNTS
     if opened.layout is None:  # without a table, the form either asks for figures or is about one person
         return RowMode.COUNTS if _asks_for_counts(opened, slots, proposed) else RowMode.ONE
