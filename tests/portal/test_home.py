@@ -90,6 +90,7 @@ def test_words_and_photos_are_shown_only_while_the_reporter_consents(world: Worl
         """Return whether the card quotes the reporter, and the captions of its photos."""
         (card,) = find_elements("/community/GH/", "solved")
         assert "3 幢楼道灯不亮" in card.text_content()
+        assert card.findtext(".//p") == "换好了。"
         return WORDS in card.text_content(), card.xpath(".//figcaption/text()")
 
     assert read_card() == (False, [])

@@ -6,16 +6,18 @@ from datetime import timedelta
 
 from django.utils import timezone
 
+from mulin.apps.deliberation import actions
 from mulin.apps.deliberation.models import Resolution
+from mulin.core.dates import to_local_date
 from mulin.core.publications.news import NewsPeriod
 from tests.apps.deliberation.parking_story import Story
-from tests.news_stories import list_stories
+from tests.news_stories import list_lines, list_stories
 
 
 def test_a_meetings_decision_is_told_once_in_the_story_of_its_matter(story: Story) -> None:
     now = timezone.now()
     news_stories = list_stories("", NewsPeriod("BG/", now - timedelta(days=60), now))
-    resolution = Resolution.objects.get()
+    resolution = Resolution.objects.get(thread__number=story.resolution)
 
     (told,) = (candidate for candidate in news_stories if resolution.text.rstrip("。") in "".join(candidate.text))
     assert told.key.startswith("matter:")
@@ -31,3 +33,16 @@ def test_only_meetings_within_the_period_are_reported(story: Story) -> None:
     now = timezone.now()
 
     assert not list_stories("meeting:", NewsPeriod("BG/", now - timedelta(days=1), now))
+
+
+def test_the_summary_has_what_is_undecided_and_owed_but_no_revoked_resolution(story: Story) -> None:
+    now = timezone.now()
+    days = (to_local_date(now - timedelta(days=60)), to_local_date(now))
+    text = "".join(list_lines("", *days))
+    assert "经1次会议商议，尚未议定。" in text
+    assert "前完成：每月数一次夜里停了多少车。" in text
+    assert "".join(list_lines("m", *days)).count("北门立一块牌子") == 1  # in the matter or in the meeting
+
+    actions.revoke_resolution(number=story.waiting, reason="重议", by=story.keeper, now=now)
+
+    assert "北门立一块牌子" not in "".join(list_lines("", *days))

@@ -43,6 +43,7 @@ from tests.apps.election.election_setup import CREW, FOUR_WIN, Poll
 from tests.browsers import signed_in
 from tests.browsing import Page
 from tests.new_street import read_word_text
+from tests.news_stories import list_lines
 
 
 def list_next_ballot_names(poll):
@@ -119,6 +120,8 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
     stories = news.collect_stories(news.NewsPeriod("BG/", hall.now - timedelta(days=1), hall.now))
     (story,) = (candidate for candidate in stories if candidate.key.startswith("election"))
     assert "主任丁一（30票）" in "".join(story.text)
+    (summary_line,) = list_lines("election", hall.today)
+    assert summary_line.endswith("5人当选。")
     assert list(checks.run_integrity_checks()) == []
     for payload in hall.row.thread.entries.values_list("payload", flat=True):
         assert "丁一" not in payload

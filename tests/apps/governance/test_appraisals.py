@@ -22,6 +22,7 @@ from tests.apps.governance.meeting_setup import Sitting, add_resident, appoint_m
 from tests.browsing import Page
 from tests.core.street_setup import NOW, TODAY, later, make_viewer, sign_in_with_role
 from tests.mission.second_people import hand_over
+from tests.news_stories import list_lines
 from tests.open_tasks import list_tasks_starting_with
 
 
@@ -64,6 +65,7 @@ def test_only_two_unfit_grades_in_a_row_end_the_office(town):
     town.head.refresh_from_db()
 
     assert town.head.ends_on == TODAY
+    assert any("民主评议，结果为1人连续两次不称职" in line for line in list_lines("", TODAY))
 
     with pytest.raises(Refusal, match="不能修改"):
         record_ratings(last_sitting, HALF_UNFIT)

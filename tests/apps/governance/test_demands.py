@@ -25,6 +25,7 @@ from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from tests.apps.governance.meeting_setup import ACTING, add_resident, appoint_member, as_resident
 from tests.core.street_setup import NOW, later, make_group, make_viewer, sign_in_with_role
+from tests.news_stories import list_lines
 from tests.prebuilt import prebuilt
 
 
@@ -173,6 +174,8 @@ def test_a_tenth_of_the_adults_or_of_the_households_is_enough_and_starts_thirty_
     demand = Demand.objects.get()
     assert get_missing_signatures() == {"adults": 1, "households": 0}
     assert (demand.state, demand.due_on) == ("reached", date(2026, 12, 26))  # 30 days from 26 November
+    (next_step,) = list_lines("demand", date(2026, 11, 30))
+    assert next_step.startswith("根据居民联名提议，应于12月26日前召开")
 
 
 def test_a_village_counts_adults_only(town):

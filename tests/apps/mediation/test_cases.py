@@ -23,6 +23,7 @@ from mulin.core.refusals import Refusal
 from tests.apps.governance.meeting_setup import ACTING, add_resident, as_resident
 from tests.browsing import Page
 from tests.core.street_setup import NOW, TODAY, build, later, sign_in_with_role
+from tests.news_stories import list_lines
 from tests.pending_notifications import (
     deliver_all_notifications,
     deliver_pending_notifications,
@@ -92,6 +93,7 @@ def test_the_file_closes_only_after_each_party_has_a_copy(case_args, wang):
     # The notice of the signing says that a court can confirm the agreement (司法确认). It was sent only once.
     assert Notification.objects.filter(person=wang, text__contains="司法确认").count() == 1
     assert not Entry.objects.filter(payload__regex="王桂芳|漏水|防水|老和").exists()
+    assert list_lines("mediation", TODAY) == ["受理纠纷调解1起，达成调解协议1起。"]
 
     # An erasure keeps the signed agreement.
     erasure = personal_data.find_personal_data_store("mediation").erase(wang, case_args["by"], NOW)

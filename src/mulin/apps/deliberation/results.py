@@ -54,7 +54,7 @@ def _list_settled_items(meeting: Meeting, items: Sequence[AgendaItem], scope: Re
     titles = {item.order: quote_title(item.title) for item in items}
     resolutions = [resolution for resolution in meeting.resolutions.all() if resolution.motion.order in titles]
     for resolution in resolutions:
-        if resolution.state != Resolution.State.REVOKED:
+        if resolution.state != Resolution.State.REVOKED and resolution.thread.number not in scope.told:
             words = join_recorded_texts([resolution.text])
             gist = extract_headline(words)
             headline = f"表决通过：{gist}" if gist else f"{titles[resolution.motion.order]}形成决议"
@@ -81,7 +81,8 @@ def _build_meeting_result(meeting: Meeting, headcount: int, event: Event | None,
     outcomes = [sentence for _headline, sentence in settled_items]
     if event:
         outcomes += [text for text in describe_writeup(event) if text.removeprefix("议定：") not in "".join(outcomes)]
-    if not outcomes and (is_covered or scope.public):
+    is_routine = event is None or event.category in (Category.WORK, Category.PARTY_MEETING)
+    if not outcomes and (is_covered or is_routine):
         return None
 
     day = to_local_date(meeting.starts_at or scope.now)
@@ -110,10 +111,10 @@ def _count_decisions(meetings: Sequence[Meeting]) -> Result:
     states = Counter(resolution.state for meeting in meetings for resolution in meeting.resolutions.all())
     sentences = join_counted_clauses(
         (states.total() - states[Resolution.State.REVOKED], "通过决议{}项"),
-        (states[Resolution.State.DELIVERED] + states[Resolution.State.EVALUATED], "其中{}项交办的任务已完成"),
+        (states[Resolution.State.DELIVERED] + states[Resolution.State.EVALUATED], "{}项决议的交办任务已完成"),
     )
     answers = [opinion.answer for meeting in meetings for opinion in meeting.opinions.all()]
-    sentences += [f"通过听证会{sentence}" for sentence in describe_opinions(answers)]
+    sentences += [f"听证会共{sentence}" for sentence in describe_opinions(answers)]
     return build_total("decisions", Heading.SERVICES, sentences, "会议", reverse("deliberation:meetings"))
 
 
@@ -163,7 +164,9 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
     meetings = list(
         annotate_seat_counts(_select_held_meetings(scope))
         .select_related("thread")
-        .prefetch_related("agenda", "opinions", "resolutions__motion__counts", "resolutions__duties__owner")
+        .prefetch_related(
+            "agenda", "opinions", "resolutions__thread", "resolutions__motion__counts", "resolutions__duties__owner"
+        )
         .order_by("starts_at", "pk")
     )
     photos = results.map_public_photos(meeting.thread for meeting in meetings)

@@ -47,7 +47,7 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
     hours, minutes = divmod(totals["minutes"], 60)
     duration = (f"{hours}小时" if hours else "") + (f"{minutes}分钟" if minutes else "")
     services = helps.values_list("service").annotate(times=Count("pk")).order_by("-times", "service")
-    main_services = "、".join(f"{Service(code).label}{count}次" for code, count in services[:MAX_SERVICES_LISTED])
+    main_services = "，".join(f"{Service(code).label}{count}次" for code, count in services[:MAX_SERVICES_LISTED])
     total = f"{totals['helpers']}名志愿者经审核计入服务时长{duration}。"
     sentences = [total, f"共服务{totals['times']}次，其中{main_services}。"]
     yield replace(

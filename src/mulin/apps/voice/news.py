@@ -18,8 +18,9 @@ from mulin.apps.voice.results import is_overdue
 from mulin.apps.voice.rules import news_text
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core.dates import to_local_date
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.publications import results
-from mulin.core.publications.news import StoryTable, format_chinese_date
+from mulin.core.publications.news import StoryTable
 from mulin.core.publications.results import (
     Heading,
     Result,

@@ -159,7 +159,7 @@ def _build_matter_result(
     sentences = [
         story.describe_report(matter.speaker_count),
         ensure_full_stop(matter.details) if scope.public else "",
-        *(decision.sentence for decision in main_decisions),
+        *dict.fromkeys(decision.sentence for decision in main_decisions),
         *story.describe_work(),
         story.describe_verdict(),
     ]

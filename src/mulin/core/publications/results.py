@@ -20,6 +20,7 @@ from django.utils import translation
 
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import ANONYMOUS
+from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.parsing.personal_details import remove_details
 from mulin.core.people.queries.details_in_text import find_personal_details
 from mulin.core.places.models import Place
@@ -83,7 +84,7 @@ class ResultScope(SummaryScope):
 
     def format_day(self, day: date) -> str:
         """Format a day, with its year unless the period ends in that year."""
-        return news.format_chinese_date(day, self.last_day)
+        return format_chinese_date(day, self.last_day)
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -74,12 +74,6 @@ def map_summary_parts(scope: SummaryScope) -> dict[str, list[SummaryPart]]:
     return {name: list(source(scope)) for name, source in _sources.items()}
 
 
-def list_summary_parts(scope: SummaryScope) -> list[SummaryPart]:
-    """Return what all apps say, in the order of the paragraphs."""
-    parts = [part for source in _sources.values() for part in source(scope)]
-    return sorted(parts, key=lambda part: list(SummaryTopic).index(part.topic))
-
-
 def join_counted_clauses(*clauses: tuple[int, str], opening: str = "") -> list[str]:
     """Return one sentence of the clauses whose count is not zero, or none; `{}` in a clause stands for its count.
 

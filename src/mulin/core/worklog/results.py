@@ -118,7 +118,8 @@ def _describe_party_work(events: Sequence[Event]) -> list[str]:
 
 
 def _link_log(scope: ResultScope, *categories: str) -> str:
-    filters = {"from": str(scope.first_day), "to": str(scope.last_day), "place": scope.path, "category": categories}
+    place = scope.path if scope.path.count("/") > 1 else ""  # choosing the sub-district lists only its own events
+    filters = {"from": str(scope.first_day), "to": str(scope.last_day), "place": place, "category": categories}
     return f"{reverse('worklog:list')}?{urlencode(filters, doseq=True)}"
 
 
