@@ -97,7 +97,7 @@ def _map_labels_to_field_names(form: Any) -> dict[str, str]:
     # On 核对表格, "B 性别" is a row's source, "B 性别：女" one of its values, and "B 性别：统一填写的内容" its text.
     for row in form.xpath(".//tr[th[@scope='row']]"):
         heading = row[0].text_content().strip()
-        for name in row.xpath(".//*[starts-with(@name, 'source_')]/@name"):
+        for name in row.xpath("(. | following-sibling::tr[1][not(th)])//*[starts-with(@name, 'source_')]/@name"):
             names[heading] = name
             names[f"{heading}：统一填写的内容"] = name.replace("source", "text")
         for word in row.xpath("following-sibling::tr[1]//label/b"):

@@ -46,9 +46,10 @@ def test_a_total_under_a_narrower_heading_is_asked_about_once(worker):
 
 
 def test_the_other_reading_or_her_own_figure_takes_one_press(worker):
-    assert "改为低保户数（2）" in worker.upload(GROUPED)
+    worker.upload(GROUPED)
 
-    worker.do("columns", **{"count_1-instead": "other", "count_3-instead": "own"})
+    worker.press("改为低保户数（2）")
+    worker.do("columns", **{"count_3-instead": "own"})
 
     assert read_rows(worker.download(), first=4) == ["桂花新村社区 2 2 _ 1"]
 

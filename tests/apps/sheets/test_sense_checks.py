@@ -41,7 +41,7 @@ def test_a_part_is_counted_within_its_whole_or_stays_empty(worker, rows, merges,
     page = worker.upload(build_sheet("社区基本情况统计表", *rows, free=1, merges=merges, note=JUNE))
 
     assert read_rows(worker.download())[-1] == figures
-    names_unknown_columns = "无法识别以下栏目" in page
+    names_unknown_columns = "无法识别统计内容，已留空" in page
     has_empty_cell = "_" in figures
     assert names_unknown_columns == has_empty_cell
 
@@ -49,13 +49,13 @@ def test_a_part_is_counted_within_its_whole_or_stays_empty(worker, rows, merges,
 def test_the_preview_says_whom_each_column_counts(worker):
     page = worker.upload(build_sheet("社区基本情况统计表", "社区 低保人数 其中：女", free=1, note=JUNE))
 
-    assert "低保：是；性别：女" in page
+    assert "其中:女 2 全社区6月末的低保、女性人数" in page
 
 
 def test_a_row_inherits_the_bracket_that_was_not_understood_and_the_answer_about_it(worker):
     rows = ("项目 数量", "低保人数（不含单人保） _", "其中：女 _")
     page = worker.upload(build_sheet("社区基本情况统计表", *rows, free=0, note=JUNE))
-    assert "已留空：低保人数（不含单人保）。" in page  # left empty, because the bracket is not understood
+    assert "3 低保人数 我自己填 无法识别统计内容，已留空" in page  # left empty, because the bracket is not understood
 
     # The worker says that row 3 counts the residents who get 低保. Row 4 then counts the women among them.
     worker.do("columns", **{"3 低保人数": "count:mark.dibao=yes"})

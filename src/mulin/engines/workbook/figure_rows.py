@@ -51,6 +51,10 @@ def list_figures_above(grid: SheetView, list_top: int) -> list[BlankLocation]:
     if header is None or header.bottom + 1 >= list_top or not _heads_one_row_of_figures(grid, header):
         return []
 
+    caption_row = header.top - 1  # one heading over all the figures looks like a title
+    if grid.read_text(caption_row, header.right).strip().endswith("情况"):
+        header = header._replace(rows=(caption_row, *header.rows), top=caption_row)
+
     cells = {cell.area.left: cell for cell in grid.list_fields([header.bottom + 1])}
     locations = []
     for column in build_columns_from_headers(grid, header):

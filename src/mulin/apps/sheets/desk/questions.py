@@ -32,6 +32,11 @@ class Question(NamedTuple):
 def list_questions(opened: OpenForm, plan: FillPlan) -> list[Question]:
     """Return what is unsure, or makes no sense, in one sheet."""
     questions = [*_list_layout_doubts(opened), *map(Question, plan.questions), *_list_proposals(opened, plan)]
+    questions += [
+        Question(_("%(act)s：%(subject)s") % {"act": count.slot.label, "subject": count.question}, action="columns")
+        for count in plan.counts.values()
+        if count.question
+    ]
 
     # It is normal for no empty cell to be filled when an uploaded list is being brought up to date (`update`), which
     # may only remove rows, or when a community submits a file that it completed itself (`is_submission`).

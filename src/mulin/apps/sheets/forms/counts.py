@@ -8,7 +8,7 @@ from typing import Any
 
 from django import forms
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, pgettext
+from django.utils.translation import pgettext
 
 from mulin.apps.sheets.queries.count_areas import AREAS, Areas, list_community_and_grid_conditions
 from mulin.apps.sheets.queries.count_labels import LIVING_HERE, REGISTERED_HERE
@@ -17,8 +17,10 @@ from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import PlannedCount
 from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.population_words import TERMS_BY_FIGURE
+from mulin.apps.sheets.rules.setup import EMPTY
 from mulin.core.access.saved_lists import list_saved_resident_lists
 from mulin.core.forms.fields import WholeNumberField
+from mulin.core.imports.column_preview import PreviewValue
 from mulin.core.people.facts import YES, Condition, FactType, Selection
 from mulin.core.people.facts.criteria import parse_number_range
 from mulin.core.people.facts.marks import DISABILITY_GRADE, DISABILITY_GRADES
@@ -43,6 +45,8 @@ class CountOptions:
         """The communities and grids of the form's place."""
         communities = self.wording.areas.list_area_rows(by_grid=False)
         grids = self.wording.areas.list_area_rows(by_grid=True)
+        if len(communities) == 1:
+            return {row.measure: row.grid_name or row.community_name for row in (*communities, *grids)}
         return {area: f"{community} {grid}".strip() for area, community, grid in (*communities, *grids)}
 
     @cached_property
@@ -64,15 +68,14 @@ class CountOptions:
         return groups
 
 
-class CountForm(forms.Form):
-    """One count's controls. Each drop-down chooses a part of its measure, and the parts are combined."""
+class CountFields:
+    """One count's fields within a form. Each drop-down chooses a part of its measure, and the parts are combined."""
 
-    age_from = WholeNumberField(label=gettext_lazy("最小年龄"), min_value=0, max_value=150, required=False)
-    age_to = WholeNumberField(label=gettext_lazy("最大年龄"), min_value=0, max_value=150, required=False)
-
-    def __init__(self, *args: Any, count: PlannedCount, options: CountOptions, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
+    def __init__(self, form: forms.Form, index: int, count: PlannedCount, options: CountOptions) -> None:
+        self.form = form
+        self.prefix = f"count_{index}-"
         self.count = count
+        self.drop_downs: dict[str, PreviewValue] = {}
         self._parts: dict[str, Measure] = {}  # by the value of their option
         measure = (count.measure or Measure()).narrow_by_title(count.title)
         wording = options.wording
@@ -93,22 +96,41 @@ class CountForm(forms.Form):
         if count.crossed.households:
             units[Measure()] = ""
         self._add_drop_down("unit", pgettext("count", "单位"), units, Measure(households=measure.households or None))
-        self.order_fields(["when", "where", "who", "also", "age_from", "age_to", "unit"])
+        readings = filter(None, (count.alternative, count.measure))  # a second press sends what is stored by then
+        buttons = [("own", ""), *((reading.to_source(), "") for reading in readings)]
+        form.fields[self.prefix + "instead"] = forms.ChoiceField(choices=buttons, initial="", required=False)
+
+    @property
+    def age_fields(self) -> list[forms.BoundField]:
+        """The fields for the lowest and the highest age."""
+        return [self.form[self.prefix + name] for name in ("age_from", "age_to")]
+
+    def list_simple_sources(self) -> list[str]:
+        """Return the counts of one part, which can also be sent as the slot's source."""
+        return [*self._parts, *(replace(part, households=True).to_source() for part in self._parts.values())]
 
     def _add_drop_down(self, name: str, label: str, options: _Options, chosen: Measure | None) -> None:
         self._parts |= {part.to_source(): part for part in options}
         choices = [(part.to_source(), text or _("按各行各列")) for part, text in options.items()]
         if chosen is None:
             choices.insert(0, ("", _("请选择")))
-        self.fields[name] = forms.ChoiceField(label=label, choices=choices, required=False)
-        self.initial[name] = chosen.to_source() if chosen else ""
+
+        field_name = self.prefix + name
+        initial = chosen.to_source() if chosen else ""
+        self.form.fields[field_name] = forms.ChoiceField(label=label, choices=choices, initial=initial, required=False)
+        choice = self.form.data.get(field_name, initial)
+        self.drop_downs[name] = PreviewValue(name=field_name, text=label, options=[("", choices)], choice=choice)
 
     def _add_group_fields(self, measure: Measure, options: CountOptions) -> None:
         conditions = [condition for condition in measure.conditions if condition.key not in AREAS]
         age_bands = [condition for condition in conditions if condition.key == "age" and len(condition.values) == 1]
-        if age_bands and (ages := parse_number_range(age_bands[-1].values[0])):
-            self.initial["age_from"], self.initial["age_to"] = ages
+        ages = parse_number_range(age_bands[-1].values[0]) if age_bands else None
+        if ages:
             conditions.remove(age_bands[-1])
+        labels = {"age_from": _("最小年龄"), "age_to": _("最大年龄")}
+        for (name, label), age in zip(labels.items(), ages or (None, None), strict=True):
+            field = WholeNumberField(label=label, initial=age, min_value=0, max_value=999, required=False)
+            self.form.fields[self.prefix + name] = field
 
         first = Measure(tuple(conditions[:1]))
         further = Measure(tuple(conditions[1:]))
@@ -119,20 +141,26 @@ class CountForm(forms.Form):
         self._add_drop_down("who", _("统计对象"), {Measure(): _("全部居民"), **groups}, self.count.measure and first)
         self._add_drop_down("also", pgettext("count", "并且"), {Measure(): _("不限"), **groups}, further)
 
-    def clean(self) -> None:
-        """Refuse ages in the wrong order."""
-        youngest = self.cleaned_data.get("age_from")
-        oldest = self.cleaned_data.get("age_to")
-        if youngest is not None and oldest is not None and youngest > oldest:
-            self.add_error("age_to", _("最小年龄不能大于最大年龄。"))
+    def _get_value(self, name: str) -> Any:
+        field_name = self.prefix + name
+        return self.form.cleaned_data.get(field_name) if field_name in self.form.data else self.form[field_name].initial
 
-    def build_measure(self) -> Measure:
+    def clean_source(self, changed_names: set[str]) -> str | None:
+        """Return the slot's new source, or None if the worker has changed nothing here."""
+        if button := self._get_value("instead"):
+            return EMPTY if button == "own" else str(button)
+        is_changed = any(name.startswith(self.prefix) for name in changed_names)
+        return self._clean_measure().to_source() if is_changed else None
+
+    def _clean_measure(self) -> Measure:
         """Return what was chosen. The title's group is not stored with it, so that a change there still reaches it."""
         measure = Measure()
-        for name in ("when", "where", "who", "also", "unit"):
-            measure = measure.combine_with(self._parts.get(self.cleaned_data[name], Measure()))
+        for name in self.drop_downs:
+            measure = measure.combine_with(self._parts.get(self._get_value(name), Measure()))
 
-        ages = self.cleaned_data["age_from"], self.cleaned_data["age_to"]
+        ages = self._get_value("age_from"), self._get_value("age_to")
+        if None not in ages and ages[0] > ages[1]:
+            self.form.add_error(self.prefix + "age_to", _("最小年龄不能大于最大年龄。"))
         if ages != (None, None):
             measure = measure.combine_with(Measure((Condition.between("age", *ages),)))
 

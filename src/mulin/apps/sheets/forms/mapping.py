@@ -9,6 +9,7 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext as _
 
+from mulin.apps.sheets.forms.counts import CountFields, CountOptions
 from mulin.apps.sheets.forms.fills import EVERYBODY
 from mulin.apps.sheets.queries import sources
 from mulin.apps.sheets.queries.form_loading import OpenForm, has_identity_number
@@ -21,6 +22,7 @@ from mulin.core.imports.column_preview import Options
 from mulin.core.people.facts import FactType
 from mulin.core.places.normalization import collapse_whitespace
 
+_MOST_EDITED_COUNTS = 120  # each has eight fields, and a request may have 2,000
 _MOST_CODE_FIELDS = 200  # values beyond this number get no field, and keep their proposed code
 
 
@@ -48,6 +50,17 @@ class MappingForm(forms.Form):
             for (key, word), formatted in codes:
                 if key == slot.key:
                     self._add_code_field(index, word, formatted.code)
+        self._add_count_fields(plan)
+
+    def _add_count_fields(self, plan: FillPlan) -> None:
+        options = CountOptions(self.opened)
+        counts = {index: plan.counts[slot.key] for index, slot in self.slots.items() if slot.key in plan.counts}
+        doubtful_first = sorted(counts, key=lambda index: not counts[index].question)[:_MOST_EDITED_COUNTS]
+        self.count_fields = {index: CountFields(self, index, counts[index], options) for index in doubtful_first}
+        for index, count_fields in self.count_fields.items():
+            sent_source = self.data.get(f"source_{index}")
+            if sent_source and sent_source in count_fields.list_simple_sources():
+                self.fields[f"source_{index}"].choices = [(sent_source, "")]  # type: ignore[attr-defined]
 
     def _add_drop_down(self, name: str, label: str, options: Options, initial: str) -> None:
         self.options[name] = options
@@ -125,6 +138,9 @@ class MappingForm(forms.Form):
             return SlotAssignment(TYPED, self._validate_fixed_text(text_field, slot, text))
         if source != saved.source:
             return SlotAssignment(source)
+        count_source = self.count_fields[index].clean_source(self.sent_changes) if index in self.count_fields else None
+        if count_source is not None:
+            return SlotAssignment(count_source)
 
         answered_names = self.data if self.is_confirmed else self.sent_changes
         names = self.code_names[slot.key]

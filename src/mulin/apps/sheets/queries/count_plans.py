@@ -93,12 +93,23 @@ class _CountPlanner:
             count.alternative = find_other_reading(self.reader, count)
             self.plan.counts[key] = count
             count.sentence = self.wording.describe(count)
-            self.plan.measure_descriptions[key] = count.sentence
+            count.alternative_label = self._describe_alternative(count)
             if self.reader.areas.is_elsewhere(count.measure):
                 self.plan.elsewhere_keys.add(key)
 
         add_questions(self.reader, self.wording, own_counts)
         return counts
+
+    def _describe_alternative(self, count: PlannedCount) -> str:
+        """Return a count's other reading, with its figure if it has only one."""
+        if count.alternative is None:
+            return ""
+
+        subject = self.wording.describe_subject(count, count.alternative)
+        figure = self.counter.count_cell(count.alternative.narrow_by_title(count.title)).count
+        if figure is None or count.crossed != Measure():
+            return subject
+        return _("%(subject)s（%(n)s）") % {"subject": subject, "n": figure.number}
 
     def plan_blanks(self, slots: Sequence[Slot]) -> None:
         """Plan the figures beside a table. They replace last month's, but not without a question."""

@@ -75,6 +75,8 @@ class CountWording:
     def _describe_condition(self, condition: Condition) -> str:
         if condition == REGISTERED_HERE:
             return pgettext("count", "户籍")
+        if condition.key == "sex" and condition.values in {("male",), ("female",)}:
+            return pgettext("count", "男性") if "male" in condition.values else pgettext("count", "女性")
 
         with catch_refusal():
             fact = self.opened.catalogue.get(condition.key)

@@ -189,7 +189,7 @@ def propose_resident_query(opened: OpenForm, *candidates: str, counting: bool = 
     """Return the resident query implied by the first title that can be understood, or None."""
     vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
     place_names = list(Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).values_list("name", flat=True))
-    if asks_for_changes(opened) or _propose_counted_blanks(opened):
+    if asks_for_changes(opened) or propose_counted_blanks(opened):
         candidates = tuple(map(strip_population_words, candidates))
     parsed_titles = (
         labels.parse_title_conditions(title, vocabulary, place_names, counting=counting) for title in candidates
@@ -242,7 +242,7 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
         proposed_sources = _complete_sources_for_list(opened, columns, sources_by_heading, mode)
     assignments = {key: _build_assignment(source, by_heading[key], mode) for key, source in proposed_sources.items()}
     if mode != RowMode.RECORDS:
-        assignments |= _propose_counted_blanks(opened)
+        assignments |= propose_counted_blanks(opened)
 
     query = opened.setup.query
     if query is None:
@@ -267,7 +267,9 @@ def _build_assignment(source: str, by_heading: SlotAssignment, mode: str) -> Slo
     """Return a slot's assignment, which is sure only if the heading alone gives that source beyond doubt."""
     if mode == RowMode.RECORDS or source.startswith(MEMBER):
         return SlotAssignment(source, guessed=not source)
-    return SlotAssignment(source, guessed=mode == RowMode.COUNTS or by_heading != SlotAssignment(source))
+    if mode == RowMode.COUNTS:
+        return SlotAssignment(source, guessed=source == AS_LABELLED)
+    return SlotAssignment(source, guessed=by_heading != SlotAssignment(source))
 
 
 def _propose_sources_for_one_person(opened: OpenForm, by_heading: dict[str, str], title: str) -> dict[str, str]:
@@ -307,7 +309,7 @@ def _propose_sources_for_counts(slots: Sequence[Slot], by_heading: dict[str, str
     return proposed
 
 
-def _propose_counted_blanks(opened: OpenForm) -> dict[str, SlotAssignment]:
+def propose_counted_blanks(opened: OpenForm) -> dict[str, SlotAssignment]:
     """Propose counts for the blanks beside a table that ask for a number, such as 上月人数 or 本月新增."""
     blanks = [slot for slot in opened.slots if slot.blank and opened.layout and slot.writable]
     return {

@@ -72,6 +72,7 @@ class PlannedCount:
     question: str = ""  # why a worker has to confirm it
     cells: list[CountCell] = field(default_factory=list)
     alternative: Measure | None = None  # the other reading of a total under a narrower heading
+    alternative_label: str = ""
 
 
 @dataclass
@@ -94,7 +95,6 @@ class FillPlan:
     differences: list[CellDifference] = field(default_factory=list)
     not_found: list[tuple[int, str]] = field(default_factory=list)  # row number and key of each unknown record
     unplaced_subjects: list[RowSubject] = field(default_factory=list)  # selected, but of no part of the list
-    measure_descriptions: dict[str, str] = field(default_factory=dict)  # whom each label of a count table was read as
     counts: dict[str, PlannedCount] = field(default_factory=dict)  # by slot key
     questions: list[str] = field(default_factory=list)  # what a worker has to confirm before the file goes out
     update: PlannedUpdate | None = None  # set while an uploaded list is brought up to date

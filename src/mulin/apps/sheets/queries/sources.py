@@ -9,6 +9,7 @@ from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules.setup import (
     AS_LABELLED,
     BY_ROW,
+    COUNT,
     EMPTY,
     FACT,
     HEAD,
@@ -112,7 +113,7 @@ def list_slot_options(opened: OpenForm, slot: Slot, data_options: Options) -> Op
     # A blank beside a table, such as the reporting unit above it, is about no resident and can take no data field.
     is_blank_beside_table = slot.blank and opened.layout
     if is_blank_beside_table:
-        choices += [(PLACE, _("填报单位名称")), (TODAY, _("填表日期"))]
+        choices += [(PLACE, _("填报单位名称")), (TODAY, _("填表日期")), (AS_LABELLED, _("按栏目名称统计"))]
         data_options = []
     else:
         choices += _list_choices_for_kind_of_slot(opened, slot)
@@ -122,6 +123,8 @@ def list_slot_options(opened: OpenForm, slot: Slot, data_options: Options) -> Op
     current_source = opened.setup.get(slot).source
     if current_source.startswith(IS):
         choices.append((current_source, _("是否为“%(label)s”") % {"label": slot.label}))
+    elif current_source.startswith(COUNT):
+        choices.append((current_source, _("按所选条件统计")))
 
     options = [("", choices), *data_options]
     if not any(current_source in dict(group) for _title, group in options):

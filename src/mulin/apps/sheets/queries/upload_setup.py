@@ -219,7 +219,12 @@ def _complete_setup_from_file(setup: FormSetup, opened: OpenForm, title: str, *,
     query = setup.query if setup.query is not None else initial_setup.propose_resident_query(opened, *titles)
     is_posted_publicly = setup.wall or initial_setup.is_for_public_posting(opened, title)
     other_setups = other_sheets.propose_other_setups(opened) if is_other_form else setup.others
-    return replace(setup, query=query, wall=is_posted_publicly, others=other_setups)
+    # A form is recognised by its columns, so it may have gained rows or figures.
+    rows = {slot.key: SlotAssignment(AS_LABELLED, guessed=True) for slot in opened.slots if slot.row_number}
+    new_counts = {} if setup.mode == RowMode.RECORDS else rows | initial_setup.propose_counted_blanks(opened)
+    return replace(
+        setup, slots={**new_counts, **setup.slots}, query=query, wall=is_posted_publicly, others=other_setups
+    )
 
 
 def _apply_remembered_setup(

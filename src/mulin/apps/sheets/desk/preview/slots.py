@@ -7,10 +7,11 @@ from dataclasses import replace
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.desk.preview.table import PreviewTable
+from mulin.apps.sheets.forms.counts import CountFields
 from mulin.apps.sheets.forms.mapping import MappingForm
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.rules.setup import TYPED, Slot, SlotAssignment
-from mulin.core.imports.column_preview import PreviewColumn, PreviewValue
+from mulin.core.imports.column_preview import MAX_SAMPLES, PreviewColumn, PreviewValue
 
 
 def list_slot_rows(form: MappingForm, table: PreviewTable) -> list[PreviewColumn]:
@@ -26,11 +27,31 @@ def list_slot_rows(form: MappingForm, table: PreviewTable) -> list[PreviewColumn
 
         letter = slot.column.letter if slot.column else str(slot.row_number or slot.line or "")
         row = PreviewColumn(letter=letter, heading=slot.label, samples=table.list_samples(slot))
-        if slot.writable:
+        if index in form.count_fields:
+            rows.append(_add_count(_add_choices(row, form, table.plan, index), form.count_fields[index]))
+        elif slot.writable:
             rows.append(_add_choices(row, form, table.plan, index))
         elif slot.column:
             rows.append(replace(row, meaning=_("不修改")))
     return rows
+
+
+def _add_count(row: PreviewColumn, fields: CountFields) -> PreviewColumn:
+    """Let a count's row say its sentence; the drop-down of sources moves to the controls below it."""
+    count = fields.count
+    figures = [cell.count for cell in count.cells if cell.count]
+    has_errors = any(field.errors for field in (*fields.age_fields, *row.context))
+    return replace(
+        row,
+        options=(),
+        samples=[str(figure.number) for figure in figures[:MAX_SAMPLES]] or row.samples,
+        link=figures[0].url if len(figures) == 1 else "",  # several have their links in the table below
+        meaning=count.sentence or _("我自己填"),
+        is_sure=not (count.question or has_errors),
+        note=count.question,
+        controls="sheets/count_fields.html",
+        context={"fields": fields, "source": row},
+    )
 
 
 def _add_choices(row: PreviewColumn, form: MappingForm, plan: FillPlan, index: int) -> PreviewColumn:
@@ -73,8 +94,8 @@ def _add_choices(row: PreviewColumn, form: MappingForm, plan: FillPlan, index: i
 
 def _describe_slot(slot: Slot, assignment: SlotAssignment, plan: FillPlan, unsure_count: int) -> str:
     notes = []
-    if slot.key in plan.measure_descriptions:
-        notes.append(plan.measure_descriptions[slot.key])
+    if slot.key in plan.counts:
+        notes.append(plan.counts[slot.key].question or plan.counts[slot.key].sentence)
     elif assignment.guessed:
         notes.append(_("系统推测，请核对") if assignment.source else _("未找到对应的档案项目"))
     if unsure_count:
