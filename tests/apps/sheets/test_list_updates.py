@@ -199,7 +199,7 @@ def move_in_with(person: Person, host: Person, **values: object) -> None:
 def test_written_cells_follow_the_roll_and_typed_ones_stay(world, roll, worker):
     headings = "序号 姓名 住址 户主姓名 家庭人口 电话 金额"
     blank = build_sheet("2026年6月高龄津贴花名册", headings, note="填报日期：    年  月  日")
-    june_file = type_into(download_in_june(world, blank), F3="13900009999", G5=300)
+    june_file = type_into(download_in_june(world, blank), F3="13900009999", G5=300, A7="填报日期：2026年6月12日")
     change_record(roll["zhou"], left_on=date(2026, 6, 20))
     change_record(roll["wu"], phone="13700000005")
     change_record(roll["shen91"], phone="13700000001")

@@ -7,6 +7,7 @@ index and a resident who belongs there.
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from datetime import date
@@ -29,14 +30,16 @@ from mulin.apps.sheets.rules.setup import HOUSEHOLD_SERIAL, SERIAL, RowMode
 from mulin.apps.sheets.rules.titles import find_title_month
 from mulin.apps.sheets.rules.value_formats import WrittenValue, matches_resident_roll_value
 from mulin.core.dates import to_local_date
+from mulin.core.parsing import parse_typed_date
 from mulin.core.people.facts import SelectionCount
 from mulin.core.people.models import Person
-from mulin.core.refusals import Refusal, require
+from mulin.core.refusals import Refusal, catch_refusal, require
 from mulin.engines.workbook import Column, Layout, Row, format_value_for_column
 
 KEEP = "keep"
 REMOVE = "remove"
 TAKE_ROLL = "take_roll"  # the key of the answer that typed cells are to follow the roll too
+_FILING_DAY = re.compile(r"填[报表](?:日期|时间)[:：]?(\d{4}\D\d\d?\D\d\d?日?)")
 FEWEST_TO_QUESTION = 3  # rows; where more than these and more than half go, the selection is probably wrong
 
 
@@ -60,10 +63,17 @@ def start_list_update(opened: OpenForm, plan: FillPlan, download_days: Sequence[
         question = _("统计日期（%(day)s）晚于标题中的月份，名单会包含此后的变动。")
         plan.questions.append(question % {"day": opened.day})
 
-    days = dict.fromkeys(download_days, to_local_date(opened.now))
-    if opened.parsed.day:
-        days[opened.parsed.day] = opened.day
-    return PlannedUpdate(days=days)
+    today = to_local_date(opened.now)
+    update = PlannedUpdate(days=dict.fromkeys(download_days, today))
+    for text in _FILING_DAY.findall("".join("".join(opened.parsed.notes).split())):
+        with catch_refusal():
+            filed_on = parse_typed_date(text)
+            if filed_on < today:  # one that was typed in advance stays
+                update.days[filed_on] = today
+                update.filed_on = filed_on
+    if opened.parsed.day and opened.parsed.day != update.filed_on:
+        update.days[opened.parsed.day] = opened.day
+    return update
 
 
 def plan_list_update(formatter: CellFormatter, update: PlannedUpdate, *, log: bool) -> None:

@@ -57,6 +57,7 @@ class PlannedUpdate:
     moved: list[RowMatch] = field(default_factory=list)
     changes: list[CellDifference] = field(default_factory=list)
     days: dict[date, date] = field(default_factory=dict)  # the new day for each old one around the table
+    filed_on: date | None = None  # the filing date that the file came with, if it moves on
     outdated_row_numbers: set[int] = field(default_factory=set)  # the rows that would go unless the worker keeps them
 
 
