@@ -95,7 +95,7 @@ def test_a_layout_becomes_plain_rows(rows: str, merges: str, plain_rows: str) ->
     ("rows", "warning"),
     [
         ("项目|金额 布置|500 横幅|200 气球|300 合计|500", "“金额”各行相加为 1000"),
-        ("楼栋|户数 全社区|90 东区|30 西区|36 南区|24", "第 2 行“全社区 90”等于其余各行之和"),
+        ("楼栋|户数 桂花苑|90 东区|30 西区|36 南区|24", "第 2 行“桂花苑 90”等于其余各行之和"),
     ],
 )
 def test_an_unlabelled_total_is_pointed_at_until_she_leaves_it_out(rows: str, warning: str) -> None:

@@ -81,4 +81,4 @@ def test_examples_of_the_empty_list_are_not_read():
     sheet = strip_error_column_and_example_rows(uploaded_sheet)
 
     assert [line.cells[0].text for line in sheet.lines] == ["李建国"]
-    assert sheet.told == ("第 2 行为示例，已跳过。",)
+    assert sheet.told == ("已跳过示例：第 2 行“例：王桂芳”。",)

@@ -23,7 +23,7 @@ from mulin.core.imports.steps.commas import ask_about_extra_commas
 from mulin.core.imports.steps.dittos import fill_ditto_marks
 from mulin.core.imports.steps.merged_cells import resolve_quantities_in_merged_cells
 from mulin.core.imports.steps.status_questions import ask_about_status_words
-from mulin.core.imports.steps.totals import ask_about_wrong_totals, separate_total_rows
+from mulin.core.imports.steps.totals import ask_about_example_rows, ask_about_wrong_totals, separate_total_rows
 from mulin.core.people.journal import record_edit
 from mulin.core.people.models import Edit
 from mulin.core.places.models import Kind as PlaceKind
@@ -72,6 +72,7 @@ def prepare_import_draft(
     draft.run_steps(
         (
             ask_about_extra_commas,
+            ask_about_example_rows,
             *total_steps,
             fill_ditto_marks,
             ask_about_ambiguous_columns,

@@ -41,8 +41,6 @@ CHOICES_PREFIX = "上次导入时的选择（请不要改）："
 DIVIDED = "divided"
 COORDINATES = "coordinates"
 MAX_CELL_LENGTH = 30_000  # the most characters written into one cell
-# The first cell of an example row: "例：张三", "示例" or "张三（例）".
-EXAMPLE = re.compile(r"例[：:]|(?:例|示例|样例|例如|举例)$|.{1,10}[（(](?:例|示例|样例)[)）]$")
 EXCEL = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 REASONS_COLUMN_WIDTH = 60
 _SEPARATOR_SAMPLE_BYTES = 2000  # how much of an uploaded CSV file is searched for its separator
@@ -65,22 +63,18 @@ def _get_rejection_reason_headings() -> set[str]:
 
 
 def strip_error_column_and_example_rows(sheet: Sheet) -> Sheet:
-    """Return a sheet without the reasons column of an earlier rejection and without example rows."""
+    """Return a sheet without the reasons column of an earlier rejection."""
     reason_headings = _get_rejection_reason_headings()
     sheet = _extract_embedded_import_choices(sheet)
     kept_columns = [index for index, name in enumerate(sheet.head) if build_name_key(name) not in reason_headings]
-    example_numbers = dict.fromkeys(line.number for line in sheet.lines if _is_example_row(line))
-    if len(kept_columns) == len(sheet.head) and not example_numbers:
+    if len(kept_columns) == len(sheet.head):
         return sheet
 
-    lines = (line for line in sheet.lines if line.number not in example_numbers)
-    notes = [_("第 %(line)s 行为示例，已跳过。") % {"line": number} for number in example_numbers]
     return replace(
         sheet,
         head=tuple(sheet.head[index] for index in kept_columns),
-        lines=tuple(SheetRow(line.number, tuple(line.cells[index] for index in kept_columns)) for line in lines),
-        told=(*sheet.told, *notes),  # notes for the user
-        partial=sheet.partial or len(kept_columns) < len(sheet.head),  # rejected rows are only part of a list
+        lines=tuple(SheetRow(line.number, tuple(line.cells[index] for index in kept_columns)) for line in sheet.lines),
+        partial=True,  # rejected rows are only part of a list
     )
 
 
@@ -117,9 +111,8 @@ def collect_choices_for_rejects_file(
     - `DIVIDED`, if the list was divided into buildings or village groups, by a column or by section titles.
     - `COORDINATES`, with the coordinate system that was chosen, if any.
     """
-    # Two kinds of answer hold only for the rows as they were uploaded: the confirmation of a total row that is not the
-    # sum of those rows, and the decision on creating the buildings that they name. Corrected rows may differ in both.
-    one_time_key_prefixes = (totals.KEY, "buildings:")
+    # Answers about totals, examples and new buildings hold only for the rows as they were uploaded.
+    one_time_key_prefixes = (totals.KEY, totals.EXAMPLE_KEY, "buildings:")
     choices = {key: answer for key, answer in draft.answers.items() if not key.startswith(one_time_key_prefixes)}
 
     # In a village, a bare door number such as "12" is a whole address, unless the list is divided into buildings or
@@ -144,11 +137,6 @@ def find_embedded_coordinate_system(sheet: Sheet) -> str:
     """Return the coordinate system chosen for the list that these rejected rows came from, or ""."""
     system = sheet.embedded_choices.get(COORDINATES, "")
     return system if system in CoordinateSystem.values else ""
-
-
-def _is_example_row(line: SheetRow) -> bool:
-    first_text = next((cell.text for cell in line.cells if cell.text), "")
-    return EXAMPLE.match(first_text) is not None
 
 
 def _add_rows_sharing_merged_cells(reasons_by_line: dict[int, list[str]], sheet: Sheet, column: int) -> None:

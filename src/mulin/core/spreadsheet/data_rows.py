@@ -5,28 +5,25 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Collection, Sequence
+from dataclasses import replace
+from itertools import takewhile
 from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
+from mulin.core.parsing.numerals import parse_number
 from mulin.core.spreadsheet.cells import EMPTY
-from mulin.core.spreadsheet.form_rows import UnfilledRowDetector, is_column_legend_row
 from mulin.core.spreadsheet.grid import RawGrid
-from mulin.core.spreadsheet.headings import count_known_headings, list_filled_columns
-from mulin.core.spreadsheet.table import BadTable, SheetCell, SheetRow
+from mulin.core.spreadsheet.headings import count_known_headings, iter_compact_texts, list_filled_columns
+from mulin.core.spreadsheet.table import BadTable, Sheet, SheetCell, SheetRow
+from mulin.core.spreadsheet.vocabulary import normalize_heading
+from mulin.engines.workbook import row_kinds
+from mulin.engines.workbook.hints import remove_spaces_nfkc
 
 MAX_LINES_SHOWN = 10
 _MAX_QUOTED_LENGTH = 20  # of a skipped row's text in a message
-_MIN_REPEATED_HEADINGS = 2
 LONGEST_COUNT = 60
-# 王小计 is a name; 第三组小计 and 本页小计 are not
-_TOTAL_LABEL = re.compile(
-    r"((.{0,12}(组|队|村|区|幢|栋|楼|单元|网格|页|街道|以上))?(合计|总计|小计|共计|累计|汇总|总和|总数|总?[人户]数)"
-    r"|.{1,12}(月份?|年度?|季度|[本一二三四五\d]周|类)(合计|总计|小计|累计)|本[周日期](合计|小计|累计)"
-    r"|(以上)?(共|共计|总计|合计)|(grand)?total|(以上)?[合总]计(金额|人民币))([(（].{1,8}[)）])?[:：]?"
-    r"([,，、]?[男女]?[\d.]++[万千]?[人户名个条件本册种项份家处股亩元]?)*+",
-    re.IGNORECASE,
-)
+_ENTRIES_COMPARED = 100
 _PLAIN_TOTAL = re.compile(r"[合总小]\s*计[:：]?")
 # 128, ¥1,200.50, 人数：35, 共35人，其中男20人, or 叁佰元整
 _COUNT_OR_AMOUNT = re.compile(
@@ -42,13 +39,17 @@ _UNIT_NOTE = re.compile(
 _DASHES = re.compile(r"[-—–－_=/`]+")  # a rule across the sheet, or a cell that is struck out
 _WHOLE_NUMBER = re.compile(r"\d{1,15}")
 _YEAR = re.compile(r"(19|20)\d\d")
-_DATE_START = re.compile(r"\d{4}\s*[-/.年]")
-# the beginning of a note or footer: 注：, 填表人：, 第1页, 以下空白
-_NOTE = re.compile(
-    r"(注|备注|附注|说明|填表说明|单位负责人|负责人|联系人|主管领导|日期|盖章|时间|填报单位|填表单位|制表单位|单位)\s*[:：]"
-    r"|(填表|填报|制表|统计|审核|审批|经办|打印|导出)(人|日期|时间)?\s*([:：]|$)"
-    r"|第\s*\d+\s*页|共\s*\d+\s*页|[-—–*·.\s（(]*以下(空白|无正文)|(填写)?(示例|样例)\s*[:：]"
+_DATE_START = re.compile(r"\d{4}[-/.年]|\d\d?[/月]\d")
+_TICKS = tuple("√✓✔☑✅")
+# A cell of a signature line: 保管人:王芳, a day, or a tally such as 同意11户,不同意1户
+_SIGNATURE = re.compile(
+    r"(?:[^\d:,。]{2,14}:)+(?:\D{0,3}|[-\d./年月日]+)|\d{4}(?:[-./]\d\d?){2}|\d*年\d*月\d*日|(?:\D{1,8}\d+[人户]){2,}。?"
 )
+_NUMBERED_NOTE = re.compile(r"\d[.、]\D{4}")
+_NUMBER_HEAD = re.compile(r".{0,4}[序编]号|序|行[号次]|序列号|排序|no|id|#|")  # also matches an empty heading
+_ROW_NUMBER = re.compile(r"[A-Za-z-]{0,6}\d{1,5}(?:\.0|[.、])?")  # 12, 12.0, 12、 or GH-012
+_PLACE_HEAD = re.compile(r"(?:所[属在])?(?:省|市|区县?|县|街道|乡镇|镇街?|社区|村居?|行政村|小区|网格)(?:名称)?")
+_EMPTY_FORMULA_RESULT = re.compile(r"0(?:\.0+)?|[-—/]+|#[A-Z/0!?]+")  # what the formulas of an empty row show
 # 第三组, 5号楼
 _SECTION_TITLE = re.compile(
     r"第?[一二三四五六七八九十百\d]{1,4}(村民小组|小组|组|队|幢|栋|号楼|楼|单元|网格|片区)[:：]?"
@@ -90,16 +91,6 @@ class _MergedCells:
         """Return the width of the widest merged cell that starts in a row, or 0."""
         return self._widest_by_first_row.get(line.number, 0)
 
-    def gives_value_to_row(self, detector: UnfilledRowDetector) -> bool:
-        """Return whether a merged cell with a value, such as a name merged over two rows, covers the current row.
-
-        A merged place name does not count, because blank forms come with it filled in.
-        """
-        return any(
-            merge.cell.text and not detector.is_place_column(column)
-            for column, merge in self._covering_by_column.items()
-        )
-
     def copy_into(self, line: SheetRow) -> SheetRow:
         """Return the current row with the merged cells that cover it copied into it."""
         if not self._covering_by_column:
@@ -115,66 +106,216 @@ class _MergedCells:
         return SheetRow(line.number, tuple(cells))
 
 
-class ExtractedRows(NamedTuple):
-    """A sheet's data rows, and what is reported of the other rows."""
+class ListBody:
+    """The rows below the `heads` of `grid.lines`, sorted into `entries` and `skipped` rows, each with its reason.
 
-    data_rows: list[SheetRow]
-    messages_by_skip_reason: dict[str, str]
-    totals: list[SheetRow]
-    notes: list[str]
-    sections: dict[int, str]
-
-
-def extract_data_rows(grid: RawGrid, heads: slice, known: Collection[str]) -> ExtractedRows:
-    """Separate a sheet's data rows from the rows that are skipped.
-
-    `heads` selects the heading rows in `grid.lines`, and `known` holds the known column headings. A row is skipped if
-    it is "hidden", "unfilled" (only a row number), a "total", a "note", the title of a "part", a legend of the
-    "columns", or a repetition of the "heads".
+    A row is skipped if it is "hidden", "unfilled" (only a row number), an "example", a "total", a "note", the title of
+    a "part", a legend of the "columns", or a repetition of the "heads".
 
     Raises
     ------
     BadTable
-        Another list with other columns begins further down.
+        Another list, with other of the `known` headings, begins further down.
     """
-    heading_lines = grid.lines[heads]
-    width = max(len(line.cells) for line in heading_lines)
-    merged_cells = _MergedCells(grid)
-    detector = UnfilledRowDetector(heading_lines)
 
-    data_rows: list[SheetRow] = []
-    skipped_rows: list[tuple[str, SheetRow]] = []  # each with its reason
-    for line in grid.lines[heads.stop :]:
-        merged_cells.advance_to(line)
-        if line.number in grid.hidden:
-            skipped_rows.append(("hidden", line))
-            continue
+    def __init__(self, grid: RawGrid, heads: slice, known: Collection[str]) -> None:
+        self._heads = grid.lines[heads]
+        self._known = known
+        self._width = max(len(line.cells) for line in self._heads)
+        self._merged_cells = _MergedCells(grid)
+        self._keys = {0: ""}  # the first column may number the rows without having a heading
+        for line in self._heads:
+            self._keys |= {column: normalize_heading(cell.text) for column, cell in enumerate(line.cells) if cell.text}
+        self._number_columns = {column for column, key in self._keys.items() if _NUMBER_HEAD.fullmatch(key)}
+        self._place_columns = {column for column, key in self._keys.items() if _PLACE_HEAD.fullmatch(key)}
 
-        filled_columns = list_filled_columns(line)
-        last_row = data_rows[-1] if data_rows else None
-        # A row with only its row number is an unused line of a form, unless a merged cell gives it a value.
-        has_merged_value = merged_cells.gives_value_to_row(detector)
-        if not has_merged_value and detector.is_unfilled_row(line, filled_columns, last_row):
-            skipped_rows.append(("unfilled", line))
-            continue
+        self.entries: list[SheetRow] = []
+        self.skipped: list[tuple[str, SheetRow]] = []
+        for line in grid.lines[heads.stop :]:
+            self._merged_cells.advance_to(line)
+            if reason := "hidden" if line.number in grid.hidden else self._classify_row(line):
+                self.skipped.append((reason, line))
+            else:
+                self.entries.append(self._merged_cells.copy_into(line))
 
-        reason = _classify_non_data_row(line, filled_columns, width, merged_cells.get_width(line), data_rows)
-        if not reason:
-            reason = _classify_heading_like_row(line, filled_columns, heading_lines, known)
+        self._skip_foot()
+        self.skipped.sort(key=lambda skipped_row: skipped_row[1].number)
 
-        if reason:
-            skipped_rows.append((reason, line))
+    def list_skipped(self, *reasons: str) -> list[SheetRow]:
+        """Return the rows that were skipped for one of these reasons."""
+        return [line for reason, line in self.skipped if reason in reasons]
+
+    def _classify_row(self, line: SheetRow) -> str:  # noqa: PLR0911 - one for each kind of row
+        columns = list_filled_columns(line)
+        first_text = next(iter_compact_texts(line))
+        # Only above the first entry can any cell mark the row as an example or as advice.
+        opening_texts = [first_text] if self.entries else list(iter_compact_texts(line))
+        if self._is_unfilled(line, columns):
+            return "unfilled"
+        if self._is_total(line, columns, first_text):
+            return "total"
+        if self._is_note(line, columns, first_text):
+            return "note"
+        if any(map(row_kinds.is_example_mark, opening_texts)):
+            return "example"
+        if len(columns) == 1:
+            return "part" if self._is_title(line, first_text) else ""
+        if row_kinds.is_column_number_row(iter_compact_texts(line)) or row_kinds.is_hint_row(opening_texts):
+            return "columns"
+        return "heads" if self._repeats_headings(line, columns) else ""
+
+    def _is_unfilled(self, line: SheetRow, columns: Sequence[int]) -> bool:
+        """Return whether a row holds only its number, and the places that a blank form comes with."""
+        if columns[0] not in self._number_columns or not _ROW_NUMBER.fullmatch(line.cells[columns[0]].text):
+            return False
+
+        for column, cell in enumerate(self._merged_cells.copy_into(line).cells):
+            if column == columns[0] or not cell.text or _EMPTY_FORMULA_RESULT.fullmatch(cell.text):
+                continue
+            is_copied = cell.group or [cell.text] == _list_column_texts(self.entries[-1:], column)
+            if column not in self._place_columns or not is_copied:
+                return False
+        return True
+
+    def _is_total(self, line: SheetRow, columns: Sequence[int], first_text: str) -> bool:
+        """Return whether a row is labelled as a total and holds only counts; a person may be called 合计."""
+        if _is_label_of_total(first_text):
+            count_columns = columns[1:]
+        elif len(columns) > 2 and _PLAIN_TOTAL.fullmatch(line.cells[columns[1]].text):  # 第三组 | 小计 | 35
+            count_columns = columns[2:]
         else:
-            data_rows.append(merged_cells.copy_into(line))
+            return False
+        return all(_is_total_of_rows_above(column, line.cells[column].text, self.entries) for column in count_columns)
 
-    totals = [line for reason, line in skipped_rows if reason == "total"]
-    notes = [" ".join(_list_filled_texts(line)) for reason, line in skipped_rows if reason in {"note", "part"}]
-    sections = {line.number: _list_filled_texts(line)[0] for reason, line in skipped_rows if reason == "part"}
-    return ExtractedRows(data_rows, describe_skipped_rows(skipped_rows), totals, notes, sections)
+    def _is_note(self, line: SheetRow, columns: Sequence[int], first_text: str) -> bool:
+        if len(first_text) > 2 and _DASHES.fullmatch(first_text):  # "-" and "--" may just stand for an empty value
+            return all(map(_DASHES.fullmatch, iter_compact_texts(line)))
+        if len(columns) == 1 and _UNIT_NOTE.match(line.cells[columns[0]].text):
+            return True
+        if self._width < 2 or columns[0] or not (row_kinds.is_footer_text(first_text)):
+            return False
+
+        texts = list(iter_compact_texts(line))
+        is_like_entry = ":" not in first_text and [columns] == [list_filled_columns(row) for row in self.entries[-1:]]
+        is_mostly_empty = 2 * len(columns) <= self._width and not is_like_entry
+        is_mostly_merged = 2 * self._merged_cells.get_width(line) > self._width
+        has_only_notes = all(row_kinds.is_footer_text(text) or _DATE_START.match(text) for text in texts)
+        alternates = len(texts) > 3 and all(map(row_kinds.is_footer_text, texts[::2]))  # 经办人 | 张三 | 审核人 | 李四
+        return is_mostly_empty or is_mostly_merged or has_only_notes or alternates
+
+    def _is_title(self, line: SheetRow, text: str) -> bool:
+        """Return whether a row's only text heads a section. An entry, too, may have two cells merged."""
+        merge_width = self._merged_cells.get_width(line)
+        if self._width <= 2:
+            return merge_width >= self._width > 1
+        return merge_width > 2 or is_section_title(text)
+
+    def _repeats_headings(self, line: SheetRow, columns: Sequence[int]) -> bool:
+        if any(line.cells == heads.cells for heads in self._heads):
+            return True
+
+        begins_with_heading = line.cells[columns[0]].text in self._known
+        if begins_with_heading and count_known_headings(line, self._known) >= max(2, len(columns) / 2):
+            message = _(
+                "第 %(line)s 行再次出现列名，其下为另一份名单。每个工作表只能有一份名单，请将其移至其他工作表或文件。"
+            )
+            raise BadTable(message % {"line": line.number})
+        return False
+
+    def _skip_foot(self) -> None:
+        """Skip the signatures and the unlabelled total that only their place and form tell from the entries."""
+        if self._width < 2:
+            return
+
+        last_total = max((line.number for line in self.list_skipped("total")), default=0)
+        rows_below = (line for line in reversed(self.entries) if line.number > last_total)
+        if any(len(list_filled_columns(line)) > 1 and not _looks_like_signature(line) for line in rows_below):
+            last_total = 0  # the list goes on below it
+
+        samples = [line for line in self.entries[:_ENTRIES_COMPARED] if not _looks_like_signature(line)]
+        foot_texts = set()
+        while samples and len(self.entries) > 1 and self._is_foot(self.entries[-1], samples, last_total):
+            foot_texts.add(self.entries[-1].cells[0].text)
+            self.skipped.append(("note", self.entries.pop()))
+
+        # A list that was laid out for printing is signed on every page.
+        page_feet = {line for line in self.entries if line.cells[0].text in foot_texts and _looks_like_signature(line)}
+        if page_feet:
+            self.skipped += [("note", line) for line in page_feet]
+            self.entries = [line for line in self.entries if line not in page_feet]
+
+        if len(self.entries) > 2 and _adds_up(self.entries[-1], self.entries[:-1]):
+            self.skipped.append(("total", self.entries.pop()))
+
+    def _is_foot(self, line: SheetRow, samples: Sequence[SheetRow], last_total: int) -> bool:
+        column, *other_columns = list_filled_columns(line)
+        text = line.cells[column].text
+        if _looks_like_signature(line):
+            # A rota may have a day for which nobody is entered yet, and a log may go on in a second line.
+            pattern = _DATE_START if _DATE_START.match(text) else re.compile(".*[:：]")
+            return not any(map(pattern.match, _list_column_texts(samples, column)))
+        if other_columns or parse_number(text) is not None:
+            return False
+
+        # What remains is one text where no entry begins: a note's further line, or an office's name.
+        is_numbered = self._keys[0] == "序号"
+        top_text = "".join(_list_column_texts(samples[:1], column))
+        if column == 0:
+            return is_numbered or bool(_NUMBERED_NOTE.match(text) and not _NUMBERED_NOTE.match(top_text))
+        is_out_of_place = 0 < last_total < line.number or parse_number(top_text) is not None
+        return column > int(is_numbered) and (is_out_of_place or text.endswith(("委员会", "委会")))
 
 
-def _list_filled_texts(line: SheetRow) -> list[str]:
-    return [cell.text for cell in line.cells if cell.text]
+def _list_column_texts(lines: Sequence[SheetRow], column: int) -> list[str]:
+    return [line.cells[column].text for line in lines if column < len(line.cells)]
+
+
+def _looks_like_signature(line: SheetRow) -> bool:
+    """Return whether a row holds only labels with their values, a day or a tally."""
+    awaits_value = False
+    for text in iter_compact_texts(line):
+        if not (awaits_value or _SIGNATURE.fullmatch(text) or (len(text) > 3 and row_kinds.is_footer_text(text))):
+            return False
+        awaits_value = text.endswith(":")
+    return True
+
+
+def _adds_up(line: SheetRow, entries: Sequence[SheetRow]) -> bool:
+    """Return whether a row counts the ticks above it, or has no words and sums the numbers above it."""
+    numbers = {column: parse_number(line.cells[column].text) for column in list_filled_columns(line)}
+    word_count = sum(number is None for number in numbers.values())
+    if word_count > 1:
+        return False
+
+    tick_column_count = 0
+    for column, number in numbers.items():
+        texts = list(filter(None, _list_column_texts(entries, column)))
+        if number and number == sum(text.startswith(_TICKS) for text in texts):
+            tick_column_count += 1
+        elif number is not None and number != sum(parse_number(text) or 0 for text in texts):
+            return False
+
+    # A row that begins as an entry does may add up by chance: somebody took 2 where two others have a tick.
+    if any(list_filled_columns(entry)[0] == min(numbers) for entry in entries):
+        return tick_column_count > 1
+    return bool(tick_column_count) or not word_count
+
+
+def list_doubtful_examples(sheet: Sheet) -> list[SheetRow]:
+    """Return the first entries if they hold made-up values, as a template's unmarked examples do."""
+    first_lines = sheet.lines[: row_kinds.MOST_EXAMPLES]
+    return list(takewhile(lambda line: any(map(row_kinds.is_made_up_value, iter_compact_texts(line))), first_lines))
+
+
+def skip_rows(sheet: Sheet, reason: str, lines: Sequence[SheetRow]) -> Sheet:
+    """Return a sheet without some of its entries, and with a notice that names them."""
+    numbers = {line.number for line in lines}
+    return replace(
+        sheet,
+        lines=tuple(line for line in sheet.lines if line.number not in numbers),
+        totals=tuple(sorted([*sheet.totals, *lines])) if reason == "total" else sheet.totals,
+        told=(*sheet.told, *describe_skipped_rows([(reason, line) for line in lines]).values()),
+    )
 
 
 def describe_skipped_rows(skipped_rows: Sequence[tuple[str, SheetRow]]) -> dict[str, str]:
@@ -182,120 +323,23 @@ def describe_skipped_rows(skipped_rows: Sequence[tuple[str, SheetRow]]) -> dict[
     row_names_by_reason: dict[str, list[str]] = defaultdict(list)
     for reason, line in skipped_rows:
         template = _("第 %(line)s 行") if reason in {"hidden", "heads", "unfilled"} else _("第 %(line)s 行“%(text)s”")
-        first_text = _list_filled_texts(line)[0]
+        first_text = next(cell.text for cell in line.cells if cell.text)
         row_names_by_reason[reason].append(template % {"line": line.number, "text": first_text[:_MAX_QUOTED_LENGTH]})
     return {reason: _describe_reason(reason, row_names) for reason, row_names in row_names_by_reason.items()}
 
 
-def _classify_heading_like_row(
-    line: SheetRow, filled_columns: Sequence[int], heading_lines: Sequence[SheetRow], known: Collection[str]
-) -> str:
-    """Classify a row as a column legend or repeated headings, else ""; refuse the headings of another list."""
-    if is_column_legend_row(line):
-        return "columns"
-    if len(filled_columns) >= _MIN_REPEATED_HEADINGS and any(line.cells == heads.cells for heads in heading_lines):
-        return "heads"
-    if line.cells[filled_columns[0]].text not in known:
-        return ""
-
-    known_count = count_known_headings(line, known)
-    is_half_known = 2 * known_count >= len(filled_columns)
-    if known_count < _MIN_REPEATED_HEADINGS or not is_half_known:
-        return ""
-
-    heading_texts = [[cell.text for cell in heading_line.cells] for heading_line in heading_lines]
-    if [cell.text for cell in line.cells] not in heading_texts:
-        message = _(
-            "第 %(line)s 行再次出现列名，其下为另一份名单。每个工作表只能有一份名单，请将其移至其他工作表或文件。"
-        )
-        raise BadTable(message % {"line": line.number})
-    return "heads"
-
-
 def is_labelled_total(line: SheetRow) -> bool:
     """Return whether a row's first cell labels it as a total."""
-    first_text = next((cell.text for cell in line.cells if cell.text), "")
-    return _TOTAL_LABEL.fullmatch("".join(first_text.split())) is not None
+    return _is_label_of_total(next(iter_compact_texts(line), ""))
+
+
+def _is_label_of_total(text: str) -> bool:
+    return row_kinds.is_total_label(text) or row_kinds.is_count_label(text)
 
 
 def is_section_title(name: str) -> bool:
     """Return whether a text is the name of a building or village group, such as 第三组."""
     return _SECTION_TITLE.fullmatch(name) is not None
-
-
-def _classify_non_data_row(
-    line: SheetRow, filled_columns: Sequence[int], width: int, merge_width: int, data_rows: Sequence[SheetRow]
-) -> str:
-    """Classify a row as a "total", a "note" or the title of a "part"; return "" for a data row.
-
-    `width` is the number of heading columns, and `merge_width` that of the widest merged cell that starts in the row.
-    A person may be called 合计, so a row is a total only if everything else in it is a count.
-    """
-    first_text = line.cells[filled_columns[0]].text
-    other_cells = [(column, line.cells[column].text) for column in filled_columns[1:]]
-    if _is_total_row(first_text, other_cells, data_rows):
-        return "total"
-
-    is_ruled_line = (
-        len(first_text) > 2  # "-" and "--" may just stand for an empty value
-        and _DASHES.fullmatch(first_text)
-        and all(_DASHES.fullmatch(text) for _column, text in other_cells)
-    )
-    if is_ruled_line or (not other_cells and _UNIT_NOTE.match(first_text)):
-        return "note"
-    if width < 2:
-        return ""  # in a list of one column, a lone text is an ordinary entry
-
-    starts_at_left_edge = filled_columns[0] == 0
-    begins_like_note = starts_at_left_edge and _NOTE.match(first_text)
-    if begins_like_note and _is_laid_out_as_note(other_cells, width, merge_width):
-        return "note"
-    if not other_cells and _is_lone_text_a_title(first_text, width, merge_width):
-        return "part"
-    return ""
-
-
-def _is_laid_out_as_note(other_cells: Sequence[tuple[int, str]], width: int, merge_width: int) -> bool:
-    """Return whether a row whose first cell begins like a note (注：, 填表人：) is one, and not an entry.
-
-    In a list of six columns, it is a note if it fills at most three cells, or has a cell merged over four or more. So
-    is a footer whose other cells are all labels or dates, such as 填表人：张三 | 审核人：李四 | 2026年3月1日.
-    """
-    filled_count = 1 + len(other_cells)
-    is_mostly_empty = 2 * filled_count <= width
-    is_mostly_merged = 2 * merge_width > width
-    has_only_notes = all(_NOTE.match(text) or _DATE_START.match(text) for _column, text in other_cells)
-    # 经办人 | 张三 | 审核人 | 李四
-    alternates = len(other_cells) > 2 and all(_NOTE.fullmatch(text) for _column, text in other_cells[1::2])
-    return is_mostly_empty or is_mostly_merged or has_only_notes or alternates
-
-
-def _is_lone_text_a_title(text: str, width: int, merge_width: int) -> bool:
-    """Return whether a row's only text is the title of a section, and not an entry with its other cells empty."""
-    # An entry may have two cells merged, so a title must span three or more, or else the whole list.
-    is_merged_across_list = merge_width > 2 or merge_width == width
-    if is_merged_across_list:
-        return True
-
-    # Otherwise it must read like 第三组 (group three). In a list of two columns, even that is taken as an entry.
-    return width > 2 and is_section_title(text)
-
-
-def _is_total_row(first_text: str, other_cells: Sequence[tuple[int, str]], data_rows: Sequence[SheetRow]) -> bool:
-    """Return whether a row is labelled as a total and holds only counts after that label."""
-    # The label is in the first filled cell: 合计 | 35 | 1,200.50
-    if _TOTAL_LABEL.fullmatch("".join(first_text.split())):
-        count_cells = other_cells
-    # Or it is in the second, after a row number or a section's name: 第三组 | 小计 | 35
-    elif len(other_cells) >= 2:
-        _second_column, second_text = other_cells[0]
-        if not _PLAIN_TOTAL.fullmatch(second_text):
-            return False
-        count_cells = other_cells[1:]
-    else:
-        return False
-
-    return all(_is_total_of_rows_above(column, text, data_rows) for column, text in count_cells)
 
 
 def _is_total_of_rows_above(column: int, text: str, data_rows: Sequence[SheetRow]) -> bool:
@@ -305,12 +349,11 @@ def _is_total_of_rows_above(column: int, text: str, data_rows: Sequence[SheetRow
     being compared with the rows above. Any other number, such as one as long as a telephone number, passes only if it
     is the sum of its column. A year below another year is data.
     """
-    cells_above = data_rows[-1].cells if data_rows else ()
-    if _YEAR.fullmatch(text) and column < len(cells_above) and _YEAR.match(cells_above[column].text):
+    if _YEAR.fullmatch(text) and any(map(_YEAR.match, _list_column_texts(data_rows[-1:], column))):
         return False
     if len(text) > LONGEST_COUNT:
         return False
-    if _COUNT_OR_AMOUNT.fullmatch(text) or _TOTAL_LABEL.fullmatch(text) or _DASHES.fullmatch(text):
+    if _COUNT_OR_AMOUNT.fullmatch(text) or _is_label_of_total(remove_spaces_nfkc(text)) or _DASHES.fullmatch(text):
         return True
 
     # Below a single row, the column's sum cannot be told from a repetition of that row's value.
@@ -318,7 +361,7 @@ def _is_total_of_rows_above(column: int, text: str, data_rows: Sequence[SheetRow
         return False
 
     # Excel's AutoSum adds up every column of numbers, even telephone and ticket numbers.
-    texts_above = (line.cells[column].text for line in data_rows if column < len(line.cells))
+    texts_above = _list_column_texts(data_rows, column)
     column_sum = sum(int(text_above) for text_above in texts_above if _WHOLE_NUMBER.fullmatch(text_above))
     return text == str(column_sum)
 
@@ -331,6 +374,7 @@ def _describe_reason(reason: str, lines: Sequence[str]) -> str:
     messages = {
         "hidden": _("已跳过隐藏或被筛选掉的行：%(lines)s。如需导入，请取消筛选和隐藏后重新上传。"),
         "total": _("已跳过合计行：%(lines)s。"),
+        "example": _("已跳过示例：%(lines)s。"),
         "note": _("已跳过说明文字：%(lines)s。"),
         "part": _("已跳过小标题：%(lines)s。"),
         "unfilled": _("已跳过只有序号的行：%(lines)s。"),

@@ -3,21 +3,23 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from django.utils.translation import gettext as _
 
 from mulin.core.spreadsheet.column_owners import HIDDEN_SUFFIX, heading_may_mean_other_person
-from mulin.core.spreadsheet.form_rows import is_column_legend_row
+from mulin.core.spreadsheet.fields import get_known_headings
 from mulin.core.spreadsheet.grid import RawGrid, format_column_letters
-from mulin.core.spreadsheet.table import NoHeadings, SheetRow
+from mulin.core.spreadsheet.table import BadTable, NoHeadings, SheetRow
 from mulin.core.spreadsheet.vocabulary import normalize_heading, strip_heading_hint
+from mulin.engines.workbook import Area
+from mulin.engines.workbook.headers import extend_header, find_heading_row
+from mulin.engines.workbook.hints import remove_spaces_nfkc
+from mulin.engines.workbook.row_kinds import UNIT, is_column_number_row, is_hint_row
 
 HEADING_SEARCH_ROWS = 30  # rows in which the heads are looked for
 LONGEST_HEAD = 100  # with its advice in brackets
 _DATA_VALUE = re.compile(r"\d{7}|\d{4}[-/.年]\d|\d+-\d++(?!周?岁)")  # a telephone, a date, a door, but no age group
-# 元, （万元）, 单位：亩; the group is the unit alone
-_UNIT = re.compile(r"[(（]?(?:单位[:：])?([万千亿]?元(?:/[年月])?|万?(?:亩|平方米)|㎡|m[2²]|公顷|[股册本%])[)）]?")
 
 
 def count_known_headings(line: SheetRow, known: Collection[str]) -> int:
@@ -32,108 +34,99 @@ def list_filled_columns(line: SheetRow) -> list[int]:
     return [index for index, cell in enumerate(line.cells) if cell.text]
 
 
+def iter_compact_texts(line: SheetRow) -> Iterator[str]:
+    """Yield a row's texts as `row_kinds` expects them."""
+    return (remove_spaces_nfkc(cell.text) for cell in line.cells if cell.text)
+
+
+class _FirstRows:
+    """The top of a sheet as the `TextGrid` in which headers are searched. Borders are not read."""
+
+    def __init__(self, grid: RawGrid, lines: Sequence[SheetRow]) -> None:
+        self._hidden = grid.hidden
+        self._texts: dict[int, dict[Area, str]] = {}
+        first_merges = [Area(*area) for area in grid.merged if area.top <= lines[-1].number]
+        texts_above: dict[Area, str] = {}
+        for row, cells in lines:
+            texts = {area: text for area, text in texts_above.items() if area.bottom >= row}
+            merges = [area for area in first_merges if area.top <= row <= area.bottom]
+            for column, cell in enumerate(cells):
+                merge = next((area for area in merges if area.contains_cell(row, column)), None)
+                if text := strip_heading_hint(cell.text)[:LONGEST_HEAD]:
+                    texts.setdefault(merge or Area(row, column, row, column), text)
+            self._texts[row] = texts_above = dict(sorted(texts.items(), key=lambda item: item[0].left))
+
+    def list_texts(self, row: int) -> dict[Area, str]:
+        return self._texts.get(row, {})
+
+    def is_ruled(self, _row: int, _columns: Iterable[int]) -> bool:
+        return False
+
+    def is_hidden(self, row: int) -> bool:
+        return row in self._hidden
+
+
 def find_heading_rows(grid: RawGrid, known: Collection[str], heading_line: int = 0) -> tuple[int, int]:
     """Return the indexes in `grid.lines` of the first heading row and of the first row below the headings.
-
-    They are where known names of columns stand, else in the first row that looks like heads.
 
     Raises
     ------
     NoHeadings
         The list has no heading row, but starts straight with its data.
     """
-    first_lines = grid.lines[:HEADING_SEARCH_ROWS]
-    known_counts = [count_known_headings(line, known) for line in first_lines]
-    # The first row with at least two known headings, and at least half as many as the best row has.
-    required_count = max(2, max(known_counts) / 2)
-    heading_index = next((index for index, count in enumerate(known_counts) if count >= required_count), None)
 
+    def is_known(heading: str) -> bool:
+        return normalize_heading(heading) in known
+
+    lines = [line for line in grid.lines if line.number >= heading_line][:HEADING_SEARCH_ROWS]
+    if not lines:
+        raise BadTable(_("第 %(line)s 行及以下没有内容，请核对列名所在行。") % {"line": heading_line})
+
+    view = _FirstRows(grid, lines)
     if heading_line:
-        heading_index = next((index for index, line in enumerate(first_lines) if line.number >= heading_line), None)
-    if heading_index is None:
-        heading_index = _find_first_wide_row(first_lines, known)
-        if not known_counts[heading_index] and not _could_be_heading_row(first_lines[heading_index]):
-            raise NoHeadings(
-                _("第 %(line)s 行应为列名，但疑似名单数据。请在上方添加一行列名，例如“姓名”“门牌”“电话”。")
-                % {"line": first_lines[heading_index].number}
-            )
+        row = lines[0].number
+    else:
+        # Without borders, only known headings tell a header from an entry that consists of words.
+        known_rows = [line.number for line in lines if count_known_headings(line, known) >= 2]
+        row = find_heading_row(view, known_rows, is_known) or min(known_rows or [_find_first_wide_row(lines, known)])
 
-    top = heading_index
-    below = heading_index + 1
-    while top and not heading_line and _is_upper_heading_row(first_lines[top - 1], first_lines[top]):
-        top -= 1
+    top, bottom = extend_header(view, row, is_known, start=lines[0].number)
+    heads = [line for line in lines if top <= line.number <= bottom]
+    while heads[-1].number > row and not _names_columns(grid, heads):
+        heads.pop()
 
-    while below < len(first_lines) and _is_lower_heading_row(grid, first_lines[top:below], first_lines[below], known):
-        below += 1
+    next_line = next((line for line in lines if line.number == heads[-1].number + 1), None)
+    if next_line and all(map(UNIT.fullmatch, iter_compact_texts(next_line))):
+        heads.append(next_line)
 
-    return top, below
+    start = grid.lines.index(heads[0])
+    return start, start + len(heads)
 
 
 def _find_first_wide_row(lines: Sequence[SheetRow], known: Collection[str]) -> int:
-    """Return the index of the first row that is more than half as wide as the widest, or is a lone known heading.
+    """Return the number of the first row that is more than half as wide as the widest, unless it holds data."""
+    # In a CSV file of one column, an entry with unquoted commas is wider than the heading.
+    if lines[0].number == 1 and len(lines[0].cells) == 1 and lines[0].cells[0].text in known:
+        return 1
 
-    In a CSV file of one column, an entry with unquoted commas is split into several cells. The heading in the first
-    line then has one cell and would be passed over as too narrow, so it is accepted separately.
-    """
-    widths = [len(list_filled_columns(line)) for line in lines]
-    greatest_width = max(widths)
-    return next(
-        index
-        for index, line in enumerate(lines)
-        if 2 * widths[index] > greatest_width or _is_single_column_heading(line, known)
-    )
-
-
-def _is_single_column_heading(line: SheetRow, known: Collection[str]) -> bool:
-    return len(line.cells) == 1 and line.cells[0].text in known and line.number == 1
+    greatest_width = max(len(list_filled_columns(line)) for line in lines)
+    line = next(line for line in lines if 2 * len(list_filled_columns(line)) > greatest_width)
+    if _holds_data(line) and not count_known_headings(line, known):
+        message = _("第 %(line)s 行应为列名，但疑似名单数据。请在上方添加一行列名，例如“姓名”“门牌”“电话”。")
+        raise NoHeadings(message % {"line": line.number})
+    return line.number
 
 
-def _could_be_heading_row(line: SheetRow) -> bool:
-    """Return whether a row holds only words, with no numbers, dates or other data values."""
-    return not any(cell.number or cell.date or _DATA_VALUE.search(cell.text) for cell in line.cells)
+def _holds_data(line: SheetRow) -> bool:
+    return any(cell.number or cell.date or _DATA_VALUE.search(cell.text) for cell in line.cells)
 
 
-def _is_upper_heading_row(line_above: SheetRow, line: SheetRow) -> bool:
-    """Return whether the row above also holds headings: group names, or headings spanning both rows."""
-    text_above = "".join(cell.text for cell in line_above.cells)
-    has_label_with_colon = "：" in text_above  # a line such as "填报单位：…  日期：…" belongs to the title
-    return (
-        line_above.number == line.number - 1
-        and len(list_filled_columns(line_above)) > 1
-        and _could_be_heading_row(line_above)
-        and not has_label_with_colon
-    )
-
-
-def _is_lower_heading_row(
-    grid: RawGrid, heading_lines: Sequence[SheetRow], line: SheetRow, known: Collection[str]
-) -> bool:
-    """Return whether the headings found so far continue in the next row, `line`."""
-    last_heading_row = heading_lines[-1].number
-    if line.number != last_heading_row + 1:
-        return False
-
-    # A heading is merged down into this row, as when 姓名 spans rows 2 and 3.
-    heading_rows = range(heading_lines[0].number, last_heading_row + 1)
-    is_merged_into = any(area.top in heading_rows and area.bottom >= line.number for area in grid.merged)
-    if not _could_be_heading_row(line) or is_column_legend_row(line):
-        # Figures are headings only within a group, as 1 to 12 under 月份.
-        groups = find_merged_groups(grid, [heading_lines[-1], line])
-        return is_merged_into and all(column in groups for column in list_filled_columns(line))
-    if is_merged_into:
-        return True
-
-    # The row holds only units for the headings above it, as （万元） under 原值.
-    filled_columns = list_filled_columns(line)
-    columns_above = {index for heading_line in heading_lines for index in list_filled_columns(heading_line)}
-    if all(index in columns_above and _UNIT.fullmatch(line.cells[index].text) for index in filled_columns):
-        return True
-
-    # The row names the columns of a group, as 姓名 | 电话 under 户主. A group's name stands only over its first column,
-    # so the others have nothing above them.
-    is_mostly_known = 2 * count_known_headings(line, known) >= len(filled_columns)
-    names_further_column = any(index not in columns_above for index in filled_columns)
-    return is_mostly_known and names_further_column
+def _names_columns(grid: RawGrid, heads: Sequence[SheetRow]) -> bool:
+    """Return whether a header's last row names columns. Figures do only within a group, as 1 to 12 under 月份."""
+    texts = list(iter_compact_texts(heads[-1]))
+    if _holds_data(heads[-1]) or is_column_number_row(texts) or is_hint_row(texts):
+        return len(find_merged_groups(grid, heads[-2:])) == len(texts)
+    return True
 
 
 def find_merged_groups(grid: RawGrid, heads: Sequence[SheetRow]) -> dict[int, str]:
@@ -212,10 +205,9 @@ def _pick_column_heading(texts: Sequence[str]) -> str:
         return ""
 
     lowest_text = texts[-1]
-    unit_match = _UNIT.fullmatch(lowest_text)
-    if unit_match and len(texts) > 1:
-        text_above = texts[-2]
-        return f"{text_above}（{unit_match[1]}）"
+    unit_match = UNIT.fullmatch(remove_spaces_nfkc(lowest_text))
+    if unit_match and len(texts) > 1 and normalize_heading(lowest_text) not in get_known_headings():  # such as 幢
+        return f"{texts[-2]}（{unit_match[1].replace('m2', '㎡')}）"
     return lowest_text
 
 

@@ -58,10 +58,9 @@ def read_spreadsheet(
     title_lines = grid.lines[:heading_start]
     heading_lines = grid.lines[heading_start:heading_end]
 
-    # `lines` are the data rows. `skip_messages` has a message for each reason for which other rows were skipped.
-    lines, skip_messages, totals, notes, sections = data_rows.extract_data_rows(
-        grid, slice(heading_start, heading_end), known_headings
-    )
+    body = data_rows.ListBody(grid, slice(heading_start, heading_end), known_headings)
+    lines = body.entries
+    sections = {line.number: _join_texts([line]) for line in body.list_skipped("part")}
     if len(lines) > most_rows or len(grid.lines) >= most_rows + EXTRA_ROWS_ALLOWED:
         raise TooManyRows(
             _("每次最多导入 %(most)s 行。请拆分为多个文件，或请管理员通过命令行导入。") % {"most": most_rows}
@@ -87,13 +86,13 @@ def read_spreadsheet(
     return Sheet(
         head=tuple(column_names),
         lines=_normalize_row_widths(lines, len(column_names), longest),
-        told=(*notices, *skip_messages.values()),
+        told=(*notices, *data_rows.describe_skipped_rows(body.skipped).values()),
         # Whether section titles such as 第三组 divide the list, as skipped rows ("part") or as sheet names.
-        has_section_titles="part" in skip_messages or data_rows.is_section_title(source.name),
-        totals=tuple(totals),
+        has_section_titles=bool(sections) or data_rows.is_section_title(source.name),
+        totals=tuple(body.list_skipped("total")),
         title=_join_texts([*title_lines, *heading_lines[:-1]]),  # all text above the lowest row of headings
         name=source.name,
-        notes=tuple(notes),
+        notes=tuple(_join_texts([line]) for line in body.list_skipped("note", "part")),
         overflow=overflow,
         overflow_head=column_names[last_column] if overflow else "",
         written_head=tuple(headings.build_column_names(heading_lines, used=(), hidden=())),

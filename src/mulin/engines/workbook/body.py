@@ -12,36 +12,23 @@ from mulin.engines.workbook.grid import SheetView
 from mulin.engines.workbook.headers import TableHeader, count_known_headings, list_heading_candidates
 from mulin.engines.workbook.hints import remove_spaces_nfkc
 from mulin.engines.workbook.references import REFERENCE, parse_cell_range
+from mulin.engines.workbook.row_kinds import (
+    MOST_EXAMPLES,
+    is_example_mark,
+    is_footer_text,
+    is_made_up_value,
+    is_total_label,
+)
 from mulin.engines.workbook.sheet import Value
 from mulin.engines.workbook.slots import is_placeholder_text
 
-# "合计", "全街道"
-_TOTAL_LABEL = re.compile(
-    r".{0,6}(?:合计|总计|小计|共计)(?:[:(].*|人数|金额)?|总数|汇总|累计|全(?:街道?|镇|乡|区|社区)"
-)
-# The start of a note or signature line below a table: "注:", "填表人:", "单位(盖章)".
-_FOOTER_TEXT = re.compile(
-    r"\(?(?:注意?|备注|附注|说明|填[表报写]说明|填[表报写]要求|注意事项|逻辑关系|以下空白)(?:[:\d)]|$)"
-    r"|.{0,8}(?:负责人|填[表报]人|制表人?|审核人?|经办人|领导|书记|主任|电话|日期|时间|单位|签字|签名|意见)(?:\(.*\))?:"
-    r"|.*\((?:盖章|公章|签字|签章)\)|(?:单位|社区)?(?:负责人|填[表报]人|制表人|审核人)$"
-)
-# Entries that read like a signature line: any label with a value, and a name with a telephone, "秦玉珠 电话:138…".
 _LABELLED_VALUE = re.compile(r"[^:]{4,}:\+?\w")
-_NAME_WITH_PHONE = re.compile(r"([\w·]{2,8})[\s,，(（]+(?:联系)?电话[:：]\s*\+?\d")
-# A cell that says that its row is an example: "示例", "张三(例)".
-_EXAMPLE_MARKER = re.compile(
-    r"\(?(?:填[写表报])?(?:[示样范举]?例|例如|例子|如|样表|样本)\d?[:)]?|.*\([示样范]?例\)|[示样范]?例:.*|.*(?:[此本]行.*[示样]例|[示样]例.*删).*"
-    r"|\$?\{.*\}|</?JX:.*"  # a program's placeholders
-)
-# A made-up value: "张三", "XXX", "13812345678".
-_DUMMY_VALUE = re.compile(
-    r"^(?:张三|李四|王五|赵六)$|某某|^.某$|(?<![\dX×])[X×]{2,}(?![\dX×])|^[示样]例|^测试|(?<!\d)1\d\d?12345678"
-)
+# "王某", "XXX". Lists that are imported, such as the hotline's, hide real names in this way too.
+_MASKED_VALUE = re.compile(r"某某|^.某$|(?<![\dX×])[X×]{2,}(?![\dX×])", re.IGNORECASE)
 _PLACE_HEADING = re.compile(r"街道|乡镇|区县|社区")
 _FIRST_IS_EXAMPLE = re.compile(r"(?:第一|首)[行条].{0,6}[示样范]例")  # "第一行为示例"
 _DOTS = re.compile(r"[.…·]{2,}|…")
 AGE_OR_GRID_HEADING = re.compile("岁|网格(?![员长])")
-MOST_EXAMPLES = 3
 _MAX_HEADING_LENGTH = 20  # of a section or a table; a longer text is a note
 _MAX_ROWS_OF_NOTES = 20  # below the table, which are searched for a mention of examples
 _ROWS_BELOW_INSTRUCTION = 50  # that must be empty
@@ -130,7 +117,7 @@ class _RowClassifier:
         """Return whether a row is a total: labelled as one, or without text and summing the rows above."""
         texts = [value for value in content.values() if isinstance(value, str)]
         if texts:
-            if _TOTAL_LABEL.fullmatch(remove_spaces_nfkc(texts[0])):
+            if is_total_label(remove_spaces_nfkc(texts[0])):
                 return True
             # The first of two texts may be the name of a group.
             return len(texts) == 2 and remove_spaces_nfkc(texts[1]) in {"合计", "小计"}
@@ -155,8 +142,8 @@ class _RowClassifier:
         first_text = _read_first_text(content)
         if self.is_banner(row, content):
             return True
-        if _FOOTER_TEXT.match(first_text):
-            return not self._is_entry_with_label(row, content)
+        if is_footer_text(first_text):
+            return not (self._has_serial_number(row) and _LABELLED_VALUE.match(first_text))
         if self._has_sign_of_entry(row, content):
             return False
 
@@ -166,16 +153,6 @@ class _RowClassifier:
 
         # In a table without borders it may be an incomplete entry, so only a single long text counts as a note.
         return len(content) == 1 and len(first_text) > _MAX_HEADING_LENGTH
-
-    def _is_entry_with_label(self, row: int, content: dict[int, Value]) -> bool:
-        """Return whether a row that begins like a signature line is one of the table's entries."""
-        if self._has_serial_number(row):
-            return bool(_LABELLED_VALUE.match(_read_first_text(content)))
-
-        name = _NAME_WITH_PHONE.match(str(next(iter(content.values()))).strip())
-        if name is None or _FOOTER_TEXT.match(f"{name[1]}:") or not self.read_content(row - 1):
-            return False
-        return not self.is_ruled_table or self.grid.is_ruled(row, self.columns)
 
     def _has_sign_of_entry(self, row: int, content: dict[int, Value]) -> bool:
         """Return whether a row is more than half filled, has borders, or has a serial number."""
@@ -251,7 +228,7 @@ class _RowClassifier:
     def _classify_note_or_banner(self, row: int, content: dict[int, Value]) -> bool:
         """Record a short banner inside the table as a section's heading, and return whether the table continues."""
         text = _read_first_text(content)
-        could_be_heading = len(text) <= _MAX_HEADING_LENGTH and not _FOOTER_TEXT.match(text)
+        could_be_heading = len(text) <= _MAX_HEADING_LENGTH and not is_footer_text(text)
         if could_be_heading and self.is_banner(row, content) and self.table_continues_below(row):
             self.body.sections[row] = text
             return True
@@ -292,12 +269,12 @@ class _RowClassifier:
 
     def _judge_example_row(self, row: int, *, notes_mention_example: bool) -> Literal["example", "suspect", "entry"]:
         """Return whether a row is an example, may be one, or shows no sign of being one."""
-        texts = [remove_spaces_nfkc(str(value)).upper() for value in self.grid.read_row(row).values()]
-        if any(_EXAMPLE_MARKER.fullmatch(text) for text in texts):
+        texts = [remove_spaces_nfkc(str(value)) for value in self.grid.read_row(row).values()]
+        if any(is_example_mark(text) for text in texts):
             return "example"
 
         is_red = all(self.grid.sheet.read_style(row, column).red for column in self.read_content(row))
-        has_dummy_value = any(_DUMMY_VALUE.search(text) for text in texts)
+        has_dummy_value = any(is_made_up_value(text) or _MASKED_VALUE.search(text) for text in texts)
         hint_count = sum([is_red, has_dummy_value, notes_mention_example])
         if hint_count >= 2:
             return "example"

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterable
 from decimal import Decimal
 from functools import cached_property
@@ -112,8 +111,3 @@ class SheetView:
                     fields.append(FormCell(format_cell_reference(row, column), visible_area, text, framed))
 
         return fields
-
-
-def looks_like_data_not_heading(text: str) -> bool:
-    """Return whether a text looks like a figure, date, telephone or identity number rather than a heading."""
-    return bool(re.fullmatch(r"[\d\s.:/-]+|.*\d{6}.*", text, re.DOTALL))

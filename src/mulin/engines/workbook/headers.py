@@ -1,14 +1,15 @@
-"""Finding the header rows of a sheet's table."""
+"""Finding the header rows of a sheet's table, for forms, imports and new tables."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Collection
-from typing import NamedTuple
+from collections.abc import Callable, Collection, Iterable
+from typing import NamedTuple, Protocol
 
-from mulin.engines.workbook.grid import MAX_COLUMNS_READ, SheetView, looks_like_data_not_heading
+from mulin.engines.workbook.grid import MAX_COLUMNS_READ, SheetView
 from mulin.engines.workbook.hints import remove_spaces_nfkc, split_column_heading_and_notes
 from mulin.engines.workbook.references import Area
+from mulin.engines.workbook.row_kinds import UNIT, is_column_number_row, is_hint_row, looks_like_data_not_heading
 from mulin.engines.workbook.slots import find_fillable_text_spans
 
 MAX_HEADER_ROW = 40  # the heads begin within so many rows
@@ -18,19 +19,25 @@ _COMMON_HEADING = re.compile(
 )
 # Labels that stand above or below a table: "填报单位", "附件2".
 _SURROUNDING_LABEL = re.compile(r"(?:填报|填表|报送|制表|审核|上报)(?:单位|人|日期|时间)|.*盖章.*|附件?\d*|附表\d*")
-# What a row of column numbers has in the columns that it does not number: "甲", "栏次", "—".
-_NUMBER_ROW_STUB = re.compile(r"[甲乙丙丁]|栏|栏次|栏号|列号|序号|代码|[-—/*]+")
-_COLUMN_NUMBER = re.compile(r"[(\[-]?(?P<number>\d{1,3})[)\]]?栏?(?:=.*)?")  # "3", "(3)", "3=1+2"
-_HINT_WORDING = re.compile(
-    r"必填|选填|填写|格式|下拉|请[填选输按]|不超过|[如例]:|\d+位|文本|可为空|不能为空|自动|YYYY|^说明"
-)
 _MACHINE_FIELD_NAME = re.compile(r"[A-Za-z][A-Za-z0-9_.]*")
 _NUMBER_RANGE = re.compile(r"\d{1,3}\s*-\s*\d{1,3}")  # such as 60-69
 _MAX_HEADING_LENGTH = 30
 _MAX_HEADER_HEIGHT = 7  # rows
 _MIN_SHARE_OF_BEST_SCORE = 0.6  # the header is the first row that scores this well
-UNIT = re.compile(r"\(?(?:[人户家个元次件名岁%处所幢栋间张台套条亩天]|人次|万元|平方米|万人|户次)\)?")
 HeadingPredicate = Callable[[str], bool]
+
+
+class TextGrid(Protocol):
+    """What the search for a header needs of a sheet."""
+
+    def list_texts(self, row: int) -> dict[Area, str]:
+        """Return a row's texts from left to right, including merged cells that reach into it from above."""
+
+    def is_ruled(self, row: int, columns: Iterable[int], /) -> bool:
+        """Return whether most of a row's cells in the given columns have borders."""
+
+    def is_hidden(self, row: int) -> bool:
+        """Return whether a row is hidden."""
 
 
 class TableHeader(NamedTuple):
@@ -61,7 +68,7 @@ def _can_be_heading(text: str) -> bool:
     )
 
 
-def list_heading_candidates(grid: SheetView, row: int) -> dict[Area, str]:
+def list_heading_candidates(grid: TextGrid, row: int) -> dict[Area, str]:
     """Return the texts of a row that could be headings."""
     return {
         area: text
@@ -70,7 +77,7 @@ def list_heading_candidates(grid: SheetView, row: int) -> dict[Area, str]:
     }
 
 
-def count_known_headings(grid: SheetView, row: int, knows: HeadingPredicate | None) -> int:
+def count_known_headings(grid: TextGrid, row: int, knows: HeadingPredicate | None) -> int:
     """Return how many texts of a row are headings that forms commonly have, or that the caller knows."""
     count = 0
     for text in list_heading_candidates(grid, row).values():
@@ -81,52 +88,33 @@ def count_known_headings(grid: SheetView, row: int, knows: HeadingPredicate | No
     return count
 
 
-def _is_column_number_row(grid: SheetView, row: int) -> bool:
-    """Return whether a row numbers the columns: 甲 1 2 3, or (1) (2) (3)."""
-    texts = [remove_spaces_nfkc(text) for area, text in grid.list_texts(row).items() if area.top == row]
-    numbers = []
-    for text in texts:
-        if _NUMBER_ROW_STUB.fullmatch(text):
-            continue
-        match = _COLUMN_NUMBER.fullmatch(text)
-        if match is None:
-            return False
-        numbers.append(int(match["number"]))
-
-    if texts and texts[0] == "甲":  # after 甲, any numbers will do
-        return True
-
-    # The shortest rows that count are "1 2 3" and "栏次 1 2". A bare "1 2" may as well be data.
-    counts_from_one = numbers == list(range(1, len(numbers) + 1))
-    return counts_from_one and len(numbers) >= 2 and len(texts) >= 3
+def _list_own_texts(grid: TextGrid, row: int) -> list[str]:
+    return [remove_spaces_nfkc(text) for area, text in grid.list_texts(row).items() if area.top == row]
 
 
-def _is_machine_field_name_row(grid: SheetView, row: int) -> bool:
+def _is_machine_field_name_row(grid: TextGrid, row: int) -> bool:
     """Return whether a row holds the field names by which an importing program knows the columns."""
     texts = list(grid.list_texts(row).values())
     return len(texts) > 1 and all(_MACHINE_FIELD_NAME.fullmatch(text.strip()) for text in texts)
 
 
-def _is_column_hint_row(grid: SheetView, row: int) -> bool:
+def _is_column_hint_row(grid: TextGrid, row: int) -> bool:
     """Return whether a row says how to fill in the columns, or gives their units."""
-    texts = [remove_spaces_nfkc(text).upper() for area, text in grid.list_texts(row).items() if area.top == row]
+    texts = _list_own_texts(grid, row)
     unit_count = sum(bool(UNIT.fullmatch(text)) for text in texts)
-    hint_count = sum(bool(_HINT_WORDING.search(text)) for text in texts)
-    is_mostly_hints = 2 * hint_count >= len(texts)
-    is_units_row = unit_count >= max(2, len(texts) - 1)
-    return len(texts) > 1 and (is_mostly_hints or is_units_row)
+    return is_hint_row(texts) or unit_count >= max(2, len(texts) - 1)
 
 
-def _score_as_header_row(grid: SheetView, row: int, knows: HeadingPredicate | None) -> float:
+def _score_as_header_row(grid: TextGrid, row: int, knows: HeadingPredicate | None) -> float:
     """Score how much a row looks like a header, 0 if it cannot be one; known headings and borders weigh most."""
     labels = list_heading_candidates(grid, row)
     texts = grid.list_texts(row)
-    heading_count = 0
-    for text in labels.values():
-        heading, _notes, _starred = split_column_heading_and_notes(text)
-        if not _SURROUNDING_LABEL.fullmatch(heading):
-            heading_count += 1
-    if heading_count < 2 or _is_column_hint_row(grid, row):
+    headings = [split_column_heading_and_notes(text)[0] for text in texts.values()]  # 姓名（必填） is no hint
+    heading_count = sum(
+        area in labels and not _SURROUNDING_LABEL.fullmatch(heading)
+        for area, heading in zip(texts, headings, strict=True)
+    )
+    if heading_count < 2 or is_hint_row(headings) or all(map(UNIT.fullmatch, headings)):
         return 0
 
     border_bonus = 2 if grid.is_ruled(row, [area.left for area in labels]) else 0
@@ -154,7 +142,7 @@ def _is_title_above(upper_texts: dict[Area, str], lower_texts: dict[Area, str]) 
     return title_span >= table_span / 2 or title_area.left <= table_left
 
 
-def _header_continues_below(grid: SheetView, row: int) -> bool:
+def _header_continues_below(grid: TextGrid, row: int, knows: HeadingPredicate | None) -> bool:
     """Return whether a row and the next are both headers: a cell spans both, or the lower divides an upper cell.
 
     In this header, 姓名 spans both rows, and 电话 and 住址 divide 联系方式:
@@ -180,7 +168,7 @@ def _header_continues_below(grid: SheetView, row: int) -> bool:
     has_surrounding_label = any(_SURROUNDING_LABEL.fullmatch(remove_spaces_nfkc(text)) for text in upper_texts.values())
     if has_surrounding_label or _is_title_above(upper_texts, lower_texts):
         return False
-    return _divides_upper_row(grid, row, upper_texts, new_texts)
+    return _divides_upper_row(grid, row, upper_texts, new_texts, knows)
 
 
 def _can_be_subheadings(texts: Collection[str]) -> bool:
@@ -193,7 +181,9 @@ def _can_be_subheadings(texts: Collection[str]) -> bool:
     return not any(looks_like_data_not_heading(text) and not _NUMBER_RANGE.fullmatch(text) for text in texts)
 
 
-def _divides_upper_row(grid: SheetView, row: int, upper_texts: dict[Area, str], new_texts: dict[Area, str]) -> bool:
+def _divides_upper_row(
+    grid: TextGrid, row: int, upper_texts: dict[Area, str], new_texts: dict[Area, str], knows: HeadingPredicate | None
+) -> bool:
     """Return whether the texts that begin in the next row are sub-headings of those in `row`."""
     # In a table of figures, the first heading may span two columns of row labels. While the figures are still empty,
     # the first row of the body looks like two sub-headings. This is assumed only with at least two further headings:
@@ -205,19 +195,24 @@ def _divides_upper_row(grid: SheetView, row: int, upper_texts: dict[Area, str], 
     if len(upper_texts) > 2 and are_all_under_first_head:
         return False
 
-    # A merged heading with several texts below it is divided by them.
-    for upper_area in upper_texts:
-        areas_below = [area for area in new_texts if upper_area.left <= area.left <= upper_area.right]
-        if len(areas_below) > 1:
-            return True
+    # A merged heading with several texts below it is divided by them, unless they are an entry: 王芳 | 3幢 | 201室.
+    are_known = 2 * count_known_headings(grid, row + 1, knows) >= len(new_texts)
+    lower_columns = {area.left for area in new_texts}
+    is_first_head_filled_in = first_upper_area._replace(top=row + 1, bottom=row + 1) in new_texts
+    if any(sum(area.left <= column <= area.right for column in lower_columns) > 1 for area in upper_texts):
+        return are_known or not is_first_head_filled_in
 
-    # The same header without merged cells has an empty cell above a sub-heading, and one below the first heading:
+    # The same header without merged cells has an empty cell above a sub-heading:
     #
     #     | 姓名 | 联系方式 |      |
     #     |      | 电话     | 住址 |
-    has_cell_without_head = any(not grid.read_text(row, area.left) for area in new_texts)
-    first_upper_column = min(area.left for area in upper_texts)
-    return has_cell_without_head and not grid.read_text(row + 1, first_upper_column)
+    if all(any(area.left <= column <= area.right for area in upper_texts) for column in lower_columns):
+        return False
+
+    is_ruled = grid.is_ruled(row + 1, lower_columns)
+    if first_upper_area.left in lower_columns:
+        return are_known and is_ruled == grid.is_ruled(row, lower_columns)
+    return are_known or is_ruled or not grid.list_texts(row + 2)
 
 
 def build_table_header(grid: SheetView, top: int, bottom: int, *, sure: bool = True) -> TableHeader:
@@ -225,7 +220,9 @@ def build_table_header(grid: SheetView, top: int, bottom: int, *, sure: bool = T
 
     def is_explanatory_row(row: int) -> bool:
         return (
-            _is_column_number_row(grid, row) or _is_machine_field_name_row(grid, row) or _is_column_hint_row(grid, row)
+            is_column_number_row(_list_own_texts(grid, row))
+            or _is_machine_field_name_row(grid, row)
+            or _is_column_hint_row(grid, row)
         )
 
     heading_rows = tuple(row for row in range(top, bottom + 1) if not is_explanatory_row(row)) or (top,)
@@ -259,23 +256,41 @@ def build_table_header(grid: SheetView, top: int, bottom: int, *, sure: bool = T
     )
 
 
+def find_heading_row(grid: TextGrid, rows: Iterable[int], knows: HeadingPredicate | None) -> int | None:
+    """Return the first of these rows that scores well as a header, or None."""
+    scores = {row: _score_as_header_row(grid, row, knows) for row in rows}
+    if not any(scores.values()):
+        return None
+
+    # Below a full row of known headings, entries do not compete. Ticks under the days of a month would outscore it.
+    best_known_row = max(scores, key=lambda row: count_known_headings(grid, row, knows))
+    is_full = 2 * len(grid.list_texts(best_known_row)) > max(len(grid.list_texts(row)) for row in scores)
+    if is_full and scores[best_known_row] and count_known_headings(grid, best_known_row, knows) >= 2:
+        scores = {row: score for row, score in scores.items() if row <= best_known_row}
+
+    required_score = _MIN_SHARE_OF_BEST_SCORE * max(scores.values())
+    return next(row for row, score in scores.items() if score >= required_score)
+
+
+def extend_header(grid: TextGrid, row: int, knows: HeadingPredicate | None, start: int = 1) -> tuple[int, int]:
+    """Return the first and last row of the header that a row belongs to, beginning no higher than `start`."""
+    top = bottom = row
+    while top > start and _header_continues_below(grid, top - 1, knows):
+        top -= 1
+    while bottom - top + 1 < _MAX_HEADER_HEIGHT and _header_continues_below(grid, bottom, knows):
+        bottom += 1
+    return top, bottom
+
+
 def find_table_header(
     grid: SheetView, knows: HeadingPredicate | None, start: int = 1, end: int | None = None
 ) -> TableHeader | None:
     """Return the header of the first table at or below row `start` that begins by row `end`, or None."""
     end = grid.last if end is None else end
-    scores = {row: _score_as_header_row(grid, row, knows) for row in range(start, min(end, start + MAX_HEADER_ROW) + 1)}
-    best_score = max(scores.values(), default=0)
-    if not best_score:
+    heading_row = find_heading_row(grid, range(start, min(end, start + MAX_HEADER_ROW) + 1), knows)
+    if heading_row is None:
         return None
-
-    # Start from the first row that scores well, and extend the header upwards and downwards.
-    top = bottom = next(row for row, score in scores.items() if score >= _MIN_SHARE_OF_BEST_SCORE * best_score)
-    while top > start and _header_continues_below(grid, top - 1):
-        top -= 1
-
-    while bottom - top + 1 < _MAX_HEADER_HEIGHT and _header_continues_below(grid, bottom):
-        bottom += 1
+    top, bottom = extend_header(grid, heading_row, knows, start)
 
     # The header is sure if it has two known headings, or if the table's borders begin with it: its own last row has
     # borders, and the row above it has none. With borders above too, it might be a row in the middle of a table.

@@ -12,10 +12,11 @@ from dataclasses import replace
 from itertools import pairwise
 
 from mulin.engines.workbook.body import AGE_OR_GRID_HEADING, TableBody
-from mulin.engines.workbook.grid import SheetView, looks_like_data_not_heading
+from mulin.engines.workbook.grid import SheetView
 from mulin.engines.workbook.hints import split_column_heading_and_notes
 from mulin.engines.workbook.layout import Column, Part, Row
 from mulin.engines.workbook.references import LAST_ROW
+from mulin.engines.workbook.row_kinds import looks_like_data_not_heading
 
 
 def find_repeated_column_group_offsets(columns: Sequence[Column]) -> tuple[int, ...]:

@@ -13,9 +13,10 @@ from typing import NamedTuple
 
 from mulin.engines.workbook import hints, parts
 from mulin.engines.workbook.body import TableBody
-from mulin.engines.workbook.grid import SheetView, looks_like_data_not_heading
-from mulin.engines.workbook.headers import UNIT, TableHeader
+from mulin.engines.workbook.grid import SheetView
+from mulin.engines.workbook.headers import TableHeader
 from mulin.engines.workbook.layout import Column, Row, TableKind
+from mulin.engines.workbook.row_kinds import UNIT, looks_like_data_not_heading
 from mulin.engines.workbook.row_values import read_row_values
 
 _IDENTIFYING_HEADING = re.compile(

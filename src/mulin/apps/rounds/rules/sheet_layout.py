@@ -1,7 +1,4 @@
-"""Turning a sheet that was laid out for paper into plain rows. Whatever is left out or rearranged is told.
-
-Other imports refuse a row that is not of their kind. A table takes any row, so a signature would count as one.
-"""
+"""Turning a sheet that was laid out for paper into plain rows. Whatever is left out or rearranged is told."""
 
 from __future__ import annotations
 
@@ -13,24 +10,21 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.rules.column_types import TICKS
-from mulin.core.parsing.numerals import parse_number
 from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow
 from mulin.core.spreadsheet.cells import EMPTY
 from mulin.core.spreadsheet.column_owners import HIDDEN_SUFFIX
-from mulin.core.spreadsheet.data_rows import describe_skipped_rows, is_labelled_total, is_section_title
+from mulin.core.spreadsheet.data_rows import (
+    describe_skipped_rows,
+    is_labelled_total,
+    is_section_title,
+    list_doubtful_examples,
+    skip_rows,
+)
 from mulin.core.spreadsheet.fields import get_known_headings
-from mulin.core.spreadsheet.headings import list_filled_columns
+from mulin.core.spreadsheet.headings import iter_compact_texts
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
-_LABEL = re.compile(r"[^\d:：，。]{2,14}[:：]|.{0,16}[(（](?:[盖公]章|签[字名章])[)）]")  # 保管人：, 居委会（盖章）
-_WRITTEN_DAY = re.compile(r"\d{4}-\d\d-\d\d|\d{4}[./]\d\d?[./]\d\d?|[\d ]*年[\d ]*月[\d ]*日")
-_DAY_START = re.compile(r"\d{4}[-./年]\d+[-./月]|\d\d?[/月]\d")
-_TALLY = re.compile(r"(?:\D{1,8}\d+ ?[人户]){2,}。?")  # 同意11户，不同意1户
-_NUMBERED_NOTE = re.compile(r"\d[.、]\D{4}")
-_COMMITTEE = re.compile("(?:委员会|委会)$")
 _SCALE = re.compile(r"单位[:：为\s]+([万千亿]元)")
-_ENTRIES_COMPARED = 100
 _DITTOS = frozenset({"同上", "〃"})
 
 
@@ -54,101 +48,10 @@ def _name_groups(sheet: Sheet) -> Sheet:
     return replace(sheet, head=tuple(head), lines=lines)
 
 
-def _looks_like_signature(line: SheetRow) -> bool:
-    """Return whether a row holds only labels with their values, a day or a tally."""
-    awaits_value = False
-    for text in (cell.text for cell in line.cells if cell.text):
-        if not (awaits_value or _LABEL.match(text) or _WRITTEN_DAY.fullmatch(text) or _TALLY.fullmatch(text)):
-            return False
-        awaits_value = text.endswith((":", "："))
-    return True
-
-
-def _find_signatures(lines: Sequence[SheetRow]) -> list[SheetRow]:
-    entries = [line for line in lines if not _looks_like_signature(line)]
-    if len(entries) in {0, len(lines)}:
-        return []
-
-    foot_texts = {cell.text for line in lines if line.number > entries[-1].number for cell in line.cells}
-    signatures = []
-    for line in filter(_looks_like_signature, lines):
-        column = list_filled_columns(line)[0]
-        text = line.cells[column].text
-        # A rota may have a day for which nobody is entered yet, and a log may go on in a second line.
-        pattern = _DAY_START if _WRITTEN_DAY.fullmatch(text) else _LABEL
-        is_like_entries = any(pattern.match(entry.cells[column].text) for entry in entries[-_ENTRIES_COMPARED:])
-        # Between entries, one colon is too little: 讲座：防诈骗 is an entry.
-        has_several_labels = sum(bool(_LABEL.match(cell.text)) for cell in line.cells) > 1
-        ends_page = column == 0 and (has_several_labels or text in foot_texts or text.endswith((":", "：")))
-        is_set_apart = ends_page or line.number > entries[-1].number
-        if is_set_apart and not is_like_entries:
-            signatures.append(line)
-    return signatures
-
-
-def _list_lone_texts_at_foot(sheet: Sheet, lines: Sequence[SheetRow]) -> list[SheetRow]:
-    """Return the last rows that hold one text where no entry begins: an office's name, or a note's further lines."""
-    is_numbered = normalize_heading(sheet.head[0]) == "序号"
-    last_total = max((line.number for line in sheet.totals), default=None)
-
-    lone_lines = []
-    for line in reversed(lines[1:]):
-        column, *other_columns = list_filled_columns(line)
-        text = line.cells[column].text
-        is_below_total = last_total is not None and line.number > last_total
-        is_among_figures = parse_number(lines[0].cells[column].text) is not None
-        is_out_of_place = column > int(is_numbered) and (is_below_total or is_among_figures or _COMMITTEE.search(text))
-        is_numbered_note = _NUMBERED_NOTE.match(text) and not _NUMBERED_NOTE.match(lines[0].cells[0].text)
-        is_note = column == 0 and (is_numbered or is_numbered_note)
-        if other_columns or parse_number(text) is not None or not (is_out_of_place or is_note):
-            break
-        lone_lines.append(line)
-    return lone_lines
-
-
-def _adds_up(line: SheetRow, entries: Sequence[SheetRow]) -> bool:
-    """Return whether a row counts the ticks above it, or has no words and sums the numbers above it."""
-    numbers = {column: parse_number(line.cells[column].text) for column in list_filled_columns(line)}
-    word_count = sum(number is None for number in numbers.values())
-    if word_count > 1 or len(entries) < 2:
-        return False
-
-    tick_column_count = 0
-    for column, number in numbers.items():
-        texts = [entry.cells[column].text for entry in entries if entry.cells[column].text]
-        if number and number == sum(text in TICKS for text in texts):
-            tick_column_count += 1
-        elif number is not None and number != sum(parse_number(text) or 0 for text in texts):
-            return False
-
-    # A row that begins as an entry does may add up by chance: somebody took 2 where two others have a tick.
-    first_column = min(numbers)
-    if any(list_filled_columns(entry)[0] == first_column for entry in entries):
-        return tick_column_count > 1
-    return bool(tick_column_count) or not word_count
-
-
-def _is_plainly_total(line: SheetRow) -> bool:
-    """Return whether a row is a total whatever else it holds. 汇总 may be a task, and 总户数 an indicator."""
-    return is_labelled_total(line) and "计" in line.cells[list_filled_columns(line)[0]].text
-
-
-def _skip_closing_lines(sheet: Sheet) -> Sheet:
-    if len(sheet.head) < 2:
-        return sheet
-
-    reasons = {line.number: "total" for line in sheet.lines if _is_plainly_total(line)}
-    lines = [line for line in sheet.lines if line.number not in reasons and any(cell.text for cell in line.cells)]
-    reasons |= {line.number: "note" for line in _find_signatures(lines)}
-    lines = [line for line in lines if line.number not in reasons]
-    reasons |= {line.number: "note" for line in _list_lone_texts_at_foot(sheet, lines)}
-    lines = [line for line in lines if line.number not in reasons]
-    if lines and _adds_up(lines[-1], lines[:-1]):
-        reasons[lines.pop().number] = "total"
-
-    skipped_rows = [(reasons[line.number], line) for line in sheet.lines if line.number in reasons]
-    totals = (*sheet.totals, *(line for reason, line in skipped_rows if reason == "total"))
-    return _tell(replace(sheet, totals=totals), lines, *describe_skipped_rows(skipped_rows).values())
+def _skip_plain_totals(sheet: Sheet) -> Sheet:
+    """Skip the rows that are totals whatever else they hold. 汇总 may be a task, and 总户数 an indicator."""
+    totals = [line for line in sheet.lines if is_labelled_total(line) and "计" in next(iter_compact_texts(line))]
+    return skip_rows(sheet, "total", totals)
 
 
 def _move_merges(cells: Sequence[SheetCell], part: int, part_count: int) -> tuple[SheetCell, ...]:
@@ -223,12 +126,15 @@ def _keep_sections(sheet: Sheet) -> Sheet:
 
 def flatten_sheet(sheet: Sheet) -> Sheet:
     """Return a sheet in which each row is one entry that can be read by itself."""
-    for step in (_name_groups, _skip_closing_lines, _stack_blocks, _fill_dittos, _keep_sections):
+    for step in (_name_groups, _skip_plain_totals, _stack_blocks, _fill_dittos, _keep_sections):
         sheet = step(sheet)
 
     # An entry such as 楼栋 | 12 can pass for the headings, because 楼栋 is a known one.
     if any(name.isdecimal() for name in sheet.head):
         sheet = _tell(sheet, sheet.lines, _("列名中有数字。如果这一行其实是内容，请修改“列名所在行”。"))
+
+    for line in list_doubtful_examples(sheet):
+        sheet = _tell(sheet, sheet.lines, _("第 %(line)s 行像是表格自带的示例，请核对。") % {"line": line.number})
 
     if scale := _SCALE.search(" ".join((sheet.title, *sheet.notes))):
         notice = _("文件注明单位为%(unit)s。数字按原样导入，请在导入后把单位写进列名。") % {"unit": scale[1]}

@@ -1,4 +1,4 @@
-"""Comparison of a sheet's total rows with its data; a mismatch stops the import until the user confirms."""
+"""The import steps for rows that are no entries: possible examples, and totals, which are compared with the data."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ import re
 from bisect import bisect_left
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
 from itertools import accumulate
 from typing import NamedTuple
 
@@ -16,25 +15,28 @@ from mulin.core.imports.quantities import Measure, format_measurement_unit_key, 
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import SheetRow
-from mulin.core.spreadsheet.data_rows import is_labelled_total
+from mulin.core.spreadsheet.data_rows import is_labelled_total, list_doubtful_examples, skip_rows
 
 KEY = "total:"
+EXAMPLE_KEY = "example:"
 MAX_DIFFERENCES_SHOWN = 3
-_MAX_SKIPPED_LINES_SHOWN = 10
 _MAX_COUNT_DIGITS = 6
 _ROWS_COUNTED = re.compile(r"(?<![\d.,男女])(\d{1,6})\s*[人名条家项份处]")  # 35 in 共35人, but not in 男35人
 
 
 def separate_total_rows(draft: ImportDraft) -> None:
     """Treat every row labelled as a total (合计) as one, whatever else it holds; no asset or shop has that name."""
-    labelled_totals = {line.number: line for line in draft.sheet.lines if is_labelled_total(line)}
-    if labelled_totals:
-        lines = tuple(line for line in draft.sheet.lines if line.number not in labelled_totals)
-        totals = tuple(sorted([*draft.sheet.totals, *labelled_totals.values()], key=lambda line: line.number))
-        draft.sheet = replace(draft.sheet, lines=lines, totals=totals)
-        shown_numbers = list(labelled_totals)[:_MAX_SKIPPED_LINES_SHOWN]
-        line_labels = _("、").join(_("第 %(line)s 行") % {"line": number} for number in shown_numbers)
-        draft.add_note(_("已跳过合计行：%(lines)s。") % {"lines": line_labels})
+    draft.sheet = skip_rows(draft.sheet, "total", list(filter(is_labelled_total, draft.sheet.lines)))
+
+
+def ask_about_example_rows(draft: ImportDraft) -> None:
+    """Ask whether a first row with a value such as 张三 came with the template."""
+    choices = (("skip", _("是示例，不导入")), ("keep", _("是真实内容，导入")))
+    for line in list_doubtful_examples(draft.sheet):
+        text = _("第 %(line)s 行像是表格自带的示例，请核对。") % {"line": line.number}
+        question = ImportQuestion(f"{EXAMPLE_KEY}{line.number}", text, choices, default="keep", remember=False)
+        if draft.ask_question(question) == "skip":
+            draft.sheet = skip_rows(draft.sheet, "example", [line])
 
 
 class CandidateSums:
