@@ -16,7 +16,7 @@ from mulin.core.records.attachments import BadFile
 from mulin.core.spreadsheet import libreoffice
 from mulin.core.spreadsheet.document_tables import Block, DocumentCell, DocumentTable
 from mulin.core.spreadsheet.table import BadTable
-from mulin.engines.workbook import BadWorkbookError
+from mulin.engines.workbook import BadWorkbookError, package
 from mulin.engines.workbook.package import OfficePackage
 from mulin.engines.workbook.word import WordPassage
 from mulin.engines.workbook.word_tables import list_word_blocks
@@ -72,8 +72,10 @@ def _is_word_file(data: bytes) -> bool:
 
 def _read_word_blocks(data: bytes) -> Iterator[Block]:
     try:
-        blocks = list_word_blocks(OfficePackage(data))
+        blocks = list_word_blocks(OfficePackage(data, package.MOST_CELLS))
     except BadWorkbookError as error:
+        if error.reason == "too-large":
+            raise BadTable(_("文件中的表格过大。请向对方索取 Excel 文件，或拆分为多个文件。")) from error
         raise BadTable(_("该 Word 文件无法打开或含有宏，请另存为 .docx 后重新上传。")) from error
 
     for block in blocks:

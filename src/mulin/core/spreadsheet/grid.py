@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from mulin.core.spreadsheet.table import SheetRow
+from mulin.engines.workbook import references
 
 MAX_COLUMNS = 200  # columns further to the right are not read, and the user is told so
 
@@ -54,9 +55,4 @@ def format_column_letters(column: int) -> str:
     >>> [format_column_letters(index) for index in (0, 25, 26, 701, 702)]
     ['A', 'Z', 'AA', 'ZZ', 'AAA']
     """
-    name = ""
-    column = column + 1
-    while column:
-        column, letter_index = divmod(column - 1, 26)
-        name = chr(ord("A") + letter_index) + name
-    return name
+    return references.format_column_letters(column + 1)

@@ -23,7 +23,9 @@ def open_xls_workbook(data: bytes) -> list[SheetSource]:
         It has a password, or is broken.
     """
     try:
-        book = xlrd.open_workbook(file_contents=data, formatting_info=True, on_demand=True, logfile=io.StringIO())
+        book = xlrd.open_workbook(
+            file_contents=data, formatting_info=True, on_demand=True, ragged_rows=True, logfile=io.StringIO()
+        )
         names = book.sheet_names()
         sheets = [book.sheet_by_index(index) for index in range(len(names))]
     except xlrd.XLRDError as error:
@@ -50,6 +52,9 @@ def _read_xls_grid(book: xlrd.Book, sheet: xlrd.sheet.Sheet, max_rows: int) -> R
     grid.hidden_columns = {column for column, layout in sheet.colinfo_map.items() if layout.hidden or not layout.width}
 
     for index in range(sheet.nrows):
+        if set(sheet.row_types(index)) <= {xlrd.XL_CELL_EMPTY, xlrd.XL_CELL_BLANK}:
+            continue
+
         row = [_read_xls_cell(book, sheet, index, column) for column in range(min(sheet.row_len(index), MAX_COLUMNS))]
         while row and row[-1] is cells.EMPTY:
             row.pop()

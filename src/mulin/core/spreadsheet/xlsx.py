@@ -22,9 +22,13 @@ from openpyxl.utils.escape import unescape
 from mulin.core.spreadsheet import cells
 from mulin.core.spreadsheet.grid import MAX_COLUMNS, MergedArea, RawGrid, SheetSource
 from mulin.core.spreadsheet.table import BadTable, SheetCell, SheetRow
+from mulin.engines.workbook.references import parse_cell_range, parse_column_letters
+from mulin.engines.workbook.trimming import estimate_cell_count, trim_empty_formatting
 
 _REF = "{http://schemas.openxmlformats.org/officeDocument/2006/relationships}id"
 _STRICT_REF = "{http://purl.oclc.org/ooxml/officeDocument/relationships}id"
+_MOST_IN_MEMORY = 100 * 2**20
+_CELLS_PER_MEGABYTE = 10_000  # of the size allowed: a million cells for an upload
 _CELL_CACHE_SIZE = 20_000  # texts remembered, so that the same word in every row is kept once
 
 
@@ -40,6 +44,7 @@ class XlsxReader:
         if sum(member.file_size for member in members) > most_unpacked:
             raise BadTable(_("该 Excel 文件解压后过大，请另存一份只含名单的文件后重新上传。"))
 
+        self._most_cells = most_unpacked * _CELLS_PER_MEGABYTE // 2**20
         self._epoch: datetime = WINDOWS_EPOCH  # `list_worksheets` reads the workbook's own
         self._shared_strings: list[SheetCell] | None = None
         self._formats: list[str] = []  # the number format of each style
@@ -47,7 +52,15 @@ class XlsxReader:
         self._text_cell_cache: dict[str, SheetCell] = {}
 
     def _open_zip_member(self, name: str) -> Any:
-        return self._zip.open(self._member_names[name.lower()])
+        member = self._zip.getinfo(self._member_names[name.lower()])
+        if member.file_size > _MOST_IN_MEMORY:  # only the command accepts so much
+            return self._zip.open(member)
+
+        xml = trim_empty_formatting(self._zip.read(member))
+        if estimate_cell_count(xml) > self._most_cells:
+            message = _("工作表超过 %(most)s 个单元格。请删除不需要的行、列和合并单元格，或拆分为多个文件。")
+            raise BadTable(message % {"most": self._most_cells})
+        return io.BytesIO(xml)
 
     def _stream_elements(self, name: str, *tags: str) -> Iterator[Any]:
         """Yield the matching elements of an XML member one at a time, freeing each before the next."""
@@ -188,7 +201,8 @@ class XlsxReader:
 def _record_sheet_layout(grid: RawGrid, element: Any) -> None:
     """Record a merged range, or columns that are hidden or have zero width."""
     if element.tag.endswith("mergeCell"):
-        grid.merged.append(_parse_merged_range(element.get("ref")))
+        top, left, bottom, right = parse_cell_range(element.get("ref"))
+        grid.merged.append(MergedArea(top, left - 1, bottom, right - 1))
     elif element.get("hidden") in {"1", "true"} or element.get("width") in {"0", "0.0"}:
         first_column = int(element.get("min"))
         last_column = int(element.get("max", first_column))
@@ -224,26 +238,9 @@ def _extract_rich_text(element: Any) -> str:
     return unescape(text) if "_x" in text else text
 
 
-_COLUMN_INDEX_CACHE: dict[str, int] = {}
-
-
 def _parse_column_index(ref: str) -> int:
     """Return the column of a cell reference, counted from 0: "B7" gives 1."""
     letters = ref.rstrip("0123456789")
-    if letters not in _COLUMN_INDEX_CACHE:
-        column = 0
-        for letter in letters.upper():
-            column = column * 26 + ord(letter) - 64  # A is 1
-        if len(letters) > 3:
-            raise ValueError(ref)
-        _COLUMN_INDEX_CACHE[letters] = column - 1
-
-    return _COLUMN_INDEX_CACHE[letters]
-
-
-def _parse_merged_range(ref: str) -> MergedArea:
-    """Parse a range such as "A1:C2", or a single cell."""
-    first, _colon, last = ref.partition(":")
-    last = last or first
-    top, bottom = (int(corner.lstrip("ABCDEFGHIJKLMNOPQRSTUVWXYZ")) for corner in (first, last))
-    return MergedArea(top, _parse_column_index(first), bottom, _parse_column_index(last))
+    if len(letters) > 3:
+        raise ValueError(ref)
+    return parse_column_letters(letters.upper()) - 1

@@ -444,7 +444,9 @@ def classify_table_body_rows(
 
     # The scan takes examples and prefilled rows for entries, so they are moved out of `body.entries` afterwards.
     rows_below = _classify_all_parts(classifier)
-    body.second_table = any(classifier.is_new_table(row) or classifier.is_repeated_header(row) for row in rows_below)
+    body.second_table = any(
+        classifier.is_new_table(row) or classifier.is_repeated_header(row) or row > grid.last for row in rows_below
+    )
     _separate_examples_from_entries(classifier, rows_below, examples)
     classifier.mark_prefilled_rows()
     classifier.record_printed_placeholders()
@@ -455,7 +457,8 @@ def classify_table_body_rows(
 
     last_row = max([last_entry, *body.free])
     has_total_at_foot = any(row >= last_row for row in body.totals)
-    body.open_ended = not classifier.is_ruled_table and not rows_below and not has_total_at_foot
+    has_rows_below = rows_below or max(grid.sheet.rows) > grid.last
+    body.open_ended = not classifier.is_ruled_table and not has_rows_below and not has_total_at_foot
     return body
 
 

@@ -62,6 +62,8 @@ class Workbook:
         self._root = self.package.parse(self._part)
         try:
             self.sheets = list(self._read_worksheets())
+        except BadWorkbookError:
+            raise
         except (ValueError, TypeError, KeyError, AttributeError) as error:  # malformed numbers and names
             raise BadWorkbookError("not-xlsx") from error
 
@@ -164,7 +166,9 @@ class Workbook:
             return
         if sheet.protected:
             raise CellRefusedError("locked", format_cell_reference(after + 1, 1))
-        if max(sheet.extent.bottom, after) + count > LAST_ROW:
+        # A stray cell at the very bottom cannot move. It stays, unless another row would be pushed onto it.
+        would_collide = any(LAST_ROW - 2 * count < row <= LAST_ROW - count for row in (after, *sheet.rows))
+        if max(sheet.find_last_near_row(), after) + count > LAST_ROW or would_collide:
             raise CellRefusedError("too-long", format_cell_reference(after + 1, 1))
 
         self._rules.clear()

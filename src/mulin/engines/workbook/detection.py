@@ -16,7 +16,7 @@ from mulin.engines.workbook.figure_rows import skip_row_of_figures
 from mulin.engines.workbook.grid import SheetView
 from mulin.engines.workbook.headers import HeadingPredicate, TableHeader, build_table_header, find_table_header
 from mulin.engines.workbook.layout import Document, Layout, TableKind
-from mulin.engines.workbook.package import BadWorkbookError, OfficePackage
+from mulin.engines.workbook.package import MOST_CELLS, BadWorkbookError, OfficePackage
 from mulin.engines.workbook.sheet import Sheet
 from mulin.engines.workbook.single_person_forms import (
     build_single_person_form,
@@ -78,7 +78,7 @@ def read_form(
         If the file is of another kind, damaged or encrypted, holds macros, or has nothing to fill.
 
     """
-    package = OfficePackage(data)
+    package = OfficePackage(data, MOST_CELLS)
     if is_word_document(package):
         return _detect_word_form(package, sheet, _Corrections(head_rows, example_rows, kind), knows)
 

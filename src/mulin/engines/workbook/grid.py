@@ -22,7 +22,7 @@ class SheetView:
 
     def __init__(self, sheet: Sheet) -> None:
         self.sheet = sheet
-        self.last = max(sheet.cells, default=0)  # the last row
+        self.last = sheet.find_last_near_row()
         self._values: dict[int, dict[int, Value]] = {}
 
     def read_row(self, row: int) -> dict[int, Value]:

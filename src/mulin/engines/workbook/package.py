@@ -11,11 +11,14 @@ from typing import Any, Literal
 
 from lxml import etree
 
+from mulin.engines.workbook.trimming import estimate_cell_count, trim_empty_formatting
+
 MAIN = "{http://schemas.openxmlformats.org/spreadsheetml/2006/main}"
 RELATIONSHIP_ID = "{http://schemas.openxmlformats.org/officeDocument/2006/relationships}id"
 CONTENT_TYPES = "[Content_Types].xml"
 COMPOUND_FILE = b"\xd0\xcf\x11\xe0"
 MOST_UNPACKED = 100_000_000  # bytes
+MOST_CELLS = 300_000  # of an uploaded file; each takes over a kilobyte when parsed
 Element = Any
 RefusalReason = Literal["xls", "doc", "encrypted", "macro", "too-large", "not-xlsx", "no-table"]
 ADDED_ROWS_MARKER = "mulin-rows"  # a processing instruction that stands for rows which are added as text
@@ -30,9 +33,9 @@ class BadWorkbookError(ValueError):
 
 
 class OfficePackage:
-    """The parts of an XLSX or DOCX file's ZIP package, by name."""
+    """The parts of an XLSX or DOCX file's ZIP package, by name; no more than `most_cells` are parsed."""
 
-    def __init__(self, data: bytes) -> None:
+    def __init__(self, data: bytes, most_cells: int | None = None) -> None:
         if not data.startswith(b"PK"):
             raise BadWorkbookError(detect_non_zip_format(data))
 
@@ -52,6 +55,8 @@ class OfficePackage:
         if b"macroEnabled" in content_types or any(name.endswith("vbaProject.bin") for name in self.parts):
             raise BadWorkbookError("macro")
 
+        self.parts |= {name: trim_empty_formatting(xml) for name, xml in self.parts.items() if name.endswith(".xml")}
+        self._cells_left = most_cells
         self._trees: dict[str, Element] = {}
 
     @property
@@ -63,6 +68,11 @@ class OfficePackage:
     def parse(self, name: str) -> Element:
         """Return the root element of an XML part; changes to it are included when the package is saved."""
         if name not in self._trees:
+            if self._cells_left is not None:
+                self._cells_left -= estimate_cell_count(self.parts.get(name, b""))
+                if self._cells_left < 0:
+                    raise BadWorkbookError("too-large")
+
             # The file comes from outside: resolve no entities, fetch nothing, and refuse any DOCTYPE.
             parser = etree.XMLParser(resolve_entities=False, no_network=True)
             try:

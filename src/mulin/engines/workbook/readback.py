@@ -111,7 +111,7 @@ def _check_worksheet_xml_values(part: bytes, strings: list[str], epoch: datetime
     if unseen_rows:
         raise ReadBackError(f"A{min(unseen_rows)}")
 
-    _check_no_value_hidden_by_merge(rows.root, expected, last_row=last_number)
+    _check_no_value_hidden_by_merge(rows.root, expected, last_row=max(expected, default=0))
 
 
 def _check_no_value_hidden_by_merge(root: Element, expected: ExpectedCells, *, last_row: int) -> None:

@@ -31,6 +31,7 @@ ROW, CELL, FORMULA, VALUE, INLINE, TEXT = (f"{MAIN}{tag}" for tag in ("row", "c"
 PRESERVE = {"{http://www.w3.org/XML/1998/namespace}space": "preserve"}
 LONGEST_TEXT = 32_767
 FIRST_DAY = 61  # spreadsheets disagree about the days before March 1900
+_MOST_MISSING_ROWS = 5000
 _SECONDS_PER_DAY = 86_400
 Value = str | int | Decimal | bool | date | None
 
@@ -130,13 +131,16 @@ class Sheet:
 
         self.index_merges()
 
+    def find_last_near_row(self) -> int:
+        """Return the sheet's last row, or the row at which so many are missing that only stray cells can follow."""
+        rows = sorted([*self.rows, *self._copied])
+        reaches = (reach for reach, row in enumerate(rows, _MOST_MISSING_ROWS + 1) if row > reach)
+        return next(reaches, max(rows, default=0))
+
     def index_merges(self) -> None:
         """Rebuild the index of merged areas by row."""
         self._merges = {}
-        last_row = max(self.rows, default=0)
-        if self.copies:
-            last_row = max(last_row, self.copies.last)
-
+        last_row = self.find_last_near_row()
         for area in self.merges:
             bottom = min(area.bottom, max(last_row, area.top))  # a merge may reach far below the last row
             for row in range(area.top, bottom + 1):

@@ -6,9 +6,7 @@ Excel file or a Word file.
 
 from __future__ import annotations
 
-import io
 import re
-import zipfile
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime
@@ -47,7 +45,9 @@ REFUSALS = {
         "该文件含有宏，无法填写。请另存为不含宏的 .xlsx 或 .docx 后上传；如上级要求保留宏，请手工填写。"
     ),
     "encrypted": gettext_lazy("该文件设有打开密码，请取消密码并另存后重新上传。"),
-    "too-large": gettext_lazy("文件过大，请删除不需要的工作表和图片后重新上传。"),
+    "too-large": gettext_lazy(
+        "文件过大：最多约 30 万个单元格，解压后不能超过 100 MB。请删除不需要的行、列、工作表和图片后重新上传。"
+    ),
     "not-xlsx": gettext_lazy("无法打开该文件。请上传 .xlsx 表格或 .docx 文档；如文件已损坏，请另存后重试。"),
     "no-table": gettext_lazy("文件中未找到可填写的表格。表格须有一行列名，例如“姓名”“性别”“身份证号”。"),
 }
@@ -124,9 +124,7 @@ def may_contain_personal_data(data: bytes, parsed: Layout | Document) -> bool:
     if isinstance(parsed, Layout):
         example_text += " ".join(f" {column.example} {column.hint}" for column in parsed.columns)
 
-    with zipfile.ZipFile(io.BytesIO(data)) as package:
-        parts = [package.read(name).decode("utf-8", "ignore") for name in package.namelist() if name.endswith(".xml")]
-
+    parts = (xml.decode("utf-8", "ignore") for name, xml in OfficePackage(data).parts.items() if name.endswith(".xml"))
     texts = (_strip_xml_tags(part) for part in parts)
     return any(number not in example_text for text in texts for number in _PERSONAL_NUMBER.findall(text))
 
