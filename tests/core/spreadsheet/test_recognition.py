@@ -87,7 +87,7 @@ def test_a_reading_is_sure_only_with_a_known_or_remembered_heading_and_fitting_v
         ("姓名,配偶电话,女儿 贺敏,13800001234,13800001235", "name"),
         ("姓名,户主,电话 贺敏,高立群,13800001234", "name phone?"),
         ("姓名,电话,手机 贺敏,88001234,13800001234", "name phone?"),
-        ("业主姓名,租客姓名 贺敏,高立群", "? ?"),
+        ("户主姓名,儿童姓名 贺敏,高立群", "? ?"),
     ],
 )
 def test_whatever_is_not_sure_is_a_proposal(text: str, expected: str) -> None:

@@ -8,7 +8,7 @@ from collections.abc import Callable, Sequence
 from lxml import etree
 
 from mulin.engines.workbook.package import MAIN, Element, OfficePackage
-from mulin.engines.workbook.references import LAST_ROW, RowInsertion, format_cell_reference, parse_cell_range
+from mulin.engines.workbook.references import RowInsertion, format_cell_reference, parse_cell_range
 from mulin.engines.workbook.sheet import CELL, Sheet
 
 DRAWING = "{http://schemas.openxmlformats.org/drawingml/2006/spreadsheetDrawing}"
@@ -84,7 +84,7 @@ def _renumber_row(row: Element, columns: Sequence[int], number: int) -> None:
 
 def _shift_rows_down(sheet: Sheet, insertion: RowInsertion) -> None:
     for number, row in sheet.rows.items():
-        if insertion.after < number <= LAST_ROW - insertion.count:
+        if number > insertion.after:
             _renumber_row(row, sorted(sheet.cells[number]), insertion.move_row(number))
     for _row, _column, formula in sheet.list_formulas():
         if formula.get("ref"):  # the cells of an array formula

@@ -198,8 +198,8 @@ class RowInsertion:
     count: int
 
     def move_row(self, row: int) -> int:
-        """Return a row's number after the insertion."""
-        return min(LAST_ROW, row + self.count) if row > self.after else row
+        """Return a row's number after the insertion; one that would be pushed off the sheet stays."""
+        return row + self.count if self.after < row <= LAST_ROW - self.count else row
 
     def move_area(self, area: Area, *, stretch: bool) -> Area:
         """Return a range's position after the insertion; with `stretch`, one ending in the copied row grows."""

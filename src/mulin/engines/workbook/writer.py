@@ -15,7 +15,7 @@ from mulin.engines.workbook.labels import BlankLocation, plan_edits_to_fill_form
 from mulin.engines.workbook.layout import Column, Problem, ProblemReason
 from mulin.engines.workbook.package import BadWorkbookError
 from mulin.engines.workbook.readback import check_saved_worksheet_values
-from mulin.engines.workbook.references import format_cell_reference
+from mulin.engines.workbook.references import RowInsertion, format_cell_reference
 from mulin.engines.workbook.sheet import CellRefusedError, Value, clear_cell
 from mulin.engines.workbook.slots import (
     Answer,
@@ -83,7 +83,8 @@ class FormWriter:
 
     def shift_expected_rows(self, after: int, count: int) -> None:
         """Shift the cell values expected when the saved file is read back, to allow for inserted rows."""
-        self.shown = {(row + count if row > after else row): values for row, values in self.shown.items()}
+        insertion = RowInsertion(self.sheet.name, after, count)
+        self.shown = {insertion.move_row(row): values for row, values in self.shown.items()}
 
     def clear(self, row: int, column: int) -> None:
         """Clear a cell's value, even if the cell is locked; a formula stays."""

@@ -64,7 +64,8 @@ def _stack_blocks(sheet: Sheet) -> Sheet:
     columns = [column for column, name in enumerate(sheet.written_head) if name]
     names = [sheet.written_head[column] for column in columns]
     head = list(dict.fromkeys(names))
-    if sheet.groups or not 2 <= len(head) < len(names):
+    has_groups = sheet.groups or any(f"（{text}）" in name for text in sheet.title.split() for name in sheet.head)
+    if has_groups or not 2 <= len(head) < len(names):
         return sheet
 
     block_count = len(names) // len(head)
