@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.parsing.numerals import parse_number
 from mulin.core.spreadsheet.cells import EMPTY
-from mulin.core.spreadsheet.grid import RawGrid
+from mulin.core.spreadsheet.grid import MAX_COLUMNS, RawGrid
 from mulin.core.spreadsheet.headings import count_known_headings, iter_compact_texts, list_filled_columns
 from mulin.core.spreadsheet.table import BadTable, Sheet, SheetCell, SheetRow
 from mulin.core.spreadsheet.vocabulary import normalize_heading
@@ -67,12 +67,10 @@ class _MergedCells:
     """A sheet's merged cells, followed row by row from top to bottom."""
 
     def __init__(self, grid: RawGrid) -> None:
-        self._widest_by_first_row: dict[int, int] = {}
+        self._widths = {(area.top, area.left): area.right - area.left + 1 for area in grid.merged}
         self._extents_by_first_row: dict[int, list[tuple[int, int]]] = defaultdict(list)  # each a column and last row
         for area in grid.merged:
-            width = area.right - area.left + 1
-            self._widest_by_first_row[area.top] = max(self._widest_by_first_row.get(area.top, 0), width)
-            if area.bottom > area.top:
+            if area.bottom > area.top and area.left < MAX_COLUMNS:
                 self._extents_by_first_row[area.top].append((area.left, area.bottom))
 
         self._covering_by_column: dict[int, _DownwardMerge] = {}  # the merges that cover the current row
@@ -88,8 +86,8 @@ class _MergedCells:
             self._covering_by_column[column] = _DownwardMerge(cell, last_row)
 
     def get_width(self, line: SheetRow) -> int:
-        """Return the width of the widest merged cell that starts in a row, or 0."""
-        return self._widest_by_first_row.get(line.number, 0)
+        """Return the width of the widest merged cell that holds one of a row's texts, or 0."""
+        return max(self._widths.get((line.number, column), 0) for column in list_filled_columns(line))
 
     def copy_into(self, line: SheetRow) -> SheetRow:
         """Return the current row with the merged cells that cover it copied into it."""
