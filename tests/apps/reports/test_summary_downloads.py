@@ -38,14 +38,14 @@ def test_an_erasure_and_a_late_visit_show_as_changes(street: NewStreet, time_mac
 
     time_machine.move_to(NOW + timedelta(days=8), tick=True)
     street.sign_everybody_out()
-    assert "“‘医保’贺敏等”1人" in download_summary(street)
-    assert SummaryDownload.objects.get().sentences["走访关爱方面"] == ["开展登记工作1项，其中“……”1人。"]
+    assert "“‘医保’某居民等”1人" in download_summary(street)
+    assert "医保" not in str(SummaryDownload.objects.get().sentences)
     assert NOTICE not in street.open(SUMMARY, "office").text
 
     erase_person(person=get_person("贺敏"), by=SYSTEM, now=timezone.now())
     text = street.open(SUMMARY, "office").text
     assert "1月5日下载的版本不同" in text
-    assert "下载时 开展登记工作1项，其中“……”1人。 现为 无" in text
+    assert "下载时 ……1人……。 现为 无" in text
 
     for name in ("高立群", "段建军"):
         answer_door(open_stop_door(street, name), {"缴费情况": "已缴费"}, day="2026-12-29")
@@ -54,7 +54,7 @@ def test_an_erasure_and_a_late_visit_show_as_changes(street: NewStreet, time_mac
     assert NOTICE not in paper
 
     notice = street.open(SUMMARY, "office").text.partition("现将")[0]
-    assert "下载时 开展登记工作1项，其中“……”1人。 现为" in notice
+    assert "下载时 ……1人……。 现为" in notice
     assert "”2人" in notice
     assert NOTICE not in street.open(SUMMARY.replace("BG/GH/", "own"), "office").text
     assert NOTICE not in street.open(SUMMARY.replace("12-01", "12-02"), "office").text

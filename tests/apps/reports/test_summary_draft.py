@@ -6,7 +6,10 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
+from django.utils import timezone
 
+from mulin.core.gate import SYSTEM
+from mulin.core.people.actions import add_person
 from mulin.core.publications.results import Heading, Result, ResultKind
 from tests.browsing import Page
 from tests.new_street import NewStreet, read_word_text, street
@@ -55,7 +58,7 @@ def test_three_of_thousands_are_ticked_and_the_others_can_be_found(street: NewSt
     toggle_tick(page.open(page.url.partition("#")[0] + "&q=1999"), "第1999盏")
     street.open(YEAR).press("修好第1999盏").press("上移")
 
-    assert read_paper(street) == ["一、主要工作", f"（一）民生服务。{LAMPS}修好第1999盏灯。修好第2盏灯。"]
+    assert read_paper(street) == ["主要工作", f"民生服务。{LAMPS}修好第1999盏灯。修好第2盏灯。"]
     assert "3月，桂花社区物业装好路灯" in read_paper(street, YEAR.removesuffix("GH/"), "office")[1]
 
 
@@ -72,11 +75,11 @@ def test_her_words_outlast_a_change_and_a_withdrawal(street: NewStreet, results:
     page.press("3月").press("换回这段文字")
 
     results[0] = build_result("修好水管。")
-    assert read_paper(street)[1] == "（一）民生服务。修好水管。"
+    assert read_paper(street)[1] == "民生服务。修好水管。"
     page = street.open(YEAR)
     assert "原记录已撤回" in page.text
     page.press("灯亮了").press("完成")
-    assert read_paper(street)[1] == "（一）民生服务。修好水管。灯亮了，14位居民满意。"
+    assert read_paper(street)[1] == "民生服务。修好水管。灯亮了，14位居民满意。"
 
 
 @pytest.mark.both_databases
@@ -86,7 +89,7 @@ def test_two_editors_lose_nothing(street: NewStreet) -> None:
     his_editor = street.open(YEAR, "office").press(LAMPS)
     her_editor.press("完成", text="书记写的。")
     his_editor.press("完成", target="平安建设")
-    assert read_paper(street)[1] == "（一）平安建设。书记写的。"
+    assert read_paper(street)[1] == "平安建设。书记写的。"
 
     conflict = his_editor.send(press="done", text="街道写的。")
     assert conflict.status == 422
@@ -128,14 +131,15 @@ def test_the_streets_headings_serve_a_community_and_a_move_teaches(street: NewSt
 
 def test_the_material_has_no_personal_data(street: NewStreet, results: list[Result]) -> None:
     results[:] = [build_result("走访9次，看望2人。", material="走访9次。"), build_result("为孙国平祝寿。")]
+    add_person(name="民生", place=street.people["贺敏"].place, by=SYSTEM, now=timezone.now())
     page = street.open(YEAR).press("走访9次").press("完成", text="九次看望那对老夫妻。")
     own_text = "王芳帮钱美芳修好水管，电话13900001234。慰问低保家庭3户。"
     page = begin_line(page, "民生服务").press("完成", text=own_text)
 
     material = page.follow("复制素材").main.xpath("string(.//textarea)")
 
-    assert material.splitlines()[-3:] == ["- 走访9次。", "- 为某居民祝寿。", "- 某居民帮某居民修好水管。"]
-    assert read_paper(street)[1] == f"（一）民生服务。九次看望那对老夫妻。为某居民祝寿。{own_text}"
+    assert material.splitlines()[-4:] == ["民生服务", "- 走访9次。", "- 为某居民祝寿。", "- 某居民帮某居民修好水管。"]
+    assert read_paper(street)[1] == f"民生服务。九次看望那对老夫妻。为孙国平祝寿。{own_text}"
 
 
 @pytest.mark.usefixtures("results")
@@ -145,4 +149,4 @@ def test_the_signature_is_kept_and_a_month_without_figures_has_no_annex(street: 
     paper = read_word_text(page.open("?period=month&save=docx&annex=on").content).splitlines()
 
     assert paper[0] == "桂花社区党委"
-    assert paper[-3:] == [f"（一）民生服务。{LAMPS}", "桂花社区党委", "2026年12月28日"]
+    assert paper[-3:] == [f"民生服务。{LAMPS}", "桂花社区党委", "2026年12月28日"]

@@ -27,6 +27,7 @@ _LETTERHEAD_WIDTH_POINTS = 400
 _CHARACTER_POINTS = 16
 _CHARACTERS_IN_LINE = 28
 _MOST_COUNTED_POINTS = 99
+_ANNEX_LABELS = {"meetings": "各类会议合计（含党组织会议）"}  # the text counts each kind apart
 
 
 def _list_points(section: DraftSection) -> Iterator[tuple[str, str]]:
@@ -119,7 +120,7 @@ def _list_annex_rows(report: MonthReport, site: str) -> list[list[word.DocxCell]
     return [
         [
             word.DocxCell(section.title),
-            word.DocxCell(line.full_label),
+            word.DocxCell(_ANNEX_LABELS.get(line.figure_name, line.full_label)),
             word.DocxCell(str(line.n), site + line.build_rows_url(report.month)),
         ]
         for section in report.sections

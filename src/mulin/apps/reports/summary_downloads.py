@@ -5,6 +5,7 @@ A summary counts what its reader may see, so it is compared only with her own do
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass
 from datetime import date, datetime
 
@@ -19,16 +20,16 @@ from mulin.core.publications.summary_titles import blank_titles
 # The parts of `SummaryDownload.sentences`. Earlier releases kept a list of totals under each heading.
 _TOTALS = "totals"
 _DIGESTS = "digests"
+_FIGURES = re.compile(r"(?:[\d.]+\w?)+")
 
 
 @dataclass(frozen=True)
 class SummaryChanges:
-    """How the records differ from a download: the sentences of then and of now, and how many results have gone."""
+    """How the records differ from a download: the sentences of then and of now."""
 
     downloaded_on: date
     was: str
     now: str
-    withdrawn_count: int
 
 
 def _build_lookups(summary: WorkSummary, viewer: Viewer) -> dict[str, str | date]:
@@ -42,15 +43,21 @@ def _list_totals(summary: WorkSummary) -> list[str]:
     return [blank_titles(text) for result in results if result.kind == ResultKind.COUNT for text in result.sentences]
 
 
+def _digest_text(text: str) -> list[str]:
+    """Return what is kept of a line that may hold typed words: its hash, and its figures as in ……18组……."""
+    figures = _FIGURES.findall(blank_titles(text))
+    return [compute_key(text), "……".join(["", *figures, "。"])]
+
+
 def remember_download(summary: WorkSummary, viewer: Viewer, now: datetime) -> None:
     """Keep the totals without typed titles and a digest of each ticked result, unless the period has days to come."""
     if summary.subject.period.last > to_local_date(now):
         return
 
     digests = {
-        line.key: compute_key(line.result.text)
+        line.key: _digest_text(line.result.text)
         for line in summary.lines
-        if line.is_ticked and line.result and line.result.kind != ResultKind.COUNT
+        if line.is_ticked and line.result and line.result.kind in (ResultKind.RESULT, ResultKind.PROBLEM)
     }
     sentences = {_TOTALS: _list_totals(summary), _DIGESTS: digests}
     SummaryDownload.objects.create(**_build_lookups(summary, viewer), sentences=sentences, at=now)
@@ -60,23 +67,23 @@ def _compare_download(summary: WorkSummary, download: SummaryDownload) -> Summar
     old_totals = [text for part, texts in download.sentences.items() if part != _DIGESTS for text in texts]
     totals = _list_totals(summary)
     new_texts = [text for text in totals if text not in old_totals]
+    old_texts = [text for text in old_totals if text not in totals]
 
-    old_digests = download.sentences.get(_DIGESTS, {})
-    remaining_lines = [(line, line.result) for line in summary.lines if line.result and line.key in old_digests]
-    new_texts += [line.wording for line, result in remaining_lines if compute_key(result.text) != old_digests[line.key]]
+    for key, (old_hash, old_figures) in download.sentences.get(_DIGESTS, {}).items():
+        line = summary.find_line(key)
+        if line is None or line.result is None:
+            old_texts.append(old_figures)
+        elif compute_key(line.result.text) != old_hash:
+            old_texts.append(old_figures)
+            new_texts.append(line.wording)
 
-    return SummaryChanges(
-        downloaded_on=to_local_date(download.at),
-        was="".join(text for text in old_totals if text not in totals),
-        now="".join(new_texts),
-        withdrawn_count=len(old_digests) - len(remaining_lines),
-    )
+    return SummaryChanges(to_local_date(download.at), "".join(old_texts), "".join(new_texts))
 
 
 def find_changes(summary: WorkSummary, viewer: Viewer) -> SummaryChanges | None:
     """Compare a summary with the latest download that differs: downloading it again tells its recipient nothing."""
     for download in SummaryDownload.objects.filter(**_build_lookups(summary, viewer)).order_by("-pk"):
         changes = _compare_download(summary, download)
-        if changes.was or changes.now or changes.withdrawn_count:
+        if changes.was or changes.now:
             return changes
     return None

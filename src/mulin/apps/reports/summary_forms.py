@@ -14,6 +14,7 @@ from mulin.apps.reports.rules.rewriting import LONGEST_LINE
 from mulin.apps.reports.summary_lines import DraftLine, compute_key
 from mulin.apps.reports.work_summary import WorkSummary
 
+_CHARACTERS_IN_ROW = 40
 _STEPS = {"up": -1, "down": 1}
 
 
@@ -29,7 +30,7 @@ class SummaryLineForm(forms.Form):
 
     text = _LineTextField(
         label=_("内容"),
-        widget=forms.Textarea(attrs={"rows": 3, "autofocus": True, "lang": "zh-Hans"}),
+        widget=forms.Textarea(attrs={"autofocus": True, "lang": "zh-Hans"}),
         max_length=LONGEST_LINE,
         required=False,
     )
@@ -50,6 +51,7 @@ class SummaryLineForm(forms.Form):
         super().__init__(*args, initial=initial)
         self.summary = summary
         self.line = line
+        self.fields["text"].widget.attrs["rows"] = 3 + len(line.text) // _CHARACTERS_IN_ROW
 
         targets = summary.sections[1:] if line.heading else []  # the opening stays in front
         choices = [("", _("移到…")), *((section.key, section.label) for section in targets)]

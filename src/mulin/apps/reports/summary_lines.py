@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 
 from mulin.apps.reports.models import SummaryLine
 from mulin.apps.reports.rules.rewriting import update_figures
-from mulin.core.parsing.personal_details import remove_details
-from mulin.core.people.queries.details_in_text import find_personal_details
 from mulin.core.publications.results import Result, ResultKind
 
 
@@ -71,10 +68,11 @@ class DraftLine:
 
 @dataclass
 class DraftSection:
-    """A heading with its lines. `title` is as in the outline, and `label` as printed; the opening has neither."""
+    """A heading with its lines. `title` is as in the outline, and `name` as printed; the opening has neither."""
 
     title: str
-    label: str = ""
+    name: str = ""
+    number: str = ""
     lines: list[DraftLine] = field(default_factory=list)
     is_minor: bool = False
     is_enumerated: bool = False  # its points are counted 一是, 二是
@@ -86,32 +84,11 @@ class DraftSection:
         return compute_key(self.title)
 
     @property
+    def label(self) -> str:
+        """The heading with its number."""
+        return self.number + self.name
+
+    @property
     def ticked_lines(self) -> list[DraftLine]:
         """The lines that go into the paper."""
         return [line for line in self.lines if line.is_ticked]
-
-
-def remove_details_from_texts(texts: Sequence[str], names: Iterable[str] = ()) -> tuple[list[str], list[str]]:
-    """Return texts without names, doors, telephones and identity numbers, and what was found; the roll is read once."""
-    separator = "。\n"
-    details = find_personal_details(separator.join(texts), names=names) if texts else []
-
-    clean_texts = []
-    start = 0
-    for text in texts:
-        own_details = [
-            detail._replace(start=detail.start - start, end=detail.end - start)
-            for detail in details
-            if start <= detail.start < start + len(text)
-        ]
-        clean_texts.append(remove_details(text, own_details))
-        start += len(text) + len(separator)
-    return clean_texts, list(dict.fromkeys(detail.text for detail in details))
-
-
-def mask_wordings(lines: Iterable[DraftLine]) -> None:
-    """Take residents out of Mulin's wording, unless its record is published with them."""
-    private_lines = [line for line in lines if line.result and not line.result.public]
-    wordings, _details = remove_details_from_texts([line.wording for line in private_lines])
-    for line, wording in zip(private_lines, wordings, strict=True):
-        line.wording = wording

@@ -16,7 +16,7 @@ from mulin.apps.reports.models import SummaryLine
 from mulin.apps.reports.queries.summary import SummarySubject, get_default_signature, list_stored_lines, load_outline
 from mulin.apps.reports.rules.outline import NEXT_STEPS, PROBLEMS, Outline, OutlineHeading, number_headings
 from mulin.apps.reports.rules.rewriting import name_community
-from mulin.apps.reports.summary_lines import DraftLine, DraftSection, compute_key, mask_wordings
+from mulin.apps.reports.summary_lines import DraftLine, DraftSection, compute_key
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Kind as PlaceKind
@@ -31,6 +31,7 @@ PERIOD_WORDS = {
     YEAR: ("全年", "上年"),
 }
 PROPOSED_RESULTS = 3  # under each heading
+_STANDING_PAIRS = compute_key("pairs")  # a total that every period has
 _CLOSING_TITLES = {ResultKind.PROBLEM: PROBLEMS, ResultKind.NEXT_STEP: NEXT_STEPS}
 
 
@@ -53,7 +54,8 @@ class WorkSummary:
     @property
     def has_work(self) -> bool:
         """Whether anything was done in the period; what is still open from earlier ones does not count."""
-        return any(line.category or line.stored.text for line in self.lines if line.heading)
+        lines = [line for line in self.lines if line.heading and line.key != _STANDING_PAIRS]
+        return any(line.category or line.stored.text for line in lines)
 
     @property
     def has_text(self) -> bool:
@@ -166,11 +168,16 @@ def _build_sections(lines: Iterable[DraftLine], outline: Outline, period: Period
     sections = [DraftSection("", lines=lines_by_title.pop(""), is_printed=True)]
     headings = outline.complete_headings(lines_by_title)
     numbers = number_headings(_list_printed_headings(headings, lines_by_title))
+    for first, second in (("一、", "二、"), ("（一）", "（二）")):
+        if second not in numbers.values():  # an only heading is not numbered
+            numbers = {title: number.removeprefix(first) for title, number in numbers.items()}
+
     for title, is_minor in headings:
         looks_ahead = title == outline.follow_title(NEXT_STEPS)
         section = DraftSection(
             title=title,
-            label=numbers.get(title, "") + _date_title(title, period, looks_ahead=looks_ahead),
+            number=numbers.get(title, ""),
+            name=_date_title(title, period, looks_ahead=looks_ahead),
             lines=lines_by_title[title],
             is_minor=is_minor,
             is_enumerated=looks_ahead or title == outline.follow_title(PROBLEMS),
@@ -181,7 +188,7 @@ def _build_sections(lines: Iterable[DraftLine], outline: Outline, period: Period
 
 
 def compose_work_summary(subject: SummarySubject, viewer: Viewer, now: datetime) -> WorkSummary:
-    """Compose a summary from the records that the viewer may see; only its listed lines are masked yet."""
+    """Compose a summary from the records that the viewer may see."""
     scope = _build_scope(subject, viewer, now)
     results = list_results(scope)
     opening = _build_opening(results, scope, subject.period)
@@ -189,7 +196,6 @@ def compose_work_summary(subject: SummarySubject, viewer: Viewer, now: datetime)
 
     outline, outline_row = load_outline(subject)
     lines = _build_lines(results, list_stored_lines(subject, viewer), outline, subject)
-    mask_wordings(line for line in lines if line.is_listed)
 
     owner_name = viewer.name if subject.author else subject.place.name
     return WorkSummary(

@@ -219,10 +219,10 @@ def set_plain_page(document: Document) -> None:
 
 
 def set_close_characters(document: Document) -> None:
-    """Fit 28 characters into a line, with no gap beside figures."""
+    """Fit 28 characters into a line, with no gap beside figures and no punctuation in the margin."""
     style = document.styles["Normal"].element
     style.rPr.find(qn("w:sz")).addprevious(OxmlElement("w:spacing", {qn("w:val"): "-5"}))  # twentieths of a point
-    for name in ("w:autoSpaceDE", "w:autoSpaceDN"):
+    for name in ("w:overflowPunct", "w:autoSpaceDE", "w:autoSpaceDN"):
         style.pPr.find(qn("w:spacing")).addprevious(OxmlElement(name, {qn("w:val"): "0"}))
 
 

@@ -18,7 +18,7 @@ from mulin.apps.reports.actions.summary import save_summary_line, tick_summary_l
 from mulin.apps.reports.models import SummaryLine
 from mulin.apps.reports.queries.summary import SummarySubject, list_stored_lines
 from mulin.apps.reports.summary_forms import SummaryLineForm
-from mulin.apps.reports.summary_lines import DraftLine, compute_key, mask_wordings
+from mulin.apps.reports.summary_lines import DraftLine, compute_key
 from mulin.apps.reports.work_summary import WorkSummary
 from mulin.core.web.pages import Request
 from mulin.core.web.submit import refusal_as_form_error, update_form_version
@@ -53,8 +53,6 @@ def open_line_form(request: Request, summary: WorkSummary) -> SummaryLineForm | 
         section = summary.find_section(request.GET.get("under", "")) or summary.sections[1]
         line = DraftLine(key, SummaryLine(), section.title, is_proposed=True)
         section.lines.append(line)
-    elif not line.is_listed:
-        mask_wordings([line])
 
     if request.method == "POST":
         return SummaryLineForm(request.POST, summary=summary, line=line)

@@ -22,7 +22,7 @@ from mulin.apps.reports.queries.summary import SummarySubject, list_drafted_peri
 from mulin.apps.reports.summary_docx import estimate_length, render_summary_docx
 from mulin.apps.reports.summary_downloads import find_changes, remember_download
 from mulin.apps.reports.summary_forms import SummaryLineForm
-from mulin.apps.reports.summary_lines import DraftLine, DraftSection, compute_key, mask_wordings
+from mulin.apps.reports.summary_lines import DraftLine, DraftSection, compute_key
 from mulin.apps.reports.summary_material import build_material
 from mulin.apps.reports.work_summary import WorkSummary, compose_work_summary
 from mulin.apps.voice.rules.month import Month
@@ -117,7 +117,6 @@ def _choose_shown_lines(request: Request, section: DraftSection, open_line: Draf
     words = request.GET.get("q", "").split()
     matching_lines = [line for line in section.lines if all(part in line.text for part in words)]
     page = Paginator(matching_lines, LINES_ON_PAGE).get_page(request.GET.get("page"))
-    mask_wordings(line for line in page if not line.is_listed)
 
     page_keys = {line.key for line in page}
     lines = [line for line in section.lines if line.key in page_keys or line is open_line]

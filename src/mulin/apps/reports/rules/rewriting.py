@@ -9,7 +9,7 @@ LONGEST_LINE = 2000
 _FIGURE = re.compile(r"\d+(?:\.\d+)?\D?")  # with its unit
 _FEW_PEOPLE = re.compile(r"(?<![\d.十百千零])[1-4１-４一二两三四]\s*[人户名位个]")
 _SENTENCE_END = re.compile(r"(?<=[。；！？\n])")
-_LEADING_DATE = re.compile(r"(?:[\d年月日至]+，)?")
+_LEADING_DATE = re.compile(r"^[\d截至年月日起前底]+，")
 
 
 def name_community(text: str, community: str) -> str:
@@ -18,9 +18,11 @@ def name_community(text: str, community: str) -> str:
     >>> name_community("3月，居民反映路灯不亮。", "桂花社区")
     '3月，桂花社区居民反映路灯不亮。'
     """
-    if not text or community in text:
+    if not text or community in text.partition("。")[0]:
         return text
-    return _LEADING_DATE.sub(lambda date: date[0] + community, text, count=1)
+
+    rest = _LEADING_DATE.sub("", text)
+    return text.removesuffix(rest) + community + rest
 
 
 def end_sentence(text: str) -> str:

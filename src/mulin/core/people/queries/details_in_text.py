@@ -7,7 +7,7 @@ a unit's, names those columns in `PUBLIC_PHONE_FIELDS`; these numbers are not pe
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from django.apps import apps
 
@@ -106,6 +106,24 @@ def find_personal_details(text: str, *, names: Iterable[str] = (), reads_roll: b
     used_names = [name.text for name in find_names(text, names_on_roll) if _stands_for_a_person(text, name)]
     details = find_written_details(text, [*names, *used_names])
     return _drop_parts_of_place_names(text, _drop_public_phones(details))
+
+
+def find_details_of_texts(texts: Sequence[str], *, names: Iterable[str] = ()) -> list[list[PersonalDetail]]:
+    """Return the personal details of each text, reading the roll only once."""
+    separator = "。\n"  # no detail runs across it
+    details = find_personal_details(separator.join(texts), names=names)
+
+    details_of_texts = []
+    start = 0
+    for text in texts:
+        own_details = [
+            detail._replace(start=detail.start - start, end=detail.end - start)
+            for detail in details
+            if start <= detail.start < start + len(text)
+        ]
+        details_of_texts.append(own_details)
+        start += len(text) + len(separator)
+    return details_of_texts
 
 
 def remove_personal_details(text: str, *, names: Iterable[str] = ()) -> str:
