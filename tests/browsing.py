@@ -62,12 +62,13 @@ class Page:
         return self.open(self.main.xpath(".//tbody//a/@href")[0])
 
     def choose(self, *labels: str) -> dict[str, list[str]]:
-        """Return the values of the boxes and radio buttons whose labels begin with these words, by field name."""
+        """Return the values of the boxes or options whose labels begin with these words, by field name."""
         values = defaultdict(list)
         for label in labels:
             boxes = self.main.xpath(".//label[starts-with(normalize-space(), $label)]//input", label=label)
+            boxes = boxes or self.main.xpath(".//option[starts-with(normalize-space(), $label)]", label=label)
             assert boxes, f"no choice {label} in: {self.text}"
-            values[boxes[0].name].append(boxes[0].get("value", "on"))
+            values[next(boxes[0].iterancestors("select"), boxes[0]).name].append(boxes[0].get("value", "on"))
         return dict(values)
 
     def find_field(self, label: str) -> str:

@@ -33,7 +33,7 @@ def import_rows(code, text, answers=None, *, community=None, by=SYSTEM):
     by_and_now = {"by": by, "now": timezone.now()}
 
     assert draft.open_questions == []
-    assert set(answers or ()) <= set(draft.asked_questions)
+    assert {key for key in answers or () if not key.startswith(("use:", "column:"))} <= set(draft.asked_questions)
 
     source = history.create_import_record(kind=code, name="名单.csv", data=b"", **by_and_now)
     plan = import_list(

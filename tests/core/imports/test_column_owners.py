@@ -1,14 +1,9 @@
 """Rows that name several people, and fields that several columns could hold.
 
-An import guesses from the headings which column each field reads, and asks a question where there is doubt. An answer
-has one of these origins:
+An import proposes a column for each field. A proposal that is not sure has one of these origins:
 
-- "given": the user answered.
-- "preselected": the file gives clear evidence, so the answer is shown as chosen.
-- "default": the command line would assume it, but the page still asks.
-- "none": the question is open. The field keeps its first guess meanwhile, unless that may be somebody else's column.
-
-An answer can also be that no column is read, so a field may be asked about and yet have no heading.
+- "default": the command line assumes it, and the page lists it among the columns to confirm.
+- "none": the command line stops at it.
 """
 
 import pytest
@@ -28,15 +23,12 @@ pytestmark = pytest.mark.django_db  # a column that no field has may be a commun
 def read_columns(kind, text, answers=None, **columns):
     """Prepare an import of the CSV text, and return two dictionaries by field: its heading, and its answer's origin.
 
-    The second has only the fields whose column was asked about. `answers` answers such questions with a heading, as in
+    The second has only the fields whose column is not sure. `answers` chooses columns by their headings, as in
     {"column:name": "姓名"}. `columns` instead maps fields to column indexes beforehand, as in `name=0`.
     """
     draft = prepare_draft(kind, text, answers, columns=columns)
-    answer_origins = {
-        key.removeprefix("column:"): str(question.origin)
-        for key, question in draft.asked_questions.items()
-        if key.startswith("column:")
-    }
+    origins = {code: draft.uses[column].origin for code, column in draft.mapped.items()}
+    answer_origins = {code: str(origin) for code, origin in origins.items() if not origin.is_sure}
     headings_by_field = {code: draft.sheet.head[column] for code, column in draft.mapped.items()}
     return headings_by_field, answer_origins
 
@@ -48,55 +40,49 @@ def read_columns(kind, text, answers=None, **columns):
         #
         # A row with a householder (户主) and a member (成员) is about the member. The columns between the two names are
         # taken for the householder's, and are not read. The member has an identity number of their own, so that needs
-        # no question. The only telephone is asked about, with "no column" preselected.
+        # no question. The only telephone stays unread until it is chosen.
         (
             f"户主姓名,身份证号,联系电话,成员姓名,成员身份证号\n甄大海,{GRANDFATHER_ID},13900001235,甄小河,{CHILD_ID}",
             {"name": "成员姓名", "id_card": "成员身份证号"},
-            {"name": "preselected", "phone": "preselected"},
+            {"id_card": "default"},
         ),
         # The same goes for a date of birth between the two names.
         (
             "户主,出生日期,性别,成员姓名\n甄大海,1951-03-05,男,甄小河",
             {"name": "成员姓名"},
-            {"name": "preselected", "birth_year": "preselected"},
-        ),
-        # The identity numbers differ although the householder is the same, so they are not the householder's.
-        (
-            f"户主,身份证号,姓名\n甄大海,{WIFE_ID},禹春兰\n甄大海,{CHILD_ID},甄小河",
-            {"name": "姓名", "id_card": "身份证号"},
-            {"name": "preselected", "id_card": "preselected"},
+            {},
         ),
         # Of two identity numbers, the one after the member's name is read, even if both have the same heading.
         (
             f"户主姓名,户主身份证号,家庭成员姓名,身份证号\n甄大海,{GRANDFATHER_ID},禹春兰,{WIFE_ID}",
             {"name": "家庭成员姓名", "id_card": "身份证号"},
-            {"name": "preselected"},
+            {},
         ),
         (
             f"户主姓名,身份证号,成员姓名,身份证号\n甄大海,{GRANDFATHER_ID},禹春兰,{WIFE_ID}",
             {"name": "成员姓名", "id_card": "身份证号（D 列）"},
-            {"name": "preselected"},
+            {},
         ),
         # A column after the householder's name is probably still the person's own, so that is the default.
         (
             "姓名,户主姓名,出生年份\n甄小河,甄大海,2016",
             {"name": "姓名", "birth_year": "出生年份"},
-            {"name": "preselected", "birth_year": "default"},
+            {"birth_year": "default"},
         ),
         # But if two people of one householder have the same birth year, it may well be the householder's.
         (
             "姓名,户主姓名,出生年份\n甄小河,甄大海,1951\n禹春兰,甄大海,1951",
-            {"name": "姓名"},
-            {"name": "preselected", "birth_year": "none"},
+            {"name": "姓名", "birth_year": "出生年份"},
+            {"birth_year": "none"},
         ),
         # A column after a spouse's name (配偶) may be either's.
         (
             "姓名,配偶姓名,出生年份\n甄大海,禹春兰,1953",
             {"name": "姓名"},
-            {"name": "preselected", "birth_year": "none"},
+            {},
         ),
         # A list with children and parents is about the child, and the parent's telephone is not the child's.
-        ("儿童姓名,家长姓名,家长电话\n甄小河,甄大海,13900001235", {"name": "儿童姓名"}, {"name": "preselected"}),
+        ("儿童姓名,家长姓名,家长电话\n甄小河,甄大海,13900001235", {"name": "儿童姓名"}, {"name": "default"}),
         # There is no doubt after a contact such as a grid worker (网格员), or after a column that holds no names.
         ("姓名,网格员,出生年份\n甄大海,小王,1951", {"name": "姓名", "birth_year": "出生年份"}, {}),
         ("姓名,配偶,出生年份\n甄大海,,1951", {"name": "姓名", "birth_year": "出生年份"}, {}),
@@ -121,11 +107,11 @@ def read_columns(kind, text, answers=None, **columns):
         # Beside a current address (现住址), a plain 住址 may be out of date, so the question has no default.
         ("姓名,住址,现住址\n甄大海,3组51号,5幢701", {"name": "姓名", "door": "住址"}, {"door": "none"}),
         # A bare number under 户号 may be a serial number. It is a door if it looks like one, or comes with a building.
-        ("户号,姓名\n1,甄大海", {"name": "姓名", "door": "户号"}, {"door": "none"}),
-        ("户号,姓名\n3-201,甄大海", {"name": "姓名", "door": "户号"}, {}),
-        ("组别,户号,姓名\n3,51,甄大海", {"name": "姓名", "building": "组别", "door": "户号"}, {}),
-        # If there is only a registered address, it is offered, but the default is to read no door.
-        ("姓名,户籍地址\n甄大海,3组51号", {"name": "姓名"}, {"door": "default"}),
+        ("户号,姓名\n1,甄大海", {"name": "姓名"}, {}),
+        ("户号,姓名\n3-201,甄大海", {"name": "姓名", "door": "户号"}, {"door": "default"}),
+        ("组别,户号,姓名\n3,51,甄大海", {"name": "姓名", "building": "组别", "door": "户号"}, {"door": "default"}),
+        # If there is only a registered address, it is not taken for the door.
+        ("姓名,户籍地址\n甄大海,3组51号", {"name": "姓名"}, {}),
     ],
 )
 def test_resident_columns_are_mapped_or_asked_about(text, read, asked):
@@ -141,7 +127,7 @@ def test_the_other_columns_follow_the_chosen_person():
     text = f"户主姓名,身份证号,联系电话,成员姓名,成员身份证号\n甄大海,{GRANDFATHER_ID},13900001235,甄小河,{CHILD_ID}"
     householder_columns = {"name": "户主姓名", "id_card": "身份证号", "phone": "联系电话"}
 
-    assert read_columns("people", text, {"column:name": "户主姓名"}) == (householder_columns, {"name": "given"})
+    assert read_columns("people", text, {"column:name": "户主姓名"}) == (householder_columns, {})
     assert read_columns("people", text, name=0) == (householder_columns, {})
 
 
@@ -151,14 +137,21 @@ def test_the_chosen_persons_plain_telephone_column_is_the_default_before_a_spare
     headings_by_field, answer_origins = read_columns("people", text, {"column:name": "户主姓名"})
 
     assert headings_by_field == {"name": "户主姓名", "phone": "电话"}
-    assert answer_origins == {"name": "given", "phone": "default"}
+    assert answer_origins == {"phone": "default"}
+
+
+def test_a_column_that_may_be_the_householders_is_read_once_it_is_chosen():
+    text = f"户主,身份证号,姓名\n甄大海,{WIFE_ID},禹春兰\n甄大海,{CHILD_ID},甄小河"
+
+    assert prepare_draft("people", text).uses[1][:2] == ("unread", "default")
+    assert read_columns("people", text, {"use:身份证号": "id_card"}) == ({"name": "姓名", "id_card": "身份证号"}, {})
 
 
 def test_a_chosen_column_is_not_asked_about():
     text = "姓名,配偶姓名,出生年份\n甄大海,禹春兰,1951"
     expected_columns = {"name": "姓名", "birth_year": "出生年份"}
 
-    assert read_columns("people", text, birth_year=2) == (expected_columns, {"name": "preselected"})
+    assert read_columns("people", text, birth_year=2) == (expected_columns, {})
 
     headings_by_field, _answer_origins = read_columns("people", text, {"column:birth_year": "出生年份"})
     assert headings_by_field == expected_columns
@@ -168,7 +161,7 @@ def test_a_chosen_column_is_not_asked_about():
     ("heads", "read", "asked"),
     [
         # The time at which a ticket was passed on (交办时间) is used only if no column gives the call's time or day.
-        ("交办时间,办理期限", {"time": "交办时间", "due": "办理期限"}, {}),
+        ("交办时间,办理期限", {"time": "交办时间", "due": "办理期限"}, {"time": "default"}),
         ("交办时间,来电时间", {"time": "来电时间"}, {}),
         ("交办时间,来电日期", {"day": "来电日期"}, {}),
         # Both headings can mean the call's time, and their cells differ, so the user is asked.

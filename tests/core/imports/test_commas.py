@@ -32,6 +32,7 @@ def list_words(draft):
         ("books", "作者,书名\n余华,活着,为了讲述\n", "活着,为了讲述"),
     ],
 )
+@pytest.mark.django_db
 def test_more_cells_than_heads_are_asked_about(kind, text, whole):
     [question] = prepare_draft(kind, text).open_questions
 

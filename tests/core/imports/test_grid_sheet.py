@@ -49,11 +49,10 @@ def read_dwellings():
 
 def test_a_grid_sheet_comes_in_with_nothing_dropped_unasked(street):
     preview = preview_list(street, SHEET)
-    assert "以下列不导入：序号、学历、车牌号" in preview.text.replace(" ", "")
+    assert "请确认 2 项" in preview.text
 
-    preview = preview.follow("把“学历”加入档案").submit()
-    preview = preview.follow("把“车牌号”加入档案").submit(purpose="safety")
-    assert "加入档案" not in preview.text
+    preview = preview.submit(do="check", column_16="新建自定义列", column_17="新建自定义列")
+    assert not MarkKind.objects.exists()
     finish_import(preview)
 
     schooling, plate = MarkKind.objects.order_by("pk").values_list("code", flat=True)
@@ -237,7 +236,7 @@ def test_a_list_asks_about_a_namesake_with_the_same_birthday_in_another_communit
 def test_two_telephones_before_the_name_are_asked_about(street):
     preview = preview_list(street, "电话,紧急联系人,电话,门牌,姓名\n13800000003,甄梅,13800000001,3-901,甄一心\n")
 
-    assert "有多列可能是“电话”" in preview.text
+    assert "请确认 1 项 C 电话" in preview.text
     assert all(example in preview.text for example in ("例如 13800000003", "例如 13800000001"))
 
 

@@ -41,9 +41,9 @@ def get_body(page):
 
 
 def read_form_fields(page):
-    """Return the column numbers and the community that the preview's form would post."""
+    """Return the community that the preview's form would post."""
     form = re.search(r'<form method="post">.*?</form>', get_body(page), re.DOTALL).group(0)
-    return dict(re.findall(r'name="(\w+)" value="(\d+|GH)"', form))
+    return dict(re.findall(r'name="(whose)" value="(\w+)"', form))
 
 
 def test_uploaded_list_is_mapped_previewed_and_imported(town, worker):
@@ -98,7 +98,7 @@ def test_good_rows_come_in_and_bad_ones_go_back(town, worker):
     second_page = worker.get(staged_url, {"page": "2"})
     assert "第 152 行" in get_body(second_page)
 
-    result_page = worker.post(staged_url, {"name": "0", "door": "1", "whose": "GH"}, follow=True)
+    result_page = worker.post(staged_url, {"name": "0", "door": "1", "phone": "2", "whose": "GH"}, follow=True)
     assert "有 150 行未导入" in get_body(result_page)
     assert Person.objects.get().name == "王桂芳"
 

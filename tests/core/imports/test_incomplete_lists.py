@@ -58,9 +58,9 @@ def test_a_known_heading_wins_over_one_found_by_its_core_word():
     ("text", "code", "heading"),
     [("姓名,在哪\n甄大海,5-701\n", "door", "在哪"), ("姓名,座别,单元,房号\n甄大海,5,2,701\n", "building", "座别")],
 )
-def test_an_unread_column_that_may_hold_the_address_stops_the_import_until_it_is_chosen(text, code, heading):
+def test_an_unread_column_that_may_hold_the_address_is_to_be_confirmed_and_can_be_chosen(text, code, heading):
     draft = prepare_draft("people", text)
-    assert [question.key for question in draft.open_questions] == [f"column:{code}"]
+    assert [draft.sheet.head[column] for column, use in draft.uses.items() if not use.origin.is_sure] == [heading]
 
     answered_draft = prepare_draft("people", text, {f"column:{code}": heading})
     assert read_columns(answered_draft)[code] == heading
@@ -116,7 +116,7 @@ def test_rows_with_a_value_that_would_be_dropped_can_be_sent_back():
     text = "姓名,门牌,民族\n甄大海,5-701,汉\n禹春兰,5-701,看不清\n"
 
     draft = prepare_draft("people", text)
-    assert "无法导入：看不清" in draft.asked_questions["dropped:民族"].question.text
+    assert list(draft.asked_questions) == ["word:民族:看不清"]
 
     answered_draft = prepare_draft("people", text, {"dropped:民族": "back"})
     assert list(answered_draft.sheet.faults) == [3]
@@ -129,7 +129,7 @@ def test_a_short_ticket_number_is_not_dropped_unasked():
 
 @pytest.mark.parametrize(("answer", "rent"), [("price", "10000"), ("total", "800")])  # 12.5 mu at 800 make 10,000
 def test_a_rent_beside_a_quantity_is_asked_about(answer, rent):
-    text = "资产名称,承租方,面积（亩）,年租金（元）\n鱼塘,甄大海,12.5,800\n"
+    text = "资产名称,承租方,面积（亩）,年租金（元）,租期\n鱼塘,甄大海,12.5,800,2025-01-01至2029-12-31\n"
 
     draft = prepare_draft("contracts", text)
     assert [question.key for question in draft.open_questions] == ["price:年租金（元）"]
@@ -139,7 +139,9 @@ def test_a_rent_beside_a_quantity_is_asked_about(answer, rent):
 
 
 def test_a_rent_beside_its_own_unit_price_is_the_whole_rent():
-    draft = prepare_draft("contracts", "资产名称,承租方,亩数,单价,年租金（元）\n鱼塘,甄大海,12.5,800,10000\n")
+    draft = prepare_draft(
+        "contracts", "资产名称,承租方,亩数,单价,年租金（元）,租期\n鱼塘,甄大海,12.5,800,10000,2025-01-01至2029-12-31\n"
+    )
     assert draft.open_questions == []
 
 

@@ -116,8 +116,7 @@ def test_the_preview_shows_what_was_read_and_masks_the_numbers(town):
     assert shown["性别"] == ("2-女", "女")
     assert shown["与户主关系"] == ("妻子", "配偶")
     assert shown["标签"] == ("低保户、残疾（二级）", "低保、残疾 二级")
-    assert "“标记”中有 1 种内容没有对应的选项，将不会导入：党员。" in draft.sheet.told
-    assert list(draft.asked_questions) == ["dropped:标记"]
+    assert draft.answers == {"word:标记:党员": "none"}
 
 
 def test_a_later_list_fills_and_corrects_and_its_undoing_puts_all_back(import_people):

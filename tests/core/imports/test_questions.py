@@ -67,7 +67,7 @@ def press_button(browser, page, button, **answers):
     """Post the page's form as a browser does, with the ticked answers."""
     fields = dict(re.findall(r'<input type="hidden" name="(\w+)" value="([^"]*)"', page.text))
     fields |= dict(re.findall(r'<input type="radio" name="(\w+)" value="([^"]*)"[^>]* checked', page.text))
-    fields.pop("mapped")  # this hidden field belongs to the page's other form, for choosing the columns
+    fields["remember"] = "1"
 
     assert f'name="do" value="{button}"' in page.text
 
@@ -181,7 +181,7 @@ def test_a_remembered_answer_yields_to_new_evidence_and_is_forgotten_by_undoing(
 
     colleague = sign_in_with_role("worker", town.gh, "colleague")
     colleagues_page = open_preview(colleague)
-    assert list_checked_answers(colleagues_page) == []
+    assert list_checked_answers(colleagues_page) == ["first"]
 
     worker.post(f"/desk/import/past/{Import.objects.get().uuid}/undo/")
     page_after_undo = open_preview(worker)
@@ -195,7 +195,7 @@ def test_column_choices_are_remembered(worker):
 
     page = open_preview(worker, text.replace("王桂芳", "赵五"))
 
-    assert "已沿用您上次导入同类表格时的列对应关系" in page.text
+    assert "沿用上次的选择" in page.text
 
     press_button(worker, page, "store")
     assert Person.objects.get(name="赵五").place_path == "BG/GH/3/201/"

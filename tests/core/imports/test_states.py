@@ -57,8 +57,8 @@ def test_every_import_type_has_ending_words():
         ("people", "状态", "2024.3死亡", "死亡", "ended skip keep back"),
         ("units", "登记状态", "吊销，未注销", "吊销", "ended skip keep"),
         # For an unknown word, every ending of that kind of list is offered.
-        ("people", "户籍状态", "2", "2", "ended skip keep"),
-        ("people", "是否死亡", "待核实", "待核实", "ended skip keep"),
+        ("people", "户籍状态", "2", "2", "ended died skip keep"),
+        ("people", "是否死亡", "待核实", "待核实", "ended died skip keep"),
         ("books", "状态", "X", "x", "lost withdrawn broken skip keep"),
         ("voices", "办理状态", "退回", "退回", "answered withdrawn skip keep"),
         # In a yes/no column (是否…) or a date column (迁出日期), a "no" is 否, and a tick or a date becomes 是.

@@ -20,7 +20,6 @@ from mulin.core.imports.lists import prepare_import_draft
 from mulin.core.imports.plan import RowProblem
 from mulin.core.imports.quantities import list_quantity_columns
 from mulin.core.imports.registry import IMPORT_TYPES
-from mulin.core.imports.remembered_choices import RememberedChoices
 from mulin.core.imports.value_descriptions import build_parsed_preview
 from mulin.core.spreadsheet import read_spreadsheet
 from tests.apps.collective.village import Village
@@ -194,12 +193,10 @@ def read_list(kind, data, place, choose=None, memory=None, *, given=()):
     since an answer can raise new ones.
     """
     sheet = rejected_rows.strip_error_column_and_example_rows(read_spreadsheet(data))
-    answers = dict(given)
-    remembered = (memory or RememberedChoices()).with_returned_columns(sheet)
-    columns = remembered.choose_columns(IMPORT_TYPES[kind].fields, sheet.head)
+    answers = dict(given) | (memory or {})
 
     while True:
-        draft = prepare_import_draft(IMPORT_TYPES[kind], sheet, columns, by=SYSTEM, community=place, given=answers)
+        draft = prepare_import_draft(IMPORT_TYPES[kind], sheet, by=SYSTEM, community=place, given=answers)
         unanswered = [asked.question for key, asked in draft.asked_questions.items() if key not in answers]
         if choose is None or not unanswered:
             break
@@ -318,7 +315,7 @@ def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
     # required start and end dates are read from it.
     optional_codes = [field.code for field in IMPORT_TYPES[kind].fields if not field.required and field.code != "term"]
     unmapped_codes = data.draw(st.sets(st.sampled_from(optional_codes), max_size=1))
-    manual_choices = RememberedChoices(columns=dict.fromkeys(unmapped_codes))
+    manual_choices = {f"column:{code}": "none" for code in unmapped_codes}
     sheet, draft, plan = read_list(kind, original, village.place, choose, manual_choices)
 
     # 2. Some of its rows are returned in a file: any of them, and always the last. `sheet` is the list as it was
@@ -333,7 +330,7 @@ def test_a_returned_file_reads_exactly_as_its_original(village, kind, data):
         original,
         sheet,
         [RowProblem(line, "", "要改，请核对。") for line in rejected_lines],
-        choices=rejected_rows.collect_choices_for_rejects_file(sheet.head, draft),
+        choices=rejected_rows.collect_choices_for_rejects_file(draft),
         # The columns of amounts. Rows that share a merged cell in one of them are returned together.
         quantities=[column for _code, column, _measure in list_quantity_columns(draft)],
     )
@@ -364,7 +361,7 @@ def test_a_returned_file_asks_again_before_it_creates_a_building(village):
         original,
         sheet,
         [RowProblem(line=2, column="", what="要改，请核对。")],
-        choices=rejected_rows.collect_choices_for_rejects_file(sheet.head, draft),
+        choices=rejected_rows.collect_choices_for_rejects_file(draft),
     )
 
     _sheet, unanswered_draft, refused_plan = read_list("people", file.data, village.place)

@@ -241,7 +241,7 @@ def upload(client: Client, kind: str, archive: Archive, name: str) -> Page:
 
 def preview_roll(client: Client, archive: Archive) -> Page:
     preview = upload(client, "people", archive, ROLL)
-    endings = preview.main.xpath(".//input[@type='radio'][@value='ended']/@name")
+    endings = preview.main.xpath(".//select[option/@value='ended']/@name")
     answers = dict.fromkeys(endings, "ended") | preview.choose("继续导入，新增居民不登记门牌")
     return preview.press("按以上选择重新检查", **answers)
 
@@ -377,7 +377,7 @@ def test_a_registered_resident_gets_her_move_and_her_later_death(street: NewStre
             ("贺敏", "3-102", "已去世", day, '{"生前迁出日期": "2026-05-06"}'),
         ]
         preview = street.open("/desk/import/people/").submit(file=SimpleUploadedFile("名单.csv", build_csv(rows)))
-        endings = preview.main.xpath(".//input[@type='radio'][@value='ended']/@name")
+        endings = preview.main.xpath(".//select[option/@value='ended']/@name")
         return preview.press("按以上选择重新检查", **dict.fromkeys(endings, "ended"))
 
     person = Person.objects.filter(pk=street.people["贺敏"].pk)

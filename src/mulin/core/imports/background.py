@@ -30,7 +30,6 @@ from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.work import JobRun
 from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal
-from mulin.core.spreadsheet import read_spreadsheet
 
 IMPORT_JOB = "import.list"
 UNDO_JOB = "import.undo"
@@ -54,10 +53,9 @@ def run_import_job(work: JobRun) -> None:
             raise Refusal(_("上传的名单已失效，请重新上传。"))
 
         kind = with_coordinate_system(kind, staged_upload.coordinates)
-        raw_sheet = read_spreadsheet(staged_upload.data, sheet=staged_upload.sheet, longest=kind.longest)
-        sheet = rejected_rows.strip_error_column_and_example_rows(raw_sheet)
+        sheet = rejected_rows.read_staged_list(staged_upload, kind.longest)
         community = _find_default_community(work)
-        columns = work.facts["columns"]
+        columns = work.facts.get("columns")  # of a job that an earlier version queued
         draft = prepare_import_draft(kind, sheet, columns, by=by, community=community, given=staged_upload.answers)
         if draft.open_questions:
             _finish_import_record(work)
@@ -66,9 +64,7 @@ def run_import_job(work: JobRun) -> None:
         is_validated = "source" in work.cursor
         if not is_validated:
             _validate_whole_list(work, kind, draft)
-            last_choices = remembered_choices.load_remembered_choices(kind.code, sheet.head, by)
-            choices = last_choices.with_latest_choices(sheet.head, columns, draft)
-            _begin_import_record(work, staged_upload, by, choices)
+            _begin_import_record(work, staged_upload, draft)
 
         _write_rows_in_batches(work, kind, draft)
 
@@ -116,9 +112,7 @@ def _validate_whole_list(work: JobRun, kind: ImportType, draft: ImportDraft) -> 
         raise Refusal(_("所有行均有错误，未导入任何数据。"))
 
 
-def _begin_import_record(
-    work: JobRun, staged: staging.StagedUpload, by: Viewer, choices: remembered_choices.RememberedChoices
-) -> None:
+def _begin_import_record(work: JobRun, staged: staging.StagedUpload, draft: ImportDraft) -> None:
     """Create the upload's `Import` row, refusing an upload that was already imported."""
     with work.step(done=0, size=work.facts["rows"]) as step:
         if Import.objects.filter(upload=staged.uuid).exists():
@@ -130,10 +124,11 @@ def _begin_import_record(
             sheet=staged.sheet,
             data=staged.data,
             upload=UUID(staged.uuid),
-            by=by,
+            by=draft.by,
             now=work.now(),
-            memory=choices,
         )
+        if staged.remember:
+            remembered_choices.remember_choices(draft, source)
         step.cursor["source"] = source.pk
 
 

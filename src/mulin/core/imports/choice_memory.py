@@ -31,22 +31,22 @@ class ChoiceMemory:
         digest = _hash_key(headings)
         self._identity = {"purpose": purpose, "place_path": place_path, "headings": digest}
         self._choices: dict[str, str] = {}
-        self._same_layout_choices: dict[str, str] = {}
+        self.same_layout_choices: dict[str, str] = {}
 
         is_in_place = Q(place_path__startswith=place_path) | Q(place_path="")
         layouts = RememberedLayout.objects.filter(is_in_place, purpose=purpose).order_by("-at", "-pk")[:_MAX_LAYOUTS]
         for layout in sorted(layouts, key=lambda layout: (layout.place_path == place_path, layout.at, layout.pk)):
-            choices = self._same_layout_choices if layout.headings == digest else self._choices
+            choices = self.same_layout_choices if layout.headings == digest else self._choices
             choices.update(json.loads(layout.choices))
-        self._choices |= self._same_layout_choices
+        self._choices |= self.same_layout_choices
 
     def recall(self, *key: str, same_layout: bool = False) -> str | None:
         """Return the choice under a key; with `same_layout`, only one made for a file with these very headings."""
-        choices = self._same_layout_choices if same_layout else self._choices
+        choices = self.same_layout_choices if same_layout else self._choices
         return choices.get(_hash_key(key))
 
     def remember(self, choices: Mapping[tuple[str, ...], str], *, now: datetime, source: Import | None = None) -> None:
         """Add or replace choices, which are stored as they are and must say nothing about a resident."""
-        all_choices = self._same_layout_choices | {_hash_key(key): choice for key, choice in choices.items()}
+        all_choices = self.same_layout_choices | {_hash_key(key): choice for key, choice in choices.items()}
         RememberedLayout.objects.filter(**self._identity, source=None).delete()
         RememberedLayout.objects.create(**self._identity, choices=json.dumps(all_choices), at=now, source=source)

@@ -16,7 +16,6 @@ from mulin.core.gate import Viewer
 from mulin.core.imports.journal import ImportJournal, WrittenRow
 from mulin.core.imports.models import Changed, Import, Made
 from mulin.core.imports.plan import ImportPlan
-from mulin.core.imports.remembered_choices import RememberedChoices
 
 CHUNK = 500
 _LONGEST_NAME = 120  # the length of `Import.name` and `Import.sheet`
@@ -36,7 +35,6 @@ def create_import_record(
     now: datetime,
     sheet: str = "",
     upload: UUID | None = None,
-    memory: RememberedChoices | None = None,
 ) -> Import:
     """Create the `Import` row for an import that has not written anything yet."""
     return Import.objects.create(
@@ -47,8 +45,6 @@ def create_import_record(
         by=by.ref,
         at=now,
         upload=upload,
-        headings=memory.headings if memory else "",
-        choices=memory.as_json() if memory else "",
     )
 
 

@@ -15,15 +15,22 @@ from mulin.core.imports import history
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.models import Import
 from mulin.core.imports.plan import ImportPlan, ProgressCallback, RowProblem, list_unmapped_required_fields
-from mulin.core.imports.questions import ImportDraft
+from mulin.core.imports.questions import NONE, ImportDraft
 from mulin.core.imports.registry import IMPORT_TYPES, BatchImporter, ImportType, list_import_types
+from mulin.core.imports.remembered_choices import RememberedChoices
 from mulin.core.imports.steps.column_units import ask_about_measurement_units
-from mulin.core.imports.steps.columns import ask_about_ambiguous_columns
+from mulin.core.imports.steps.columns import (
+    choose_field_columns,
+    empty_declined_columns,
+    settle_remaining_columns,
+)
 from mulin.core.imports.steps.commas import ask_about_extra_commas
 from mulin.core.imports.steps.dittos import fill_ditto_marks
 from mulin.core.imports.steps.merged_cells import resolve_quantities_in_merged_cells
+from mulin.core.imports.steps.status_columns import offer_status_targets
 from mulin.core.imports.steps.status_questions import ask_about_status_words
 from mulin.core.imports.steps.totals import ask_about_example_rows, ask_about_wrong_totals, separate_total_rows
+from mulin.core.imports.steps.values import choose_field_values
 from mulin.core.people.journal import record_edit
 from mulin.core.people.models import Edit
 from mulin.core.places.models import Kind as PlaceKind
@@ -59,29 +66,47 @@ def suggest_import_type(kind: ImportType, head: tuple[str, ...]) -> ImportType |
 def prepare_import_draft(
     kind: ImportType,
     sheet: Sheet,
-    mapped: Mapped,
+    mapped: Mapped | None = None,
     *,
     by: Viewer,
     community: Place | None = None,
     given: Mapping[str, str] | None = None,
-    remembered: Mapping[str, str] | None = None,
+    remembered: RememberedChoices | None = None,
+    is_shown: bool = False,
 ) -> ImportDraft:
-    """Run an import type's question steps over a list; return the draft to be validated and written."""
-    draft = ImportDraft(sheet, kind.fields, mapped, by=by, community=community, given=given, remembered=remembered)
-    total_steps = [separate_total_rows] if kind.has_total_rows else []
-    draft.run_steps(
-        (
-            ask_about_extra_commas,
-            ask_about_example_rows,
-            *total_steps,
-            fill_ditto_marks,
-            ask_about_ambiguous_columns,
-            *kind.steps,
-            partial(ask_about_status_words, vocabulary=kind.statuses),
-            *kind.last_steps,
-            *COMMON_STEPS,
-        )
+    """Run an import type's question steps over a list; return the draft to be validated and written.
+
+    Where `mapped` differs from what the headings suggest, it counts as the user's choice.
+    """
+    answers = dict(given or {})
+    if mapped is not None:
+        guessed = guess_column_mapping(kind.fields, sheet.head)
+        for code, _column in guessed.items() ^ mapped.items():
+            answers.setdefault(f"column:{code}", sheet.head[mapped[code]] if code in mapped else NONE)
+
+    draft = ImportDraft(
+        sheet, kind.fields, {}, by=by, community=community, given=answers, remembered=remembered, is_shown=is_shown
     )
+    total_steps = [separate_total_rows] if kind.has_total_rows else []
+    for step in (choose_field_columns, ask_about_extra_commas, empty_declined_columns, *kind.column_steps):
+        step(draft)
+    offer_status_targets(draft, kind.statuses)
+
+    value_labels = {code: labels for code, labels in kind.value_labels().items() if code != kind.statuses.state_field}
+    row_steps = (
+        ask_about_example_rows,
+        *total_steps,
+        fill_ditto_marks,
+        partial(choose_field_values, labels_by_field=value_labels),
+        *kind.steps,
+        partial(ask_about_status_words, vocabulary=kind.statuses),
+        *kind.last_steps,
+        *COMMON_STEPS,
+    )
+    # The page and the command ask for a missing column first; code that brings its own mapping answers for it.
+    awaits_columns = (is_shown or mapped is None) and list_unmapped_required_fields(kind.fields, draft.mapped)
+    draft.run_steps(() if awaits_columns else row_steps)
+    settle_remaining_columns(draft)
     return draft
 
 

@@ -14,8 +14,8 @@ class Import(models.Model):
     """One imported list: who imported it, the outcome of its rows, and whether it was undone.
 
     `place_path` is the common ancestor of everything it wrote. `upload` names the uploaded file while its
-    rejected rows can still be downloaded. `headings` is a digest of the column headings, and `choices`
-    holds the columns and answers chosen for them (`remembered_choices.py`).
+    rejected rows can still be downloaded. Earlier versions remembered a user's `choices` here,
+    under a digest of the `headings`; `remembered_choices.py` still reads them.
     """
 
     class State(models.TextChoices):

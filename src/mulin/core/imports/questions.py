@@ -19,7 +19,7 @@ give the same keys. A step may replace `draft.sheet` and change `draft.mapped`; 
 row's validation, use `draft.set_text`, or read `sheet.answers` there.
 
 An answer comes from the first of: the user, the list that these rejected rows came from (`rejected_rows.py`),
-the last list with the same headings (`remembered_choices.py`), `preselected`, `default`. A remembered answer counts
+the community's earlier lists (`remembered_choices.py`), `preselected`, `default`. A remembered answer counts
 only if `preselected` and `evidence` are unchanged, so it never overrides new evidence.
 
 Units, merged quantities and totals are asked about after the type's own steps, for every type
@@ -30,7 +30,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from itertools import chain
@@ -40,12 +40,17 @@ from django.utils.translation import gettext as _
 
 if TYPE_CHECKING:
     from mulin.core.gate import Viewer
+    from mulin.core.imports.remembered_choices import RememberedChoices
     from mulin.core.places.models import Place
     from mulin.core.spreadsheet import Sheet, SheetRow
     from mulin.core.spreadsheet.fields import Mapped
     from mulin.core.spreadsheet.import_field import ImportField
 
 MAX_EXAMPLES = 3  # the lines or cells that one message names
+# The uses of a column besides the code of a target.
+NONE = "none"  # the user declined it
+UNREAD = "unread"  # nothing reads it; unlike a declined column, it is looked at again in the next list
+BY_HEADING = "heading"  # a step reads it for a purpose of its own
 
 
 def _hash_parts(*parts: str) -> str:
@@ -73,6 +78,8 @@ class ImportQuestion:
         False where the answer holds for this file only, such as confirming a wrong total.
     alias
         A second key under which the user's answer is looked for, for an option such as `--unit`.
+    heading, word, lines
+        The column, the text in it and its rows, if the question is about one value. It is then shown under the column.
     """
 
     key: str
@@ -83,6 +90,9 @@ class ImportQuestion:
     default: str = ""
     remember: bool = True
     alias: str = ""
+    heading: str = ""
+    word: str = ""
+    lines: tuple[int, ...] = ()
 
     @property
     def field_name(self) -> str:
@@ -105,9 +115,41 @@ class AnswerOrigin(StrEnum):
     GIVEN = "given"
     RETURNED = "returned"
     REMEMBERED = "remembered"
+    BORROWED = "borrowed"  # remembered from a list with other headings
     PRESELECTED = "preselected"
     DEFAULT = "default"
     NONE = "none"
+
+    @property
+    def is_earlier(self) -> bool:
+        """Return whether the answer was given for an earlier list."""
+        return self in {AnswerOrigin.RETURNED, AnswerOrigin.REMEMBERED, AnswerOrigin.BORROWED}
+
+    @property
+    def is_chosen(self) -> bool:
+        """Return whether a user gave the answer, now or earlier."""
+        return self is AnswerOrigin.GIVEN or self.is_earlier
+
+    @property
+    def is_sure(self) -> bool:
+        """Return whether the answer needs no confirming."""
+        return self is AnswerOrigin.PRESELECTED or self.is_chosen
+
+
+class ColumnTarget(NamedTuple):
+    """Something that a column can be imported as; most take one column, and some `several`."""
+
+    label: str
+    group: str
+    several: bool = False
+
+
+class ColumnUse(NamedTuple):
+    """What a column is imported as. The command assumes a proposal of origin `DEFAULT`, and stops at one of `NONE`."""
+
+    code: str
+    origin: AnswerOrigin = AnswerOrigin.PRESELECTED
+    note: str = ""
 
 
 class AskedQuestion(NamedTuple):
@@ -122,6 +164,11 @@ class AskedQuestion(NamedTuple):
         """Return the label of the chosen answer."""
         return dict(self.question.choices).get(self.answer, "")
 
+    @property
+    def awaits_choice(self) -> bool:
+        """Return whether the page needs an answer: it proposes none that decides about whole rows."""
+        return not self.origin.is_sure and not self.question.key.startswith("word:")
+
 
 class ImportDraft:
     """A whole list and its column mapping, while its questions are asked and the answers applied."""
@@ -135,16 +182,25 @@ class ImportDraft:
         by: Viewer,
         community: Place | None = None,
         given: Mapping[str, str] | None = None,
-        remembered: Mapping[str, str] | None = None,
+        remembered: RememberedChoices | None = None,
+        is_shown: bool = False,
     ) -> None:
         self.sheet = sheet
         self.fields = fields
+        self.is_shown = is_shown  # the user sees the proposals before anything is stored
+        self.source_head = sheet.head
+        self.source_lines = sheet.lines  # with the cells of declined columns
+        self.targets: dict[str, ColumnTarget] = {}
+        self.uses: dict[int, ColumnUse] = {}
+        self.doubts: dict[int, str] = {}  # why nothing is proposed for a column that a field may need
+        self.declined_fields: set[str] = set()
         self.mapped = dict(mapped)
         self.by = by
         self.community = community
         self.asked_questions: dict[str, AskedQuestion] = {}
+        self.known_values: dict[str, AskedQuestion] = {}  # these need no answer, but can be given another
         self._given = given or {}
-        self._remembered = remembered or {}
+        self._remembered = remembered
         self._fields = {field.code: field for field in fields}
         # For the preview: by column, the label and the `describe` of `add_preview_column`.
         self.extra_preview_columns: dict[int, tuple[str, Callable[[str], str]]] = {}
@@ -156,32 +212,75 @@ class ImportDraft:
         self._texts: dict[int, dict[str, str]] = defaultdict(dict)
         self._faults: dict[int, dict[str, str]] = defaultdict(dict)
 
-    def _find_answer(self, question: ImportQuestion) -> tuple[AnswerOrigin, str]:
-        """Return the first valid answer to a question and where it came from, or "" if there is none."""
-        given = self._given.get(question.key) or self._given.get(question.alias, "")
-        returned = self.sheet.embedded_choices.get(question.key, "")  # carried by a file of rejected rows
-        remembered = self._remembered.get(question.memory_key, "") if question.remember else ""
-        candidates = (
-            (AnswerOrigin.GIVEN, given),
-            (AnswerOrigin.RETURNED, returned),
-            (AnswerOrigin.REMEMBERED, remembered),
-            (AnswerOrigin.PRESELECTED, question.preselected),
-            (AnswerOrigin.DEFAULT, question.default),
-        )
-        for origin, text in candidates:
-            answer = question.find_choice(text)
-            if answer:
-                return origin, answer
-        return AnswerOrigin.NONE, ""
+    def _list_answers(self, question: ImportQuestion) -> Iterator[tuple[AnswerOrigin, str]]:
+        """Yield the possible answers to a question with their origins, the one that counts most first."""
+        yield AnswerOrigin.GIVEN, self._given.get(question.key) or self._given.get(question.alias, "")
+        yield AnswerOrigin.RETURNED, self.sheet.embedded_choices.get(question.key, "")
+        if self._remembered and question.remember:
+            yield self._remembered.recall(question)
+        yield AnswerOrigin.PRESELECTED, question.preselected
+        yield AnswerOrigin.DEFAULT, question.default
+
+    def find_choice(self, key: str) -> tuple[AnswerOrigin, str]:
+        """Return what the user chose about a column, now or earlier, without asking."""
+        answers = self._list_answers(ImportQuestion(key, "", ()))
+        return next(((origin, text) for origin, text in answers if text), (AnswerOrigin.NONE, ""))
 
     def ask_question(self, question: ImportQuestion) -> str:
         """Record a question and return the value of its answer, or "" while it is open."""
-        origin, answer = self._find_answer(question)
-        if origin in {AnswerOrigin.RETURNED, AnswerOrigin.REMEMBERED} and answer == question.preselected:
+        answers = ((origin, question.find_choice(text)) for origin, text in self._list_answers(question))
+        origin, answer = next(((origin, answer) for origin, answer in answers if answer), (AnswerOrigin.NONE, ""))
+        if origin.is_earlier and answer == question.preselected:
             origin = AnswerOrigin.PRESELECTED
 
-        self.asked_questions[question.key] = AskedQuestion(question, answer, origin)
+        questions = self.known_values if question.word and origin is AnswerOrigin.PRESELECTED else self.asked_questions
+        questions[question.key] = AskedQuestion(question, answer, origin)
         return answer
+
+    def set_use(self, column: int, use: ColumnUse) -> None:
+        """Say what a column is imported as."""
+        self.uses[column] = use
+        if use.code in self._fields:
+            self.mapped[use.code] = column
+
+    def propose_use(self, column: int, use: ColumnUse) -> None:
+        """Set a column's use, unless it has one or the target has its column."""
+        if column not in self.uses and self.needs_column(use.code):
+            self.set_use(column, use)
+
+    def needs_column(self, code: str) -> bool:
+        """Return whether a target can take another column."""
+        if code not in self.targets or code in self.declined_fields:
+            return False
+        return self.targets[code].several or not self.list_columns(code)
+
+    def list_columns(self, code: str) -> list[int]:
+        """List the columns that are imported as a target."""
+        return sorted(column for column, use in self.uses.items() if use.code == code and code in self.targets)
+
+    def list_free_columns(self) -> list[int]:
+        """List the columns that hold something and have no use yet."""
+        columns = set(range(len(self.sheet.head))) - set(self.uses) - self._also_read
+        return [column for column in sorted(columns) if self.sheet.head[column] and not self.is_column_empty(column)]
+
+    def list_texts(self, column: int) -> Iterator[str]:
+        """Yield a column's texts as the file has them."""
+        return (line.cells[column].text for line in self.source_lines)
+
+    def is_confirmed(self, origin: AnswerOrigin) -> bool:
+        """Return whether an answer is the user's: she chose it, or stores a list whose preview proposed it."""
+        return origin.is_chosen or (self.is_shown and not origin.is_sure)
+
+    def list_column_choices(self) -> dict[str, str]:
+        """Return the answers with which the columns are read the same way again."""
+        choices = {f"column:{code}": NONE for code in sorted(self.declined_fields - set(self.mapped))}
+        for column, use in self.uses.items():
+            key = f"use:{self.source_head[column]}"
+            if self.is_confirmed(use.origin):
+                choices[key] = use.code
+            elif self.find_choice(key)[1]:  # an earlier choice no longer holds
+                choices[key] = BY_HEADING
+        return choices
 
     def get_field(self, code: str) -> ImportField:
         """Return the field with this code."""
@@ -253,7 +352,8 @@ class ImportDraft:
     @property
     def known_answers(self) -> set[str]:
         """Return every given, embedded or remembered answer, regardless of its question."""
-        return {*self._given.values(), *self.sheet.embedded_choices.values(), *self._remembered.values()}
+        remembered = self._remembered.answers if self._remembered else ()
+        return {*self._given.values(), *self.sheet.embedded_choices.values(), *remembered}
 
     @property
     def answers(self) -> dict[str, str]:
@@ -267,9 +367,10 @@ class ImportDraft:
 
     @property
     def fingerprint(self) -> str:
-        """Return a hash of the answers, to detect whether they changed since the preview was rendered."""
+        """Return a hash of all choices, to detect whether they changed since the preview was rendered."""
+        uses = [use.code.replace(UNREAD, NONE) for _column, use in sorted(self.uses.items())]
         keys_and_answers = chain.from_iterable(self.answers.items())
-        return _hash_parts(*keys_and_answers)
+        return _hash_parts(self.community.path if self.community else "", *self.sheet.head, *uses, *keys_and_answers)
 
 
 ImportStep = Callable[[ImportDraft], None]

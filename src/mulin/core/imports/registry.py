@@ -69,6 +69,8 @@ class ImportType:
         A row called 合计 is a total whatever else it holds. In other lists it may be somebody's name.
     previews_all_rows
         The preview validates even a long list to its end, to show the totals of its quantities.
+    column_steps
+        Offer and propose what a column can be imported as, besides the fields.
     steps, last_steps
         Ask about the whole list (`questions.py`), before and after the questions about statuses.
     remarks
@@ -112,6 +114,7 @@ class ImportType:
     shown_to_admins: bool = False
     template_page: str = ""
     offer_column: Callable[[str, Viewer, str], str] = lambda _heading, _viewer, _back: ""
+    column_steps: tuple[ImportStep, ...] = ()
 
 
 _types: Registry[str, ImportType] = Registry()

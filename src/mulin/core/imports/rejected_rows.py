@@ -27,13 +27,13 @@ from django.utils.translation import gettext as _
 
 from mulin.core.exports.spreadsheets import escape_formula
 from mulin.core.imports.plan import RowProblem
-from mulin.core.imports.questions import ImportDraft
-from mulin.core.imports.remembered_choices import RememberedChoices
+from mulin.core.imports.questions import NONE, UNREAD, ImportDraft
+from mulin.core.imports.staging import StagedUpload
 from mulin.core.imports.steps import commas, totals
 from mulin.core.imports.steps.merged_cells import find_merged_row_groups
 from mulin.core.places.coordinates import CoordinateSystem
 from mulin.core.places.normalization import build_name_key
-from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow, cells
+from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow, cells, read_spreadsheet
 
 REASONS_HEADING = "哪里不对"
 CHOICES_PREFIX = "上次导入时的选择（请不要改）："
@@ -62,6 +62,12 @@ def _get_rejection_reason_headings() -> set[str]:
     return {build_name_key(REASONS_HEADING), build_name_key(english)}
 
 
+def read_staged_list(upload: StagedUpload, longest: int) -> Sheet:
+    """Read the chosen sheet of an upload, which may be a corrected file of rejected rows."""
+    sheet = read_spreadsheet(upload.data, sheet=upload.sheet, longest=longest, heading_line=upload.heading_line)
+    return strip_error_column_and_example_rows(sheet)
+
+
 def strip_error_column_and_example_rows(sheet: Sheet) -> Sheet:
     """Return a sheet without the reasons column of an earlier rejection."""
     reason_headings = _get_rejection_reason_headings()
@@ -87,7 +93,8 @@ def _extract_embedded_import_choices(sheet: Sheet) -> Sheet:
     choices = {}
     with suppress(ValueError, AttributeError, RecursionError):
         stored_choices, _end = json.JSONDecoder().raw_decode(choices_json)  # ignores any text after the JSON
-        choices = {key: str(value) for key, value in stored_choices.items()}
+        # Earlier versions wrote a field's column under "map:", and "" for none.
+        choices = {re.sub("^map:", "column:", key): str(value) or NONE for key, value in stored_choices.items()}
 
     return replace(
         sheet,
@@ -98,16 +105,13 @@ def _extract_embedded_import_choices(sheet: Sheet) -> Sheet:
     )
 
 
-def collect_choices_for_rejects_file(
-    head: tuple[str, ...], draft: ImportDraft, coordinates: str = ""
-) -> dict[str, str]:
+def collect_choices_for_rejects_file(draft: ImportDraft, coordinates: str = "") -> dict[str, str]:
     """Collect what a file of rejected rows must carry so that its rows are read as they were in the whole list.
 
     The result has these keys:
 
     - The key of each question that the import asked, with its answer.
-    - "map:" and a field's code, such as "map:phone", for each field whose column could not simply be guessed from the
-      headings. The value is the heading of the chosen column, or "" if the field was given no column.
+    - "use:" and a heading, for each column that the user chose.
     - `DIVIDED`, if the list was divided into buildings or village groups, by a column or by section titles.
     - `COORDINATES`, with the coordinate system that was chosen, if any.
     """
@@ -121,8 +125,7 @@ def collect_choices_for_rejects_file(
     if draft.sheet.has_section_titles or any(draft.get_raw_text(line, "building") for line in draft.sheet.lines):
         choices[DIVIDED] = "yes"
 
-    choices_of_this_import = RememberedChoices().with_latest_choices(head, draft.mapped, draft)
-    choices |= choices_of_this_import.export_column_headings(head)  # the "map:" keys
+    choices |= {key: code for key, code in draft.list_column_choices().items() if code != UNREAD}
     if coordinates:
         choices[COORDINATES] = coordinates
     return choices
@@ -174,16 +177,6 @@ def _undo_joining_of_surplus_cells(sheet: Sheet, choices: Mapping[str, str]) -> 
     return sheet
 
 
-def _needs_choices_line(choices: Mapping[str, str], *, has_added_headings: bool) -> bool:
-    """Return whether the file must carry the user's choices in a line above its headings."""
-    if any(choices.values()):
-        return True
-
-    # Any choices left are "", which means that a field was given no column. These are remembered anyway for the next
-    # upload with the same headings, so the line is needed only if the headings have changed.
-    return bool(choices) and has_added_headings
-
-
 def build_rejected_rows_file(
     data: bytes,
     sheet: Sheet,
@@ -212,8 +205,7 @@ def build_rejected_rows_file(
         if line.number in reasons_by_line
     ]
 
-    needs_choices_line = _needs_choices_line(choices, has_added_headings=bool(added_headings))
-    choices_line = format_import_choices_line(choices) if needs_choices_line else ""
+    choices_line = format_import_choices_line(choices) if choices else ""
     title_lines = [text[:MAX_CELL_LENGTH] for text in (sheet.title, choices_line) if text]
     return _build_file_like_upload(data, title_lines, head, rows)
 

@@ -1,101 +1,87 @@
-"""A user's remembered column choices and answers, reused for the next list with the same headings.
-
-They are stored with the import, so they are forgotten when it is undone and deleted when it is.
-"""
+"""The columns and answers that a community chose for earlier lists of one type."""
 
 from __future__ import annotations
 
 import hashlib
 import json
-from dataclasses import dataclass, field, replace
+from collections.abc import Callable
+from contextlib import suppress
+from datetime import datetime
+from typing import TYPE_CHECKING
 
-from mulin.core.gate import Viewer
+from mulin.core.imports.choice_memory import ChoiceMemory
 from mulin.core.imports.models import Import
-from mulin.core.imports.questions import AnswerOrigin, ImportDraft
-from mulin.core.spreadsheet import Sheet
-from mulin.core.spreadsheet.fields import Mapped, find_ambiguous_fields, guess_column_mapping
-from mulin.core.spreadsheet.import_field import ImportField
+from mulin.core.imports.questions import AnswerOrigin, ImportDraft, ImportQuestion
+from mulin.core.spreadsheet import BadTable, Sheet
+from mulin.core.spreadsheet.fields import analyze_headings
 
-COLUMN = "map:"  # marks a column choice among the answers that a file of rejected rows carries: map:phone
+if TYPE_CHECKING:
+    from mulin.core.gate import Viewer
+    from mulin.core.imports.registry import ImportType
+    from mulin.core.places.models import Place
+
+_ABOUT_ONE_HEADING = ("use:", "word:", "state:")  # answers with these keys hold whatever the other columns are
 
 
-@dataclass(frozen=True)
+def _open_memory(kind: str, head: tuple[str, ...], community: Place | None) -> ChoiceMemory:
+    return ChoiceMemory(f"import {kind}", community.path if community else "", head)
+
+
 class RememberedChoices:
-    """The columns and answers that a user chose for lists with the same headings.
+    """The earlier answers that apply to a list with these headings."""
 
-    `columns` holds only the fields whose column was not the guessed one; None stands for no column. `answers` are by
-    `Question.memory_key`.
-    """
+    def __init__(self, kind: ImportType, head: tuple[str, ...], by: Viewer, community: Place | None) -> None:
+        self._memory = _open_memory(kind.code, head, community)
+        self._former_answers = _load_former_answers(kind, head, by)
+        self.answers = {*self._memory.same_layout_choices.values(), *self._former_answers.values()}
 
-    headings: str = ""
-    columns: dict[str, int | None] = field(default_factory=dict)
-    answers: dict[str, str] = field(default_factory=dict)
-
-    def choose_columns(self, fields: tuple[ImportField, ...], head: tuple[str, ...]) -> dict[str, int]:
-        """Return the guessed column mapping, with the user's previous corrections applied."""
-        # A guess is dropped if the user gave its column to a field.
-        guessed_columns = {
-            code: index
-            for code, index in guess_column_mapping(fields, head).items()
-            if index not in self.columns.values()
-        }
-        columns = {**guessed_columns, **self.columns}
-
-        mapping = {}
-        for import_field in fields:
-            index = columns.get(import_field.code)
-            if index is not None:
-                mapping[import_field.code] = index
-        return mapping
-
-    def with_latest_choices(self, head: tuple[str, ...], mapped: Mapped, draft: ImportDraft) -> RememberedChoices:
-        """Return the remembered choices updated with an import's columns and answers."""
-        guessed_columns = guess_column_mapping(draft.fields, head)
-        ambiguous_fields = find_ambiguous_fields(draft.fields, head)
-        codes = [import_field.code for import_field in draft.fields]
-        columns = {
-            code: mapped.get(code)
-            for code in codes
-            if code in ambiguous_fields or mapped.get(code) != guessed_columns.get(code)
-        }
-
-        new_answers = {
-            asked.question.memory_key: asked.answer
-            for asked in draft.asked_questions.values()
-            if asked.origin is AnswerOrigin.GIVEN and asked.question.remember
-        }
-        return RememberedChoices(self.headings, columns, self.answers | new_answers)
-
-    def with_returned_columns(self, sheet: Sheet) -> RememberedChoices:
-        """Return the choices with the columns chosen for the list that these rejected rows came from."""
-        if not sheet.embedded_choices:
-            return self
-
-        headings_by_code = {
-            key.removeprefix(COLUMN): heading
-            for key, heading in sheet.embedded_choices.items()
-            if key.startswith(COLUMN)
-        }
-        columns: dict[str, int | None] = {}
-        for code, heading in headings_by_code.items():
-            if not heading:
-                columns[code] = None  # no column was chosen for this field
-            elif heading in sheet.head:
-                columns[code] = sheet.head.index(heading)
-        return replace(self, columns=columns)
-
-    def export_column_headings(self, head: tuple[str, ...]) -> dict[str, str]:
-        """Return the chosen columns by heading, to embed in a file of rejected rows."""
-        return {f"{COLUMN}{code}": "" if index is None else head[index] for code, index in self.columns.items()}
-
-    def as_json(self) -> str:
-        """Serialise the choices for `Import.choices`."""
-        return json.dumps({"columns": self.columns, "answers": self.answers}, ensure_ascii=False)
+    def recall(self, question: ImportQuestion) -> tuple[AnswerOrigin, str]:
+        """Return where an earlier answer comes from and the answer, which is "" if there is none."""
+        answer = self._memory.recall(question.memory_key, same_layout=True)
+        answer = answer or self._former_answers.get(question.memory_key, "")
+        if answer or not question.key.startswith(_ABOUT_ONE_HEADING):
+            return AnswerOrigin.REMEMBERED, answer
+        return AnswerOrigin.BORROWED, self._memory.recall(question.memory_key) or ""
 
 
-def load_remembered_choices(kind: str, head: tuple[str, ...], by: Viewer) -> RememberedChoices:
-    """Load the choices of the user's last import with the same headings that was not undone."""
+def _load_former_answers(kind: ImportType, head: tuple[str, ...], by: Viewer) -> dict[str, str]:
+    """Load what an earlier version kept with the user's last import of these headings, by memory key."""
     headings = hashlib.sha256("\0".join(head).encode()).hexdigest()
-    imports = Import.objects.filter(kind=kind, by=by.ref, headings=headings, state=Import.State.DONE)
-    choices = imports.order_by("-at", "-pk").values_list("choices", flat=True).first()
-    return RememberedChoices(headings, **json.loads(choices or "{}"))
+    imports = Import.objects.filter(kind=kind.code, by=by.ref, headings=headings, state=Import.State.DONE)
+    choices = json.loads(imports.order_by("-at", "-pk").values_list("choices", flat=True).first() or "{}")
+    answers: dict[str, str] = choices.get("answers", {})
+
+    # The key of "whom to register" cannot be rebuilt, but only that answer was the heading of a column of names.
+    name_columns = [column for column in analyze_headings(head).people.roles if head[column] in answers.values()]
+    columns = {"name": name_columns[0]} if name_columns else {}
+    for code, column in (columns | choices.get("columns", {})).items():
+        key = ImportQuestion(f"column:{code}", "", ()).memory_key
+        answers.setdefault(key, "none" if column is None else head[column])
+    return answers
+
+
+def remember_choices(draft: ImportDraft, source: Import) -> None:
+    """Keep what the user chose or confirmed for the community's next list."""
+    answers = [(ImportQuestion(key, "", ()), choice) for key, choice in draft.list_column_choices().items()]
+    for question, answer, origin in draft.asked_questions.values():
+        if question.remember and draft.is_confirmed(origin):
+            answers.append((question, answer))
+
+    if answers:
+        memory = _open_memory(source.kind, draft.source_head, draft.community)
+        memory.remember({(question.memory_key,): answer for question, answer in answers}, now=source.at, source=source)
+
+
+def remember_heading_line(found_sheet: Sheet, line: int, community: Place | None, now: datetime) -> None:
+    """Keep how far the user moved the heading row from where the reader found it."""
+    distance = str(line - found_sheet.heading_line)
+    _open_memory("heading line", found_sheet.head, community).remember({(): distance}, now=now)
+
+
+def move_to_remembered_heading(found_sheet: Sheet, community: Place | None, read: Callable[[int], Sheet]) -> Sheet:
+    """Read a sheet again with another heading row, if the user moved it in a file like this one."""
+    distance = int(_open_memory("heading line", found_sheet.head, community).recall(same_layout=True) or 0)
+    if distance:
+        with suppress(BadTable):
+            return read(found_sheet.heading_line + distance)
+    return found_sheet

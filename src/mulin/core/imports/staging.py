@@ -34,10 +34,13 @@ class StagedUpload:
     at: str  # the time of the upload, in ISO format
     sheet: str = ""  # the name of the chosen worksheet
     coordinates: str = ""  # the coordinate system of the list's latitudes and longitudes, such as "gcj02"
+    heading_line: int = 0  # 0 lets the reader find it
+    community: str | None = None  # the code of the one for rows that name none, once the user has chosen
+    remember: bool = True  # whether the choices are kept for the next list
     answers: dict[str, str] = field(default_factory=dict)  # to the questions that the preview asked, by their keys
 
     # Rejected rows can be downloaded, corrected and uploaded again. These two are kept for building that file.
-    # `choices` are the user's answers and column choices, such as {"map:phone": "联系电话"}, which are written into it.
+    # `choices` are the user's answers and column choices, such as {"use:电话2": "phone"}, which are written into it.
     choices: dict[str, str] = field(default_factory=dict)
     quantities: list[int] = field(default_factory=list)  # the indexes of the columns that hold quantities
 

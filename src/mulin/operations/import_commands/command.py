@@ -20,7 +20,6 @@ if TYPE_CHECKING:
     from mulin.core.imports.plan import ImportPlan, RowProblem
     from mulin.core.imports.questions import ImportDraft
     from mulin.core.imports.registry import ImportType
-    from mulin.core.imports.remembered_choices import RememberedChoices
     from mulin.core.places.models import Place
     from mulin.core.spreadsheet import Sheet
 
@@ -116,64 +115,6 @@ def run_list_import_command(args: argparse.Namespace) -> int:
         return 2
 
 
-def _resolve_column_mapping(
-    args: argparse.Namespace, fields: Any, head: tuple[str, ...], remembered: RememberedChoices
-) -> dict[str, int]:
-    """Return the column index by field code: guessed from the headings, then as remembered, then as `--map` says.
-
-    `remembered.columns` has only the fields for which the user once chose a column, or chose None for no column.
-    """
-    from mulin.operations.import_commands.console import describe_remembered_columns
-
-    mapping = remembered.choose_columns(fields, head)
-    _print_lines(describe_remembered_columns(remembered, head))
-    field_codes = {field.code for field in fields}
-
-    for option in args.map:
-        field_code, equals, column = option.partition("=")
-        if field_code not in field_codes:
-            raise BadTable(f"字段“{field_code}”不存在，可选：{'、'.join(sorted(field_codes))}")
-        if equals and not column:  # --map phone= reads no column for it
-            mapping.pop(field_code, None)
-            continue
-        if column not in head:
-            raise BadTable(f"未找到“{column}”列。文件中的列：{'、'.join(filter(None, head))}")
-
-        _forget_remembered_uses_of_column(mapping, column, head, remembered)
-        mapping[field_code] = head.index(column)
-
-    _require_ambiguous_fields_decided(args, fields, head, mapping, remembered)
-    return mapping
-
-
-def _forget_remembered_uses_of_column(
-    mapping: dict[str, int], column: str, head: tuple[str, ...], remembered: RememberedChoices
-) -> None:
-    """Remove from `mapping` the fields to which the user gave `column` earlier, as their new choice replaces that.
-
-    For example, after `--map name=X` last time, `--map phone=X` leaves `name` without a column. A field that was only
-    guessed from the headings is not removed, so two fields can end up reading one column.
-    """
-    for field_code in remembered.columns:
-        if field_code in mapping and head[mapping[field_code]] == column:
-            del mapping[field_code]
-
-
-def _require_ambiguous_fields_decided(
-    args: argparse.Namespace, fields: Any, head: tuple[str, ...], mapping: dict[str, int], remembered: RememberedChoices
-) -> None:
-    from mulin.core.spreadsheet.fields import find_ambiguous_fields
-
-    # A field that fits several headings is not guessed. The user must choose its column or choose none, now or earlier.
-    for field_code, columns in find_ambiguous_fields(fields, head).items():
-        is_left_unread = f"{field_code}=" in args.map
-        is_decided = field_code in mapping or field_code in remembered.columns or is_left_unread
-        if not is_decided:
-            raise BadTable(
-                f"有多列可能是“{field_code}”：{'、'.join(columns)}。请用 --map '{field_code}={columns[0]}' 指明。"
-            )
-
-
 def _resolve_coordinate_system(args: argparse.Namespace, kind: ImportType, draft: ImportDraft) -> str:
     """Return the coordinate system of a list's points, if an option or the sheet indicates one."""
     from mulin.core.imports.coordinates import detect_coordinate_system
@@ -193,52 +134,6 @@ def _print_lines(lines: Iterable[str]) -> None:
     sys.stdout.writelines(f"{line}\n" for line in lines)
 
 
-def _load_earlier_choices(kind: ImportType, sheet: Sheet, *, afresh: bool) -> RememberedChoices:
-    """Return the columns and answers that the user chose before this run, and that apply to `sheet` again."""
-    from mulin.core.gate import SYSTEM
-    from mulin.core.imports import remembered_choices
-
-    # The columns and answers of the last import with these headings apply again, unless `--afresh` is given.
-    last_choices = remembered_choices.load_remembered_choices(kind.code, sheet.head, SYSTEM)
-    if afresh:  # keep only the key under which this import's choices will be stored
-        last_choices = remembered_choices.RememberedChoices(headings=last_choices.headings)
-    # A file of rejected rows, corrected and imported again, names the columns that were chosen for its original list.
-    # They are part of the file and not of the last import, so they apply with `--afresh` too.
-    return last_choices.with_returned_columns(sheet)
-
-
-def _resolve_columns_and_answers(
-    args: argparse.Namespace, kind: ImportType, sheet: Sheet, community: Place | None
-) -> tuple[ImportDraft, RememberedChoices]:
-    """Map the columns and answer the questions from the options; return the draft and the choices to remember."""
-    from mulin.core.gate import SYSTEM
-    from mulin.core.imports.lists import prepare_import_draft
-    from mulin.core.imports.plan import list_unmapped_required_fields
-    from mulin.operations.import_commands import console
-
-    remembered = _load_earlier_choices(kind, sheet, afresh=args.afresh)
-    columns = _resolve_column_mapping(args, kind.fields, sheet.head, remembered)
-    typed_answers = console.parse_answer_options(args.answer)
-    if missing_fields := list_unmapped_required_fields(kind.fields, columns):
-        _print_lines(sheet.told)  # the notes on what was skipped or chosen in reading the file
-        raise BadTable(f"无法识别以下列：{'、'.join(missing_fields)}。请用 --map 指明。")
-
-    given_answers = console.parse_measurement_unit_options(args.unit) | typed_answers
-    draft = prepare_import_draft(
-        kind, sheet, columns, by=SYSTEM, community=community, given=given_answers, remembered=remembered.answers
-    )
-    # `--answer` is free text, so it is checked for typos; argparse has checked `--unit`. When all sheets are imported,
-    # an answer that fits no question here is allowed, as it may be meant for another sheet.
-    console.validate_given_answers(draft, typed_answers, other_sheets=args.all_sheets)
-
-    _print_lines((*draft.sheet.told, *kind.remarks(draft.sheet, draft.mapped)))
-    if draft.unread_columns:
-        _print_lines([f"未读取的列：{'、'.join(draft.unread_columns)}"])
-    _print_lines(console.describe_import_questions(draft))
-    console.require_all_answered(draft)
-    return draft, remembered.with_latest_choices(sheet.head, columns, draft)
-
-
 def _find_chosen_community(code: str) -> Place | None:
     """Return the community named by `--community`, or None if the option was not given."""
     from mulin.core.places.queries import list_communities
@@ -252,39 +147,27 @@ def _find_chosen_community(code: str) -> Place | None:
 
 
 def _store_list(
-    args: argparse.Namespace,
-    kind: ImportType,
-    draft: ImportDraft,
-    *,
-    data: bytes,
-    community: Place | None,
-    choices_to_remember: RememberedChoices,
-    now: datetime,
+    args: argparse.Namespace, kind: ImportType, draft: ImportDraft, *, data: bytes, now: datetime
 ) -> tuple[ImportPlan, Import | None]:
     """Import a list in one transaction; return its plan and its record, which is None if nothing was stored."""
     from django.db import transaction
 
     from mulin.core.gate import SYSTEM
-    from mulin.core.imports import history
+    from mulin.core.imports import history, remembered_choices
     from mulin.core.imports.lists import import_list
 
     with transaction.atomic():
         import_record = history.create_import_record(
-            kind=kind.code,
-            name=args.file.name,
-            data=data,
-            by=SYSTEM,
-            now=now,
-            sheet=args.sheet,
-            memory=choices_to_remember,
+            kind=kind.code, name=args.file.name, data=data, by=SYSTEM, now=now, sheet=args.sheet
         )
+        remembered_choices.remember_choices(draft, import_record)
         plan = import_list(
             kind,
             draft.sheet,
             draft.mapped,
             by=SYSTEM,
             now=now,
-            community=community,
+            community=draft.community,
             progress=_print_progress_bar,
             leave_out=args.good_rows,
             source=import_record,
@@ -302,7 +185,7 @@ def _import_list_file(args: argparse.Namespace) -> int:
     from django.utils import timezone
 
     from mulin.core.gate import SYSTEM
-    from mulin.core.imports import rejected_rows
+    from mulin.core.imports import rejected_rows, remembered_choices
     from mulin.core.imports.lists import with_coordinate_system
     from mulin.core.imports.registry import IMPORT_TYPES
     from mulin.core.imports.value_descriptions import build_parsed_preview
@@ -314,12 +197,30 @@ def _import_list_file(args: argparse.Namespace) -> int:
     community = _find_chosen_community(args.community)
 
     data = convert_to_spreadsheet(args.file.read_bytes(), most_bytes=ALL_BYTES)
-    original_sheet = read_spreadsheet(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES)
-    original_sheet = rejected_rows.strip_error_column_and_example_rows(original_sheet)
+
+    def read_sheet(line: int) -> Sheet:
+        sheet = read_spreadsheet(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES, heading_line=line)
+        return rejected_rows.strip_error_column_and_example_rows(sheet)
+
+    original_sheet = read_sheet(0)
+    if not args.afresh:
+        original_sheet = remembered_choices.move_to_remembered_heading(original_sheet, community, read_sheet)
 
     kind = IMPORT_TYPES[args.kind]
     now = timezone.now()
-    draft, choices_to_remember = _resolve_columns_and_answers(args, kind, original_sheet, community)
+    if malformed := [option for option in args.map if "=" not in option]:
+        raise BadTable(f"--map 的格式应为“字段=列名”，当前为“{malformed[0]}”。")
+    draft = console.prepare_answered_draft(
+        kind,
+        original_sheet,
+        by=SYSTEM,
+        community=community,
+        columns=dict(option.split("=", 1) for option in args.map),
+        answers=args.answer,
+        units=args.unit,
+        afresh=args.afresh,
+        other_sheets=args.all_sheets,
+    )
     coordinates = _resolve_coordinate_system(args, kind, draft)
     kind = with_coordinate_system(kind, coordinates)
 
@@ -328,9 +229,7 @@ def _import_list_file(args: argparse.Namespace) -> int:
         plan = importer.check(draft.sheet, draft.mapped, _print_progress_bar)
         import_record = None
     else:
-        plan, import_record = _store_list(
-            args, kind, draft, data=data, community=community, choices_to_remember=choices_to_remember, now=now
-        )
+        plan, import_record = _store_list(args, kind, draft, data=data, now=now)
 
     _print_lines(console.describe_parsed_values(build_parsed_preview(kind.code, draft, plan)))
     _print_notes_and_problems(plan)
@@ -381,7 +280,7 @@ def _build_rejects_file(
     from mulin.core.imports.quantities import list_quantity_columns
 
     # The chosen columns and the answers are written into the file, so that it is read in the same way once corrected.
-    choices = rejected_rows.collect_choices_for_rejects_file(original_sheet.head, draft, coordinates)
+    choices = rejected_rows.collect_choices_for_rejects_file(draft, coordinates)
     # Rows that share a merged amount in one of these columns are rejected together.
     quantity_columns = [column for _code, column, _measure in list_quantity_columns(draft)]
     rejects_file = rejected_rows.build_rejected_rows_file(

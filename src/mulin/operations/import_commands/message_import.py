@@ -10,13 +10,13 @@ import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
+from functools import partial
 from pathlib import Path
 
-from mulin.apps.voice.imports.columns import VOICES
 from mulin.core.exports.spreadsheets import build_csv
 from mulin.core.gate import Viewer
 from mulin.core.imports import history, rejected_rows, remembered_choices
-from mulin.core.imports.lists import import_list, prepare_import_draft
+from mulin.core.imports.lists import import_list
 from mulin.core.imports.models import Import
 from mulin.core.imports.plan import FIRST_ROWS, ImportPlan
 from mulin.core.imports.questions import ImportDraft
@@ -24,7 +24,6 @@ from mulin.core.imports.registry import IMPORT_TYPES, ImportType
 from mulin.core.imports.value_descriptions import build_parsed_preview
 from mulin.core.places.models import Place
 from mulin.core.spreadsheet import ALL_BYTES, BadTable, Sheet, read_spreadsheet
-from mulin.core.spreadsheet.fields import find_ambiguous_fields
 from mulin.operations.import_commands import console
 
 BATCH = 200
@@ -40,73 +39,20 @@ class MessageImportResult:
     known: int = 0
     # Each rejected row's line number, its reasons, and its cells by heading.
     rejected: list[tuple[int, str, Mapping[str, str]]] = field(default_factory=list)
-    unread_columns: list[str] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
     source: Import | None = None
     choices: dict[str, str] = field(default_factory=dict)  # what the rejects take along
 
 
-def resolve_message_columns(
-    head: tuple[str, ...], chosen: Mapping[str, str], last: remembered_choices.RememberedChoices | None = None
-) -> dict[str, int]:
-    """Map fields to columns: as chosen now or `last` time, or else guessed from the headings.
-
-    Raises
-    ------
-    BadTable
-        A chosen column is not there, or no column holds words, or several may.
-    """
-    field_codes = {import_field.code for import_field in VOICES}
-    headings = "、".join(filter(None, head))
-    names = [name.strip().lower() for name in head]
-    remembered = last or remembered_choices.RememberedChoices()
-    mapping = remembered.choose_columns(VOICES, head)
-    for field_code, name in chosen.items():
-        if field_code not in field_codes:
-            raise BadTable(f"字段“{field_code}”不存在，可选：{'、'.join(sorted(field_codes))}")
-        if not name:
-            raise BadTable(f"请指定列名：--map {field_code}=列名。文件中的列：{headings}")
-        if name.strip().lower() not in names:
-            raise BadTable(f"未找到“{name}”列。文件中的列：{headings}")
-        column = names.index(name.strip().lower())
-        # Other fields give up this column, unless they were chosen too.
-        mapping = {code: index for code, index in mapping.items() if index != column or code in chosen}
-        mapping[field_code] = column
-
-    for field_code, columns in find_ambiguous_fields(VOICES, head).items():
-        if field_code not in mapping:
-            raise BadTable(
-                f"有多列可能是“{field_code}”：{'、'.join(columns)}。请用 --map '{field_code}={columns[0]}' 指明。"
-            )
-
-    if "words" not in mapping and "title" in mapping:
-        mapping["words"] = mapping.pop("title")
-    if "words" not in mapping:
-        raise BadTable(f"无法识别反映内容所在的列。请用 --map words=列名 指明。文件中的列：{headings}")
-
-    return mapping
-
-
-def _read_messages_table(data: bytes, sheet: str, limit: int) -> Sheet:
+def _read_messages_table(data: bytes, sheet: str, limit: int, heading_line: int = 0) -> Sheet:
     """Read a file's first `limit` rows (0: all); a corrected file of rejects is read without its added parts."""
-    table = read_spreadsheet(data, sheet=sheet, most_rows=MAX_ROWS, most_bytes=ALL_BYTES, longest=ALL_BYTES)
+    table = read_spreadsheet(
+        data, sheet=sheet, most_rows=MAX_ROWS, most_bytes=ALL_BYTES, longest=ALL_BYTES, heading_line=heading_line
+    )
     if limit:
         table = table.slice_rows(0, limit)
     is_file_of_rejects = rejected_rows.CHOICES_PREFIX in table.title
     return rejected_rows.strip_error_column_and_example_rows(table) if is_file_of_rejects else table
-
-
-def _load_earlier_choices(
-    kind_code: str, table: Sheet, by: Viewer, *, afresh: bool
-) -> remembered_choices.RememberedChoices:
-    """Return the columns and answers of the last import with this table's headings, or none of them with `afresh`.
-
-    A corrected file of rejects may itself name the columns of its original list, and these apply in either case.
-    """
-    last_choices = remembered_choices.load_remembered_choices(kind_code, table.head, by)
-    if afresh:  # keep only the key under which this import's choices will be stored
-        last_choices = remembered_choices.RememberedChoices(headings=last_choices.headings)
-    return last_choices.with_returned_columns(table)
 
 
 def import_messages_file(
@@ -138,51 +84,38 @@ def import_messages_file(
         raise BadTable(f"文件不存在：{path}")
 
     data = path.read_bytes()
-    original_table = _read_messages_table(data, sheet, limit)
+    read_table = partial(_read_messages_table, data, sheet, limit)
+    original_table = read_table()
+    if not afresh:
+        original_table = remembered_choices.move_to_remembered_heading(original_table, place, read_table)
 
     # The draft is the table once its columns are mapped and the import's questions about it are answered.
     kind = IMPORT_TYPES["voices"]
-    head = original_table.head
-    remembered = _load_earlier_choices(kind.code, original_table, by, afresh=afresh)
-    given_answers = console.parse_answer_options(answers)
-    columns = resolve_message_columns(head, chosen, remembered)
-    sys.stdout.writelines(f"{line}\n" for line in console.describe_remembered_columns(remembered, head))
-    draft = prepare_import_draft(
-        kind, original_table, columns, by=by, community=place, given=given_answers, remembered=remembered.answers
+    draft = console.prepare_answered_draft(
+        kind,
+        original_table,
+        by=by,
+        community=place,
+        columns=chosen,
+        answers=answers,
+        afresh=afresh,
+        other_sheets=other_sheets,
     )
-    _report_and_require_answers(draft, given_answers, other_sheets=other_sheets)
-
-    choices_to_remember = remembered.with_latest_choices(head, columns, draft)  # for the next file with these headings
-    outcome = _build_empty_result(kind, draft, head)
+    outcome = MessageImportResult(
+        choices=rejected_rows.collect_choices_for_rejects_file(draft) if draft.answers else {}
+    )
     if dry:
         _check_all_rows(outcome, kind, draft, place=place, by=by, now=now)
         return outcome
 
     outcome.notes += _describe_first_rows(kind, draft, place=place, by=by, now=now)
-    import_record = history.create_import_record(
-        kind=kind.code, name=path.name, data=data, by=by, now=now, sheet=sheet, memory=choices_to_remember
-    )
+    import_record = history.create_import_record(kind=kind.code, name=path.name, data=data, by=by, now=now, sheet=sheet)
+    remembered_choices.remember_choices(draft, import_record)
     # Marked done at once, so that the batches of an interrupted run can be undone too.
     history.mark_import_done(import_record)
     outcome.source = import_record
     _import_in_batches(outcome, kind, draft, place=place, by=by, now=now)
     return outcome
-
-
-def _report_and_require_answers(draft: ImportDraft, given_answers: dict[str, str], *, other_sheets: bool) -> None:
-    """Print the import's questions; raise `BadTable` if an answer is invalid or a question is still open."""
-    console.validate_given_answers(draft, given_answers, other_sheets=other_sheets)
-    sys.stdout.writelines(f"{line}\n" for line in console.describe_import_questions(draft))
-    console.require_all_answered(draft)
-
-
-def _build_empty_result(kind: ImportType, draft: ImportDraft, original_head: tuple[str, ...]) -> MessageImportResult:
-    """Return a result with what is known about the file before any row is counted."""
-    # These are written into the file of rejects, so that its rows are read in the same way once corrected.
-    choices = rejected_rows.collect_choices_for_rejects_file(original_head, draft) if draft.answers else {}
-    # `told` says what was skipped or chosen in reading the file.
-    notes = [*draft.sheet.told, *kind.remarks(draft.sheet, draft.mapped)]
-    return MessageImportResult(unread_columns=draft.unread_columns, notes=notes, choices=choices)
 
 
 def _check_all_rows(

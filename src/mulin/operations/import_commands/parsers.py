@@ -91,8 +91,6 @@ def run_import_messages_command(args: argparse.Namespace) -> int:
     )
     for note in outcome.notes:
         sys.stdout.write(f"{note}\n")
-    if outcome.unread_columns:
-        sys.stdout.write(f"未读取的列：{'、'.join(outcome.unread_columns)}\n")
     for line, reason, _cells in outcome.rejected[:MAX_PRINTED_REJECTS]:
         sys.stdout.write(f"  第 {line} 行：{reason}\n")
     if outcome.rejected and args.rejects:

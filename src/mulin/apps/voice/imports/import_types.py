@@ -14,6 +14,7 @@ from mulin.apps.voice.imports.voices import (
     list_ticket_warnings,
     read_locations_of_their_day,
     read_ticket_replies,
+    read_title_as_words,
 )
 from mulin.core.imports import registry
 from mulin.core.imports.registry import ImportType
@@ -26,6 +27,7 @@ VOICES = ImportType(
     fields=columns.VOICES,
     make=VoicesImport,
     statuses=columns.VOICE_STATUSES,
+    column_steps=(read_title_as_words,),
     rank=80,
     batch=50,
     partly=True,  # invalid rows are skipped

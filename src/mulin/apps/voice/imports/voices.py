@@ -48,7 +48,14 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.imports.departed_names import list_notes_on_departed
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
-from mulin.core.imports.questions import ImportDraft, ImportQuestion, format_line_numbers, skip_declined_rows
+from mulin.core.imports.questions import (
+    AnswerOrigin,
+    ColumnUse,
+    ImportDraft,
+    ImportQuestion,
+    format_line_numbers,
+    skip_declined_rows,
+)
 from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
 from mulin.core.imports.steps.past_addresses import DatedAddress, find_past_home, read_addresses_of_their_day
 from mulin.core.imports.steps.states import ENDED, ENDED_WORDS, KEEP, NO, SKIP
@@ -155,12 +162,20 @@ def _clean_report_text(text: str) -> str:
     return intake.clean_voice_text(text)
 
 
+def read_title_as_words(draft: ImportDraft) -> None:
+    """Propose the titles as what was said, in a list that has nothing else."""
+    if "words" not in draft.mapped and "title" in draft.mapped and not draft.doubts:
+        draft.set_use(draft.mapped.pop("title"), ColumnUse("words", AnswerOrigin.DEFAULT, _("根据列名推测，请核对。")))
+
+
 def ask_about_confidential_callers(draft: ImportDraft) -> None:
     """Ask what to record about callers who requested confidentiality, and put the answer in their rows' `SECRET`."""
     for column, head in enumerate(draft.sheet.head):
         if not _SECRECY_HEADING.fullmatch(normalize_heading(head)):
             continue
-        texts = ((line.number, line.cells[column].text) for line in draft.sheet.lines)
+        # Declining the column must not make a confidential caller an ordinary one.
+        source_lines = draft.source_lines if draft.is_column_empty(column) else draft.sheet.lines
+        texts = ((line.number, line.cells[column].text) for line in source_lines)
         lines = [number for number, text in texts if text and build_name_key(text) not in _NO_SECRECY_ANSWERS]
         if not lines:
             continue

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import secrets
+from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -22,22 +24,24 @@ from mulin.core import jobs
 from mulin.core.imports import history, rejected_rows, remembered_choices, staging, workbooks
 from mulin.core.imports.background import IMPORT_JOB
 from mulin.core.imports.coordinates import detect_coordinate_system, locate_point_per_coordinate_system
-from mulin.core.imports.desk.forms import ColumnMappingForm, QuestionsForm
+from mulin.core.imports.desk.column_rows import build_column_rows, read_changed_answers, read_changed_columns
+from mulin.core.imports.desk.forms import QuestionsForm
 from mulin.core.imports.desk.history_views import show_import
 from mulin.core.imports.desk.views import get_own_upload_or_404
 from mulin.core.imports.lists import import_list, prepare_import_draft, suggest_import_type, with_coordinate_system
 from mulin.core.imports.models import Import
-from mulin.core.imports.plan import ImportPlan
+from mulin.core.imports.plan import ImportPlan, list_unmapped_required_fields
 from mulin.core.imports.quantities import list_quantity_columns
-from mulin.core.imports.questions import AnswerOrigin, ImportDraft
+from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.registry import IMPORT_TYPES, ImportType
 from mulin.core.imports.value_descriptions import build_parsed_preview
 from mulin.core.places.coordinates import CoordinateSystem
+from mulin.core.places.models import Place
 from mulin.core.places.queries import list_communities
 from mulin.core.places.walking_network import load_walking_map
 from mulin.core.records import idempotency
-from mulin.core.spreadsheet import Sheet, WhichSheet, read_spreadsheet
-from mulin.core.spreadsheet.fields import Mapped, find_ambiguous_fields
+from mulin.core.spreadsheet import Sheet, WhichSheet
+from mulin.core.spreadsheet.fields import Mapped
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_message
 from mulin.core.workbench import get_posted_action
@@ -47,7 +51,7 @@ PAGE_SIZE = 100
 MAP_EDIT_PERMISSION = "map.edit"
 MAP_RADIUS_METRES = 800  # wide enough to show where the other coordinate systems would put the point
 MAX_INLINE_ROWS = 500  # longer lists are imported in the background
-_UPLOAD_OPTIONS = {"instead", "sheet", "coordinates"}  # `instead` names another type of import
+_UPLOAD_OPTIONS = {"instead", "sheet", "coordinates", "heading_line"}  # `instead` names another type of import
 _LONGEST_SHEET_NAME = 120
 _CLICK_KEY_LENGTH = 32
 
@@ -66,8 +70,7 @@ def preview_upload(request: Request, uuid: UUID) -> HttpResponse:
         return _update_upload_options(request, upload)
 
     try:
-        uploaded_sheet = read_spreadsheet(upload.data, sheet=upload.sheet, longest=kind.longest)
-        sheet = rejected_rows.strip_error_column_and_example_rows(uploaded_sheet)
+        sheet = rejected_rows.read_staged_list(upload, kind.longest)
     except WhichSheet as error:
         return _choose_worksheets_to_import(request, upload, kind, error.names)
 
@@ -118,112 +121,55 @@ def _preview_or_import_worksheet(
 
     The `draft` is the list with the chosen columns and answers applied. The `plan` says what its rows would change.
     """
-    # The columns and answers that were chosen for the last list with these headings. A corrected file of rejected
-    # rows carries the columns that were chosen for its original list, and those win.
-    last_choices = remembered_choices.load_remembered_choices(kind.code, sheet.head, request.viewer)
-    last_choices = last_choices.with_returned_columns(sheet)
-    form = _build_mapping_form(request, upload, kind, sheet, last_choices)
-    show_preview = partial(_render_preview, request, upload, kind, sheet, form=form, last_choices=last_choices)
-    if not form.is_valid():
-        return show_preview(draft=None, plan=None)
+    upload, draft = _apply_posted_choices(request, upload, kind, sheet)
+    if request.method == "POST" and _needs_preview_again(request, draft):
+        return redirect(request.path)
+    if list_unmapped_required_fields(kind.fields, draft.mapped):
+        return _render_preview(request, upload, kind, draft, None)
 
-    draft = _apply_posted_answers(request, upload, sheet, form, last_choices)
-    if request.method == "POST":
-        if _needs_preview_again(request, draft):
-            return redirect(f"{request.path}?{urlencode(form.as_query())}")
-        if not draft.open_questions:
-            return _import_confirmed_list(
-                request, upload, kind, sheet, form=form, last_choices=last_choices, draft=draft
-            )
+    plan = None
+    if request.method == "POST" and not draft.open_questions:
+        _save_choices_with_upload(upload, draft)
+        if upload.heading_line and upload.remember:
+            found_sheet = _read_from_line(upload, kind, 0)
+            remembered_choices.remember_heading_line(found_sheet, upload.heading_line, draft.community, timezone.now())
+        if len(draft.sheet.lines) > MAX_INLINE_ROWS or kind.partly:
+            return _queue_import_job(request, upload, draft)
 
-    return show_preview(draft=draft, plan=_build_preview_plan(kind, draft))
+        plan, stored_import = _store_valid_rows(request, upload, kind, draft)
+        if stored_import is not None:
+            return redirect("imports:one", stored_import.uuid)
 
-
-def _import_confirmed_list(
-    request: Request,
-    upload: staging.StagedUpload,
-    kind: ImportType,
-    sheet: Sheet,
-    *,
-    form: ColumnMappingForm,
-    last_choices: remembered_choices.RememberedChoices,
-    draft: ImportDraft,
-) -> HttpResponse:
-    """Store the list's valid rows, at once or in a job. Both remember the columns and answers for the next list."""
-    _save_choices_with_upload(upload, sheet, draft)
-
-    type_always_needs_job = kind.partly
-    if len(draft.sheet.lines) > MAX_INLINE_ROWS or type_always_needs_job:
-        return _queue_import_job(request, upload, form, draft)
-
-    choices_for_next_list = last_choices.with_latest_choices(sheet.head, form.get_column_mapping(), draft)
-    plan, stored_import = _store_valid_rows(request, upload, kind, draft, choices_for_next_list)
-    if stored_import is not None:
-        return redirect("imports:one", stored_import.uuid)
-
-    # Nothing was stored. Either no row was valid, and the plan says why, or the import was refused without a plan.
-    if plan is None:
-        plan = _build_preview_plan(kind, draft)
-    return _render_preview(request, upload, kind, sheet, form=form, last_choices=last_choices, draft=draft, plan=plan)
+    return _render_preview(request, upload, kind, draft, plan or _build_preview_plan(kind, draft))
 
 
 def _render_preview(
-    request: Request,
-    upload: staging.StagedUpload,
-    kind: ImportType,
-    sheet: Sheet,
-    *,
-    form: ColumnMappingForm,
-    last_choices: remembered_choices.RememberedChoices,
-    draft: ImportDraft | None,
-    plan: ImportPlan | None,
+    request: Request, upload: staging.StagedUpload, kind: ImportType, draft: ImportDraft, plan: ImportPlan | None
 ) -> HttpResponse:
-    """Render the preview; `draft` and `plan` are None while the form's choice of columns is invalid."""
-    shown_sheet = draft.sheet if draft else sheet
-    mapped = draft.mapped if draft else {}
-    sheet_context = _build_preview_context(request, upload, kind, shown_sheet, mapped)
-    first_point_maps = _build_map_previews(request, shown_sheet, mapped) if kind.points else []
-
-    has_reviewed_columns = form.chosen
-    ambiguous_fields = [] if has_reviewed_columns else _list_fields_with_ambiguous_columns(kind, sheet, last_choices)
-    # An earlier import of this upload may have saved the problems of the rows that it left out.
-    problems = plan.problems if plan else staging.load_upload_problems(upload.uuid)
+    """Render the preview; there is no plan while a required field lacks its column."""
+    first_point_maps = _build_map_previews(request, draft.sheet, draft.mapped) if kind.points else []
+    awaits_coordinate_system = bool(first_point_maps) and not upload.coordinates
+    problems = plan.problems if plan else []
     context = {
         "upload": upload,
         "kind": kind,
-        "form": form,
         "plan": plan,
         "draft": draft,
-        "doubts": ambiguous_fields,
-        "remembered": not has_reviewed_columns and bool(last_choices.columns),
+        "columns": build_column_rows(draft, problems),
+        "forget": not upload.remember,
+        "missing": list_unmapped_required_fields(kind.fields, draft.mapped),
+        "communities": _list_own_communities(request, kind),
+        "questions": QuestionsForm(draft),
+        "column_offers": _list_column_offers(request, kind, draft),
         "maps": first_point_maps,
-        **sheet_context,
+        **_build_preview_context(request, upload, kind, draft.sheet, draft.mapped if plan else {}),
         **_paginate_problems(request, problems),
     }
-
-    if draft and plan:
-        context |= _build_plan_context(request, kind, draft, plan)
-        # While several columns could hold one field, the page asks for the columns first. It then shows neither the
-        # questions nor the button that stores the list.
-        if not ambiguous_fields:
-            awaits_coordinate_system = bool(first_point_maps) and not upload.coordinates
-            valid_row_count = plan.good
-            context["asks"] = bool(draft.asked_questions)  # whether the page shows questions, answered or not
-            context["can_store"] = valid_row_count and not (draft.open_questions or awaits_coordinate_system)
+    if plan:
+        context["checked"] = plan.rows  # of a long list, only the first rows may have been checked
+        context["readings"] = build_parsed_preview(kind.code, draft, plan)
+        context["can_store"] = plan.good and not (draft.open_questions or awaits_coordinate_system)
     return render(request, "imports/staged.html", context, status=get_form_status_code(request))
-
-
-def _build_plan_context(request: Request, kind: ImportType, draft: ImportDraft, plan: ImportPlan) -> dict[str, Any]:
-    """Return the part of the preview that can be shown only once the columns are chosen."""
-    filled_headings = {name for column, name in enumerate(draft.sheet.head) if not draft.is_column_empty(column)}
-    return {
-        "questions": QuestionsForm(draft),
-        "unused": [name for name in draft.unread_columns if name in filled_headings],
-        "empty_columns": [name for name in draft.unread_columns if name not in filled_headings],
-        "checked": plan.rows,  # of a long list, only the first rows may have been checked
-        "column_offers": _list_column_offers(request, kind, draft),
-        "readings": build_parsed_preview(kind.code, draft, plan),  # how the cells were understood
-    }
 
 
 def _list_column_offers(request: Request, kind: ImportType, draft: ImportDraft) -> list[tuple[str, str]]:
@@ -236,20 +182,21 @@ def _list_column_offers(request: Request, kind: ImportType, draft: ImportDraft) 
     return offers
 
 
-def _save_choices_with_upload(upload: staging.StagedUpload, sheet: Sheet, draft: ImportDraft) -> None:
+def _save_choices_with_upload(upload: staging.StagedUpload, draft: ImportDraft) -> None:
     """Save with the upload what its background job and its file of rejected rows need later.
 
     The job reads `answers` from here, because they may quote cells and a job's own arguments may hold no free text.
     The file of rejected rows carries `choices` (the columns and answers), so that it is read the same way when it is
     uploaded again. `quantities` tells that file which columns hold amounts, such as money or areas.
     """
-    choices = rejected_rows.collect_choices_for_rejects_file(sheet.head, draft, upload.coordinates)
+    choices = rejected_rows.collect_choices_for_rejects_file(draft, upload.coordinates)
     quantities = [column for _code, column, _measure in list_quantity_columns(draft)]
-    staging.save_upload_metadata(replace(upload, answers=draft.answers, choices=choices, quantities=quantities))
+    answers = draft.answers | draft.list_column_choices()
+    staging.save_upload_metadata(replace(upload, answers=answers, choices=choices, quantities=quantities))
 
 
 def _update_upload_options(request: Request, upload: staging.StagedUpload) -> HttpResponse:
-    """Save the posted sheet, coordinate system or import type with the upload, and redirect to the preview."""
+    """Save the posted sheet, heading row, coordinate system or import type with the upload."""
     kind = IMPORT_TYPES.get(request.POST.get("instead", upload.kind))
     if kind is not None and request.viewer.can_somewhere(kind.verb):
         sheet = request.POST.get("sheet", upload.sheet)[:_LONGEST_SHEET_NAME]
@@ -257,47 +204,86 @@ def _update_upload_options(request: Request, upload: staging.StagedUpload) -> Ht
         coordinates = posted_system if posted_system in CoordinateSystem else upload.coordinates
         is_same_list = kind.code == upload.kind and sheet == upload.sheet
         answers = upload.answers if is_same_list else {}
-        staging.save_upload_metadata(
-            replace(upload, kind=kind.code, sheet=sheet, coordinates=coordinates, answers=answers)
-        )
+        upload = replace(upload, kind=kind.code, sheet=sheet, coordinates=coordinates, answers=answers)
+        staging.save_upload_metadata(upload)
+
+        if "heading_line" in request.POST:
+            _move_heading_row(request, upload, kind)
 
     return redirect("imports:staged", upload.uuid)
 
 
-def _apply_posted_answers(
-    request: Request,
-    upload: staging.StagedUpload,
-    sheet: Sheet,
-    form: ColumnMappingForm,
-    last_choices: remembered_choices.RememberedChoices,
-) -> ImportDraft:
-    """Run the import's questions with the posted answers, saving these with the upload."""
-    prepare_draft = partial(
-        prepare_import_draft,
-        IMPORT_TYPES[upload.kind],
-        sheet,
-        form.get_column_mapping(),
-        by=request.viewer,
-        community=form.get_default_community(),
-        remembered=last_choices.answers,
+def _move_heading_row(request: Request, upload: staging.StagedUpload, kind: ImportType) -> None:
+    with suppress(ValueError):  # no number, or a `BadTable`
+        line = int(request.POST["heading_line"])
+        if _read_from_line(upload, kind, line).heading_line == line:
+            staging.save_upload_metadata(replace(upload, heading_line=line))
+            return
+    messages.error(request, _("该行不能作为表头，请核对行号。"))
+
+
+def _read_from_line(upload: staging.StagedUpload, kind: ImportType, line: int) -> Sheet:
+    return rejected_rows.read_staged_list(replace(upload, heading_line=line), kind.longest)
+
+
+def _list_own_communities(request: Request, kind: ImportType) -> list[Place]:
+    return list(list_communities().filter(request.viewer.build_scope_filter(kind.verb, "path")))
+
+
+def _read_field_columns(sent: Mapping[str, Any], kind: ImportType, sheet: Sheet) -> Mapped | None:
+    """Return the columns of a request that names them by field, as in name=0&door=1, or None if it does not."""
+    numbers = {field.code: sent[field.code] for field in kind.fields if field.code in sent}
+    columns = {str(column): column for column in range(len(sheet.head)) if [*numbers.values()].count(str(column)) == 1}
+    return {code: columns[number] for code, number in numbers.items() if number in columns} if numbers else None
+
+
+def _apply_posted_choices(
+    request: Request, upload: staging.StagedUpload, kind: ImportType, sheet: Sheet
+) -> tuple[staging.StagedUpload, ImportDraft]:
+    """Run the import's steps with the choices so far and the posted ones, which are saved with the upload."""
+    sent = request.POST or request.GET
+    communities = {place.code: place for place in _list_own_communities(request, kind)}
+    code = (
+        workbooks.choose_default_community(upload, list(communities)) if upload.community is None else upload.community
     )
-    answers = upload.answers
-    draft = prepare_draft(given=answers)
 
-    while True:  # an answer may bring up another question, which the same form may answer
-        posted_answers = {}
-        for asked_question in draft.asked_questions.values():
-            question = asked_question.question
-            choice = question.find_choice(request.POST.get(question.field_name, ""))
-            if choice:
-                posted_answers[question.key] = choice
-        has_new_answer = any(answers.get(key) != choice for key, choice in posted_answers.items())
-        if not has_new_answer:
-            return draft
+    def prepare_draft(community_code: str, answers: dict[str, str]) -> ImportDraft:
+        community = communities.get(community_code)
+        mapped = _read_field_columns(sent, kind, sheet)
+        remembered = remembered_choices.RememberedChoices(kind, sheet.head, request.viewer, community)
+        return prepare_import_draft(
+            kind,
+            sheet,
+            mapped,
+            by=request.viewer,
+            community=community,
+            given=answers,
+            remembered=remembered,
+            is_shown=True,
+        )
 
-        answers = answers | posted_answers
-        staging.save_upload_metadata(replace(upload, answers=answers))
-        draft = prepare_draft(given=answers)
+    if not upload.heading_line:
+        found_line = sheet.heading_line
+        read_from_line = partial(_read_from_line, upload, kind)
+        sheet = remembered_choices.move_to_remembered_heading(sheet, communities.get(code), read_from_line)
+        upload = replace(upload, heading_line=0 if sheet.heading_line == found_line else sheet.heading_line)
+
+    chosen_code = sent.get("whose", code)
+    if request.method != "POST":
+        return upload, prepare_draft(chosen_code, upload.answers)
+
+    # Only what differs from the page as it was shown is a choice; the other columns may follow from it.
+    draft = prepare_draft(code, upload.answers)
+    answers = read_changed_columns(sent, draft, upload.answers) | read_changed_answers(sent, draft)
+    if (chosen_code, answers) != (code, upload.answers):
+        draft = prepare_draft(chosen_code, answers)
+
+    remember = "remember" in sent or "shown" not in sent
+    upload = replace(
+        upload, answers=answers, community=draft.community.code if draft.community else "", remember=remember
+    )
+    staging.save_upload_metadata(upload)
+    return upload, draft
 
 
 def _needs_preview_again(request: Request, draft: ImportDraft) -> bool:
@@ -311,36 +297,13 @@ def _needs_preview_again(request: Request, draft: ImportDraft) -> bool:
         return button == "check"
 
     # A question that nobody has answered falls back to its default answer, which the user must first confirm.
-    if any(question.origin is AnswerOrigin.DEFAULT for question in draft.asked_questions.values()):
+    if any(asked.awaits_choice for asked in draft.asked_questions.values()):
         messages.warning(request, _("还有问题待确认，尚未导入。"))
         return True
     if request.POST.get("shown") != draft.fingerprint:
         messages.warning(request, _("选项已更改，尚未导入。请核对新的预览后再导入。"))
         return True
     return False
-
-
-def _build_mapping_form(
-    request: Request,
-    upload: staging.StagedUpload,
-    kind: ImportType,
-    sheet: Sheet,
-    last_choices: remembered_choices.RememberedChoices,
-) -> ColumnMappingForm:
-    communities = list_communities().filter(request.viewer.build_scope_filter(kind.verb, "path"))
-
-    form_data: Any
-    if request.method == "POST":
-        form_data = request.POST
-    elif request.GET.get("mapped"):
-        form_data = request.GET
-    else:
-        columns = last_choices.choose_columns(kind.fields, sheet.head)
-        form_data = ColumnMappingForm.build_form_data(kind.fields, columns)
-        community_codes = list(communities.values_list("code", flat=True))
-        form_data["whose"] = workbooks.choose_default_community(upload, community_codes)
-
-    return ColumnMappingForm(form_data, import_fields=kind.fields, head=sheet.head, communities=communities)
 
 
 def _build_preview_plan(kind: ImportType, draft: ImportDraft) -> ImportPlan:
@@ -386,29 +349,13 @@ def _build_map_previews(request: Request, sheet: Sheet, mapped: Mapped) -> list[
     return previews
 
 
-def _list_fields_with_ambiguous_columns(
-    kind: ImportType, sheet: Sheet, last_choices: remembered_choices.RememberedChoices
-) -> list[tuple[Any, tuple[str, ...]]]:
-    """List the fields that several columns could hold and that no remembered choice settles."""
-    labels = {field.code: field.label for field in kind.fields}
-    return [
-        (labels[code], names)
-        for code, names in find_ambiguous_fields(kind.fields, sheet.head).items()
-        if code not in last_choices.columns
-    ]
-
-
 def _paginate_problems(request: Request, problems: list[Any]) -> dict[str, Any]:
     page = Paginator(problems, PAGE_SIZE).get_page(request.GET.get("page"))
     return {"problems": problems, "left_out": len({problem.line for problem in problems}), "page": page}
 
 
 def _store_valid_rows(
-    request: Request,
-    upload: staging.StagedUpload,
-    kind: ImportType,
-    draft: ImportDraft,
-    choices: remembered_choices.RememberedChoices,
+    request: Request, upload: staging.StagedUpload, kind: ImportType, draft: ImportDraft
 ) -> tuple[ImportPlan | None, Import | None]:
     """Revalidate and store the valid rows exactly once, and return the plan and the import.
 
@@ -431,8 +378,9 @@ def _store_valid_rows(
                 upload=UUID(upload.uuid),
                 by=by,
                 now=now,
-                memory=choices,
             )
+            if upload.remember:
+                remembered_choices.remember_choices(draft, source)
             plan = import_list(
                 kind,
                 draft.sheet,
@@ -462,12 +410,10 @@ def _store_valid_rows(
     return None, None  # reached only after a refusal
 
 
-def _queue_import_job(
-    request: Request, upload: staging.StagedUpload, form: ColumnMappingForm, draft: ImportDraft
-) -> HttpResponse:
+def _queue_import_job(request: Request, upload: staging.StagedUpload, draft: ImportDraft) -> HttpResponse:
     """Queue a long list for import in the background; a double submission creates only one job."""
     now = timezone.now()
-    community = form.get_default_community()
+    community = draft.community
     posted_key = request.POST.get("key", "")[:_CLICK_KEY_LENGTH]
     click_key = "".join(character for character in posted_key if character.isascii() and character.isalnum())
     with transaction.atomic():
@@ -480,7 +426,6 @@ def _queue_import_job(
                 "upload": upload.uuid,
                 "list": upload.kind,
                 "rows": len(draft.sheet.lines),
-                "columns": form.get_column_mapping(),
                 "whose": community.path if community else "",
             },
         )

@@ -154,9 +154,7 @@ def download_rejected_rows(request: Request, uuid: UUID) -> HttpResponse:
     upload, kind = get_own_upload_or_404(request, uuid)
     data = upload.data
     problems = staging.load_upload_problems(upload.uuid)
-    sheet = rejected_rows.strip_error_column_and_example_rows(
-        read_spreadsheet(data, sheet=upload.sheet, longest=kind.longest)
-    )
+    sheet = rejected_rows.read_staged_list(upload, kind.longest)
     file = rejected_rows.build_rejected_rows_file(
         data,
         sheet,

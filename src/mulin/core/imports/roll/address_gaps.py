@@ -10,77 +10,23 @@ from contextlib import suppress
 from django.utils.translation import gettext as _
 
 from mulin.core.imports.plan import ImportRow, Wrong
-from mulin.core.imports.questions import ImportDraft, ImportQuestion, format_line_numbers
+from mulin.core.imports.questions import NONE, ImportDraft, ImportQuestion, format_line_numbers
 from mulin.core.imports.roll.columns import ADDRESS_FIELDS
 from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups
 from mulin.core.imports.roll.guest_rows import GUEST
 from mulin.core.imports.roll.person_columns import join_address_cells
-from mulin.core.imports.steps.columns import NONE, ask_to_choose_column
 from mulin.core.people.models import Person
 from mulin.core.places import address
 from mulin.core.places.normalization import build_name_key
 from mulin.core.spreadsheet import SheetRow
-from mulin.core.spreadsheet.core_words import find_core_heading
-from mulin.core.spreadsheet.vocabulary import normalize_heading
 
 BACK = "back"
 ABOVE = "above"
-SAMPLED_ROWS = 50
-_PLACE_HEADING = re.compile("[址楼栋幢室房宅座]|门牌|位置|住[所处地在哪]")
-# A cell such as 3幢, 二单元 or 3-1-201.
-_PLACE_TEXT = re.compile(r".*[\d一二三四五六七八九十](?:[幢栋室组]|号楼|单元).*|\d{1,3}(?:[-#]\d{1,2})?[-#]\d{3,4}")
 _BUILDING_ALONE = re.compile("(?:[幢栋座]|号楼|单元)$")  # an address that ends before the room
-_ROOM_OR_ENTRANCE_ALONE = re.compile(r"\d{3,4}室?|.单元.*")  # 201室, 2单元201
-
-
-def ask_about_unread_address_columns(draft: ImportDraft) -> None:
-    """Ask where the door or the building stands, if the headings name none."""
-    # The earlier step in `steps/columns.py` asks for the door's column if several could be it, or the only one is
-    # doubtful. The user has then already been asked where the address stands, so nothing more is asked here.
-    was_asked_for_door_column = "column:door" in draft.asked_questions
-    if "name" not in draft.mapped or was_asked_for_door_column:
-        return
-
-    if not _has_values(draft, "door"):
-        _ask_for_door_column(draft)
-    if not _has_values(draft, "building") and any(_lacks_building(draft, line) for line in draft.sheet.lines):
-        _ask_for_building_column(draft)
 
 
 def _has_values(draft: ImportDraft, code: str) -> bool:
     return any(draft.get_row_text(line, code) for line in draft.sheet.lines)
-
-
-def _lacks_building(draft: ImportDraft, line: SheetRow) -> bool:
-    """Return whether a row has a room number or an entrance, and its door cell names no building."""
-    door_cell = draft.get_row_text(line, "door")
-    entrance_cell = draft.get_row_text(line, "unit")  # 单元
-    if not entrance_cell:  # then only the door cell can show that the home is in a building
-        return _ROOM_OR_ENTRANCE_ALONE.fullmatch(door_cell) is not None
-
-    # The parser takes the first number for the building and only a further one for the door, so 3-201 has a
-    # parsed `door` and a bare 201 has none.
-    parsed_address = address.parse_address(door_cell)
-    return not (parsed_address and parsed_address.door)
-
-
-def _list_address_like_columns(draft: ImportDraft) -> list[int]:
-    """Return the unread columns whose heading or cells look like part of a resident's own address."""
-    unread_headings = set(draft.unread_columns)
-    columns = []
-    for column, heading in enumerate(draft.sheet.head):
-        core_heading = find_core_heading(heading)
-        core_word = core_heading.word if core_heading else ""
-        if heading not in unread_headings or core_word == "户籍地址":
-            continue
-
-        texts = [line.cells[column].text for line in draft.sheet.lines[:SAMPLED_ROWS] if line.cells[column].text]
-        has_digits = re.search(r"\d", "".join(texts))
-        has_address_heading = core_word != "电话" and _PLACE_HEADING.search(normalize_heading(heading))
-        has_address_cells = any(map(_PLACE_TEXT.fullmatch, texts))
-        if (has_address_heading and has_digits) or has_address_cells:
-            columns.append(column)
-    return columns
 
 
 def _list_newcomers(draft: ImportDraft, lines: Sequence[SheetRow]) -> list[int]:
@@ -95,9 +41,9 @@ def _list_newcomers(draft: ImportDraft, lines: Sequence[SheetRow]) -> list[int]:
     return [line.number for line in lines if build_name_key(draft.get_row_text(line, "name")) not in names]
 
 
-def _ask_for_door_column(draft: ImportDraft) -> None:
-    columns = _list_address_like_columns(draft)
-    if not columns and not _list_newcomers(draft, draft.sheet.lines):
+def ask_about_list_without_doors(draft: ImportDraft) -> None:
+    """Ask whether new residents come in although no column gives their doors."""
+    if "name" not in draft.mapped or _has_values(draft, "door") or not _list_newcomers(draft, draft.sheet.lines):
         return
 
     if _has_values(draft, "building"):
@@ -105,25 +51,11 @@ def _ask_for_door_column(draft: ImportDraft) -> None:
     else:
         no_door_label = _("不导入门牌，新增居民只登记到社区（村）")
 
-    if columns:
-        # `ask_to_choose_column` gives the question its key, and adds the columns to its choices.
-        question = ImportQuestion("", _("未识别到门牌列，请选择门牌所在的列。"), ((NONE, no_door_label),))
-        ask_to_choose_column(draft, draft.get_field("door"), columns, question)
-        return
-
     choices = ((NONE, no_door_label), (BACK, _("退回这些行，修改后再导入")))
     question = ImportQuestion("door:none", _("该名单没有门牌，无法分户。是否继续导入？"), choices, default=NONE)
     if draft.ask_question(question) == BACK:
         for line in draft.sheet.lines:
             draft.reject_row(line.number, "door", _("请填写门牌。"))
-
-
-def _ask_for_building_column(draft: ImportDraft) -> None:
-    columns = _list_address_like_columns(draft)
-    if columns:
-        text = _("名单中有单元或房号，但未识别到楼栋列，请选择楼栋所在的列。")
-        question = ImportQuestion("", text, ((NONE, _("都不是")),))
-        ask_to_choose_column(draft, draft.get_field("building"), columns, question)
 
 
 def ask_about_rows_without_door(draft: ImportDraft) -> None:

@@ -29,9 +29,7 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import catch_refusal
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS
-from mulin.core.spreadsheet.vocabulary import normalize_heading
 
-_HEADINGS = ("迁入日期", "迁入时间")
 _ROW_TEXT = "arrival_day"
 
 
@@ -46,12 +44,12 @@ def _note_unusable_days(draft: ImportDraft, column: int, texts: list[str], messa
 
 
 def read_arrival_days(draft: ImportDraft) -> None:
-    """Give each row its day, unless a community's own column of that name has taken the cells."""
-    heading = next((heading for heading in draft.unread_columns if normalize_heading(heading) in _HEADINGS), None)
-    if heading is None or "name" not in draft.mapped:
+    """Give each row the day on which its resident arrived."""
+    columns = draft.list_columns(_ROW_TEXT)
+    if not columns:
         return
 
-    column = draft.sheet.head.index(heading)
+    column = columns[0]
     texts = [text for text in list_distinct_values(draft, column) if text.lower() not in EMPTY_WORDS]
     days = {}
     for text in texts:

@@ -11,17 +11,16 @@ from django.utils.translation import gettext as _
 from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.roll.columns import OWNER, OWNER_PHONE
 from mulin.core.imports.roll.fact_columns import (
-    FactColumnFinder,
-    ask_about_unknown_values,
     list_distinct_values,
     read_address_texts,
 )
 from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
+from mulin.core.imports.steps.values import choose_values
 from mulin.core.people.facts.dwellings import DOOR_USE
 from mulin.core.people.rules.choices import DoorUse
 from mulin.core.people.rules.phone import parse_imported_phone, split_off_phone
 from mulin.core.refusals import Refusal
-from mulin.core.spreadsheet import SheetRow, vocabulary
+from mulin.core.spreadsheet import SheetRow
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 
 USE = "door_use"
@@ -46,9 +45,10 @@ def _read_use_column(draft: ImportDraft, column: int) -> None:
     words = [word for word in list_distinct_values(draft, column) if word.lower() not in EMPTY_WORDS]
     parsed_uses = {word: _parse_door_use(word) for word in words}
     uses = {word: use for word, use in parsed_uses.items() if use}
-    unknown_words = [word for word in words if word not in uses]
+    readings = {word: DOOR_USE.describe(uses[word]) if word in uses else None for word in words}
     choices = [(choice.code, str(choice.label)) for choice in DOOR_USE.choices]
-    uses |= ask_about_unknown_values(draft, column, unknown_words, choices)
+    uses |= choose_values(draft, column, readings, choices)
+    uses = {word: use for word, use in uses.items() if use}
 
     lines_by_door = defaultdict(list)
     for line in draft.sheet.lines:
@@ -101,9 +101,9 @@ def _may_be_owner_name(text: str) -> bool:
     return 0 < len(text) <= LONGEST_OWNER_NAME and text.isprintable() and not _LONG_NUMBER_OR_MASK.search(text)
 
 
-def read_dwelling_columns(draft: ImportDraft, finder: FactColumnFinder) -> None:
+def read_dwelling_columns(draft: ImportDraft) -> None:
     """Give each row the use and the owner of its flat."""
-    use_columns = finder.claim_columns_named(DOOR_USE.headings)
+    use_columns = draft.list_columns(DOOR_USE.key)
     if use_columns:
         _read_use_column(draft, use_columns[0])
 
@@ -111,10 +111,6 @@ def read_dwelling_columns(draft: ImportDraft, finder: FactColumnFinder) -> None:
         draft.mapped.pop(OWNER_PHONE, None)
         return
 
-    if OWNER_PHONE not in draft.mapped and (
-        columns := finder.claim_column_beside(draft.mapped[OWNER], vocabulary.PHONE)
-    ):
-        draft.mapped[OWNER_PHONE] = columns[0]
     _read_owner_columns(draft)
 
 

@@ -11,10 +11,9 @@ from mulin.core.gate import Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportRow, Wrong
 from mulin.core.imports.questions import ImportDraft
-from mulin.core.imports.roll.fact_columns import FactColumnFinder, list_distinct_values
+from mulin.core.imports.roll.fact_columns import list_distinct_values
 from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
-from mulin.core.people import facts
 from mulin.core.places.grids import GridMap, get_grid_title, normalize_grid_name
 from mulin.core.places.imported_grids import assign_homes_to_grids
 from mulin.core.places.models import GridPlace
@@ -29,9 +28,7 @@ MAX_NAMES_SHOWN = 8
 
 def read_management_grid_column(draft: ImportDraft) -> None:
     """Give each import row the name of its management grid; a bare number 1 becomes 第1网格."""
-    finder = FactColumnFinder(draft)
-    fact = facts.get_facts([GRID])[GRID]
-    for column in finder.claim_columns_named(fact.headings)[:1]:
+    for column in draft.list_columns(GRID):
         names_by_word = _parse_grid_names(draft, column)
         for line in draft.sheet.lines:
             name = names_by_word.get(line.cells[column].text, "")

@@ -10,7 +10,6 @@ from django.utils.translation import gettext as _
 
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.imports.roll.fact_columns import (
-    FactColumnFinder,
     list_distinct_values,
     read_address_texts,
 )
@@ -19,7 +18,7 @@ from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people.actions.households import LONGEST_NUMBER
 from mulin.core.people.facts.dwellings import HOUSEHOLD_NUMBER
 from mulin.core.people.rules.choices import Relation
-from mulin.core.spreadsheet import SheetRow, vocabulary
+from mulin.core.spreadsheet import SheetRow
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 
 NUMBER = "household_number"
@@ -93,13 +92,13 @@ def _ask_to_split_by_heads(draft: ImportDraft) -> None:
         draft.set_text(line.number, HEAD, head_name)
 
 
-def read_household_columns(draft: ImportDraft, finder: FactColumnFinder) -> None:
+def read_household_columns(draft: ImportDraft) -> None:
     """Give each row the 户号 of its household, or at a door with several heads the name of its own."""
-    number_columns = finder.claim_columns_named(HOUSEHOLD_NUMBER.headings)
+    number_columns = draft.list_columns(HOUSEHOLD_NUMBER.key)
     if number_columns:
         _read_household_numbers(draft, number_columns[0])
 
-    head_columns = finder.claim_columns_named(vocabulary.HEAD_NAME)
+    head_columns = draft.list_columns("head_name")
     if head_columns:
         _read_head_names(draft, head_columns[0], has_numbers=bool(number_columns))
     elif not number_columns:

@@ -20,30 +20,32 @@ from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from datetime import date
 from functools import partial
+from itertools import chain
 from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
 from mulin.core import parsing
-from mulin.core.imports.questions import ImportDraft
+from mulin.core.imports.questions import NONE, UNREAD, AnswerOrigin, ColumnUse, ImportDraft
 from mulin.core.imports.roll import mark_records
 from mulin.core.imports.roll.fact_columns import (
-    FactColumnFinder,
-    ask_about_unknown_values,
+    get_viewer_for_resident_lookups,
     list_distinct_values,
 )
+from mulin.core.imports.roll.own_columns import list_planned_kinds, plan_own_column
 from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
+from mulin.core.imports.steps.values import choose_values
 from mulin.core.people import facts
 from mulin.core.people.actions.marks import LONGEST_VALUE
 from mulin.core.people.facts import Fact, FactType
+from mulin.core.people.facts.marks import build_mark_facts
+from mulin.core.people.models import MarkKind
 from mulin.core.people.queries import mark_kinds
 from mulin.core.people.queries.mark_kinds import BUILTIN_COLUMNS
 from mulin.core.people.queries.personal_details import clean_unencrypted_text
 from mulin.core.people.rules.marks import require_no_forbidden_topic
 from mulin.core.people.rules.phone import split_off_phone
-from mulin.core.refusals import Refusal
-from mulin.core.spreadsheet import vocabulary
-from mulin.core.spreadsheet.column_owners import RELATIVES
+from mulin.core.refusals import Refusal, catch_refusal, require
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 
 MARKS = "marks"
@@ -51,7 +53,8 @@ NEWCOMER = "newcomer"
 CONTACT = f"mark.{mark_kinds.CONTACT}"
 CONTACT_PHONE = f"mark.{mark_kinds.CONTACT_PHONE}"
 REMARK = f"mark.{mark_kinds.REMARK}"
-CONTACT_RELATIONS = ("关系", "与本人关系", "紧急联系人关系", "与紧急联系人关系")
+NEW_FLAG = "new_flag"
+NEW_COLUMN_TYPES = {"new_text": MarkKind.Type.TEXT, "new_phone": MarkKind.Type.PHONE, NEW_FLAG: MarkKind.Type.FLAG}
 YES = "yes"
 NO = "no"
 _LIST_ITEM = re.compile(r"(?:[^;；,，、/|+\s(（]|\s*[(（][^)）]*[)）]?)+")  # separators inside brackets do not count
@@ -206,44 +209,53 @@ def _parse_mark_text(fact: Fact, flags: Sequence[Fact], parent_flag: Fact | None
     return _parse_column_value(fact, text)  # a text or a telephone number
 
 
+def _split_cell(fact: Fact, text: str) -> list[str]:
+    if not text or (fact.type is FactType.TEXT and text.lower() in EMPTY_WORDS | {"否", "0"}):
+        return []
+    return [word.strip() for word in _LIST_ITEM.findall(text)] if fact.key == "mark" else [text]
+
+
 def _parse_resident_mark_column(draft: ImportDraft, fact: Fact, flags: Sequence[Fact], column: int) -> _MarksByText:
-    """Map each distinct text of a column to the resident status tags that it states."""
-    marks_by_text = defaultdict[str, list[ImportedMark]](list)
-    unknown_texts = dict[str, None]()  # the items that could not be parsed, as a set that keeps its order
-    cells_with_unknown = []  # the whole cell of each such item, such as "独居、某某" for "某某"
+    """Map each distinct text of a column to the resident status tags that it states, as read or as the user says."""
     # The tag whose detail the column holds, such as 残疾 for its grade.
     parent_flag = next((flag for flag in flags if f"{flag.key}.detail" == fact.key), None)
-    for cell_text in list_distinct_values(draft, column):
-        if fact.type is FactType.TEXT and cell_text.lower() in EMPTY_WORDS | {"否", "0"}:
-            continue
+    words_by_text = {text: _split_cell(fact, text) for text in list_distinct_values(draft, column)}
+    readings: dict[str, str | None] = dict.fromkeys(chain.from_iterable(words_by_text.values()))
+    marks_by_word = {}
+    for word in readings:
+        with suppress(Refusal):
+            marks_by_word[word] = _parse_mark_text(fact, flags, parent_flag, word)
+            readings[word] = _describe_resident_marks_in_cell([fact, *flags], marks_by_word, word)
 
-        mark_texts = _LIST_ITEM.findall(cell_text) if fact.key == "mark" else [cell_text]
-        for mark_text in mark_texts:
-            try:
-                marks_by_text[cell_text] += _parse_mark_text(fact, flags, parent_flag, mark_text)
-            except Refusal:
-                unknown_texts[mark_text.strip()] = None
-                cells_with_unknown.append(cell_text)
-
+    choices = {}
     if fact.type is FactType.YES_NO:
-        marks_by_text.update(_ask_whether_texts_mean_yes(draft, fact, column, list(unknown_texts)))
-    else:
-        ask_about_dropped_values(draft, column, list(unknown_texts), cells_with_unknown)
-    return marks_by_text
+        choices = {YES: str(fact.label), NO: _("不是“%(mark)s”") % {"mark": fact.label}}
+    elif fact.key == "mark":
+        choices = {_get_resident_mark_name(flag): str(flag.label) for flag in flags} | {NEW_FLAG: _("新建同名标签")}
+
+    for word, answer in choose_values(draft, column, readings, choices.items(), partial(_split_cell, fact)).items():
+        marks_by_word[word] = _build_chosen_marks(draft, column, fact, word, answer) if answer else []
+    return {
+        text: [mark for word in words for mark in marks_by_word.get(word, ())] for text, words in words_by_text.items()
+    }
 
 
-def _ask_whether_texts_mean_yes(draft: ImportDraft, fact: Fact, column: int, unknown_texts: list[str]) -> _MarksByText:
-    """Ask what the unknown texts of a yes/no column mean; one that means yes is kept as the tag's detail."""
-    choices = ((YES, _("是“%(mark)s”") % {"mark": fact.label}), (NO, _("不是“%(mark)s”") % {"mark": fact.label}))
-    marks_by_text = {}
-    for text, answer in ask_about_unknown_values(draft, column, unknown_texts, choices).items():
-        holds = answer == YES
-        detail = ""
-        if holds:
-            with suppress(Refusal):
-                detail = _clean_resident_mark_value(text)
-        marks_by_text[text] = [ImportedMark(_get_resident_mark_name(fact), applies=holds, value=detail)]
-    return marks_by_text
+def _build_chosen_marks(draft: ImportDraft, column: int, fact: Fact, word: str, answer: str) -> list[ImportedMark]:
+    """Return the tag that the user says a word means; the word is kept as its detail, as 重残 is of 残疾."""
+    if answer == NO:
+        return [ImportedMark(_get_resident_mark_name(fact), applies=False)]
+    if answer == NEW_FLAG:
+        with catch_refusal() as attempt:
+            kind = plan_own_column(draft, draft.sheet.head[column], word, MarkKind.Type.FLAG)
+            require(kind.is_flag, _("“%(name)s”已存在，但类型不同。") % {"name": word})
+            return [ImportedMark(kind.name, applies=True)]
+        draft.add_note(_("“%(word)s”不导入：%(why)s") % {"word": word, "why": attempt.why})
+        return []
+
+    detail = ""
+    with suppress(Refusal):
+        detail = _clean_resident_mark_value(word)
+    return [ImportedMark(_get_resident_mark_name(fact) if answer == YES else answer, applies=True, value=detail)]
 
 
 def _parse_column_value(fact: Fact, text: str) -> list[ImportedMark]:
@@ -262,46 +274,6 @@ def _parse_column_value(fact: Fact, text: str) -> list[ImportedMark]:
     ]
 
 
-def _claim_contact_columns(finder: FactColumnFinder, fact: Fact) -> list[int]:
-    """Claim the emergency contact's columns, and any 关系 (relation) column beside them, to give "王芳 女儿"."""
-    columns = finder.claim_columns_named(fact.headings)
-    relation_columns = []
-    for column in columns:
-        relation_columns += finder.claim_column_beside(column, CONTACT_RELATIONS)
-    return [*columns, *relation_columns]
-
-
-def _claim_contact_phone_column(finder: FactColumnFinder, fact: Fact, contact_columns: Sequence[int]) -> list[int]:
-    """Claim the column named for the contact's telephone or, failing that, a plain 电话 beside the contact's name."""
-    columns = finder.claim_columns_named(fact.headings)
-    if not columns and contact_columns:
-        columns = finder.claim_column_beside(contact_columns[0], vocabulary.PHONE)
-    return columns[:1]
-
-
-def _claim_mark_columns(finder: FactColumnFinder, fact: Fact, contact_columns: Sequence[int]) -> list[int]:
-    """Find the sheet's columns for a fact, and claim them so that no other fact reads them."""
-    if fact.key == CONTACT:
-        return _claim_contact_columns(finder, fact)
-    if fact.key == CONTACT_PHONE:
-        return _claim_contact_phone_column(finder, fact, contact_columns)
-    if fact.key == REMARK:
-        return finder.claim_columns_named(fact.headings)
-
-    # `claim_fact_columns` takes only columns about the row's own person. A mark such as 监护人 (guardian) is about
-    # somebody else, so it is found by its exact headings instead.
-    mark_name = fact.headings[0]
-    is_about_relative_or_carer = re.search(RELATIVES, mark_name)
-    if is_about_relative_or_carer:
-        return finder.claim_columns_named(fact.headings)
-
-    # The values of several columns are later joined with spaces, which would spoil a telephone number.
-    is_phone = fact.read is not None  # among marks, only telephone numbers have a parser (`read`) of their own
-    if is_phone:
-        return finder.claim_fact_columns(fact, several=False)
-    return finder.claim_fact_columns(fact, several=True)
-
-
 def _parse_optional_yes_no(flag: Fact, text: str) -> ImportedMark | None:
     with suppress(Refusal):
         return _parse_resident_mark_yes_no(flag, text)
@@ -318,9 +290,11 @@ def _parse_resident_mark_detail_cell(flag: Fact, text: str) -> ImportedMark:
     return yes_no_mark or _parse_resident_mark_details(_get_resident_mark_name(flag), text)
 
 
-def _describe_resident_marks_in_cell(labels: dict[str, str], marks_by_text: _MarksByText, text: str) -> str:
+def _describe_resident_marks_in_cell(mark_facts: Sequence[Fact], marks_by_text: _MarksByText, text: str) -> str:
+    labels = {_get_resident_mark_name(fact): fact.label for fact in mark_facts}
     return _("、").join(
-        describe_imported_resident_mark(mark, labels[mark.name]) for mark in marks_by_text.get(text, ())
+        describe_imported_resident_mark(mark, str(labels.get(mark.name, mark.name)))
+        for mark in marks_by_text.get(text, ())
     )
 
 
@@ -344,38 +318,46 @@ def _merge_row_resident_marks(marks: Sequence[ImportedMark]) -> Iterator[Importe
             yield chosen_mark._replace(value=value)
 
 
-def _parse_resident_mark_columns(
-    draft: ImportDraft, finder: FactColumnFinder, catalogue: Sequence[Fact]
-) -> dict[int, _MarksByText]:
-    """Parse every column of tags, and add those that state any to the preview; the result is by column index."""
-    # Keys such as "mark", "mark.disabled" and "newcomer"
-    mark_facts = [fact for fact in catalogue if fact.key.partition(".")[0] in {"mark", NEWCOMER}]
+def list_importable_mark_facts(draft: ImportDraft) -> list[Fact]:
+    """List the facts of the tags and own columns that the user may import, with those that the list will add."""
+    catalogue = facts.list_facts(get_viewer_for_resident_lookups(draft.by), internal=True)
+    catalogue += [fact for kind in list_planned_kinds(draft) for fact in build_mark_facts(kind)]
+    return [fact for fact in catalogue if fact.key.partition(".")[0] in {"mark", NEWCOMER}]
+
+
+def get_target_code(fact: Fact) -> str:
+    """Return the code under which a fact is offered; a community's own goes by its name, as its key is random."""
+    return f"mark.{fact.headings[0]}" if fact.place_path else fact.key
+
+
+def _parse_resident_mark_columns(draft: ImportDraft) -> dict[int, _MarksByText]:
+    """Parse every column of tags, and add it to the preview; the result is by column index."""
+    mark_facts = list_importable_mark_facts(draft)
     flags = [fact for fact in mark_facts if fact.type is FactType.YES_NO]
-    labels = {_get_resident_mark_name(fact): str(fact.label) for fact in mark_facts}
+    facts_by_column = {column: fact for fact in mark_facts for column in draft.list_columns(get_target_code(fact))}
+    for code, value_type in NEW_COLUMN_TYPES.items():
+        for column in draft.list_columns(code):
+            heading = draft.sheet.head[column]
+            name = heading.removeprefix("是否") if code == NEW_FLAG else heading
+            with catch_refusal() as attempt:
+                facts_by_column[column] = next(build_mark_facts(plan_own_column(draft, heading, name, value_type)))
+            if attempt.refusal:
+                draft.set_use(column, ColumnUse(UNREAD, AnswerOrigin.NONE, attempt.why))
 
     marks_by_column = {}
-    columns_by_fact: dict[str, list[int]] = {}
-    for fact in mark_facts:
-        # The catalogue lists the emergency contact before the contact's telephone, which needs the contact's columns.
-        contact_columns = columns_by_fact.get(CONTACT, ())
-        columns_by_fact[fact.key] = _claim_mark_columns(finder, fact, contact_columns)
-        for column in columns_by_fact[fact.key]:
-            marks_by_text = _parse_resident_mark_column(draft, fact, flags, column)
-            if any(marks_by_text.values()):
-                marks_by_column[column] = marks_by_text
-                draft.add_preview_column(
-                    column, str(fact.label), partial(_describe_resident_marks_in_cell, labels, marks_by_text)
-                )
+    for column, fact in facts_by_column.items():
+        marks_by_column[column] = _parse_resident_mark_column(draft, fact, flags, column)
+        describe_cell = partial(_describe_resident_marks_in_cell, mark_facts, marks_by_column[column])
+        draft.add_preview_column(column, str(fact.label), describe_cell)
     return marks_by_column
 
 
-def _read_mark_records(draft: ImportDraft, finder: FactColumnFinder) -> dict[int, list[ImportedMark]]:
+def _read_mark_records(draft: ImportDraft) -> dict[int, list[ImportedMark]]:
     """Return by line the tags that a full export recorded, without those whose own column was edited since."""
-    columns = finder.claim_columns_named([mark_records.HEADING])
-    if not columns:
+    if mark_records.HEADING not in draft.sheet.head:
         return {}
 
-    column = columns[0]
+    column = draft.sheet.head.index(mark_records.HEADING)
     records_by_text = {}
     unreadable_texts = []
     for text in list_distinct_values(draft, column):
@@ -385,10 +367,13 @@ def _read_mark_records(draft: ImportDraft, finder: FactColumnFinder) -> dict[int
             unreadable_texts.append(text)
     ask_about_dropped_values(draft, column, unreadable_texts)
 
+    declined_names = {draft.sheet.head[column] for column, use in draft.uses.items() if use.code == NONE}
     marks_by_line = defaultdict(list)
     for line in draft.sheet.lines:
         cells = {heading: cell.text for heading, cell in zip(draft.sheet.head, line.cells, strict=False)}
         for record in records_by_text.get(line.cells[column].text, ()):
+            if record.name in declined_names:
+                continue
             if record.is_past or mark_records.is_cell_unedited(record, cells.get(record.name, "")):
                 marks_by_line[line.number].append(ImportedMark(applies=True, **record._asdict()))
     return marks_by_line
@@ -400,13 +385,13 @@ def _apply_mark_records(marks: Sequence[ImportedMark], records: Sequence[Importe
     return [*(record for record in records if record.is_past), *current_marks.values()]
 
 
-def read_resident_mark_columns(draft: ImportDraft, finder: FactColumnFinder, catalogue: Sequence[Fact]) -> list[int]:
+def read_resident_mark_columns(draft: ImportDraft) -> list[int]:
     """Read all columns of residents' status tags; return the line numbers of those tagged as newcomers.
 
     Lists give 流动人口 (newcomer) among the tags, but it is stored as a kind of hukou, which the caller sets.
     """
-    records_by_line = _read_mark_records(draft, finder)
-    marks_by_column = _parse_resident_mark_columns(draft, finder, catalogue)
+    records_by_line = _read_mark_records(draft)
+    marks_by_column = _parse_resident_mark_columns(draft)
     if not marks_by_column and not records_by_line:
         return []
 

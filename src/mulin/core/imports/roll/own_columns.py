@@ -1,4 +1,4 @@
-"""The rows of a full export that define a community's own tags and columns, which the import then adds."""
+"""The tags and columns that an import adds: those that the user asks for, and those that a full export defines."""
 
 from __future__ import annotations
 
@@ -11,12 +11,18 @@ from django.utils.translation import gettext as _
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.place_index import PlaceIndex
-from mulin.core.imports.questions import ImportDraft
+from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups
 from mulin.core.imports.roll.person_records import HEADING
-from mulin.core.people.actions.mark_kinds import build_resident_mark_kind
+from mulin.core.people.actions.mark_kinds import LONGEST_NAME, build_resident_mark_kind
 from mulin.core.people.models import APPROVE, SENSITIVE, MarkKind
-from mulin.core.people.queries.mark_kinds import PURPOSES, list_mark_kinds_for_places
+from mulin.core.people.queries.mark_kinds import (
+    OFFERED_COLUMNS,
+    PURPOSES,
+    find_offered_column_name,
+    list_mark_kinds_for_places,
+)
+from mulin.core.people.rules.marks import require_no_forbidden_topic
 from mulin.core.places.models import Place
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.refusals import Refusal, catch_refusal, require
@@ -56,9 +62,8 @@ def _may_approve(viewer: Viewer, path: str) -> bool:
     return viewer.ref == SYSTEM.ref or viewer.can(APPROVE, path)
 
 
-def _plan_kind(text: str, community: Place | None, by: Viewer) -> MarkKind | None:
-    """Return the unsaved kind that a cell defines, or None if the community has it; refuse what 新增标签 would."""
-    listed = _parse_own_column(text)
+def _plan_kind(listed: MarkKind, community: Place | None, by: Viewer) -> MarkKind | None:
+    """Return the unsaved kind that a list defines, or None if the community has it; refuse what 新增标签 would."""
     if community is None:
         raise Refusal(_("请填写所属社区（村）。"))
 
@@ -95,20 +100,48 @@ def read_own_column_rows(draft: ImportDraft, lines: Sequence[SheetRow]) -> None:
         name = draft.get_row_text(line, "community")
         community = place_index.find_place_by_name(name, tuple(COMMUNITIES)) if name else draft.community
         with catch_refusal() as attempt:
-            if kind := _plan_kind(line.cells[column].text, community, draft.by):
+            if kind := _plan_kind(_parse_own_column(line.cells[column].text), community, draft.by):
                 kinds[kind.place_path, kind.name] = kind
         if attempt.refusal:
             draft.add_note(_("第 %(line)s 行的自设标签无法添加：%(why)s") % {"line": line.number, "why": attempt.why})
 
+    for kind in kinds.values():
+        _add_planned_kind(draft, kind)
+    draft.skip_rows(line.number for line in lines)
+
+
+def _add_planned_kind(draft: ImportDraft, kind: MarkKind) -> None:
     message = _(
         "将添加自设标签“%(name)s”（%(type)s），每 %(months)s 个月核实一次。用途：%(purpose)s。依据：%(ground)s。"
     )
-    for kind in kinds.values():
-        draft.add_note(message % {**{name: getattr(kind, name) for name in _KEYS}, "type": kind.get_type_display()})
+    draft.add_note(message % {**{name: getattr(kind, name) for name in _KEYS}, "type": kind.get_type_display()})
 
-    planned = [{name: getattr(kind, name) for name in (*_KEYS, "code", "place_path")} for kind in kinds.values()]
+    kinds = [*list_planned_kinds(draft), kind]
+    planned = [{name: getattr(kind, name) for name in (*_KEYS, "code", "place_path")} for kind in kinds]
     draft.set_text(_WHOLE_LIST.number, _PLANNED, json.dumps(planned))
-    draft.skip_rows(line.number for line in lines)
+
+
+def plan_own_column(draft: ImportDraft, heading: str, name: str, value_type: str) -> MarkKind:
+    """Return the community's tag or column of a name. If it has none, ask for a purpose and have the import add it."""
+    if draft.community is None:
+        raise Refusal(_("请先选择默认社区，再新建。"))
+
+    require_no_forbidden_topic(name)  # before it is shortened
+    name = find_offered_column_name(name) or "".join(name.split())[:LONGEST_NAME]
+    for kind in (*list_mark_kinds_for_places([draft.community.path]), *list_planned_kinds(draft)):
+        if kind.name == name:
+            return kind
+
+    label = _("新建内容的用途")
+    choices = tuple((code, _(purpose.text)) for code, purpose in PURPOSES.items())
+    default = OFFERED_COLUMNS[name].purpose_code if name in OFFERED_COLUMNS else "service"
+    question = ImportQuestion(f"word:{heading}", label, choices, default=default, heading=heading, word=label)
+    purpose = PURPOSES[draft.ask_question(question)]
+
+    listed = MarkKind(name=name, type=value_type, purpose=purpose.text, ground=purpose.ground, months=purpose.months)
+    kind = _plan_kind(listed, draft.community, draft.by) or listed
+    _add_planned_kind(draft, kind)
+    return kind
 
 
 def _load_kinds(text: str) -> list[MarkKind]:
@@ -134,7 +167,7 @@ def write_kinds(kinds: Sequence[MarkKind], journal: ImportJournal, *, by: Viewer
     for kind in kinds:
         kind.proposed_at = kind.approved_at = now
         kind.proposed_by = by.ref
-        if _has_ready_made_purpose(kind) and _may_approve(by, kind.place_path):
+        if _has_ready_made_purpose(kind) and (kind.name in OFFERED_COLUMNS or _may_approve(by, kind.place_path)):
             kind.approved_by = by.ref
         kind.save()
     journal.track_created(kinds)

@@ -15,8 +15,7 @@ from mulin.core.groups import member_actions
 from mulin.core.groups.models import Group, GroupKind, Membership
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportRow, Wrong
-from mulin.core.imports.questions import ImportDraft, ImportQuestion
-from mulin.core.imports.roll.fact_columns import SKIP
+from mulin.core.imports.questions import NONE, ImportDraft, ImportQuestion
 from mulin.core.imports.undo import handlers
 from mulin.core.imports.undo.handlers import UndoHandler
 from mulin.core.people.models import Person
@@ -53,7 +52,7 @@ def _list_editable_branches(by: Viewer) -> list[Group]:
 
 def offer_branch_membership(draft: ImportDraft) -> None:
     """Ask which branch the list's party members join, and mark their rows with the answer."""
-    column = find_political_status_column(draft.sheet.head)
+    column = next(iter(draft.list_columns("party")), None)
     if column is None or "name" not in draft.mapped:
         return
     lines = [line for line in draft.sheet.lines if means_party_member(line.cells[column].text)]
@@ -74,14 +73,14 @@ def offer_branch_membership(draft: ImportDraft) -> None:
     question = ImportQuestion(
         f"branch:{heading}",
         _("“%(column)s”中有 %(n)s 名党员，添加到哪个党支部？该列的其他内容不导入。") % placeholders,
-        (*choices, (SKIP, _("不添加"))),
-        default=SKIP,
+        (*choices, (NONE, _("不添加"))),
+        default=NONE,
         remember=False,
     )
     answer = draft.ask_question(question)
 
     draft.mark_columns_read(column)
-    if answer and answer != SKIP:
+    if answer and answer != NONE:
         for line in lines:
             draft.set_text(line.number, BRANCH, answer)
 

@@ -17,14 +17,12 @@ from mulin.core import parsing
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.imports.roll.dwelling_columns import read_dwelling_columns
 from mulin.core.imports.roll.fact_columns import (
-    FactColumnFinder,
-    ask_about_unknown_values,
     get_viewer_for_resident_lookups,
     list_distinct_values,
 )
 from mulin.core.imports.roll.household_columns import read_household_columns
 from mulin.core.imports.roll.marks import read_resident_mark_columns
-from mulin.core.imports.roll.own_columns import list_planned_kinds
+from mulin.core.imports.steps.values import choose_values
 from mulin.core.parsing.identity_numbers import (
     LENGTH,
     extract_birth_date,
@@ -35,7 +33,6 @@ from mulin.core.parsing.identity_numbers import (
 from mulin.core.people import facts
 from mulin.core.people.facts import Fact
 from mulin.core.people.facts.details import get_column_length
-from mulin.core.people.facts.marks import build_mark_facts
 from mulin.core.people.models import SENSITIVE
 from mulin.core.people.queries.personal_details import clean_unencrypted_text, parse_sex_from_identity_number
 from mulin.core.people.rules.choices import HukouArea, HukouKind
@@ -47,7 +44,6 @@ WITHOUT = "without"
 BACK = "back"
 BY_NUMBER = "number"
 BY_LIST = "list"
-MOST_CHOICES = 20
 _SEX_CODES = {"male": "1", "female": "2"}
 _LUNAR = re.compile("[农阴]历")
 # The hukou (户口, household registration) is stored in two fields. `hukou_kind` says how the registered address relates
@@ -60,32 +56,29 @@ _HUKOU_ORDER = ("newcomer", "overseas", "away", "separated", "local", "rural", "
 
 def read_personal_details(draft: ImportDraft) -> None:
     """Read everything a residents' list says beyond name, door, phone number and birth year."""
-    finder = FactColumnFinder(draft)
-    read_dwelling_columns(draft, finder)
+    read_dwelling_columns(draft)
     if "name" not in draft.mapped:
         return
 
     viewer = get_viewer_for_resident_lookups(draft.by)
     for fact in facts.list_detail_facts():
-        if fact.column == "birth_date":  # it shares a column with the year
-            continue
-        if fact.verb and not viewer.can_somewhere(fact.verb):  # `verb` is the permission that the fact needs
-            continue
-
-        for column in finder.claim_fact_columns(fact, several=fact.key in _HUKOU_KEYS):
+        columns = draft.list_columns(fact.key)
+        # A list's only address may be headed 户籍地址, and is then both the door and the registered address.
+        if fact.key == "hukou_address" and draft.needs_column(fact.key):
+            columns = [
+                door
+                for door in draft.list_columns("door")
+                if facts.find_fact_by_heading(draft.sheet.head[door], [fact])
+            ]
+        for column in columns:
             _read_fact_column(draft, fact, column)
 
-    has_unclaimed_columns = finder.has_more()
-    if has_unclaimed_columns:
-        catalogue = facts.list_facts(viewer, internal=True)
-        catalogue += [fact for kind in list_planned_kinds(draft) for fact in build_mark_facts(kind)]
-        # Lists give 流动人口 (newcomer) among the status tags (marks), but the roll stores it as a kind of hukou.
-        newcomer_lines = read_resident_mark_columns(draft, finder, catalogue)
-        for line_number in newcomer_lines:
-            draft.set_text(line_number, "hukou_kind", HukouKind.NEWCOMER.value)
+    # Lists give 流动人口 (newcomer) among the status tags (marks), but the roll stores it as a kind of hukou.
+    for line_number in read_resident_mark_columns(draft):
+        draft.set_text(line_number, "hukou_kind", HukouKind.NEWCOMER.value)
 
     # This needs no column of its own: it can also tell households apart by who is listed as a head.
-    read_household_columns(draft, finder)
+    read_household_columns(draft)
     if "birth_year" in draft.mapped:
         _read_birth_dates(draft)
     if viewer.can_somewhere(SENSITIVE):
@@ -95,22 +88,19 @@ def read_personal_details(draft: ImportDraft) -> None:
 def _parse_column_texts(draft: ImportDraft, fact: Fact, column: int) -> dict[str, str]:
     """Return the value to store for each distinct text of a column, asking about those that are not understood."""
     values = dict[str, str]()
-    unknown_words = []
     max_length = get_column_length(fact.column) if fact.type is facts.FactType.TEXT else LONGEST_CELL
     for word in list_distinct_values(draft, column):
         if word in {"无", "暂无"}:
             values[word] = ""
             continue
 
-        try:
+        with suppress(Refusal):
             values[word] = clean_unencrypted_text(str(fact.parse(word) or ""), max_length)
-        except Refusal:
-            unknown_words.append(word)
 
-    offered_choices = fact.choices if len(fact.choices) <= MOST_CHOICES else ()
-    choices = [(choice.code, str(choice.label)) for choice in offered_choices]
-    values |= ask_about_unknown_values(draft, column, unknown_words, choices)
-    return values
+    readings: dict[str, str | None] = dict.fromkeys(list_distinct_values(draft, column))
+    readings |= {word: _describe_fact_cell(fact, values, word) for word in values}
+    choices = [(choice.code, str(choice.label)) for choice in fact.choices]
+    return values | choose_values(draft, column, readings, choices)
 
 
 def _read_fact_column(draft: ImportDraft, fact: Fact, column: int) -> None:

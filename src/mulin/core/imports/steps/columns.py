@@ -1,55 +1,60 @@
-"""The import step that asks which column to read when rows name several people or columns compete.
-
-A column that the user chose is never asked about; only fields that still have their guessed column are.
-
-A question's `preselected` is an answer that the file clearly gives, and the import page shows it as chosen. Its
-`default` is only what the command-line import assumes; the page still asks.
-"""
+"""The import steps that give each column its use: what the user said, else a proposal from its heading or values."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from enum import Enum, auto
+from itertools import pairwise
 
 from django.utils.translation import gettext as _
 
-from mulin.core.imports.questions import ImportDraft, ImportQuestion
-from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
-from mulin.core.spreadsheet.column_guessing import SheetHeadings
-from mulin.core.spreadsheet.column_owners import FORMER_HOMES, ColumnOwner, is_contact_role
-from mulin.core.spreadsheet.fields import analyze_headings, guess_column_mapping
-from mulin.core.spreadsheet.import_field import EMPTY_WORDS, ImportField
+from mulin.core.imports.questions import (
+    BY_HEADING,
+    NONE,
+    UNREAD,
+    AnswerOrigin,
+    ColumnTarget,
+    ColumnUse,
+    ImportDraft,
+)
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.queries import COMMUNITIES
+from mulin.core.spreadsheet import SheetCell
+from mulin.core.spreadsheet.column_owners import is_family_role
+from mulin.core.spreadsheet.fields import analyze_headings, get_known_headings, guess_column_mapping
+from mulin.core.spreadsheet.import_field import EMPTY_WORDS
+from mulin.core.spreadsheet.proposals import VALUE_FITS, propose_columns
+from mulin.core.spreadsheet.recognition import ValueTest, build_name_test, is_sure_reading
 from mulin.core.spreadsheet.vocabulary import ROOM, normalize_heading
 
-NONE = "none"
-_MAX_EXAMPLE_LENGTH = 20
-_NO_NAMES = EMPTY_WORDS | {"不是", "是的", "户主", "非户主", "本人", "健在", "已故", "去世"}
-_CURRENT_HOME = re.compile("^(?:现|常住|实际|居住)")
-_ANY_HOME = re.compile("(?:家庭|详细)?[住地]址")
-_FORMER_HOME = re.compile(f"(?:{FORMER_HOMES})(?:所在)?(?:地|[住地]?址)")
+_CURRENT_HOME = re.compile("(?:现|常住|实际|居住).*[址地]")
+_DOOR = re.compile(r".*[\d一二三四五六七八九十](?:[幢栋组]|号楼|单元).*\d[室号]?|\d{1,3}(?:[-#]\d{1,2})?[-#]\d{3,4}")
 
 
-def ask_about_ambiguous_columns(draft: ImportDraft) -> None:
-    """Settle the column of each field whose headings leave more than one possibility."""
-    heads = analyze_headings(draft.sheet.head)
-    guessed_columns = guess_column_mapping(draft.fields, draft.sheet.head)
-    if "road" in draft.mapped and any(draft.get_row_text(line, "road") for line in draft.sheet.lines):
-        draft.mapped.update(find_room_column(draft.sheet.head, draft.mapped))
+def choose_field_columns(draft: ImportDraft) -> None:
+    """Apply the user's choices, and propose a column for each field that is left."""
+    draft.targets |= {field.code: ColumnTarget(str(field.label), _("基本信息")) for field in draft.fields}
+    _apply_chosen_uses(draft)
 
-    for field in draft.fields:
-        if draft.mapped.get(field.code) != guessed_columns.get(field.code):
-            continue
+    sheet = replace(draft.sheet, head=list_telling_headings(draft))
+    name_column = draft.mapped.get("name")
+    matches = analyze_headings(sheet.head).match_fields_to_columns(draft.fields, name_column)
+    proposals = propose_columns(draft.fields, sheet, name_column=name_column, value_tests=_build_place_tests(draft))
+    for column, (code, is_sure, note) in proposals.items():
+        if not code:
+            if any(column in columns and draft.needs_column(code) for code, columns in matches.items()):
+                draft.doubts[column] = note
+        elif code not in matches:  # by its values, which the command never goes by
+            if draft.is_shown or code == "door":
+                draft.propose_use(column, ColumnUse(code, AnswerOrigin.NONE, note))
+        elif not _numbers_households(draft, code, column):
+            origin = AnswerOrigin.NONE if _is_too_doubtful_to_assume(draft, code, column) else AnswerOrigin.DEFAULT
+            draft.propose_use(column, ColumnUse(code) if is_sure else ColumnUse(code, origin, note))
 
-        if field.person:  # the field that names the row's person
-            _ask_which_person_to_import(draft, heads, field)
-        elif field.personal and "name" in draft.mapped:  # a field that must be about that person
-            _ask_whom_column_describes(draft, heads, field)
-        else:
-            lacks_address_column = field.code == "door" and _ask_about_address_column(draft, heads, field)
-            if not lacks_address_column and field.code in draft.mapped:
-                _ask_which_column_holds_field(draft, field, heads.find_columns_named(field, field.keys))
+    if "road" in draft.mapped and not draft.is_column_empty(draft.mapped["road"]):
+        for code, column in find_room_column(draft.sheet.head, draft.mapped).items():
+            draft.propose_use(column, ColumnUse(code))
 
 
 def find_room_column(head: Sequence[str], mapped: Mapping[str, int]) -> dict[str, int]:
@@ -60,299 +65,130 @@ def find_room_column(head: Sequence[str], mapped: Mapping[str, int]) -> dict[str
     return {"room": room_columns[0]} if has_house_numbers and room_columns and "room" not in mapped else {}
 
 
-def ask_to_choose_column(
-    draft: ImportDraft, field: ImportField, columns: Sequence[int], question: ImportQuestion
-) -> None:
-    """Offer columns, each with its first value as an example, and map the field to the chosen one.
-
-    The question gets its key here, and its own choices follow the columns.
-    """
+def _apply_chosen_uses(draft: ImportDraft) -> None:
+    """Read the choices by column (`use:电话2` is phone) and by field (`column:phone` is 电话2)."""
     head = draft.sheet.head
-    column_choices = []
-    for column in columns:
-        texts = (line.cells[column].text for line in draft.sheet.lines)
-        example = next(filter(None, texts), "")
-        label = _("使用“%(column)s”（例如 %(example)s）") % {
-            "column": head[column],
-            "example": mask_identity_numbers_in_text(example)[:_MAX_EXAMPLE_LENGTH],
-        }
-        column_choices.append((head[column], label))
+    chosen_uses = []
+    for column, heading in enumerate(head):
+        origin, code = draft.find_choice(f"use:{heading}")
+        if code not in {"", UNREAD, BY_HEADING}:
+            chosen_uses.append((column, ColumnUse(code, origin)))
 
-    choices = (*column_choices, *question.choices)
-    answer = draft.ask_question(replace(question, key=f"column:{field.code}", choices=choices))
-    if answer == NONE:
-        draft.mapped.pop(field.code, None)
-    elif answer:
-        draft.mapped[field.code] = head.index(answer)
+    for field in draft.fields:
+        origin, heading = draft.find_choice(f"column:{field.code}")
+        if heading == NONE:
+            draft.declined_fields.add(field.code)
+            if origin is AnswerOrigin.GIVEN:
+                chosen_uses = [
+                    (column, use) for column, use in chosen_uses if use.code != field.code or use.origin is origin
+                ]
+        elif heading and heading in head:
+            chosen_uses.append((head.index(heading), ColumnUse(field.code, origin)))
 
-
-def _filter_available_columns(draft: ImportDraft, field: ImportField, columns: Sequence[int]) -> list[int]:
-    """Keep the columns that are not empty and not mapped to another field."""
-    taken_columns = {column for code, column in draft.mapped.items() if code != field.code}
-    lines = draft.sheet.lines
-    return [
-        column
-        for column in columns
-        if column not in taken_columns and any(field.normalize_cell(line.cells[column]).text for line in lines)
-    ]
+    for column, use in sorted(chosen_uses, key=lambda chosen: list(AnswerOrigin).index(chosen[1].origin)):
+        if column not in draft.uses and use.code not in draft.mapped:
+            draft.set_use(column, _review_remembered_use(draft, column, use))
 
 
-def _has_different_column_values(draft: ImportDraft, field: ImportField, chosen: int, other: int) -> bool:
-    """Return whether another column adds anything to the chosen one; 1944 and 1944-03-05 count as equal."""
+def _review_remembered_use(draft: ImportDraft, column: int, use: ColumnUse) -> ColumnUse:
+    """Put in doubt a remembered use that this file speaks against."""
+    if use.origin not in {AnswerOrigin.REMEMBERED, AnswerOrigin.BORROWED}:
+        return use
+    if not is_sure_reading("", (), draft.list_texts(column), VALUE_FITS.get(use.code), remembered=True):
+        return ColumnUse(use.code, AnswerOrigin.NONE, _("沿用上次的选择，但内容不像这一项"))
+
+    # A common heading such as 电话 may be the resident's in one file and her daughter's in another.
+    head = draft.sheet.head
+    may_differ = use.origin is AnswerOrigin.BORROWED and normalize_heading(head[column]) in get_known_headings()
+    if may_differ and guess_column_mapping(draft.fields, head).get(use.code) != column:
+        return ColumnUse(use.code, AnswerOrigin.NONE, _("沿用另一张表格的选择"))
+    return use
+
+
+def empty_declined_columns(draft: ImportDraft) -> None:
+    """Keep the cells that the user does not want from the steps that find a column by its heading."""
+    draft.source_lines = draft.sheet.lines
+    declined = {column for column, use in draft.uses.items() if use.code == NONE}
+    if not declined:
+        return
+
+    lines = []
     for line in draft.sheet.lines:
-        chosen_text = field.normalize_cell(line.cells[chosen]).text
-        other_text = field.normalize_cell(line.cells[other]).text
-        is_contained = other_text in chosen_text  # as an empty cell always is
-        is_extension = bool(chosen_text) and other_text.startswith(chosen_text)
-        if not is_contained and not is_extension:
-            return True
-    return False
+        cells = (SheetCell("") if column in declined else cell for column, cell in enumerate(line.cells))
+        lines.append(line._replace(cells=tuple(cells)))
+    draft.sheet = replace(draft.sheet, lines=tuple(lines))
 
 
-def _has_person_names(draft: ImportDraft, column: int) -> bool:
-    """Return whether a column such as 配偶 (spouse) holds names, rather than only yes, no or blanks."""
-    texts = (line.cells[column].text for line in draft.sheet.lines)
-    return any(len(text) > 1 and text not in _NO_NAMES for text in texts)
+def list_telling_headings(draft: ImportDraft) -> tuple[str, ...]:
+    """Return the headings, without that of a relative's column that holds no names but, say, 是 and 否."""
+    head = list(draft.sheet.head)
+    for column, role in analyze_headings(draft.sheet.head).people.roles.items():
+        has_names = any(len(text) > 1 and text not in EMPTY_WORDS for text in draft.list_texts(column))
+        if is_family_role(role) and not has_names and draft.source_lines:
+            head[column] = ""
+    return tuple(head)
 
 
-def _ask_which_person_to_import(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> None:
-    chosen_column = draft.mapped.get(field.code)
-    if chosen_column is None:
-        return
+def _build_place_tests(draft: ImportDraft) -> dict[str, ValueTest]:
+    if "compound" not in draft.targets:  # only lists of people have the parts of an address
+        return {}
 
-    name_columns = [
-        column for column, role in heads.people.roles.items() if column != chosen_column and not is_contact_role(role)
-    ]
-    name_columns = [column for column in name_columns if _has_person_names(draft, column)]
-    other_columns = [
-        column
-        for column in _filter_available_columns(draft, field, name_columns)
-        if _has_different_column_values(draft, field, chosen_column, column)
-    ]
-    if other_columns:
-        heading = draft.sheet.head[chosen_column]
-        text = _("每行包含多人，但只能登记一人。请选择要登记的人员所在的列。")
-        evidence = _("根据列名判断，本次将登记“%(column)s”列的人员。如需登记其他人员，请再次导入并选择相应的列。") % {
-            "column": heading
-        }
-        question = ImportQuestion(key="", text=text, choices=(), preselected=heading, evidence=evidence)
-        ask_to_choose_column(draft, field, [chosen_column, *other_columns], question)
-
-
-def _ask_which_column_holds_field(draft: ImportDraft, field: ImportField, columns: Sequence[int]) -> None:
-    chosen_column = draft.mapped[field.code]
-    head = draft.sheet.head
-    other_columns = [
-        column
-        for column in _filter_available_columns(draft, field, columns)
-        if column != chosen_column and _has_different_column_values(draft, field, chosen_column, column)
-    ]
-    if not other_columns or field.either:  # `either`: any of the matching columns will do
-        return
-
-    # Beside 现住址, a plain 住址 is often the one on the identity card.
-    may_be_outdated = _ANY_HOME.fullmatch(normalize_heading(head[chosen_column])) and any(
-        _CURRENT_HOME.match(head[column]) for column in other_columns
-    )
-    text = _("有多列可能是“%(field)s”，且内容不同，请选择一列。") % {"field": field.label}
-    default = "" if may_be_outdated else head[chosen_column]
-    question = ImportQuestion(key="", text=text, choices=(), default=default)
-    ask_to_choose_column(draft, field, [chosen_column, *other_columns], question)
-
-
-def _ask_about_address_column(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> bool:
-    """Ask about the door if the list has no real address column, and return whether that is the case.
-
-    If it has one, this returns False, and the caller treats the door like any other field.
-    """
-    chosen_column = draft.mapped.get(field.code)
-    # Columns such as 户籍地址 (registered address). Both questions below offer them as a substitute.
-    former_home_columns = _filter_available_columns(
-        draft, field, [column for column, key in enumerate(heads.keys) if _FORMER_HOME.fullmatch(key)]
-    )
-
-    if chosen_column is None:
-        # `field.others` lists headings that are not to be guessed. Only the residents' import has any for the door.
-        is_residents_import = bool(field.others)
-        if former_home_columns and is_residents_import:
-            _ask_whether_to_use_former_home(draft, field, former_home_columns)
-        return True
-
-    if _holds_household_numbers(draft, heads, field, chosen_column):
-        heading = draft.sheet.head[chosen_column]
-        text = _("“%(column)s”只有一个数字，疑似户编号而非门牌。请选择门牌所在的列。") % {"column": heading}
-        question = ImportQuestion(key="", text=text, choices=_list_no_door_choices())
-        ask_to_choose_column(draft, field, [*former_home_columns, chosen_column], question)
-        return True
-
-    return False
-
-
-def _list_no_door_choices() -> tuple[tuple[str, str], ...]:
-    return ((NONE, _("不导入门牌，新增居民只登记到社区（村）")),)
-
-
-def _ask_whether_to_use_former_home(draft: ImportDraft, field: ImportField, columns: Sequence[int]) -> None:
-    text = _("名单中没有现住址，只有“%(column)s”。是否将其作为现住址？") % {"column": draft.sheet.head[columns[0]]}
-    question = ImportQuestion(key="", text=text, choices=_list_no_door_choices(), default=NONE)
-    ask_to_choose_column(draft, field, columns, question)
-
-
-def _holds_household_numbers(draft: ImportDraft, heads: SheetHeadings, field: ImportField, column: int) -> bool:
-    """Return whether the column guessed as the door seems to hold only the households' serial numbers.
-
-    户号 is a door number if the list also names the building, in a column or in section titles such as 第三组. Without
-    that, a 户号 that is only digits is probably no address.
-    """
-    names_building = "building" in draft.mapped or draft.sheet.has_section_titles
-    if heads.keys[column] != "户号" or names_building:
-        return False
-
-    texts = {field.normalize_cell(line.cells[column]).text for line in draft.sheet.lines} - {""}
-    return bool(texts) and all(map(str.isdecimal, texts))
-
-
-def _list_rivals_before_name(
-    heads: SheetHeadings, field: ImportField, chosen_column: int, name_column: int
-) -> list[int]:
-    """Return the columns that could be this field, if the chosen one stands before the name column.
-
-    A column usually describes the nearest name to its left. Before the row's own name that rule is a weak guide, so
-    every column there with one of the field's headings is a candidate.
-    """
-    if chosen_column > name_column:
-        return []
-    return [column for column in range(name_column) if heads.keys[column] in field.keys]
-
-
-def _ask_whom_column_describes(draft: ImportDraft, heads: SheetHeadings, field: ImportField) -> None:
-    """Map a personal field to the column about the row's person, asking if it may be somebody else's.
-
-    For example, under the headings 姓名, 电话, 配偶姓名, 配偶电话 both telephone columns fit the field, but only
-    the first is the row's person's own.
-    """
-    name_column = draft.mapped["name"]
-    owners = heads.find_column_owners(field, name_column)  # whom each possible column describes, best column first
-    taken_columns = {column for code, column in draft.mapped.items() if code != field.code}
-    own_columns = [
-        column for column, owner in owners.items() if owner is ColumnOwner.OWN and column not in taken_columns
-    ]
-    if not own_columns:
-        _ask_about_doubtful_columns(draft, heads, field, owners)
-        return
-
-    # A field stays unmapped if several columns fit it equally well. The preview's choice of columns settles that.
-    if field.code not in draft.mapped:
-        is_tied = len(heads.find_personal_columns(field, name_column)) != 1
-        if is_tied:
-            return
-
-    if draft.mapped.get(field.code) not in own_columns:
-        draft.mapped[field.code] = own_columns[0]
-
-    # The user is asked if the other own columns, or like-named columns before the name, hold different values.
-    rival_columns = _list_rivals_before_name(heads, field, draft.mapped[field.code], name_column)
-    candidate_columns = list(dict.fromkeys([*own_columns, *rival_columns]))
-    _ask_which_column_holds_field(draft, field, candidate_columns)
-
-
-def _ask_about_doubtful_columns(
-    draft: ImportDraft, heads: SheetHeadings, field: ImportField, owners: Mapping[int, ColumnOwner]
-) -> None:
-    """Settle a personal field of which no column is certainly about the row's person."""
-    # The guess is dropped. The field is mapped again below only if the doubt is resolved.
-    if draft.mapped.get(field.code) in owners:
-        del draft.mapped[field.code]
-
-    possible_columns = [column for column, owner in owners.items() if owner is not ColumnOwner.OTHER]
-    doubtful_columns = _filter_available_columns(draft, field, possible_columns)
-    if not doubtful_columns:
-        return
-
-    first_column = doubtful_columns[0]
-    preceding_name_column = heads.people.find_preceding_name_column(first_column)
-    # In 姓名, 配偶, 电话 the telephone may be the spouse's. If 配偶 holds no names, it must be the person's own.
-    if preceding_name_column is not None and not _has_person_names(draft, preceding_name_column):
-        draft.mapped[field.code] = first_column
-    else:
-        question = _build_column_ownership_question(draft, heads, field, first_column, owners[first_column])
-        ask_to_choose_column(draft, field, doubtful_columns, question)
-
-
-class _Variation(Enum):
-    """How a column's value varies among the rows that name the same other person.
-
-    For example, under the headings "name | head of household | birth year", the rows of a son and a daughter name the
-    same head. If they have two birth years, the column DIFFERS. If both have the same one, it REPEATS.
-    """
-
-    DIFFERS = auto()
-    REPEATS = auto()
-    UNKNOWN = auto()  # no two residents with a value name the same other person
-
-
-def _build_column_ownership_question(
-    draft: ImportDraft, heads: SheetHeadings, field: ImportField, column: int, owner: ColumnOwner
-) -> ImportQuestion:
-    """Build the question whether a column that follows another person's name is about the row's own person.
-
-    `owner` is the guess from the headings. In these examples the column is 电话, and 姓名 is the row's own person:
-
-    - `EARLIER`, as in 配偶 (spouse), 电话, 姓名: the column is probably the spouse's.
-    - `LIKELY`, as in 姓名, 户主 (head of household), 电话: it is probably the own person's.
-    """
-    head = draft.sheet.head
-    name_column = draft.mapped["name"]
-    # A column is doubtful only if another person's name precedes it, so the fallback is for the type checker.
-    other_name_column = heads.people.find_preceding_name_column(column) or 0
-    placeholders = {
-        "column": head[column],
-        "subject": head[name_column],
-        "other": head[other_name_column],
-        "field": field.label,
+    places = Place.objects.filter(kind__in=[*COMMUNITIES, Kind.COMPOUND]).values_list("name", "kind")
+    return {
+        "community": build_name_test(name for name, kind in places if kind in COMMUNITIES),
+        "compound": build_name_test(name for name, kind in places if kind not in COMMUNITIES),
+        "door": lambda text: bool(_DOOR.fullmatch(text)),
     }
-    text = (
-        _("“%(column)s”列排在“%(other)s”列之后，填的可能是此人的信息。该列是“%(subject)s”的%(field)s吗？")
-        % placeholders
-    )
-    question = ImportQuestion(key="", text=text, choices=((NONE, _("否，属于他人，不导入")),))
-
-    variation = _compare_rows_of_same_other_person(draft, column, name_column, other_name_column)
-    if variation is _Variation.DIFFERS:
-        # One person has one value, so a value that changes while the other person stays the same is not theirs.
-        evidence = _("“%(other)s”相同的各行，该列内容不同。") % placeholders
-        return replace(question, preselected=head[column], evidence=evidence)
-    if owner is ColumnOwner.EARLIER:
-        return replace(question, preselected=NONE, evidence=_("“%(subject)s”位于该列之后。") % placeholders)
-    # A family may share a telephone, but not a birth year or an identity number. If those repeat with the other
-    # person's name, the column may well be that person's, so no default is offered.
-    if variation is _Variation.REPEATS and field.code in {"birth_year", "id_card"}:
-        return replace(question, evidence=_("“%(other)s”相同的各行，该列内容也相同。") % placeholders)
-
-    default = head[column] if owner is ColumnOwner.LIKELY else ""
-    return replace(question, default=default)
 
 
-def _compare_rows_of_same_other_person(
-    draft: ImportDraft, column: int, name_column: int, other_name_column: int
-) -> _Variation:
-    """Return whether a column's value mostly repeats or differs among the rows that name the same other person."""
-    first_rows: dict[str, tuple[str, str]] = {}  # the name and the value in each other person's first row
-    repeated_count = 0
-    differing_count = 0
-    for line in draft.sheet.lines:
-        other_name, name, value = (line.cells[index].text for index in (other_name_column, name_column, column))
-        if not other_name or not value:
-            continue
+def _numbers_households(draft: ImportDraft, code: str, column: int) -> bool:
+    """Return whether a column is a 户号 of digits, which is a door only in a list that names the buildings."""
+    if code != "door" or "building" in draft.mapped or draft.sheet.has_section_titles:
+        return False
+    texts = (text.removesuffix(".0") for text in draft.list_texts(column) if text not in EMPTY_WORDS)
+    return normalize_heading(draft.sheet.head[column]) == "户号" and "".join(texts).isdecimal()
 
-        first_name, first_value = first_rows.setdefault(other_name, (name, value))
-        if name == first_name:  # the first row itself, or the same resident again: there is nobody to compare with
-            continue
-        if value == first_value:
-            repeated_count += 1
-        else:
-            differing_count += 1
 
-    if not repeated_count and not differing_count:
-        return _Variation.UNKNOWN
-    return _Variation.REPEATS if repeated_count > differing_count else _Variation.DIFFERS
+def _is_too_doubtful_to_assume(draft: ImportDraft, code: str, column: int) -> bool:
+    """Return whether an unsure column may well hold an old address, or the head's birth for a whole family."""
+    head = draft.sheet.head
+    if code == "door":
+        has_current_home = any(map(_CURRENT_HOME.match, set(head) - {head[column]}))
+        return has_current_home and head[column].endswith("址")
+
+    texts = list(filter(None, draft.list_texts(column))) if code in {"birth_year", "id_card"} else []
+    repeat_count = sum(above == text for above, text in pairwise(texts))
+    return 3 * repeat_count > len(texts)
+
+
+def settle_remaining_columns(draft: ImportDraft) -> None:
+    """Give a use to every column that is left, so that none is dropped unseen."""
+    unread_headings = set(draft.unread_columns)
+    codes_by_column = {column: code for code, column in draft.mapped.items()}  # a step may have changed these
+    field_codes = {field.code for field in draft.fields}
+    for column, heading in enumerate(draft.sheet.head):
+        use = draft.uses.get(column)
+        if column in codes_by_column:
+            draft.uses[column] = (use or ColumnUse(""))._replace(code=codes_by_column[column])
+        elif use and use.code not in {NONE, UNREAD, *draft.targets}:
+            draft.uses[column] = ColumnUse(UNREAD, AnswerOrigin.DEFAULT, _("原先选择的项目已不可用"))
+        elif heading and (use is None or use.code in field_codes):
+            draft.uses[column] = (
+                _judge_unread_column(draft, column) if heading in unread_headings else ColumnUse(BY_HEADING)
+            )
+
+
+def _judge_unread_column(draft: ImportDraft, column: int) -> ColumnUse:
+    heading = draft.sheet.head[column]
+    if draft.is_column_empty(column):
+        return ColumnUse(UNREAD, note=_("没有内容"))
+    if normalize_heading(heading) == "序号":
+        return ColumnUse(UNREAD)
+
+    origin, code = draft.find_choice(f"use:{heading}")
+    is_in_doubt = column in draft.doubts
+    if code == UNREAD and not (is_in_doubt and origin is AnswerOrigin.BORROWED):
+        return ColumnUse(UNREAD, origin)
+    if is_in_doubt:
+        return ColumnUse(UNREAD, AnswerOrigin.NONE, draft.doubts[column])
+    return ColumnUse(UNREAD, AnswerOrigin.DEFAULT, _("不会导入；如需保留，请选择"))

@@ -6,7 +6,7 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from mulin.core.imports.questions import ImportDraft, ImportQuestion, format_line_numbers
+from mulin.core.imports.questions import NONE, ImportDraft, ImportQuestion, format_line_numbers
 from mulin.core.imports.steps.states import BACK
 from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow
 
@@ -33,7 +33,7 @@ def ask_about_extra_commas(draft: ImportDraft) -> None:
 
     column = sheet.head.index(sheet.overflow_head)
     codes_by_column = {index: code for code, index in draft.mapped.items()}
-    reads_later_column = max(codes_by_column, default=0) > column  # a later cell is mapped as a column of its own
+    reads_later_column = any(index > column and use.code != NONE for index, use in draft.uses.items())
     answer = APART if reads_later_column else draft.ask_question(_build_extra_csv_commas_question(draft, lines, column))
     if answer == APART:
         draft.sheet = split_overflow_cells(sheet)

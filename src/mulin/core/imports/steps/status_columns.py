@@ -6,7 +6,9 @@ import re
 from enum import IntEnum
 from typing import NamedTuple
 
-from mulin.core.imports.questions import ImportDraft
+from django.utils.translation import gettext as _
+
+from mulin.core.imports.questions import AnswerOrigin, ColumnTarget, ImportDraft
 from mulin.core.imports.steps.states import EndedStatus, StatusVocabulary
 from mulin.core.spreadsheet.column_owners import HIDDEN_SUFFIX
 from mulin.core.spreadsheet.fields import get_known_headings
@@ -32,6 +34,8 @@ _REMARK_HEADING = re.compile(
     r".*(?:[备附标]注|[变异]动).*|.{0,8}(?:说明|状态|现状|状况|情况|去向|结果|类别|类型|标记|标签)\d?|注|其[他它]|[a-z]{1,2}列"
 )
 _ENGLISH_REMARK_HEADINGS = frozenset({"note", "notes", "remark", "remarks", "comment", "comments"})
+STATUS = "status"
+_HEADINGS_BY_TARGET = {STATUS: "状态", "left_on": "迁出日期", "died_on": "去世日期"}
 
 
 class StatusColumnType(IntEnum):
@@ -54,6 +58,22 @@ class StatusColumn(NamedTuple):
     ending: EndedStatus | None = None  # the one that the heading names
 
 
+def offer_status_targets(draft: ImportDraft, vocabulary: StatusVocabulary) -> None:
+    """Let the user say of any column that it holds the rows' states, or the day on which somebody left or died."""
+    labels = {} if vocabulary.state_field else {STATUS: _("状态")}
+    if vocabulary.about_people:
+        labels |= {"left_on": _("迁出日期"), "died_on": _("去世日期")}
+    draft.targets |= {code: ColumnTarget(label, _("基本信息"), several=True) for code, label in labels.items()}
+
+
+def get_status_heading(draft: ImportDraft, position: int) -> str:
+    """Return the heading under which a column is searched for states: its own, unless it was given another meaning."""
+    use = draft.uses.get(position)
+    if use is None or use.origin is AnswerOrigin.PRESELECTED:
+        return draft.sheet.head[position]
+    return _HEADINGS_BY_TARGET.get(use.code, "备注")  # a death is asked about even in a column that is declined
+
+
 def find_status_columns(draft: ImportDraft, vocabulary: StatusVocabulary) -> list[StatusColumn]:
     """Return the columns that may state a status, the most explicit first."""
     field_codes_by_position = {position: code for code, position in draft.mapped.items()}
@@ -65,7 +85,7 @@ def find_status_columns(draft: ImportDraft, vocabulary: StatusVocabulary) -> lis
         elif vocabulary.about_people and written_heading and written_heading not in unread_headings:
             continue  # an earlier step has read it to the letter
         else:
-            column = _classify_unread_column(position, written_heading, vocabulary)
+            column = _classify_unread_column(position, get_status_heading(draft, position), vocabulary)
         if column:
             columns.append(column)
 

@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.imports.questions import (
     MAX_EXAMPLES,
+    ColumnUse,
     ImportDraft,
     ImportQuestion,
     format_line_numbers,
@@ -29,9 +30,11 @@ from mulin.core.imports.steps.states import (
     StatusVocabulary,
 )
 from mulin.core.imports.steps.status_columns import (
+    STATUS,
     StatusColumn,
     StatusColumnType,
     find_status_columns,
+    get_status_heading,
     is_remark_heading,
 )
 from mulin.core.imports.steps.status_groups import StatusGroup, group_rows_by_status
@@ -42,6 +45,7 @@ from mulin.core.spreadsheet.column_owners import BRACKETED_TEXT
 MAX_QUOTE_LENGTH = 20
 _MAX_CELL_LENGTH = 2 * MAX_QUOTE_LENGTH  # of a cell in a question's text, and of a word in its key
 _UNANSWERED = ""
+_DIED = "died"
 
 
 def ask_about_status_words(draft: ImportDraft, vocabulary: StatusVocabulary) -> None:
@@ -71,14 +75,15 @@ def _ask_column_by_column(
     A row with a known word of an ending is passed over in later columns, unless the answer is to ignore that word.
     """
     answers = []
-    passed_over_line_numbers: set[int] = set()
+    line_numbers = {line.number for line in draft.sheet.lines}
     for column in columns:
-        remaining_lines = [line for line in draft.sheet.lines if line.number not in passed_over_line_numbers]
+        lines = draft.source_lines if draft.is_column_empty(column.position) else draft.sheet.lines  # if declined
+        remaining_lines = [line for line in lines if line.number in line_numbers]
         for group in group_rows_by_status(remaining_lines, column, vocabulary):
             answer = draft.ask_question(_build_status_question(draft, vocabulary, group))
             answers.append((group, answer))
             if group.ending and answer != KEEP:
-                passed_over_line_numbers.update(group.cells)
+                line_numbers.difference_update(group.cells)
 
     return answers
 
@@ -90,6 +95,8 @@ def _mark_status_columns_read(
     for column in columns:
         if column.type not in {StatusColumnType.NAME, StatusColumnType.REMARK}:
             draft.mark_columns_read(column.position)
+        if column.type is StatusColumnType.STATE:
+            draft.propose_use(column.position, ColumnUse(STATUS))
 
     for group in groups:
         if is_remark_heading(draft.sheet.head[group.column.position]):
@@ -111,7 +118,7 @@ def _build_status_question(draft: ImportDraft, vocabulary: StatusVocabulary, gro
         default = ending.default if group.column.type is StatusColumnType.STATE else ending.default_elsewhere
 
     choices = _list_ending_choices(vocabulary, ending)
-    choices |= {SKIP: _("不导入"), KEEP: _("忽略该内容，继续导入")}
+    choices |= {SKIP: _("不导入这些行"), KEEP: _("忽略该内容，继续导入")}
     if default == BACK:
         choices[BACK] = _("先退回，核对后再导入")
 
@@ -120,6 +127,9 @@ def _build_status_question(draft: ImportDraft, vocabulary: StatusVocabulary, gro
         text % placeholders,
         tuple(choices.items()),
         default=default,
+        heading=heading,
+        word=quotes,
+        lines=tuple(group.cells),
     )
 
 
@@ -138,6 +148,8 @@ def _quote_first_cells(cells: Iterable[str]) -> str:
 def _list_ending_choices(vocabulary: StatusVocabulary, ending: EndedStatus | None) -> dict[str, str]:
     """Return the endings that rows can be imported with: any for an unknown word, else only the word's own."""
     labels = {status.code: str(status.label) for status in vocabulary.endings if status.label}
+    if ending is None and vocabulary.about_people and ENDED in labels:
+        return labels | {_DIED: _("导入，并登记为去世")}
     if ending is None:
         return labels
     if not ending.label:
@@ -166,9 +178,13 @@ def _mark_row_ended(
     draft: ImportDraft, vocabulary: StatusVocabulary, group: StatusGroup, line_number: int, *, ending_code: str
 ) -> None:
     cell = group.cells[line_number]
+    if vocabulary.about_people and ending_code == _DIED:  # a row's validation tells a death by its words
+        cell = "去世"
+        ending_code = ENDED
+
     draft.set_text(line_number, ENDED, ending_code)
     draft.set_text(line_number, ENDED_WORDS, cell)
-    draft.set_text(line_number, ENDED_HEADING, draft.sheet.head[group.column.position])
+    draft.set_text(line_number, ENDED_HEADING, get_status_heading(draft, group.column.position))
     if vocabulary.state_field:
         draft.set_text(line_number, vocabulary.state_field, ending_code)
     if group.column.type is StatusColumnType.NAME:

@@ -72,6 +72,7 @@ def begin_import_undo(source: Import, *, by: Viewer, now: datetime) -> bool:
         if wrote_rows and not has_rows_to_revert(locked_import):
             raise Refusal(_("已超过 %(days)s 天，无法撤销。") % {"days": get_undo_period_days(now)})
 
+        locked_import.layouts.all().delete()  # its choices may be why it is undone
         locked_import.state = Import.State.UNDOING
         locked_import.undone_by = by.ref
         locked_import.undone_at = now

@@ -1,0 +1,151 @@
+"""A worker says what a column or a value means, once."""
+
+import argparse
+import hashlib
+import json
+
+import pytest
+
+from mulin.core.imports.desk import preview as preview_module
+from mulin.core.imports.models import Import, RememberedLayout
+from mulin.core.imports.questions import ImportQuestion
+from mulin.core.people.models import Mark, MarkKind, Person
+from mulin.core.places.models import Place
+from mulin.operations.import_commands.command import add_list_import_parsers
+from tests.core.imports.import_runner import import_rows, prepare_draft
+from tests.new_street import finish_import, undo_import
+from tests.new_street import street as street  # noqa: PLC0414 - a fixture
+from tests.roll_pages import get_person, import_list, preview_list
+
+HEAD = "姓名,门牌,特殊人群,一个人住,称谓,爱好"
+LIST = f"{HEAD}\n甄一心,3-901,低保户、重残,是,当家的,象棋\n禹二喜,3-902,低保、五保,否,户主,\n"
+
+
+def choose(page, choices, do="check"):
+    """Choose options by their words, in the drop-downs of these headings or values."""
+    fields = {}
+    for label, option in choices.items():
+        names = page.main.xpath(".//select[@aria-label=$label]/@name", label=label)
+        fields[names[0] if names else page.find_field(label)] = option
+    return page.submit(do=do, **fields)
+
+
+def list_unsure(page):
+    return page.main.xpath(".//tbody[@class='mapping__unsure']//select/@aria-label")
+
+
+def read_marks(name):
+    names = dict(MarkKind.objects.values_list("code", "name"))
+    return {names.get(mark.kind, mark.kind): mark.value for mark in Mark.objects.filter(person__name=name)}
+
+
+@pytest.mark.parametrize("max_inline_rows", [500, 0], ids=["at_once", "background"])
+def test_columns_and_values_are_explained_once(street, monkeypatch, tmp_path, max_inline_rows):
+    monkeypatch.setattr(preview_module, "MAX_INLINE_ROWS", max_inline_rows)
+    page = preview_list(street, LIST)
+    assert list_unsure(page) == ["特殊人群", "一个人住", "称谓", "爱好"]
+
+    page = choose(page, {"一个人住": "独居", "称谓": "与户主关系", "爱好": "新建自定义列"}, do="store")
+    assert "尚未导入" in page.text
+    assert not Person.objects.filter(name="甄一心").exists()
+
+    finish_import(choose(page, {"重残": "残疾", "五保": "新建同名标签", "当家的": "户主"}))
+    marks = {"dibao": "", "disabled": "重残", "alone": "", "爱好": "象棋"}
+    assert (read_marks("甄一心"), get_person("甄一心").relation) == (marks, "head")
+    assert read_marks("禹二喜") == {"dibao": "", "五保": ""}
+    assert "重残" not in str(json.loads(RememberedLayout.objects.latest("pk").choices))
+
+    assert list_unsure(preview_list(street, LIST, "secretary")) == []
+    assert list_unsure(preview_list(street, LIST.replace("重残", "空巢"))) == ["特殊人群"]
+
+    path = tmp_path / "名单.csv"
+    path.write_text(f"性别,{HEAD}\n男,蓝远行,3-903,低保户、重残,是,当家的,象棋\n")
+    parser = argparse.ArgumentParser()
+    add_list_import_parsers(parser.add_subparsers(required=True))
+    args = parser.parse_args(["people", str(path), "--community", Place.objects.get(kind="community").code])
+    assert args.run(args) == 0
+    assert read_marks("蓝远行") == marks
+
+
+def test_a_fact_moves_to_the_chosen_column_and_a_wrong_memory_can_be_changed(street):
+    text = "姓名,门牌,电话,另一个号\n甄一心,3-901,13800000001,13800000002\n"
+    page = choose(preview_list(street, text), {"另一个号": "电话"})
+    assert list_unsure(page) == ["电话"]
+    finish_import(page)
+    assert get_person("甄一心").phone == "13800000002"
+
+    corrected = finish_import(choose(preview_list(street, text), {"电话": "电话", "另一个号": "紧急联系电话"}))
+    assert (get_person("甄一心").phone, read_marks("甄一心")) == ("13800000001", {"contact_phone": "13800000002"})
+    assert "无变化 1" in preview_list(street, text).text
+
+    undo_import(corrected)
+    assert preview_list(street, text).main.xpath(".//select[@name='column_3']")[0].value == "phone"
+
+
+def test_choices_are_not_kept_without_the_tick(street):
+    page = choose(preview_list(street, LIST), {"一个人住": "独居"})
+    page.submit(do="store", remember=[])
+    assert "alone" in read_marks("甄一心")
+    assert "一个人住" in list_unsure(preview_list(street, LIST))
+
+
+def test_the_choices_of_an_earlier_version_still_apply(street):
+    head = ("姓名", "门牌", "号码甲", "低保")
+    import_list(street, "姓名,门牌\n禹二喜,3-902\n")
+    Import.objects.update(
+        headings=hashlib.sha256("\0".join(head).encode()).hexdigest(),
+        choices=json.dumps(
+            {"columns": {"phone": 2}, "answers": {ImportQuestion("word:低保:A类", "", ()).memory_key: "yes"}}
+        ),
+    )
+    import_list(street, ",".join(head) + "\n甄一心,3-901,88001234,A类\n")
+    assert (get_person("甄一心").phone, read_marks("甄一心")) == ("88001234", {"dibao": "A类"})
+
+
+def test_the_heading_row_can_be_moved_and_stays_there(street):
+    text = "姓名,电话\n小王,88001234\n谁,哪儿\n甄一心,3-901\n"
+    page = preview_list(street, text)
+    assert "该行不能作为表头" in page.submit(heading_line="99").text
+
+    page = page.submit(heading_line="3")
+    assert "请在下方选择哪一列是：姓名" in page.text
+    finish_import(choose(page, {"谁": "姓名"}))
+    assert "校验通过 1 行：新增 0，更新 0，无变化 1" in preview_list(street, text).text
+
+
+def test_a_forbidden_column_is_not_added(street):
+    page = choose(preview_list(street, "姓名,门牌,宗教信仰\n甄一心,3-901,佛教\n"), {"宗教信仰": "新建自定义列"})
+    assert list_unsure(page) == ["宗教信仰"]
+    finish_import(page)
+    assert (MarkKind.objects.count(), read_marks("甄一心")) == (0, {})
+
+
+@pytest.mark.parametrize(
+    ("cell", "answers"),
+    [("X", {"use:丙": "status", "state:丙:x": "died"}), ("2026-03-01", {"use:丙": "died_on", "state:丙:是": "ended"})],
+)
+def test_any_column_can_say_who_died(street, cell, answers):
+    import_rows(
+        "people", f"姓名,门牌,丙\n甄一心,3-901,{cell}\n", answers, community=Place.objects.get(kind="community")
+    )
+    assert get_person("甄一心").died
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize(
+    ("kind", "text", "heading", "key"),
+    [
+        ("people", "姓名,门牌,备注\n甄一心,3-901,已去世\n", "备注", "state:备注:去世"),
+        ("voices", "内容,是否保密\n停水了,是\n", "是否保密", "secret:是否保密"),
+    ],
+)
+def test_a_declined_column_still_warns_of_a_death_or_a_wish_for_secrecy(kind, text, heading, key):
+    draft = prepare_draft(kind, text, {f"use:{heading}": "none"})
+    assert key in draft.asked_questions
+    assert draft.get_row_text(draft.sheet.lines[0], "marks") == ""
+
+
+def test_a_value_of_another_type_of_list_is_mapped(street):
+    text = "名称,类别\n安居公司,管家\n"
+    outcome = import_rows("units", text, {"word:类别:管家": "property"}, community=Place.objects.get(kind="community"))
+    assert outcome == (1, 0, 0)
