@@ -54,7 +54,7 @@ def test_a_thin_month_offers_a_notice_and_prints_a_photo_only_with_consent(small
 
     form = proof.follow("编辑")
     _unchanged, photo = form.main.xpath(".//input[@name='photo']/@value")
-    form = form.send(photo=photo, title="车棚要有插座了")
+    form = form.send(photo=photo, title="车棚要有插座了", text="议事会通过了。\n“早该装了。”——一位居民")
     assert "请说明所选照片中有没有能认出的人" in form.text
     proof = finish_job(form.submit(people="agreed", shown=FIRST, caption="议事会现场"))
 
@@ -63,7 +63,9 @@ def test_a_thin_month_offers_a_notice_and_prints_a_photo_only_with_consent(small
     photo_url = f"/photo/{piece.photo.file}/"
     assert small_site.open(photo_url, PASSER_BY).status == 404
 
-    proof.follow("审定出版").submit()
+    form = small_site.open(proof.url, WORKER).follow("审定出版").send()
+    assert "引用的话已征得本人同意" in form.text
+    form.submit(quotes_agreed="on")
     assert small_site.open(photo_url, PASSER_BY).status == 200
 
     withdraw_consent(person=Person.objects.get(name=FIRST), purpose="photo", by=SYSTEM, now=timezone.now())

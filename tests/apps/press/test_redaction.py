@@ -156,6 +156,11 @@ def test_photo_of_a_matter_names_who_is_on_it_and_is_removed_when_consent_is_wit
     slot = issue.slots.get(key=f"matter:{number}")
     editor = signed_in("gh-worker", "secretary", world.gh)
     url = f"/desk/newspaper/{issue.uuid}/piece/{slot.uuid}/"
+    assert (
+        "照片中没有能认出的人"
+        in editor.post(f"/desk/newspaper/{issue.uuid}/?do=print", {"do": "print", "version": issue.version}).text
+    )
+
     form_values = {"version": slot.version, "shown": "王桂芳 3-201"}
     response = editor.post(url, form_values)
     assert "所有人同意才能使用" in response.text

@@ -75,13 +75,14 @@ def _list_draft_paragraphs(event: Event) -> list[str]:
     return [opening, *unnamed_points, *_list_proceedings_paragraphs(event.proceedings, names)]
 
 
-def _find_agreed_headline(event: Event, public_paragraphs: list[str]) -> str:
-    """Return a headline from the first short thing that a talk agreed on, or ""."""
+def _write_headline(event: Event, title: str, public_paragraphs: list[str]) -> str:
+    """Return a headline from the first short thing that a talk agreed on, or else from the attendance."""
     agreed_lines = event.writeup.agreed.splitlines() if event.writeup and event.category == Category.TALK else []
     for line in agreed_lines:
         if line in public_paragraphs and len(line) <= _LONGEST_HEADLINE:
             return f"议定：{line.rstrip('。；')}"
-    return ""
+    has_room = len(title) <= _LONGEST_HEADLINE
+    return f"{event.headcount}人参加{title}" if event.headcount and has_room else title
 
 
 def _create_draft(request: Request, event: Event, form: EventReportForm) -> str:
@@ -91,7 +92,7 @@ def _create_draft(request: Request, event: Event, form: EventReportForm) -> str:
     title = remove_personal_details(event.title) or str(event.category.label)
     paragraphs = _list_draft_paragraphs(event)
     pictures = [Picture(number) for number in range(1, len(chosen_photos) + 1)]
-    headline = _find_agreed_headline(event, paragraphs) or title
+    headline = _write_headline(event, title, paragraphs)
     content = articles.ArticleContent(headline, (*map(Paragraph, paragraphs), *pictures))
 
     with write_to_register(by=by, now=now):

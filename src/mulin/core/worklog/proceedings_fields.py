@@ -133,7 +133,7 @@ class ProceedingsFields:
     def _add_roles(self) -> Section:
         fields = {
             "chair": _build_name_field(_("主持人")),
-            "recorder": _build_name_field(_("记录人"), _("不填则为录入人")),
+            "recorder": _build_name_field(_("记录人")),
             "absent": _build_name_field(_("缺席人员")),
         }
         if "chair" in self.formalities:

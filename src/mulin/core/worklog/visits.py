@@ -96,7 +96,7 @@ def render_visit_log(contacts: Sequence[ContactRecord], period: Period) -> bytes
     ]
     headings = ("序号", "日期", "居民", "住址", "走访人", "方式", "结果")
     cells = [[word.DocxCell(text) for text in row] for row in rows]
-    word.add_table(document, headings, cells, (10, 34, 16, 36, 16, 22, 22))
+    word.add_table(document, headings, cells, (10, 37, 15, 35, 15, 22, 22))
 
     closing = document.add_paragraph(f"共{len(visits)}条记录。　　　　负责人（签字）：", style=word.IN_TABLES)
     closing.paragraph_format.space_before = Pt(12)

@@ -135,9 +135,13 @@ def record_people_on_photo(
             raise Refusal(_("该稿件没有照片。"))
 
         # `number` counts an article's photos from 1. This photo belongs to no article.
-        alt = (file.caption or caption)[:_MAX_ALT_LENGTH]
+        alt = (file.caption or caption or issue.slots.get(key=key).heading)[:_MAX_ALT_LENGTH]
         defaults = {"number": 0, "alt": alt, "people": people, "by": by.ref, "at": now}
         photo, _created = Photo.objects.get_or_create(file=file, defaults=defaults)
+        if caption and photo.article is None:
+            photo.alt = alt
+            photo.save(update_fields=["alt"])
+
         recorded_people = list(photo.shown.order_by("pk"))
         new_people = [person for person in dict.fromkeys(shown) if person not in recorded_people]
         for person in new_people:

@@ -197,6 +197,7 @@ def _build_issue_page_context(issue: Issue, viewer: Viewer) -> dict[str, Any]:
 
     return {
         "issue": issue,
+        "is_dated_back": is_editable and issue.day < timezone.localdate(),
         "is_thin": is_editable and piece_count < MIN_PIECES,
         "unreported": issue_offers.filter_unreported_events(events),
         "numbers_with_unused_photos": {event.thread.number for event in events if event.photos} - pictured_numbers,
@@ -242,7 +243,6 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"uuid": issue.uuid, "by": request.viewer, "now": timezone.now()}
     is_printed = issue.printed_at is not None
     own_rewrites = issue.slots.filter(written_by=request.viewer.ref).exclude(stands=None)
-    unchecked_titles = issue_offers.name_pieces_with_unchecked_photos(issue.pieces)
     settings_form = partial(
         IssueSettingsForm, initial={name: getattr(issue, name) for name in ("name", "motto", "day", "pages", "leaflet")}
     )
@@ -267,7 +267,7 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
             lambda form: issue_publishing.publish_newspaper_issue(
                 version=form.cleaned_data["version"] or 0, **action_kwargs
             ),
-            partial(PrintIssueForm, initial={"version": issue.version}, unchecked_titles=unchecked_titles),
+            partial(PrintIssueForm, initial={"version": issue.version}, pieces=issue.pieces),
             offered=issue.state == Issue.State.PROOF and not own_rewrites.exists(),
             note=f"{audience_note} {undo_note}",
             icon="newspaper",
@@ -417,7 +417,7 @@ def edit_newspaper_piece(request: Request, uuid: UUID, slot: UUID) -> HttpRespon
             people_category = cleaned.get("people", "")  # one of `Photo.People`
             named_people = resolve_resident_list(form, "shown", viewer)
             with transaction.atomic():
-                saved_slot = actions.update_newspaper_piece_slot(
+                actions.update_newspaper_piece_slot(
                     uuid=uuid,
                     slot=slot,
                     edit=form.to_piece_edit(),
@@ -433,7 +433,7 @@ def edit_newspaper_piece(request: Request, uuid: UUID, slot: UUID) -> HttpRespon
                         people=people_category,
                         shown=named_people,
                         chosen=cleaned.get("photo", ""),
-                        caption=cleaned.get("caption") or saved_slot.heading,
+                        caption=cleaned.get("caption", ""),
                         by=viewer,
                         now=now,
                     )

@@ -13,12 +13,13 @@ from mulin.apps.press.actions.issues import IssueSettings
 from mulin.apps.press.forms.articles import PhotoForm
 from mulin.apps.press.models import Photo
 from mulin.apps.press.models.issues import Slot
-from mulin.apps.press.queries.issue_offers import OfferedPhoto
-from mulin.apps.press.rules.issue_composition import LEAD_WEIGHT, PAGE_COUNTS, PieceEdit
+from mulin.apps.press.queries.issue_offers import OfferedPhoto, name_pieces_with_unchecked_photos
+from mulin.apps.press.rules.issue_composition import LEAD_WEIGHT, PAGE_COUNTS, ComposedPiece, PieceEdit
 from mulin.core.forms.fields import DayField, TokenField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
+from mulin.engines.typeset.newspaper.measuring import QUOTATION
 
 
 class IssueSettingsForm(forms.Form):
@@ -68,7 +69,7 @@ class SlotForm(forms.Form):
     no_photo = forms.BooleanField(label=_("不用照片"), required=False)
     photo = forms.ChoiceField(label=_("选用照片"), widget=forms.RadioSelect, required=False)
     caption = PublicTextField(
-        label=_("照片说明"), max_length=60, required=False, help_text=_("用于新选的、还没有说明的照片。不填则用标题。")
+        label=_("照片说明"), max_length=60, required=False, help_text=_("用于原本没有说明的照片。不填则用标题。")
     )
     people = forms.ChoiceField(
         label=_("照片中的人员"), choices=Photo.People.choices, widget=forms.RadioSelect, required=False
@@ -123,7 +124,7 @@ class SlotForm(forms.Form):
         self._slot = slot
         self._offer_photos(photos)
         if not pictured and not photos:
-            del self.fields["people"], self.fields["shown"]
+            del self.fields["people"], self.fields["shown"], self.fields["caption"]
 
         page_choices = [
             ("", _("自动安排")),
@@ -137,7 +138,7 @@ class SlotForm(forms.Form):
 
     def _offer_photos(self, photos: Sequence[OfferedPhoto]) -> None:
         if not photos:
-            del self.fields["photo"], self.fields["caption"]
+            del self.fields["photo"]
             return
 
         image = '<img class="offered-photo" src="{}" alt="{} {}" loading="lazy">'
@@ -148,9 +149,10 @@ class SlotForm(forms.Form):
         self.fields["photo"].choices = [("", _("保持不变")), *choices]  # type: ignore[attr-defined]
 
     def clean_people(self) -> str:
-        """Require a word on the people in a newly chosen photo."""
+        """Require a word on the people in a photo that is newly chosen or captioned."""
         people: str = self.cleaned_data["people"]
-        if self.cleaned_data.get("photo") and not people:
+        is_changed = self.cleaned_data.get("photo") or self.cleaned_data.get("caption")
+        if is_changed and not people:
             raise forms.ValidationError(_("请说明所选照片中有没有能认出的人。"))
         return people
 
@@ -175,14 +177,19 @@ class IssueCorrectionForm(forms.Form):
 
 
 class PrintIssueForm(forms.Form):
-    """The form that carries the version of the proof the editor saw."""
+    """The form that carries the version of the proof the editor saw, and asks about faces and quotations."""
 
     version = forms.IntegerField(widget=forms.HiddenInput, required=False, min_value=0, max_value=10**9)
 
-    def __init__(self, *args: Any, unchecked_titles: str = "", **kwargs: Any) -> None:
+    def __init__(self, *args: Any, pieces: Sequence[ComposedPiece] = (), **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        if unchecked_titles:
+        if unchecked_titles := name_pieces_with_unchecked_photos(pieces):
             self.fields["no_faces"] = forms.BooleanField(
                 label=_("%(titles)s的照片中没有能认出的人") % {"titles": unchecked_titles},
                 help_text=_("如有，请先编辑该稿件，登记本人同意或勾选“不用照片”。"),
             )
+
+        quoting_titles = [f"《{piece.heading}》" for piece in pieces if any(map(QUOTATION.fullmatch, piece.text))]
+        if quoting_titles:
+            label = _("%(titles)s引用的话已征得本人同意") % {"titles": "".join(quoting_titles)}
+            self.fields["quotes_agreed"] = forms.BooleanField(label=label)

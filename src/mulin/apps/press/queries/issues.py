@@ -68,13 +68,12 @@ def get_newspaper_piece_photos(pieces: Sequence[Story]) -> dict[str, PiecePhoto]
     visible_files = gate.filter_visible(
         Attachment.objects.filter(uuid__in=file_uuids, content_type="image/jpeg"), ANONYMOUS, "read"
     )
-    photos_by_file = {
-        str(file.uuid): PiecePhoto(
-            file=str(file.uuid), alt=file.caption, caption=file.caption[: issue_composition.MAX_CAPTION_LENGTH]
-        )
-        for file in visible_files
-        if file.caption
-    }
+    titles = {piece.photo: piece.title.replace("\n", "") for piece in pieces}
+    photos_by_file = {}
+    for file in visible_files:
+        file_uuid = str(file.uuid)
+        alt = file.caption or titles[file_uuid]  # a photo of finished work is uploaded without a caption
+        photos_by_file[file_uuid] = PiecePhoto(file_uuid, alt, caption=alt[: issue_composition.MAX_CAPTION_LENGTH])
 
     # An article's photo has a record of its own, which replaces the attachment's plain caption.
     for photo in Photo.objects.filter(file__uuid__in=file_uuids).select_related("file"):

@@ -13,6 +13,7 @@ from typing import Any
 
 from mulin import canon
 from mulin.core.publications import news
+from mulin.core.publications.results import ResultStory
 from mulin.engines import typeset
 from mulin.engines.typeset import newspaper
 from mulin.engines.typeset.newspaper import Story
@@ -186,8 +187,11 @@ def _find_replacing_piece(
     A matter is covered by a story that is already kept, or by an article that quotes its number. An article that
     quotes the story's own number, such as that of the meeting it reports on, covers all of the story's matters.
     """
+    event_numbers = {story.number}
+    if isinstance(story, ResultStory) and story.state.startswith("已开会"):  # the meeting is all its matter's news
+        event_numbers.update(story.result.covers)
     for article in articles:
-        if story.number in article.about:  # it was written on this very event
+        if event_numbers.intersection(article.about):  # it was written on this very event
             return article
 
     # An article that is less than half as long as the story only mentions the subject, so it cannot replace it.

@@ -97,7 +97,7 @@ class HeadlineBreakCosts:
             return 0
 
         splits_listed_word = before + after in WORDS
-        splits_quantity = LETTER.match(before) and after in MEASURE_WORDS
+        splits_quantity = (LETTER.match(before) and after in MEASURE_WORDS) or (before in "年月" and after.isdigit())
         if splits_listed_word or splits_quantity or after in BAD_LINE_STARTS or before in BAD_LINE_ENDS:
             return INSIDE_WORD_COST
 

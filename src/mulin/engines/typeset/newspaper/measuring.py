@@ -32,8 +32,8 @@ from mulin.engines.typeset.rendering import TEMPLATES
 ANY_LENGTH: Final = 10**6  # the sanitiser adds no break points, since copyfitting breaks long runs
 MAX_PART_SHARE: Final = 0.6  # of a page's lines, for one part of a piece
 FIRST_PART_SHARE: Final = 0.35  # of a page's lines, before the first jump
-_SHORTEST_LINE: Final = 10  # characters
-_QUOTATION: Final = re.compile("(“[^“”]+”)(——.+)")  # with its speaker
+SHORTEST_LINE: Final = 10  # characters
+QUOTATION: Final = re.compile("(“[^“”]+”)(——.+)")  # with its speaker
 
 
 def measure_char_widths(book: FontBook, texts: Iterable[str]) -> tuple[CharWidths, CharWidths]:
@@ -127,7 +127,7 @@ def break_story_into_lines(
         for paragraph in split_paragraphs([block.text]):
             if isinstance(block, Heading):
                 line_blocks.append(LineBlock("head", break_into_lines(paragraph, measure, indent=0, widths=bold)))
-            elif (quotation := _QUOTATION.fullmatch(paragraph)) and pulls_quotes:
+            elif (quotation := QUOTATION.fullmatch(paragraph)) and pulls_quotes:
                 parts = [break_into_lines(words, measure, indent=0, widths=bold) for words in quotation.groups()]
                 line_blocks += [LineBlock("quote", lines) for lines in parts]
             else:
@@ -150,14 +150,14 @@ def break_story_at_each_width(
 
     A text stands in one block if it is short, or if the print is so large that one column is too narrow to read.
     """
-    if not story.is_short and grid.measure >= _SHORTEST_LINE:
+    if not story.is_short and grid.measure >= SHORTEST_LINE:
         return {}
 
     measures = {columns: grid.get_span_width(columns) // grid.size for columns in range(1, COLUMNS + 1)}
     return {
         columns: break_story_into_lines(story, measure, plain, bold, pulls_quotes=True)
         for columns, measure in measures.items()
-        if measure >= _SHORTEST_LINE
+        if measure >= SHORTEST_LINE
     }
 
 

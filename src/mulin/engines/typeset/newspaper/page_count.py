@@ -9,6 +9,7 @@ from mulin.engines.typeset.fonts import FontBook
 from mulin.engines.typeset.newspaper.fit import fit_stories_to_pages
 from mulin.engines.typeset.newspaper.grid import A3, scale_grid_for_large_print
 from mulin.engines.typeset.newspaper.layout import Layout
+from mulin.engines.typeset.newspaper.measuring import SHORTEST_LINE
 from mulin.engines.typeset.newspaper.search import MOST_ON_A_PAGE
 from mulin.engines.typeset.newspaper.story import Filler, Story
 
@@ -82,6 +83,10 @@ def fit_to_fewest_pages(
     best = min(layouts, key=lambda layout: len(layout.dropped))
     short_share = sum(story.is_short for story in items) / len(items)
     for measure in LARGER_PRINT_MEASURES:
+        is_full = best.white_percent <= FULL_PAGE_WHITE_PERCENT
+        if is_full and measure < (WALL_MEASURE if short_share else SHORTEST_LINE):
+            break
+
         larger_print = try_newspaper_layout(len(best.pages), measure)
         if len(larger_print.dropped) > len(best.dropped) + 1:  # a single one may be the short search's bad luck
             break
