@@ -60,7 +60,7 @@ def test_title_and_headings_fill_a_list(worker, roll):
     assert "B 老人姓名 沈桂英 陆阿根 周德明 姓名" in page
     assert "身份证号：1 行在档案中未登记 蒋宝林" in page
     assert "请确认 1 项 G 开户银行 （留空） 我自己填" in page
-    assert "990101********0124" in page
+    assert "990101…0124" in page
     assert roll.numbers["shen91"] not in page
     assert f"/desk/people/{roll['jiang'].uuid}/" in worker.client.get(worker.url).text
     assert read_rows(worker.download()) == [

@@ -70,7 +70,7 @@ def test_numbered_labels_and_relatives_fill_a_word_form_whose_title_names_others
 def test_values_propose_an_unknown_column_and_put_a_known_one_in_doubt(worker, roll):
     page = worker.upload(build_sheet("核对表", "姓名 证号 性别 电话", f"陆阿根 {roll.numbers['lu']} 汉族 _"))
 
-    assert "请确认 2 项 B 证号 990101********0315 身份证号 系统推测，请核对 C 性别 汉族" in page
+    assert "请确认 2 项 B 证号 990101…0315 身份证号 系统推测，请核对 C 性别 汉族" in page
 
 
 @pytest.mark.parametrize(

@@ -143,12 +143,14 @@ def test_a_form_left_empty_is_not_called_filled(worker):
     [
         # The records have no employer (工作单位), and what follows one is only a proposal.
         ("姓名 工作单位 家庭住址 性别", "吴月娥 _ 桂花北院2幢201 女", "家庭住址 → 现住址"),
-        ("会员姓名 所属楼栋 行政村（社区）名称 是否享受低保待遇", "吴月娥 2幢 桂花新村社区 是", ""),
+        ("会员姓名 所属楼栋 行政村（社区）名称 是否享受低保待遇", "吴月娥 2幢 桂花新村社区 是", "会员姓名 → 姓名"),
         # Two kinds of people are named. The first is guessed to be the resident, and the second stays empty.
         ("残疾军人姓名 残疾军人性别 烈士姓名 烈士性别", "吴月娥 女 _ _", "残疾军人姓名 → 姓名"),
         # A column after those of another person (her sponsor, her mother) is only guessed to be the resident's.
         ("姓名 入党介绍人 手机号码", "吴月娥 _ 13800000005", "手机号码 → 电话"),
         ("姓名 母亲姓名 母亲电话 家庭住址", "吴月娥 _ _ 桂花北院2幢201", "家庭住址 → 现住址"),
+        ("姓名 配偶姓名 学历 电话", "吴月娥 周德明 _ 13800000005", "；电话 → 电话"),
+        ("姓名 配偶姓名 是否残疾", "吴月娥 周德明 是", "是否残疾 → 残疾"),
         # Vague headings are guessed to be the date of birth, and her marks.
         ("姓名 年龄 年 月 日", "吴月娥 83 1943 1 20", "年 → 出生日期"),
         ("姓名 人员类型", "吴月娥 低保、残疾", "人员类型 → 标签"),

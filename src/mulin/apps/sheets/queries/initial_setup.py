@@ -58,6 +58,7 @@ from mulin.core.people import facts
 from mulin.core.people.facts import Selection
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES
+from mulin.core.spreadsheet.recognition import is_sure_reading
 from mulin.engines.workbook import Document
 
 _PUBLIC_POSTING = re.compile("公示|张榜|上墙|公布")
@@ -240,7 +241,9 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     else:
         columns = [slot for slot in all_slots if not slot.blank]
         proposed_sources = _complete_sources_for_list(opened, columns, sources_by_heading, mode)
-    assignments = {key: _build_assignment(source, by_heading[key], mode) for key, source in proposed_sources.items()}
+    assignments = {
+        key: _build_assignment(opened, key, source, by_heading[key], mode) for key, source in proposed_sources.items()
+    }
     if mode != RowMode.RECORDS:
         assignments |= propose_counted_blanks(opened)
 
@@ -263,13 +266,18 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     return recall_columns(replace(opened, setup=setup))
 
 
-def _build_assignment(source: str, by_heading: SlotAssignment, mode: str) -> SlotAssignment:
-    """Return a slot's assignment, which is sure only if the heading alone gives that source beyond doubt."""
+def _build_assignment(opened: OpenForm, key: str, source: str, by_heading: SlotAssignment, mode: str) -> SlotAssignment:
+    """Return a slot's assignment, which is sure only if an exact heading gives that source beyond doubt."""
     if mode == RowMode.RECORDS or source.startswith(MEMBER):
         return SlotAssignment(source, guessed=not source)
     if mode == RowMode.COUNTS:
         return SlotAssignment(source, guessed=source == AS_LABELLED)
-    return SlotAssignment(source, guessed=by_heading != SlotAssignment(source))
+
+    is_sure = by_heading == SlotAssignment(source)
+    if is_sure and (fact := opened.catalogue.get(by_heading.fact)):
+        heads = opened.slots_by_key[key].heads
+        is_sure = any(is_sure_reading(heading, fact.headings) for heading in (*heads, "".join(heads)))
+    return SlotAssignment(source, guessed=not is_sure)
 
 
 def _propose_sources_for_one_person(opened: OpenForm, by_heading: dict[str, str], title: str) -> dict[str, str]:

@@ -58,9 +58,8 @@ def check_uploaded_values(opened: OpenForm) -> FormSetup:
         assignment = opened.setup.get(slot)
         cells = (str(row.values.get(slot.column.number) or "") for row in opened.layout.rows if slot.column)
         texts = [text for text in cells if not is_masked(text) and text not in assignment.codes.values()]
-        source = recognition.recognize_values(texts, _VALUE_TESTS)
         fact = opened.catalogue.get(assignment.fact)
-        if source and assignment == SlotAssignment(guessed=True):
+        if assignment == SlotAssignment(guessed=True) and (source := recognition.recognize_values(texts, _VALUE_TESTS)):
             is_taken = any(other.source == source for other in slots.values())
             if (
                 not is_taken

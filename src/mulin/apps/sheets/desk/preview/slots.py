@@ -33,7 +33,9 @@ def list_slot_rows(form: MappingForm, table: PreviewTable) -> list[PreviewColumn
             rows.append(_add_choices(row, form, table.plan, index))
         elif slot.column:
             rows.append(replace(row, meaning=_("不修改")))
-    return rows
+
+    # A proposal can put a wrong value into the file, so it must not get lost among many unknown columns.
+    return sorted(rows, key=lambda row: not (row.is_settled or row.choice))
 
 
 def _add_count(row: PreviewColumn, fields: CountFields) -> PreviewColumn:

@@ -9,18 +9,17 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
-from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.desk.preview.values import format_masked_value
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
 from mulin.apps.sheets.rules.setup import SERIAL, RowMode, Slot
+from mulin.core.imports.column_preview import mask_sample
 from mulin.core.workbench import Cell
 
 SHOWN_ROWS = 3
 SHOWN_COUNTS = 200
-_LONGEST_SAMPLE = 40
 
 
 @dataclass
@@ -68,7 +67,7 @@ class PreviewTable:
 
         if not any(texts):
             return [] if self.plan.refusal else [_("（留空）")]
-        return [Truncator(str(text or "—")).chars(_LONGEST_SAMPLE) for text in texts]
+        return [mask_sample(str(text or "—").replace("*" * 8, "…")) for text in texts]
 
     def _build_cell(self, planned_row: PlannedRow, slot: Slot, serial_number: int) -> Cell:
         if figure := planned_row.figures.get(slot.key):

@@ -48,7 +48,7 @@ def propose_assignments(slots: Sequence[Slot], find_fact: FindFact, title: str =
     assignments: dict[str, SlotAssignment] = {}
     names_resident = any(reading.key == "name" and people[reading.owner] == FACT for reading in readings)
     last_named = FACT
-    follows_others = False  # the slot before is not about the resident
+    follows_others = False  # somebody else was mentioned after the resident's last detail
     for slot, reading in zip(slots, readings, strict=True):
         used_sources = {assignment.source for assignment in assignments.values()}
         person = people[reading.owner]
@@ -57,6 +57,7 @@ def propose_assignments(slots: Sequence[Slot], find_fact: FindFact, title: str =
             person = _choose_person(slot, reading, last_named, used_sources, readings)
 
         is_in_doubt = is_plain and reading.key != "name" and (follows_others or last_named != FACT)
+        is_in_doubt |= not reading.owner and reading.key != "name" and last_named not in {FACT, HEAD, _CONTACT}
         is_clear_owner = person == HEAD or (person == FACT and is_main_person_role(reading.owner or "本人"))
         source = _build_source(person, reading.key)
         is_repeated = source in used_sources and slot.heading not in DAY_PARTS
@@ -70,7 +71,9 @@ def propose_assignments(slots: Sequence[Slot], find_fact: FindFact, title: str =
         last_named = _find_last_named(slot, reading, person, last_named)
         if last_named == HEAD and not names_resident:  # the row is then about the head
             last_named = FACT
-        follows_others = not source.startswith(FACT) and (is_about_third_party(slot) or "单位" in slot.heading)
+        follows_others |= last_named not in {FACT, HEAD} or is_about_third_party(slot) or "单位" in slot.heading
+        if source.startswith(FACT) and is_fact_of_anybody(reading.key):
+            follows_others = False
     return assignments
 
 

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from typing import NamedTuple
 
 from mulin.apps.sheets.rules.headings.people_words import THIRD_PARTY_WORDS, get_short_hint
-from mulin.apps.sheets.rules.setup import DAY_PARTS, Slot
+from mulin.apps.sheets.rules.setup import DAY_PARTS, RELATIVES, Slot
 from mulin.apps.sheets.rules.value_formats import strip_choice_code
 from mulin.core.people.facts import is_fact_of_anybody
 from mulin.core.spreadsheet.column_owners import is_person_role
@@ -50,11 +50,11 @@ def read_slot(slot: Slot, find_fact: FindFact) -> Reading:
 
     key, owner = _split_heading(HEADING_BY_LEAD_IN.get(heading, heading), find_fact)
     # Any group may name the person whose 电话 is meant, whereas one above 低保 mostly names a category.
-    owners = [group for group in groups if is_fact_of_anybody(key) or THIRD_PARTY_WORDS.search(group)]
-    owner = "".join(_NEUTRAL_ENDING.sub("", normalize_heading(group)) for group in owners) + owner
+    groups = [_NEUTRAL_ENDING.sub("", normalize_heading(group)) for group in groups]
+    owner = "".join(group for group in groups if is_fact_of_anybody(key) or _names_somebody_else(group)) + owner
     if not owner and "本人" in slot.label + slot.hint:
         owner = "本人"
-    elif THIRD_PARTY_WORDS.search(hint := get_short_hint(slot)):
+    elif _names_somebody_else(hint := get_short_hint(slot)):
         owner += hint
 
     if key in {"", ALL_MARKS}:
@@ -63,6 +63,10 @@ def read_slot(slot: Slot, find_fact: FindFact) -> Reading:
         fitting_keys = [name for name, words in _HUKOU_CHOICES.items() if words.search(" ".join(slot.choices))]
         key = fitting_keys[0] if len(fitting_keys) == 1 else key
     return Reading(key, owner, is_exact="及" not in heading)  # 紧急联系人及电话 asks for more than one fact
+
+
+def _names_somebody_else(words: str) -> bool:
+    return words in RELATIVES.values() or bool(THIRD_PARTY_WORDS.search(words))
 
 
 def _split_heading(printed: str, find_fact: FindFact) -> tuple[str, str]:
