@@ -9,6 +9,7 @@ from mulin.apps.sheets.rules.relatives import Member, find_relative
 from mulin.core.people.models import Handover
 from tests.apps.sheets.form_filling import Desk, build_document, build_sheet, read_document_rows, read_rows
 from tests.browsers import signed_in
+from tests.browsing import Page
 
 
 def test_an_unknown_column_takes_one_choice_and_none_the_second_time(worker, roll):
@@ -43,6 +44,17 @@ def test_scope_and_day_are_changed_on_the_page_and_choices_can_be_for_one_file(w
     assert read_rows(worker.download()) == ["陆阿根 79"]
     assert not RememberedForm.objects.exists()
     assert "请确认 1 项 B 几岁" in worker.upload(form)
+
+
+def test_a_page_that_another_window_has_outdated_confirms_nothing(worker):
+    worker.upload(build_sheet("党员名单", "姓名 金额 备注"))
+    earlier_page = Page(worker.client, worker.url)
+    worker.do("columns", **{"B 金额": "fact:sex"})
+
+    page = earlier_page.press("确认并下载")
+
+    assert "请确认 1 项 C 备注" in page.text
+    assert "B 金额 男" in page.text
 
 
 def test_coded_choices_follow_the_residents_sex_and_grade(worker):

@@ -87,7 +87,7 @@ def test_next_months_file_is_one_press_after_its_upload(world, roll, worker):
 def test_the_preview_masks_a_bank_account_and_says_that_it_is_kept(worker):
     page = worker.upload(build_sheet("高龄津贴花名册", HEADINGS, "1 蒋宝林 93 6200000000000001234", free=0))
 
-    assert "6200********1234" in page
+    assert "6200…1234" in page
     assert "6200000000000001234" not in page
     assert "保留表中内容" in page
 

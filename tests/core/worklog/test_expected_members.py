@@ -83,4 +83,5 @@ def test_neither_an_erasure_nor_a_new_member_changes_the_record_or_a_superiors_f
     assert read_attendance(event) == ["党员人数|4人|实到人数|2人", "未到人员|段建军"]
     sheet = build_sheet("2026年11月主题党日活动台账", "活动时间 活动主题 应到人数 实到人数 缺席人员")
     form = street.open("/desk/sheets/?do=upload").submit(file=SimpleUploadedFile("台账.xlsx", sheet))
-    assert "十一月主题党日 4 2 " in form.text
+    for row in ("活动主题 十一月主题党日 ", "应到人数 4 ", "实到人数 2 "):
+        assert row in form.text

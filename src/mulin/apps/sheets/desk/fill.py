@@ -52,7 +52,7 @@ from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, Disclosure, mark_as_download
 from mulin.core.exports.form_gaps import FormGap, GappedForm, GapRound, get_gap_filler
-from mulin.core.forms.concurrent_edits import get_form_snapshot
+from mulin.core.forms.concurrent_edits import SNAPSHOT, get_form_snapshot
 from mulin.core.people.models import Person
 from mulin.core.people.past.limits import list_limits_of_past_roll
 from mulin.core.places.models import Kind
@@ -300,7 +300,7 @@ class FillPage:
         confirmed = replace(self.opened, setup=form.build_setup(), answers=json.loads(self.fill.answers))
         page = FillPage(self.request, self.fill, confirmed)
         is_handover_known = bool(self.setup.recipient and self.setup.purpose) or not self.names_people
-        if page.questions or not is_handover_known:
+        if not is_handover_known or page.questions:
             return f"{self.request.path}?do=download"
         return page.download_filled_form(self.last_handover)
 
@@ -310,7 +310,7 @@ class FillPage:
         if get_requested_action(request) not in {"", *_PAGE_ACTIONS}:
             return serve_record(request, replace(record, context=self.build_context), self.build_actions())
 
-        build_form = partial(MappingForm, opened=self.opened, plan=self.plan)
+        build_form = partial(MappingForm, opened=self.opened, plan=self.plan, seen=request.POST.get(SNAPSHOT, ""))
         actions = dict.fromkeys(_PAGE_ACTIONS, Action("", self.save_choices, build_form, success="", edits=True))
         page_forms = InlineForms(request, actions, default_post=get_requested_action(request))
         if response := page_forms.submit(record.url):

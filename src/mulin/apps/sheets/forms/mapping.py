@@ -17,6 +17,7 @@ from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.rules.setup import EMPTY, MEMBER, TYPED, FormSetup, RowMode, Slot, SlotAssignment
 from mulin.apps.sheets.rules.value_formats import Word, find_matching_choice
 from mulin.core.access.saved_lists import list_saved_resident_lists
+from mulin.core.forms.concurrent_edits import SNAPSHOT
 from mulin.core.forms.fields import DayField
 from mulin.core.imports.column_preview import Options
 from mulin.core.people.facts import FactType
@@ -27,11 +28,12 @@ _MOST_CODE_FIELDS = 200  # values beyond this number get no field, and keep thei
 
 
 class MappingForm(forms.Form):
-    """The choices on 核对表格. A field that is not sent keeps what is stored."""
+    """The choices on 核对表格. A field that is not sent keeps what is stored; `seen` is the page's snapshot."""
 
-    def __init__(self, *args: Any, opened: OpenForm, plan: FillPlan, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, opened: OpenForm, plan: FillPlan, seen: str = "", **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.opened = opened
+        self.is_outdated = seen != self.data.get(SNAPSHOT, "")  # the roll or another window has changed the choices
         self.options: dict[str, Options] = {}  # by field name
         self.code_names: defaultdict[str, dict[str, str]] = defaultdict(dict)  # field names by slot key and word
         self.slots = {index: slot for index, slot in enumerate(opened.slots) if slot.writable}
@@ -109,7 +111,7 @@ class MappingForm(forms.Form):
     @property
     def is_confirmed(self) -> bool:
         """Return whether the worker has accepted the values that she saw; those of a new choice are shown first."""
-        return "confirm" in self.data and not self.sent_changes
+        return "confirm" in self.data and not self.sent_changes and not self.is_outdated
 
     def clean(self) -> None:
         """Leave in `assignments` what each slot is filled with."""

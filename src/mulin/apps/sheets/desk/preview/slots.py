@@ -9,8 +9,9 @@ from django.utils.translation import gettext as _
 from mulin.apps.sheets.desk.preview.table import PreviewTable
 from mulin.apps.sheets.forms.counts import CountFields
 from mulin.apps.sheets.forms.mapping import MappingForm
+from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import FillPlan
-from mulin.apps.sheets.rules.setup import TYPED, Slot, SlotAssignment
+from mulin.apps.sheets.rules.setup import TYPED, Slot
 from mulin.core.imports.column_preview import MAX_SAMPLES, PreviewColumn, PreviewValue
 
 
@@ -87,17 +88,20 @@ def _add_choices(row: PreviewColumn, form: MappingForm, plan: FillPlan, index: i
         options=form.options[name],
         choice=form.get_choice(name),
         is_sure=not (assignment.guessed or unsure_words or awaits_text),
-        note=_describe_slot(slot, assignment, plan, len(unsure_words)),
+        note=_describe_slot(form.opened, slot, plan, len(unsure_words)),
         values=values,
         controls="sheets/slot_fields.html" if text_fields else "",
         context=text_fields,
     )
 
 
-def _describe_slot(slot: Slot, assignment: SlotAssignment, plan: FillPlan, unsure_count: int) -> str:
+def _describe_slot(opened: OpenForm, slot: Slot, plan: FillPlan, unsure_count: int) -> str:
+    assignment = opened.setup.get(slot)
     notes = []
     if slot.key in plan.counts:
         notes.append(plan.counts[slot.key].question or plan.counts[slot.key].sentence)
+    elif slot.column and opened.has_rows and not assignment.source:
+        notes.append(_("保留表中内容"))
     elif assignment.guessed:
         notes.append(_("系统推测，请核对") if assignment.source else _("未找到对应的档案项目"))
     if unsure_count:
