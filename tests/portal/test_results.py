@@ -16,14 +16,14 @@ from mulin.apps.reports.queries.month import get_month_figures
 from mulin.apps.voice.actions import intake, unit_actions
 from mulin.apps.voice.models import Commitment
 from mulin.apps.voice.rules.month import Month
-from mulin.core.gate import SYSTEM
 from mulin.core.publications import news, results, work_summary
 from mulin.core.takedowns.actions import take_down
 from mulin.core.takedowns.models import Ground
 from tests.apps.reports.briefs import create_matter, create_two_matters
+from tests.browsers import signed_in
 from tests.new_street import NOW, NewStreet, street
 from tests.news_stories import build_scope, list_lines, list_stories
-from tests.world import NOON, World, build_world, later
+from tests.world import NOON, World, build_jpeg, build_world, later
 
 __all__ = ["street"]
 
@@ -68,7 +68,12 @@ def test_half_of_the_work_is_no_result_and_a_withdrawn_report_owes_nothing(world
         unit_actions.make_commitment(number=number, what=what, due=date(2026, 3, 6), by=world.unit, now=later(hours=2))
     lamp = Commitment.objects.get(what="换灯")
     unit_actions.deliver_commitment(
-        number=number, commitment=lamp.uuid, text="换了", photos=[], by=world.unit, now=later(hours=3)
+        number=number,
+        commitment=lamp.uuid,
+        text="换了",
+        photos=[unit_actions.Photo(build_jpeg())],
+        by=world.unit,
+        now=later(hours=3),
     )
 
     assert list_lines("matter", *MARCH) == []
@@ -81,7 +86,8 @@ def test_half_of_the_work_is_no_result_and_a_withdrawn_report_owes_nothing(world
 def test_a_matter_whose_title_was_taken_down_is_in_no_paper(world: World) -> None:
     number, _other = create_two_matters(world)
 
-    take_down(number=number, ground=Ground.ABUSE, words=["楼道灯"], by=SYSTEM, now=later(days=7))
+    office = signed_in("office-1", "office", world.street).get("/desk/").wsgi_request.viewer
+    take_down(number=number, ground=Ground.ABUSE, words=["楼道灯"], by=office, now=later(days=7))
 
     assert list_lines("matter", *MARCH) == []
     assert list_stories(f"matter:{number}", news.NewsPeriod("BG/", NOON, later(days=8))) == []
@@ -107,9 +113,9 @@ def test_what_was_written_up_is_told_once_without_names_and_only_to_staff(street
 
     assert list_lines("", *DECEMBER) == [
         "辖区现有居民11户、11人，其中60岁及以上老人11人。",
-        "召开恳谈议事会1场，23人次参加。",
-        "召开工作会议1场，4人次参加。",
-        "举办社区活动1场，46人次参加。",
+        "召开恳谈议事会1场，23人参加。",
+        "召开工作会议1场，4人参加。",
+        "举办社区活动1场，46人参加。",
         "12月22日，开展“包饺子”，到场46人。",
         "12月27日，召开“电动车充电恳谈会”，23人参加。议定：物业加装十个充电桩；请某居民联系厂家。",
         "12月1日，召开“防汛例会”，4人参加。议定：补充沙袋200只。",

@@ -32,6 +32,7 @@ def test_a_solved_matter_is_told_from_its_beginning_with_its_photo(world: World)
     assert story.title == "“楼道灯”已解决"
     assert (story.number, story.link) == (solved_number, f"/t/{solved_number}/")
     assert text == "3月2日，居民反映“楼道灯”。灯不亮。经桂花新村物业办理，历时5天办结：换了。反映人确认解决。"
+    assert story.photo
     assert QUOTED not in text
     assert PRIVATE not in text
 

@@ -92,5 +92,5 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
 
 
 def register_results() -> None:
-    results.register("care", _list_results)
+    results.register("pairs", _list_results)
     register_count_source(erased_visits.SOURCE, erased_visits.prepare_visit_count)

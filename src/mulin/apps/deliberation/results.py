@@ -31,6 +31,16 @@ from mulin.core.worklog.models import Category
 from mulin.core.worklog.results import describe_opinions, describe_writeup, file_as_logged, map_logged_events
 from mulin.core.worklog.sources import Event
 
+_SHORTEST_DECISION = 5  # 同意 or 照此办理 does not say what
+
+
+def _write_headline(words: str, title: str) -> str:
+    """Return a headline that gives a meeting's result, and does not read as if it had been carried out."""
+    verdict, _colon, motion = words.partition("：")
+    label, words = ("议定", motion) if verdict == "通过" else ("商议结果", words)
+    gist = extract_headline(words, shortest=_SHORTEST_DECISION)
+    return f"{label}：{gist}" if gist else f"{title}有了商议结果"
+
 
 def _select_held_meetings(scope: ResultScope) -> QuerySet[Meeting]:
     meetings = Meeting.objects.filter(
@@ -56,8 +66,8 @@ def _list_settled_items(meeting: Meeting, items: Sequence[AgendaItem], scope: Re
     for resolution in resolutions:
         if resolution.state != Resolution.State.REVOKED and resolution.thread.number not in scope.told:
             words = join_recorded_texts([resolution.text])
-            gist = extract_headline(words)
-            headline = f"表决通过：{gist}" if gist else f"{titles[resolution.motion.order]}形成决议"
+            gist = extract_headline(words, shortest=_SHORTEST_DECISION)
+            headline = f"议定：{gist}" if gist else f"{titles[resolution.motion.order]}形成决议"
             yes_count = sum(count.yes for count in resolution.motion.counts.all())
             duties = "".join(_describe_duty(duty, scope) for duty in resolution.duties.all())
             yield headline, f"会议以{yes_count}票赞成通过：{words}{duties}"
@@ -65,7 +75,7 @@ def _list_settled_items(meeting: Meeting, items: Sequence[AgendaItem], scope: Re
     resolved_orders = {resolution.motion.order for resolution in resolutions}
     for item in items:
         if item.disposition and not item.postponed and item.order not in resolved_orders:
-            headline = extract_headline(item.disposition) or f"{titles[item.order]}有了商议结果"
+            headline = _write_headline(item.disposition, titles[item.order])
             subject = "会议" if item.title == meeting.title else titles[item.order]
             yield headline, subject + describe_item_result(item.disposition)
 
@@ -75,7 +85,7 @@ def _build_meeting_result(meeting: Meeting, headcount: int, event: Event | None,
     items = [item for item in meeting.agenda.all() if not (is_covered and item.about in scope.told)]
     settled_items = list(_list_settled_items(meeting, items, scope))
     if meeting.summary and not is_covered:
-        headline = extract_headline(meeting.summary) or f"{quote_title(meeting.title)}有了商议结果"
+        headline = _write_headline(meeting.summary, quote_title(meeting.title))
         settled_items.append((headline, join_recorded_texts([meeting.summary])))
 
     outcomes = [sentence for _headline, sentence in settled_items]

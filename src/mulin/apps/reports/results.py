@@ -9,7 +9,7 @@ from datetime import date, datetime
 from typing import Any
 from urllib.parse import urlencode
 
-from django.db.models import Count, Q, QuerySet
+from django.db.models import Q, QuerySet
 from django.urls import reverse
 
 from mulin.apps.reports.models import Brief
@@ -134,7 +134,10 @@ def _list_overdue_problem(scope: ResultScope) -> Iterator[Result]:
 def _list_recurring_problems(scope: ResultScope) -> Iterator[Result]:
     """Yield each kind of matter that came up again and again in one compound or hamlet, or else in one community."""
     estates = Place.objects.filter(path__below=scope.path, kind__in=(Kind.COMPOUND, Kind.HAMLET))
-    estate_names = dict(estates.values_list("path", "name"))
+    estate_names = {
+        path: "" if name in community else name  # a compound often bears its community's name
+        for path, name, community in estates.values_list("path", "name", "parent__name")
+    }
 
     groups = defaultdict(list)
     for matter in _select_counted("opened", scope).exclude(category="other").order_by("pk"):
@@ -158,7 +161,7 @@ def _list_recurring_problems(scope: ResultScope) -> Iterator[Result]:
 def _list_proposals(scope: ResultScope) -> Iterator[Result]:
     has_news = scope.match_period("published_at") | Q(answered_on__range=(scope.first_day, scope.last_day))
     briefs = Brief.objects.filter(has_news, place_path__below=scope.path, thread__public=True)
-    for brief in briefs.annotate(matter_count=Count("matters")).select_related("thread").order_by("pk"):
+    for brief in briefs.select_related("thread").order_by("pk"):
         day = to_local_date(brief.published_at or scope.now)
         headline = f"向{brief.asked}提出建议{quote_title(brief.title)}"
         sentences = [f"{scope.format_day(day)}，{headline}。"]
@@ -168,7 +171,7 @@ def _list_proposals(scope: ResultScope) -> Iterator[Result]:
             sentences.append(f"{scope.format_day(day)}收到答复：{join_recorded_texts([brief.answer])}")
 
         result = results.build_record_result(brief.thread, Heading.SERVICES, sentences, "建议", "reports:brief")
-        yield replace(result, day=day, headline=headline, weight=brief.matter_count)
+        yield replace(result, day=day, headline=headline, weight=1)
 
 
 def _list_results(scope: ResultScope) -> Iterator[Result]:

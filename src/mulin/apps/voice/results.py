@@ -35,6 +35,7 @@ from mulin.core.records.models import Attachment, Entry
 from mulin.core.records.writing import group_entries_by_thread, parse_entry_rows
 
 MAX_STORIES = 40
+_RESOLVED = 2
 _NEWSWORTHY_VERBS = ("promised", "milestone", "met", "discussed", "delivered", "explained", "reopened", "settled")
 _UNTOLD_VERBS = ("judged", "linked", "slip_issued", "dispatch_text_saved", "late_told")
 _HEADINGS = {
@@ -55,7 +56,7 @@ class _LatestNews(NamedTuple):
 class _Decision(NamedTuple):
     sentence: str
     numbers: tuple[str, ...]  # of the meeting and its resolutions
-    is_talk: bool
+    rank: int  # a resolution counts most; a talk only prepares a decision, and an appraisal follows it
 
 
 def _select_matters(scope: ResultScope) -> QuerySet[Matter]:
@@ -127,8 +128,8 @@ def _map_decisions(matters: Sequence[Matter], scope: ResultScope) -> dict[str, l
         words = f"通过：{join_recorded_texts(in_force.values())}" if in_force else item.disposition
         day = scope.format_day(to_local_date(meeting.starts_at or scope.now))
         sentence = f"{day}，{meeting.get_kind_display()}{describe_item_result(words)}"
-        is_talk = meeting.kind == Meeting.Kind.TALK
-        decisions[item.about].append(_Decision(sentence, (meeting.thread.number, *in_force), is_talk))
+        rank = _RESOLVED if in_force else int(meeting.kind not in (Meeting.Kind.TALK, Meeting.Kind.APPRAISAL))
+        decisions[item.about].append(_Decision(sentence, (meeting.thread.number, *in_force), rank))
     return decisions
 
 
@@ -154,18 +155,22 @@ def _build_line(matter: Matter, key: str, kind: ResultKind, sentences: Sequence[
 def _build_matter_result(
     matter: Matter, story: MatterStory, decisions: Sequence[_Decision], photos: Sequence[Attachment], scope: ResultScope
 ) -> Result:
-    # A talk only prepares what a later meeting decides.
-    main_decisions = [decision for decision in decisions if not decision.is_talk] or decisions[-1:]
+    main_decisions = sorted(decisions, key=lambda decision: decision.rank)[-1:]
+    # An earlier resolution is left to its meeting.
+    told_decisions = [decision for decision in decisions if decision.rank < _RESOLVED] + main_decisions
     sentences = [
         story.describe_report(matter.speaker_count),
         ensure_full_stop(matter.details) if scope.public else "",
-        *dict.fromkeys(decision.sentence for decision in main_decisions),
+        *(decision.sentence for decision in main_decisions),
         *story.describe_work(),
         story.describe_verdict(),
     ]
 
     state = "已开会商议，正在办理" if story.stage == Stage.RUNNING else story.stage.value
     kind = ResultKind.PROBLEM if story.stage in (Stage.EXPLAINED, Stage.REOPENED) else ResultKind.RESULT
+    if kind == ResultKind.PROBLEM and not scope.public:
+        sentences = [f"{quote_title(matter.title)}{state}。", *story.describe_work()]
+        told_decisions = []
     if scope.public and matter.due_at and is_overdue(matter, scope):
         state = "已逾期，尚未办好"
         kind = ResultKind.PROBLEM
@@ -181,7 +186,7 @@ def _build_matter_result(
         _build_line(matter, "matter", kind, sentences),
         source="事项、会议" if decisions else "事项",
         number=matter.thread.number,
-        covers=[number for decision in decisions for number in decision.numbers],
+        covers=[number for decision in told_decisions for number in decision.numbers],
         public=True,
         headline=headline,
         deck=deck,
@@ -204,9 +209,8 @@ def _map_next_steps(running: Sequence[Matter], scope: ResultScope) -> dict[int, 
 
     for matter in running:
         if matter.phase == Phase.PLANNED and matter.due_at and not clauses[matter.pk]:
-            verb = "原定" if is_overdue(matter, scope) else "定于"
             due = scope.format_day(to_deadline_day(matter.due_at))
-            clauses[matter.pk].append(f"已列入计划，{matter.holder.name}{verb}{due}前完成下一步工作")
+            clauses[matter.pk].append(f"{matter.holder.name}已列入计划，下一节点为{due}：{matter.milestone}")
     return clauses
 
 
@@ -228,13 +232,15 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
         for matter, story in map_matter_stories(matters, scope).items()
         if story.stage != Stage.RUNNING or decisions[matter.thread.number] or matter == longest_overdue
     ]
-    for position, (matter, story) in enumerate(stories):
-        if scope.public and position >= MAX_STORIES and not decisions[matter.thread.number]:
+    offered_matters = {matter for matter, _story in stories[:MAX_STORIES]}
+    stories.sort(key=lambda told: told[1].stage != Stage.SOLVED)  # among equal weights, what is confirmed comes first
+    for matter, story in stories:
+        if scope.public and matter not in offered_matters and not decisions[matter.thread.number]:
             continue
 
         result = _build_matter_result(matter, story, decisions[matter.thread.number], photos[matter.thread_id], scope)
         day, path = latest_news.get(matter.thread_id, (scope.last_day, matter.place_path))
-        promises = join_recorded_texts(next_steps[matter.pk]) if scope.public else ""
+        promises = join_recorded_texts(next_steps[matter.pk]) if scope.public and story.stage != Stage.PLANNED else ""
         yield replace(result, day=day, place_path=path, sentences=[*result.sentences, promises])
 
     for matter in running:

@@ -8,7 +8,8 @@ from collections.abc import Iterable
 from mulin.core.publications.news import ensure_full_stop
 
 _REFERENCE = re.compile(r"（[A-Z0-9]+-\d{4}-\d{6}-\d）")
-_HEADLINE_LENGTHS = range(8, 23)  # fewer characters, such as 已处理完毕, do not say what was done
+_LONGEST_HEADLINE = 22
+_SHORTEST_HEADLINE = 8  # fewer characters, such as 已处理完毕, do not say what was done
 
 
 def join_recorded_texts(texts: Iterable[str]) -> str:
@@ -22,7 +23,7 @@ def join_recorded_texts(texts: Iterable[str]) -> str:
     return f"{sentence}。" if sentence.endswith("）") else ensure_full_stop(sentence)
 
 
-def extract_headline(text: str) -> str:
+def extract_headline(text: str, *, shortest: int = _SHORTEST_HEADLINE) -> str:
     """Return a text's first sentence if it can stand as a headline, or "". A part of it might say the opposite.
 
     >>> extract_headline("中心花园装了8张长椅。位置由居民选定。"), extract_headline("已处理。")
@@ -30,7 +31,7 @@ def extract_headline(text: str) -> str:
     """
     sentence = text.partition("。")[0]
     is_whole = sentence.count("“") == sentence.count("”")
-    return sentence if is_whole and len(sentence) in _HEADLINE_LENGTHS else ""
+    return sentence if is_whole and shortest <= len(sentence) <= _LONGEST_HEADLINE else ""
 
 
 def describe_item_result(disposition: str) -> str:

@@ -168,14 +168,14 @@ def build_record_result(thread: Thread, heading: Heading, sentences: Sequence[st
 
 
 def map_public_photos(threads: Iterable[Thread]) -> defaultdict[int, list[Attachment]]:
-    """Return, by thread, the public photos whose captions say what they show, the latest first."""
+    """Return, by thread, the public photos of finished work and those with a caption, the latest first."""
     photos = Attachment.objects.filter(
         thread__in=[thread.pk for thread in threads if thread.public],
         audience=Attachment.PUBLIC,
         content_type__startswith="image/",
     )
     photos_by_thread = defaultdict(list)
-    for photo in photos.exclude(caption="").order_by("-pk"):
+    for photo in photos.filter(Q(role="after") | ~Q(caption="")).order_by("-pk"):
         photos_by_thread[photo.thread_id].append(photo)
     return photos_by_thread
 

@@ -130,7 +130,8 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
 
     for category, (clause, heading) in _TOTALS.items():
         events = [event for event in all_events if event.category == category]
-        sentences = join_counted_clauses((len(events), clause), (_count_attendance(events), "{}人次参加"))
+        attendance = "{}人参加" if len(events) == 1 else "{}人次参加"
+        sentences = join_counted_clauses((len(events), clause), (_count_attendance(events), attendance))
         if category == Category.TALK:
             report_count = queries.list_report_numbers([event.thread for event in events]).count()
             sentences += join_counted_clauses((report_count, "会上反映的{}个问题已登记为诉求"))

@@ -178,9 +178,6 @@ class MatterStory:
 
     def describe_work(self) -> Iterator[str]:
         """Say who did what, or else how the matter last stood."""
-        if self._list_steps("reopened"):
-            yield "因首次办理后问题未解决，此事重新办理。"
-
         if explanations := self._list_steps("explained"):
             yield f"{self.holder}说明：{self.work}"
             yield f"依据：{ensure_full_stop(explanations[-1].payload['ground'])}"
@@ -189,7 +186,8 @@ class MatterStory:
             units = dict.fromkeys(
                 owners.get(step.payload.get("id"), self.holder) for step in self._list_steps("delivered")
             )
-            yield f"经{'、'.join(units) or self.holder}办理，历时{self.days}天办结：{self.work}"
+            verb = "重新办理" if self._list_steps("reopened") else "办理"
+            yield f"经{'、'.join(units) or self.holder}{verb}，历时{self.days}天办结：{self.work}"
         elif steps := self._list_steps("progress", "milestone", "delivered"):
             progress = join_recorded_texts([steps[-1].payload["text"]])
             yield f"{self._format_day(get_act_day(steps[-1]))}的进展：{progress}"
