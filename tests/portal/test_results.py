@@ -50,7 +50,7 @@ def test_the_summary_counts_as_the_monthly_report_and_its_problems_are_real(worl
     assert list_lines("reports", *MARCH) == ["本期共收到居民诉求3件。受理事项3件，承办单位办结1项，居民确认解决1件。"]
     assert list_lines("reports", date(2026, 3, 7)) == ["承办单位办结1项。"]
     assert list_lines("late", *MARCH)[0].startswith("截至3月31日，2件事项逾期未办结。")
-    assert list_lines("recurring", *MARCH)[0].endswith("方面的问题多次出现，本期受理3件，目前仍有2件未解决。")
+    assert list_lines("recurring", *MARCH)[0].endswith("本期受理3件，目前仍有2件未解决。")
 
 
 def test_a_matter_is_told_as_it_stood_at_the_end_of_the_period(world: World) -> None:

@@ -134,10 +134,7 @@ def _list_overdue_problem(scope: ResultScope) -> Iterator[Result]:
 def _list_recurring_problems(scope: ResultScope) -> Iterator[Result]:
     """Yield each kind of matter that came up again and again in one compound or hamlet, or else in one community."""
     estates = Place.objects.filter(path__below=scope.path, kind__in=(Kind.COMPOUND, Kind.HAMLET))
-    estate_names = {
-        path: "" if name in community else name  # a compound often bears its community's name
-        for path, name, community in estates.values_list("path", "name", "parent__name")
-    }
+    estate_names = dict(estates.values_list("path", "name"))
 
     groups = defaultdict(list)
     for matter in _select_counted("opened", scope).exclude(category="other").order_by("pk"):
@@ -149,11 +146,11 @@ def _list_recurring_problems(scope: ResultScope) -> Iterator[Result]:
             continue
         unsolved_count = sum(matter.phase in LIVE or matter.outcome == Outcome.EXPLAINED for matter in matters)
         sentences = join_counted_clauses(
-            (len(matters), scope.period_word + "受理{}件"),
+            (len(matters), f"{estate_names.get(path, '')}{scope.period_word}受理{{}}件"),
             (unsolved_count, "目前仍有{}件未解决"),
-            opening=f"{estate_names.get(path, '')}{get_category_name(category)}方面的问题多次出现，",
+            opening=f"{get_category_name(category)}方面的问题多次出现，",
         )
-        link = _link_matters(place=path, category=category)
+        link = _link_matters(place=get_community_path(path), category=category)
         total = build_total(f"recurring:{path}{category}", Heading.SERVICES, sentences, "事项", link)
         yield replace(total, kind=ResultKind.PROBLEM, place_path=path, weight=len(matters))
 

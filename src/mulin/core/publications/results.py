@@ -22,7 +22,7 @@ from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import ANONYMOUS
 from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.parsing.personal_details import remove_details
-from mulin.core.people.queries.details_in_text import find_personal_details
+from mulin.core.people.queries.details_in_text import find_details_of_texts
 from mulin.core.places.models import Place
 from mulin.core.places.paths import get_community_path
 from mulin.core.publications import news, work_summary
@@ -182,19 +182,10 @@ def map_public_photos(threads: Iterable[Thread]) -> defaultdict[int, list[Attach
 
 def _map_printable_texts(texts: Sequence[str]) -> dict[str, str]:
     """Return each text without residents' names, doors and telephones; nothing is left of one that was taken down."""
-    details = find_personal_details("\n".join(texts))  # all at once, so that the roll is read once
-    printable_texts = {}
-    start = 0
-    for text in texts:
-        end = start + len(text)
-        own_details = [
-            detail._replace(start=detail.start - start, end=min(detail.end, end) - start)
-            for detail in details
-            if start <= detail.start < end
-        ]
-        printable_texts[text] = "" if _TAKEN_DOWN in text else remove_details(text, own_details)
-        start = end + 1
-    return printable_texts
+    return {
+        text: "" if _TAKEN_DOWN in text else remove_details(text, details)
+        for text, details in zip(texts, find_details_of_texts(texts), strict=True)
+    }
 
 
 def _remove_unprintable_words(results: Sequence[Result]) -> Iterator[Result]:
