@@ -55,7 +55,7 @@ def test_the_other_reading_or_her_own_figure_takes_one_press(worker):
 
 
 def test_two_labels_that_count_the_same_are_a_question(worker):
-    page = worker.upload(build_sheet("统计表", "社区 老年人数 60岁以上人数 男 女", note=JUNE))
+    page = worker.upload(build_sheet("统计表", "社区 老年人数 总人口（60岁以上） 男 女", note=JUNE))
 
     assert "与“老年人数”的统计内容相同" in page
     assert "与“男”" not in page  # five each, by chance

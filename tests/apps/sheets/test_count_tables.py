@@ -125,7 +125,7 @@ def test_last_months_figures_are_compared_or_replaced(worker):
 
     # The page lists each figure of the file that differs from the roll. Here that is only the elderly in row 3.
     difference = "第 3 行 人数 表中：6；档案：7 老年人"  # "row 3, number: 6 in the file, 7 in the roll, elderly"
-    next_panel_heading = "缺项"
+    next_panel_heading = "基本信息"
     assert f"{difference} {next_panel_heading}" in page
     assert read_rows(worker.download()) == ["老年人 6", "党员 1", "独居 2"]
     assert read_rows(bytes(RememberedForm.objects.get().blank)) == ["老年人 _", "党员 _", "独居 _"]

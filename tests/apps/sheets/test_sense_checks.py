@@ -55,7 +55,9 @@ def test_the_preview_says_whom_each_column_counts(worker):
 def test_a_row_inherits_the_bracket_that_was_not_understood_and_the_answer_about_it(worker):
     rows = ("项目 数量", "低保人数（不含单人保） _", "其中：女 _")
     page = worker.upload(build_sheet("社区基本情况统计表", *rows, free=0, note=JUNE))
-    assert "3 低保人数 我自己填 无法识别统计内容，已留空" in page  # left empty, because the bracket is not understood
+    assert (
+        "3 低保人数 我自己填 无法识别统计内容，已留空：低保人数（不含单人保）" in page
+    )  # left empty, because the bracket is not understood
 
     # The worker says that row 3 counts the residents who get 低保. Row 4 then counts the women among them.
     worker.do("columns", **{"3 低保人数": "count:mark.dibao=yes"})

@@ -64,12 +64,12 @@ def test_labels_with_a_blank_beside_each_are_counted(worker):
 
     page = worker.upload(document, "情况表.docx")
 
-    assert "无法识别以下栏目的统计对象，已留空：老年人(失能)" in page
+    assert "无法识别统计内容，已留空：老年人(失能)" in page
     assert read_document_rows(worker.download()) == expected
 
     # The download has made Mulin remember the form. Its preview then says whom the remembered 其中：女 counts.
     second_page = worker.upload(document, "情况表.docx")
-    assert "低保：是；性别：女" in second_page
+    assert "的低保、女性人数" in second_page
 
 
 def test_a_households_form_is_about_its_head_whoever_came_to_the_desk(worker):

@@ -23,7 +23,7 @@ from mulin.core.people.models import ContactRecord, Person
 
 _COLUMNS = (
     SourceColumn("day", gettext_lazy("走访日期"), ("走访日期", "走访时间", "探访日期", "探访时间", "日期", "时间")),
-    SourceColumn("name", gettext_lazy("走访对象"), ("走访对象", "探访对象", "被走访人", "姓名"), private=True),
+    SourceColumn("name", gettext_lazy("走访对象"), ("走访对象", "探访对象", "被走访人", "姓名")),
     SourceColumn("address", gettext_lazy("住址"), ("家庭住址", "住址", "地址", "走访地点"), private=True),
     SourceColumn("sex", gettext_lazy("性别"), ("性别",), optional=True),
     SourceColumn("age", gettext_lazy("年龄"), ("年龄",), optional=True),

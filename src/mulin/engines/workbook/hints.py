@@ -25,6 +25,7 @@ _COUNTED_WORD = (
 # The number before a heading: with a mark, as in "(一)", "二、" and "3.", or bare, as in "01", "2.1" and "R3".
 _NUMBERING = re.compile(
     r"^[*★☆※\s]*(?:"
+    r"(?!一、二级|三、四级)"  # two grades, not a numbered one
     r"\(?(?:[一二三四五六七八九十]{1,3}|[A-Z]?\d{1,2}|[A-Z](?=.\s*[\u4e00-\u9fff]))\s*(?:[)、]|\.(?!\d))"
     rf"|[A-Z]?[0-4]?\d(?:\.\d\d?)?[-_:\s]*(?!{_COUNTED_WORD})(?=[\u4e00-\u9fff]\s*[\u4e00-\u9fff])"
     r")"

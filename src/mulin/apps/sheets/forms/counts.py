@@ -138,6 +138,7 @@ class CountFields:
             part: options.wording.describe_group(part.conditions) for part in (first, further) if part.conditions
         }
         groups = options.groups | own_groups
+        self._unchosen_group = first  # that of the title, if the label is not understood
         self._add_drop_down("who", _("统计对象"), {Measure(): _("全部居民"), **groups}, self.count.measure and first)
         self._add_drop_down("also", pgettext("count", "并且"), {Measure(): _("不限"), **groups}, further)
 
@@ -154,7 +155,7 @@ class CountFields:
 
     def _clean_measure(self) -> Measure:
         """Return what was chosen. The title's group is not stored with it, so that a change there still reaches it."""
-        measure = Measure()
+        measure = Measure() if self._get_value("who") else self._unchosen_group
         for name in self.drop_downs:
             measure = measure.combine_with(self._parts.get(self._get_value(name), Measure()))
 

@@ -11,7 +11,7 @@ from mulin.apps.sheets.queries.count_labels import LabelReader
 from mulin.apps.sheets.queries.count_sentences import CountWording
 from mulin.apps.sheets.queries.count_titles import EVERYBODY
 from mulin.apps.sheets.queries.plan import PlannedCount
-from mulin.apps.sheets.rules.labels import TOTAL, Measure
+from mulin.apps.sheets.rules.labels import TOTAL, Measure, list_bracketed_qualifiers
 from mulin.apps.sheets.rules.setup import AS_LABELLED, LISTS
 from mulin.core.people.rules.population import Term
 
@@ -60,6 +60,8 @@ def _describe_doubt(reader: LabelReader, wording: CountWording, count: PlannedCo
     if count.measure is None:
         takes_no_figure = slot.heading.endswith(("情况", "备注", "序号"))
         doubt = "" if takes_no_figure else _("无法识别统计内容，已留空")
+        if doubt and list_bracketed_qualifiers(slot.printed, slot.heads):  # the row shows only the bare heading
+            doubt = _("%(act)s：%(subject)s") % {"act": doubt, "subject": slot.printed}
     elif opened.setup.get(slot).source != AS_LABELLED:
         doubt = _("沿用其他表格的选择，请核对")
     elif count.alternative:

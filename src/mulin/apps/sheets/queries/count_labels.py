@@ -37,18 +37,26 @@ _UNIT_HINT = re.compile(r"[(（]?(?:单位[:：])?(?P<unit>.{1,2}?)[)）]?")  # 
 _COUNTS_HOUSEHOLDS_BY_UNIT = {"": None, "人": False, "名": False, "户": True}  # None leaves it to the label's words
 
 
+def build_form_vocabulary(opened: OpenForm, text: str) -> dict[str, Condition]:
+    """Return the words by which a text of a form may name residents, with those for several kinds of registration."""
+    vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
+    vocabulary |= dict.fromkeys(("本地户籍", "本地户口", "户籍"), REGISTERED_HERE)
+    vocabulary["人户分离"] = Condition("hukou", ("separated", "away"))
+
+    # Without anybody who is only registered here, 常住人口 is everybody, which also counts deleted records.
+    words = re.findall("常住|实有", text)
+    if words and Person.objects.filter(place_path__startswith=opened.place.path, hukou_kind="away").exists():
+        vocabulary |= dict.fromkeys(words, LIVING_HERE)
+    return vocabulary
+
+
 class LabelReader:
     """A reader of the labels of one form's rows, columns and sections."""
 
     def __init__(self, opened: OpenForm) -> None:
         self.opened = opened
-        self.vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
+        self.vocabulary = build_form_vocabulary(opened, " ".join(slot.printed for slot in opened.slots))
         self.areas = Areas(opened.place, find_first_counted_day(opened))
-        self.vocabulary |= dict.fromkeys(("本地户籍", "本地户口", "户籍"), REGISTERED_HERE)
-        self.vocabulary["人户分离"] = Condition("hukou", ("separated", "away"))
-        # Without anybody who is only registered here, 常住人口 is everybody, which also counts deleted records.
-        if Person.objects.filter(place_path__startswith=opened.place.path, hukou_kind="away").exists():
-            self.vocabulary |= dict.fromkeys(("常住", "实有"), LIVING_HERE)
 
     @cached_property
     def wholes(self) -> dict[str, Whole]:
@@ -127,7 +135,10 @@ class LabelReader:
         """Return what a label such as 总户数 counts if no group above it narrows it; None for other labels."""
         is_total = EVERYBODY.search(slot.heading) or GRAND_TOTAL.search(slot.heading)
         in_group = self.parse_label(slot) if is_total and slot.key not in self.wholes else None
-        if in_group is None or (alone := self._narrow_by_texts(Measure(), [slot.heading])) is None:
+        if in_group is None:
+            return None
+        alone = self._narrow_by_texts(Measure(), _list_label_texts(self.opened, slot, len(slot.heads) - 1))
+        if alone is None:
             return None
 
         conditions = (*list_community_and_grid_conditions(in_group), *alone.conditions)
@@ -136,7 +147,7 @@ class LabelReader:
     def _parse_likelier_reading(self, slot: Slot) -> Measure | None:
         """Read a total under a topic (低保情况) as everybody, and one under a group's name (党员) as that group."""
         is_under_topic = any(head.endswith("情况") for head in slot.heads[:-1])
-        means_everybody = is_under_topic or EVERYBODY.search(slot.heading)
+        means_everybody = is_under_topic or (EVERYBODY.search(slot.heading) and "常住" not in slot.heading)
         total = self.parse_total_of_everybody(slot) if means_everybody else None
         return total or self.parse_label(slot)
 
@@ -167,7 +178,7 @@ class LabelReader:
         return measure.combine_with(Measure(households=_COUNTS_HOUSEHOLDS_BY_UNIT[unit]))
 
     def _narrow_by_grade(self, measure: Measure, slot: Slot, texts: Sequence[str]) -> Measure | None:
-        """Read a label that names grades of disability; only `printed` keeps the 一、 of 一、二级."""
+        """Read a label that names grades of disability."""
         named_grades = "".join(_GRADES.findall(slot.printed))
         is_about_disability = "残疾" in self.opened.parsed.title + slot.label
         if not named_grades or not (is_about_disability or self.vocabulary.get("残疾") in measure.conditions):

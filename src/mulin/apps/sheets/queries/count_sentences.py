@@ -91,8 +91,10 @@ class CountWording:
 
     def describe_group(self, conditions: Sequence[Condition]) -> str:
         """Return who meets some conditions, wherever they live; "" for everybody."""
+        detailed_keys = {condition.key.rpartition(".")[0] for condition in conditions}  # 一级残疾 says 残疾 too
+        unsaid_keys = {*AREAS, *detailed_keys} - {"mark"}
         return _("、").join(
-            self._describe_condition(condition) for condition in conditions if condition.key not in AREAS
+            self._describe_condition(condition) for condition in conditions if condition.key not in unsaid_keys
         )
 
     def describe_subject(self, count: PlannedCount, measure: Measure) -> str:

@@ -22,6 +22,7 @@ from django.db.models import QuerySet
 
 from mulin.apps.sheets.models import Fill, RememberedForm
 from mulin.apps.sheets.queries.count_changes import asks_for_changes
+from mulin.apps.sheets.queries.count_labels import build_form_vocabulary
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.recalled_columns import recall_columns
 from mulin.apps.sheets.rules import labels, titles
@@ -188,7 +189,7 @@ def _is_month_end(day: date) -> bool:
 
 def propose_resident_query(opened: OpenForm, *candidates: str, counting: bool = False) -> str | None:
     """Return the resident query implied by the first title that can be understood, or None."""
-    vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
+    vocabulary = build_form_vocabulary(opened, " ".join(candidates))
     place_names = list(Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).values_list("name", flat=True))
     if asks_for_changes(opened) or propose_counted_blanks(opened):
         candidates = tuple(map(strip_population_words, candidates))

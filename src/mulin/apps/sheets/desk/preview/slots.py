@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import replace
 
 from django.utils.translation import gettext as _
@@ -42,10 +43,12 @@ def list_slot_rows(form: MappingForm, table: PreviewTable) -> list[PreviewColumn
 def _add_count(row: PreviewColumn, fields: CountFields) -> PreviewColumn:
     """Let a count's row say its sentence; the drop-down of sources moves to the controls below it."""
     count = fields.count
+    blank = count.slot.blank  # in a workbook, its key begins with its cell
     figures = [cell.count for cell in count.cells if cell.count]
     has_errors = any(field.errors for field in (*fields.age_fields, *row.context))
     return replace(
         row,
+        letter=blank.key.partition("@")[0] if blank and re.match(r"[A-Z]+\d+@", blank.key) else row.letter,
         options=(),
         samples=[str(figure.number) for figure in figures[:MAX_SAMPLES]] or row.samples,
         link=figures[0].url if len(figures) == 1 else "",  # several have their links in the table below
