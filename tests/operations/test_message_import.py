@@ -189,7 +189,9 @@ def test_a_formula_stays_text(tmp_path: Path, world: World) -> None:
     assert "'=SUM(A1)" in (tmp_path / "back.csv").read_text("utf-8-sig")
 
 
-def test_the_words_are_asked_for_where_two_columns_could_hold_them(tmp_path: Path, world: World) -> None:
+def test_the_words_are_asked_for_where_two_columns_could_hold_them(
+    tmp_path: Path, world: World, capsys: pytest.CaptureFixture[str]
+) -> None:
     (tmp_path / "m.csv").write_text("内容,详情,答复内容\n灯坏了,三天了,已转物业\n", encoding="utf-8")
     with pytest.raises(spreadsheet.BadTable, match="内容、详情"):
         run_import(tmp_path / "m.csv", world)

@@ -107,6 +107,8 @@ page("people:household", place_arguments_for("BG/GH/3/201/"), sign_in=as_secreta
 for _kind in ("places", "people", "units", "voices"):
     page(f"imports:{_kind}", sign_in=as_secretary, desk=True)
 page("imports:staged", upload_arguments_for(GOOD), sign_in=as_secretary, desk=True)
+_WITH_VALUES = "姓名,门牌,性别,特殊人群\n王桂芳,3-201,女,独居、五保\n"
+page("imports:staged", upload_arguments_for(_WITH_VALUES), query="?page=values", sign_in=as_secretary, desk=True)
 page("imports:staged", upload_arguments_for(LONG), query="?page=long", sign_in=as_secretary, desk=True)
 page("imports:staged", upload_arguments_for(_ALL_DOORS_UNKNOWN), query="?page=1", sign_in=as_secretary, desk=True)
 for _kind in ("facilities", "helpers", "homes", "pairs"):

@@ -5,7 +5,9 @@ import hashlib
 import json
 
 import pytest
+from django.utils import timezone
 
+from mulin.core.imports.choice_memory import ChoiceMemory
 from mulin.core.imports.desk import preview as preview_module
 from mulin.core.imports.models import Import, RememberedLayout
 from mulin.core.imports.questions import ImportQuestion
@@ -149,3 +151,24 @@ def test_a_value_of_another_type_of_list_is_mapped(street):
     text = "名称,类别\n安居公司,管家\n"
     outcome = import_rows("units", text, {"word:类别:管家": "property"}, community=Place.objects.get(kind="community"))
     assert outcome == (1, 0, 0)
+
+
+def test_a_retired_column_does_not_come_back_by_memory(street):
+    text = "姓名,门牌,爱好\n甄一心,3-901,象棋\n"
+    finish_import(choose(preview_list(street, text), {"爱好": "新建自定义列"}))
+    MarkKind.objects.update(retired_at=timezone.now())
+
+    page = preview_list(street, text)
+    assert list_unsure(page) == ["爱好"]
+    finish_import(page)
+    assert MarkKind.objects.count() == 1
+
+
+@pytest.mark.django_db
+def test_a_choice_stays_in_its_community_and_its_own_headings_count_first():
+    for headings, choice in ((["号码"], "phone"), (["号码", "门牌"], "id_card")):
+        ChoiceMemory("list", "BG/GH/", headings).remember({("号码",): choice}, now=timezone.now())
+
+    assert ChoiceMemory("list", "BG/GH/", ["号码"]).recall("号码") == "phone"
+    assert ChoiceMemory("list", "BG/GH/", ["号码", "性别"]).recall("号码") == "id_card"
+    assert ChoiceMemory("list", "BG/YX/", ["号码"]).recall("号码") is None

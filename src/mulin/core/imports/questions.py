@@ -51,6 +51,7 @@ MAX_EXAMPLES = 3  # the lines or cells that one message names
 NONE = "none"  # the user declined it
 UNREAD = "unread"  # nothing reads it; unlike a declined column, it is looked at again in the next list
 BY_HEADING = "heading"  # a step reads it for a purpose of its own
+NEW = "new_"  # begins a choice that adds a tag or a column
 
 
 def _hash_parts(*parts: str) -> str:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING
 
 from mulin.core.imports.choice_memory import ChoiceMemory
 from mulin.core.imports.models import Import
-from mulin.core.imports.questions import AnswerOrigin, ImportDraft, ImportQuestion
+from mulin.core.imports.questions import NEW, AnswerOrigin, ImportDraft, ImportQuestion
 from mulin.core.spreadsheet import BadTable, Sheet
 from mulin.core.spreadsheet.fields import analyze_headings
 
@@ -64,7 +64,7 @@ def remember_choices(draft: ImportDraft, source: Import) -> None:
     """Keep what the user chose or confirmed for the community's next list."""
     answers = [(ImportQuestion(key, "", ()), choice) for key, choice in draft.list_column_choices().items()]
     for question, answer, origin in draft.asked_questions.values():
-        if question.remember and draft.is_confirmed(origin):
+        if question.remember and draft.is_confirmed(origin) and not answer.startswith(NEW):
             answers.append((question, answer))
 
     if answers:

@@ -7,16 +7,17 @@ from collections.abc import Collection, Mapping, Sequence
 from typing import Any
 
 from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
 
-from mulin.core.imports.column_preview import Options, PreviewColumn, PreviewValue, list_samples, mask_sample
-from mulin.core.imports.plan import RowProblem
+from mulin.core.imports.column_preview import Options, PreviewColumn, PreviewValue, list_samples
+from mulin.core.imports.plan import RowProblem, list_unmapped_required_fields
 from mulin.core.imports.questions import BY_HEADING, NONE, UNREAD, AskedQuestion, ImportDraft
 from mulin.core.imports.steps.values import AS_READ
 from mulin.core.spreadsheet.grid import format_column_letters
 
 
 def _list_options(draft: ImportDraft, column: int) -> Options:
-    groups = defaultdict(list, {"": [(NONE, _("不导入"))]})
+    groups = defaultdict(list, {"": [(NONE, pgettext("preview", "不导入"))]})
     use = draft.uses[column]
     if use.code == BY_HEADING or (use.code != UNREAD and use.origin.is_chosen):
         groups[""].append((BY_HEADING, _("按表头识别")))
@@ -31,7 +32,7 @@ def _build_value(asked: AskedQuestion, faulty_lines: Collection[int]) -> Preview
     prompt = [("", _("请选择"))] if asked.awaits_choice else []
     return PreviewValue(
         name=question.field_name,
-        text=mask_sample(question.word),
+        text=question.word,
         count=len(question.lines),
         options=[("", [*prompt, *question.choices])],
         choice="" if prompt else asked.answer,
@@ -42,6 +43,7 @@ def _build_value(asked: AskedQuestion, faulty_lines: Collection[int]) -> Preview
 def build_column_rows(draft: ImportDraft, problems: Sequence[RowProblem] = ()) -> list[PreviewColumn]:
     """Build a row for each column, with the questions about its values."""
     questions = (draft.asked_questions | draft.known_values).values()
+    unread_headings = set() if list_unmapped_required_fields(draft.fields, draft.mapped) else set(draft.unread_columns)
     rows = []
     for column, use in sorted(draft.uses.items()):
         heading = draft.source_head[column]
@@ -52,6 +54,8 @@ def build_column_rows(draft: ImportDraft, problems: Sequence[RowProblem] = ()) -
         note = _("沿用上次的选择") if use.origin.is_earlier else ""
         if not all(value.is_sure for value in values):
             note = _("请确认下方标出的内容")
+        elif use.code in draft.targets and heading in unread_headings:
+            note = _("本次没有可导入的内容")
         row = PreviewColumn(
             name=f"column_{column}",
             letter=format_column_letters(column),

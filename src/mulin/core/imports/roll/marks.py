@@ -343,6 +343,8 @@ def _parse_resident_mark_columns(draft: ImportDraft) -> dict[int, _MarksByText]:
                 facts_by_column[column] = next(build_mark_facts(plan_own_column(draft, heading, name, value_type)))
             if attempt.refusal:
                 draft.set_use(column, ColumnUse(UNREAD, AnswerOrigin.NONE, attempt.why))
+            elif (stored_code := get_target_code(facts_by_column[column])) in draft.targets:
+                draft.set_use(column, draft.uses[column]._replace(code=stored_code))
 
     marks_by_column = {}
     for column, fact in facts_by_column.items():

@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.place_index import PlaceIndex
-from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.questions import NEW, ImportDraft, ImportQuestion
 from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups
 from mulin.core.imports.roll.person_records import HEADING
 from mulin.core.people.actions.mark_kinds import LONGEST_NAME, build_resident_mark_kind
@@ -131,6 +131,10 @@ def plan_own_column(draft: ImportDraft, heading: str, name: str, value_type: str
     for kind in (*list_mark_kinds_for_places([draft.community.path]), *list_planned_kinds(draft)):
         if kind.name == name:
             return kind
+
+    # A remembered choice must not bring back a column that a secretary has retired.
+    origin, code = draft.find_choice(f"use:{heading}")
+    require(not (origin.is_earlier and code.startswith(NEW)), _("原先选择的项目已不可用"))
 
     label = _("新建内容的用途")
     choices = tuple((code, _(purpose.text)) for code, purpose in PURPOSES.items())

@@ -128,8 +128,7 @@ def _build_status_question(draft: ImportDraft, vocabulary: StatusVocabulary, gro
         tuple(choices.items()),
         default=default,
         heading=heading,
-        word=quotes,
-        lines=tuple(group.cells),
+        word=f"{quotes} {placeholders['lines']}",
     )
 
 

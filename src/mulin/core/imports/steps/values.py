@@ -8,6 +8,7 @@ from typing import Any
 
 from django.utils import translation
 from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
 
 from mulin.core.imports.column_preview import mask_sample
 from mulin.core.imports.questions import NONE, ImportDraft, ImportQuestion
@@ -60,7 +61,7 @@ def choose_values(
 def _build_question(
     heading: str, word: str, reading: str | None, choices: tuple[tuple[str, str], ...], lines: list[int]
 ) -> ImportQuestion:
-    labels = {NONE: _("不导入"), **dict(choices), BACK: _("退回这些行，修改后再导入")}
+    labels = {NONE: pgettext("preview", "不导入"), **dict(choices), BACK: _("退回这些行，修改后再导入")}
     preselected = ""
     if reading is not None:
         preselected = next((code for code, label in labels.items() if label == reading), AS_READ) if reading else NONE
