@@ -173,6 +173,7 @@ OPEN = {
     "rounds.Answer.report_number": "a reference number",
     "rounds.Doubt.wording": "a title, purpose or column of a table, which its residents read too",
     "people.ContactRecord.source": "the name of an app",
+    "sheets.Listed.written": "keyed digests",
     "rounds.Stop.prefilled": "keys of questions",
     "election.Seat.device": "a MAC",
     "reports.Topic.place": "the name of a community",

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.http import Http404
 from django.utils import timezone
 
@@ -18,7 +19,10 @@ from mulin.core.places.bulk import bulk_create_places
 from mulin.core.places.models import Place
 from mulin.core.places.removal import delete_unused_places
 from tests.apps.sheets.form_filling import build_sheet
+from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.core.imports.import_runner import import_rows, prepare_draft
+from tests.new_street import finish_import, undo_import
 
 VERBS = ("people.read", "people.edit", SENSITIVE)
 WORKER = Viewer(ref="login:worker", grants=tuple(Grant(verb, "BG/GH/") for verb in VERBS))
@@ -74,6 +78,19 @@ def test_an_owners_list_gives_owners_and_no_residents(community):
 
     undo_as_worker()
     assert not Person.with_guests.exists()
+
+
+def test_a_worker_says_on_the_page_that_the_names_are_owners(community):
+    file = SimpleUploadedFile("名单.csv", "姓名,住址,电话\n甄大海,桂花园1幢101,13900001235\n".encode())
+    preview = Page(signed_in("worker", "worker", community), "/desk/import/people/", {"file": file})
+
+    preview = preview.submit(do="check", column_0="房东（业主）")
+    assert "“姓名”只登记为房东（业主），不计入居民。" in preview.text
+    finished = finish_import(preview)
+    assert list(Dwelling.objects.values_list("owner__guest", "owner__phone")) == [(True, "13900001235")]
+
+    undo_import(finished)
+    assert Place.objects.count() == 3
 
 
 def test_who_is_only_registered_here_is_kept_and_is_no_usual_resident(community):
