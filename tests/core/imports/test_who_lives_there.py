@@ -7,6 +7,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.http import Http404
 from django.utils import timezone
 
+from mulin.core.access.actions import create_staff_login
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.imports.models import Import
 from mulin.core.imports.undo import undoing
@@ -81,6 +82,7 @@ def test_an_owners_list_gives_owners_and_no_residents(community):
 
 
 def test_a_worker_says_on_the_page_that_the_names_are_owners(community):
+    create_staff_login(username="worker", display_name="王芳", place=community, by=SYSTEM, now=timezone.now())
     file = SimpleUploadedFile("名单.csv", "姓名,住址,电话\n甄大海,桂花园1幢101,13900001235\n".encode())
     preview = Page(signed_in("worker", "worker", community), "/desk/import/people/", {"file": file})
 

@@ -10,6 +10,7 @@ import io
 import zipfile
 from typing import Any
 
+import openpyxl
 import pytest
 from openpyxl.comments import Comment
 from openpyxl.styles import PatternFill
@@ -131,3 +132,26 @@ def test_no_row_is_taken_out_of_a_protected_sheet():
     protected_form = draw_workbook(*HOUSEHOLDS, then=lambda sheet: sheet.protection.enable())
     with pytest.raises(CellRefusedError):
         remove_rows(protected_form, 3)
+
+
+def test_a_new_row_follows_its_household_while_another_is_removed():
+    data = draw_workbook(*HOUSEHOLDS)
+    update = ListUpdate(removed=frozenset({3}), below={1: 5})
+
+    filled = fill_sheet(data, read_layout(data), rows=[{2: "蒋宝林"}, {2: "周小宝"}], update=update)
+
+    assert list(open_sheet(filled.files[0]).iter_rows(min_row=3, max_col=3, values_only=True)) == [
+        (1, "吴月娥", 300),
+        (2, "周建华", None),
+        (3, "周小宝", None),
+        (4, "沈桂英", 100),
+        (5, "蒋宝林", None),
+    ]
+
+
+def test_replaced_rows_lose_the_pictures_in_their_cells():
+    data = draw_workbook("名册", "#序号|姓名|照片", '#1|周德明|=_xlfn.DISPIMG("ID_1",1)')
+
+    filled = fill_sheet(data, read_layout(data), rows=[{2: "蒋宝林"}], replace=True)
+
+    assert [cell.value for cell in openpyxl.load_workbook(io.BytesIO(filled.files[0])).active[3]] == [1, "蒋宝林", None]
