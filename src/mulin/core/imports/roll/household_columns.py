@@ -107,6 +107,7 @@ def read_household_columns(draft: ImportDraft) -> None:
 
 def _read_head_names(draft: ImportDraft, column: int, *, has_numbers: bool) -> None:
     """Read a column that repeats the head's name, or is merged down her household: who is head, and of whom."""
+    has_relations = bool(draft.list_columns("relation"))  # these then say whether a household has a head at all
     for lines in _group_lines_by_door(draft):
         heads = {line.cells[column].text for line in lines}
         names = [draft.get_raw_text(line, "name") for line in lines]
@@ -121,5 +122,5 @@ def _read_head_names(draft: ImportDraft, column: int, *, has_numbers: bool) -> N
             draft.mark_columns_read(column)
             if is_divided and not draft.get_row_text(line, NUMBER):
                 draft.set_text(line.number, HEAD, head)
-            if head and head == name and names.count(name) == 1 and not draft.get_row_text(line, "relation"):
+            if head and head == name and names.count(name) == 1 and not has_relations:
                 draft.set_text(line.number, "relation", Relation.HEAD.value)
