@@ -9,7 +9,7 @@ from mulin.core.imports import history
 from mulin.core.imports.lists import import_list, prepare_import_draft
 from mulin.core.imports.models import Import
 from mulin.core.imports.registry import IMPORT_TYPES
-from mulin.core.imports.rejected_rows import strip_error_column_and_example_rows
+from mulin.core.imports.rejected_rows import strip_error_column
 from mulin.core.imports.undo import undoing
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
@@ -18,7 +18,7 @@ from mulin.core.spreadsheet.fields import guess_column_mapping
 def prepare_draft(code, text, answers=None, *, columns=None, community=None, by=SYSTEM):
     """Return the import draft of a list. `answers` go by question key; `columns` override the guessed mapping."""
     content = text if isinstance(text, bytes) else text.encode()
-    sheet = strip_error_column_and_example_rows(read_spreadsheet(content))
+    sheet = strip_error_column(read_spreadsheet(content))
     import_type = IMPORT_TYPES[code]
     mapping = guess_column_mapping(import_type.fields, sheet.head) | (columns or {})
     return prepare_import_draft(import_type, sheet, mapping, by=by, community=community, given=answers)

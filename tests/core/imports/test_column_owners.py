@@ -10,8 +10,8 @@ import pytest
 
 from mulin.core.imports.roll.columns import PEOPLE
 from mulin.core.people.models import Person
-from mulin.core.spreadsheet.fields import find_ambiguous_fields
 from tests.core.imports.import_runner import import_rows, prepare_draft
+from tests.core.spreadsheet.files import find_ambiguous_fields
 from tests.core.street_setup import build
 
 GRANDFATHER_ID = "999999195103050117"

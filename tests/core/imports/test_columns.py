@@ -10,8 +10,9 @@ from mulin.apps.voice.imports.columns import VOICES
 from mulin.core.imports.registry import IMPORT_TYPES, ImportType
 from mulin.core.imports.roll.columns import PEOPLE
 from mulin.core.spreadsheet import SheetCell, read_spreadsheet
-from mulin.core.spreadsheet.fields import find_ambiguous_fields, guess_column_mapping
+from mulin.core.spreadsheet.fields import guess_column_mapping
 from mulin.core.spreadsheet.import_field import ImportField
+from tests.core.spreadsheet.files import find_ambiguous_fields
 
 PEOPLE_FIELDS = {field.code: field for field in PEOPLE}
 YEAR = PEOPLE_FIELDS["birth_year"]

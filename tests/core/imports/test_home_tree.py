@@ -15,7 +15,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.imports import history
 from mulin.core.imports.lists import import_list, prepare_import_draft
 from mulin.core.imports.registry import IMPORT_TYPES
-from mulin.core.imports.rejected_rows import strip_error_column_and_example_rows
+from mulin.core.imports.rejected_rows import strip_error_column
 from mulin.core.imports.roll.columns import PEOPLE
 from mulin.core.imports.undo import undoing
 from mulin.core.people.models import Person
@@ -228,7 +228,7 @@ def test_a_ditto_in_returned_rows_is_not_filled_from_a_stranger():
     is therefore refused.
     """
     rows = "姓名,住址,哪里不对\n赵春兰,3幢201,电话\n钱秋生,同上,电话\n"
-    sheet = strip_error_column_and_example_rows(read_spreadsheet(rows.encode()))
+    sheet = strip_error_column(read_spreadsheet(rows.encode()))
     community = Place.objects.get(code="GH")
     mapping = guess_column_mapping(PEOPLE, sheet.head)
 

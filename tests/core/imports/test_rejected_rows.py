@@ -4,7 +4,7 @@ import openpyxl
 import pytest
 
 from mulin.core.imports.plan import RowProblem
-from mulin.core.imports.rejected_rows import build_rejected_rows_file, strip_error_column_and_example_rows
+from mulin.core.imports.rejected_rows import build_rejected_rows_file, strip_error_column
 from mulin.core.spreadsheet import read_spreadsheet
 
 LIST = "编号,姓名,备注\n007,王桂芳,=1+1\n008,李建国,\n"
@@ -36,7 +36,7 @@ def test_rejected_rows_keep_the_encoding_and_separator_of_the_upload(encoding, s
     text = file.data.decode(expected_encoding)
     assert text.splitlines()[0] == separator.join(["编号", "姓名", "备注", "哪里不对"])
 
-    reread_sheet = strip_error_column_and_example_rows(read_spreadsheet(file.data))
+    reread_sheet = strip_error_column(read_spreadsheet(file.data))
     assert reread_sheet.head == ("编号", "姓名", "备注")
     number_cell, name_cell, *_other_cells = reread_sheet.lines[0].cells
     assert (number_cell.text, name_cell.text) == ("007", "王桂芳")
@@ -70,7 +70,7 @@ def test_formula_in_a_rejected_row_is_written_as_text():
 def test_examples_of_an_office_are_not_read():
     uploaded_sheet = read_spreadsheet("序号,姓名\n例,张三\n示例,李四\n,王五（样例）\n1,李建国\n".encode())
 
-    sheet = strip_error_column_and_example_rows(uploaded_sheet)
+    sheet = strip_error_column(uploaded_sheet)
 
     assert [line.cells[1].text for line in sheet.lines] == ["李建国"]
 
@@ -78,7 +78,7 @@ def test_examples_of_an_office_are_not_read():
 def test_examples_of_the_empty_list_are_not_read():
     uploaded_sheet = read_spreadsheet("姓名,门牌\n例：王桂芳,3-201\n李建国,3-202\n".encode())
 
-    sheet = strip_error_column_and_example_rows(uploaded_sheet)
+    sheet = strip_error_column(uploaded_sheet)
 
     assert [line.cells[0].text for line in sheet.lines] == ["李建国"]
     assert sheet.told == ("已跳过示例：第 2 行“例：王桂芳”。",)

@@ -192,7 +192,7 @@ def read_list(kind, data, place, choose=None, memory=None, *, given=()):
     original. `given` are answers by question key. `choose`, if given, answers the remaining questions one at a time,
     since an answer can raise new ones.
     """
-    sheet = rejected_rows.strip_error_column_and_example_rows(read_spreadsheet(data))
+    sheet = rejected_rows.strip_error_column(read_spreadsheet(data))
     answers = dict(given) | (memory or {})
 
     while True:

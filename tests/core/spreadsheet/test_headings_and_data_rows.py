@@ -4,8 +4,8 @@ import pytest
 
 from mulin.core.imports.roll.columns import PEOPLE
 from mulin.core.spreadsheet import BadTable, read_spreadsheet
-from mulin.core.spreadsheet.fields import find_ambiguous_fields, guess_column_mapping, list_unmapped_headings
-from tests.core.spreadsheet.files import build_xlsx, list_cell_texts
+from mulin.core.spreadsheet.fields import guess_column_mapping, list_unmapped_headings
+from tests.core.spreadsheet.files import build_xlsx, find_ambiguous_fields, list_cell_texts
 
 PEOPLE_ROWS = [["王秀兰", "3-201", "13800001234"], ["李建国", "3-202", "13900005678"]]
 

@@ -117,3 +117,7 @@ def test_exported_cell_never_starts_a_formula(text):
     assert escape_formula(text) == f"'{text}"
     assert b"'=" in build_csv([["=x"]])
     assert build_csv([["王"]]).decode("utf-8-sig") == "王\r\n"
+
+
+def test_many_wide_spaces_do_not_make_a_text_binary():
+    assert len(read_spreadsheet(("姓名,门牌\n" + "贺\u3000敏,3-201\n" * 50).encode()).lines) == 50

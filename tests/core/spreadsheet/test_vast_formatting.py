@@ -23,7 +23,8 @@ django.setup()
 from {__name__} import check_all_files
 check_all_files()
 """
-FAR_NOTE = f'<row r="{LAST_ROW}"><c r="A{LAST_ROW}" t="inlineStr"><is><t>注：完</t></is></c></row>'
+# 注 is escaped, because one Chinese character would double the memory of a million rows.
+FAR_NOTE = f'<row r="{LAST_ROW}"><c r="A{LAST_ROW}" t="inlineStr"><is><t>&#x6CE8;:</t></is></c></row>'
 
 
 def build_form(rows: str, after_rows: str = "", *, frame: str = "#") -> bytes:
@@ -60,7 +61,7 @@ def check_all_files() -> None:
     check_read_and_filled(build_form(repeat_row('<row r="#" ht="20" customHeight="1"/>'), frame=""))
 
     ruled_rows = repeat_row('<row r="#"><c r="A#" s="1"/><c r="B#" s="1"/></row>')
-    check_read_and_filled(build_form(ruled_rows + FAR_NOTE), notes=("注：完",))
+    check_read_and_filled(build_form(ruled_rows + FAR_NOTE), notes=("注:",))
 
     cells = "".join(f'<c r="{format_column_letters(column)}#" s="1"/>' for column in range(1, LAST_COLUMN + 1))
     check_read_and_filled(build_form(repeat_row(f'<row r="#">{cells}</row>', end=60)), added_count=60)
@@ -70,7 +71,7 @@ def check_all_files() -> None:
         f'<dataValidation type="list" sqref="B2:XFD{LAST_ROW}"><formula1>$B:$B</formula1></dataValidation>'
         "</dataValidations>"
     )
-    check_read_and_filled(build_form(FAR_NOTE, vast_ranges, frame=""), notes=("注：完",))
+    check_read_and_filled(build_form(FAR_NOTE, vast_ranges, frame=""), notes=("注:",))
 
     numbered_form = build_form(repeat_row('<row r="#"><c r="A#"><v>1</v></c></row>', end=501_000))
     with pytest.raises(BadWorkbookError, match="too-large"):

@@ -65,10 +65,10 @@ def _get_rejection_reason_headings() -> set[str]:
 def read_staged_list(upload: StagedUpload, longest: int) -> Sheet:
     """Read the chosen sheet of an upload, which may be a corrected file of rejected rows."""
     sheet = read_spreadsheet(upload.data, sheet=upload.sheet, longest=longest, heading_line=upload.heading_line)
-    return strip_error_column_and_example_rows(sheet)
+    return strip_error_column(sheet)
 
 
-def strip_error_column_and_example_rows(sheet: Sheet) -> Sheet:
+def strip_error_column(sheet: Sheet) -> Sheet:
     """Return a sheet without the reasons column of an earlier rejection."""
     reason_headings = _get_rejection_reason_headings()
     sheet = _extract_embedded_import_choices(sheet)

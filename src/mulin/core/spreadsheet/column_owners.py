@@ -44,9 +44,7 @@ class ColumnOwner(Enum):
 
     OWN = auto()  # 姓名, 电话
     LIKELY = auto()  # 姓名, 户主, 电话: the household head's name stands between, but seldom comes with details
-    UNSURE = auto()  # 姓名, 配偶, 电话: it may as well be the spouse's
-    EARLIER = auto()  # 配偶, 电话, 姓名: it follows another name, and comes before the person's
-    OTHER = auto()  # 姓名, 配偶电话
+    OTHER = auto()  # 姓名, 配偶电话; or 姓名, 配偶, 电话, where only the user can tell
 
 
 def heading_may_mean_other_person(group: str) -> bool:
@@ -121,7 +119,7 @@ class NameColumns:
     >>> people.roles
     {0: '户主', 2: '成员', 5: '配偶'}
     >>> [people.classify_column_owner(column, "", subject=2).name for column in (1, 4, 6)]
-    ['EARLIER', 'OWN', 'UNSURE']
+    ['OTHER', 'OWN', 'OTHER']
     """
 
     def __init__(self, heads: Sequence[str], keys: Sequence[str]) -> None:
@@ -155,10 +153,6 @@ class NameColumns:
                     return role
         return None
 
-    def find_preceding_name_column(self, column: int) -> int | None:
-        """Return the nearest name column to the left of a column."""
-        return max((other for other in self.roles if other < column), default=None)
-
     def classify_column_owner(self, column: int, role: str, *, subject: int, telephone: bool = False) -> ColumnOwner:
         """Decide whether a column describes the person whom the row is about or somebody else.
 
@@ -172,54 +166,17 @@ class NameColumns:
         if role:
             return ColumnOwner.OWN if self._is_role_of_subject(role, subject) else ColumnOwner.OTHER
 
-        other_name_column = self._find_other_name_before(column, subject, includes_contacts=telephone)
-        if other_name_column is None:
+        # Lists give nothing but a telephone for a contact, such as a grid worker.
+        name_columns = [other for other, name_role in self.roles.items() if telephone or not is_contact_role(name_role)]
+        nearest = max((other for other in (*name_columns, subject) if other < column), default=subject)
+        if nearest == subject:
             return ColumnOwner.OWN
-        if column < subject:
-            return self._classify_before_subject(other_name_column)
-        return self._classify_after_subject(other_name_column)
 
-    def _find_other_name_before(self, column: int, subject: int, *, includes_contacts: bool) -> int | None:
-        """Return the nearest name column to the left, or None if there is none or it is the subject's.
-
-        Lists give nothing but a telephone for a contact, such as a grid worker, so the caller includes the contacts'
-        names only for a telephone column.
-        """
-        name_columns = [
-            name_column
-            for name_column, name_role in self.roles.items()
-            if name_column < column and (includes_contacts or not is_contact_role(name_role))
-        ]
-        if subject < column:
-            name_columns.append(subject)  # the user may have chosen a column whose heading is not in `roles`
-
-        nearest_column = max(name_columns, default=None)
-        return None if nearest_column == subject else nearest_column
-
-    def _classify_before_subject(self, other_name_column: int) -> ColumnOwner:
-        """Judge a column that follows another person's name and comes before the subject's."""
-        # A contact's own telephone, directly after their name, has been set aside by `is_other_persons_column`. So this
-        # is a later one, as in 紧急联系人, 地址, 电话, 姓名, and it is the subject's.
-        if is_contact_role(self.roles[other_name_column]):
-            return ColumnOwner.OWN
-        return ColumnOwner.EARLIER  # 配偶, 电话, 姓名
-
-    def _classify_after_subject(self, other_name_column: int) -> ColumnOwner:
-        """Judge a column that follows the subject's name and then another person's: 姓名, 配偶, 电话.
-
-        Either of the two may own it, so it is at best `LIKELY` to be the subject's.
-        """
-        other_role = self.roles[other_name_column]
-        # A list of members often names the household head only to group its rows, without details. A contact's own
-        # telephone has been set aside by the caller.
-        if other_role == HOUSEHOLD_HEAD or is_contact_role(other_role):
-            return ColumnOwner.LIKELY
-
-        # If a later heading repeats the role (配偶, 配偶电话), that person's columns are labelled, so an unlabelled one
-        # is probably not theirs.
-        later_keys = self._keys[other_name_column + 1 :]
-        has_labelled_columns = other_role and any(key.startswith(other_role) for key in later_keys)
-        return ColumnOwner.LIKELY if has_labelled_columns else ColumnOwner.UNSURE
+        # A list often names the head only to group its rows. Beside 配偶电话, a plain 电话 is hardly the spouse's.
+        other_role = self.roles[nearest]
+        has_labelled_columns = other_role and any(key.startswith(other_role) for key in self._keys[nearest + 1 :])
+        is_probably_own = subject < column and (other_role == HOUSEHOLD_HEAD or has_labelled_columns)
+        return ColumnOwner.LIKELY if is_probably_own or is_contact_role(other_role) else ColumnOwner.OTHER
 
     def _is_role_of_subject(self, role: str, subject: int) -> bool:
         """Return whether the `role` in a heading, such as 居民 in 居民电话, means the `subject` person."""

@@ -120,6 +120,7 @@ class ListBody:
         self._heads = grid.lines[heads]
         self._known = known
         self._width = max(len(line.cells) for line in self._heads)
+        self._left = min(list_filled_columns(line)[0] for line in self._heads)
         self._merged_cells = _MergedCells(grid)
         self._keys = {0: ""}  # the first column may number the rows without having a heading
         for line in self._heads:
@@ -190,7 +191,7 @@ class ListBody:
             return all(map(_DASHES.fullmatch, iter_compact_texts(line)))
         if len(columns) == 1 and _UNIT_NOTE.match(line.cells[columns[0]].text):
             return True
-        if self._width < 2 or columns[0] or not (row_kinds.is_footer_text(first_text)):
+        if self._width < 2 or columns[0] > self._left or not row_kinds.is_footer_text(first_text):
             return False
 
         texts = list(iter_compact_texts(line))
@@ -256,12 +257,12 @@ class ListBody:
             return False
 
         # What remains is one text where no entry begins: a note's further line, or an office's name.
-        is_numbered = self._keys[0] == "序号"
+        is_numbered = self._keys[self._left] == "序号"
         top_text = "".join(_list_column_texts(samples[:1], column))
-        if column == 0:
+        if column <= self._left:
             return is_numbered or bool(_NUMBERED_NOTE.match(text) and not _NUMBERED_NOTE.match(top_text))
-        is_out_of_place = 0 < last_total < line.number or parse_number(top_text) is not None
-        return column > int(is_numbered) and (is_out_of_place or text.endswith(("委员会", "委会")))
+        is_out_of_place = samples[0].number < last_total < line.number or parse_number(top_text) is not None
+        return column > self._left + is_numbered and (is_out_of_place or text.endswith(("委员会", "委会")))
 
 
 def _list_column_texts(lines: Sequence[SheetRow], column: int) -> list[str]:

@@ -84,14 +84,6 @@ def guess_column_mapping(fields: tuple[ImportField, ...], head: tuple[str, ...])
     return {code: columns[0] for code, columns in columns_by_code.items() if len(columns) == 1}
 
 
-def find_ambiguous_fields(fields: tuple[ImportField, ...], head: tuple[str, ...]) -> dict[str, tuple[str, ...]]:
-    """Return the fields that several columns could hold, with those columns' headings, for the user to choose."""
-    columns_by_code = analyze_headings(head).match_fields_to_columns(fields)
-    return {
-        code: tuple(head[index] for index in columns) for code, columns in columns_by_code.items() if len(columns) > 1
-    }
-
-
 def list_unmapped_headings(sheet: Sheet, mapped: Mapped) -> list[str]:
     """List the headings of the columns that will not be imported."""
     return [name for index, name in enumerate(sheet.head) if name and index not in mapped.values()]

@@ -41,7 +41,7 @@ def _looks_binary(text: str) -> bool:
     if "\x00" in text:
         return True
     sample = text[:_BINARY_SAMPLE_LENGTH]
-    unprintable_count = sum(not character.isprintable() and character not in "\r\n\t" for character in sample)
+    unprintable_count = sum(not character.isprintable() and not character.isspace() for character in sample)
     return unprintable_count > _MAX_UNPRINTABLE_IN_SAMPLE
 
 

@@ -212,7 +212,10 @@ def _divides_upper_row(
     is_ruled = grid.is_ruled(row + 1, lower_columns)
     if first_upper_area.left in lower_columns:
         return are_known and is_ruled == grid.is_ruled(row, lower_columns)
-    return are_known or is_ruled or not grid.list_texts(row + 2)
+
+    # An empty first cell says nothing where the entries leave it empty too.
+    entries_left = min((area.left for area in grid.list_texts(row + 2)), default=first_upper_area.left)
+    return are_known or is_ruled or entries_left == first_upper_area.left
 
 
 def build_table_header(grid: SheetView, top: int, bottom: int, *, sure: bool = True) -> TableHeader:

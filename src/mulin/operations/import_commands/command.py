@@ -200,7 +200,7 @@ def _import_list_file(args: argparse.Namespace) -> int:
 
     def read_sheet(line: int) -> Sheet:
         sheet = read_spreadsheet(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES, heading_line=line)
-        return rejected_rows.strip_error_column_and_example_rows(sheet)
+        return rejected_rows.strip_error_column(sheet)
 
     original_sheet = read_sheet(0)
     if not args.afresh:

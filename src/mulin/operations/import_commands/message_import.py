@@ -52,7 +52,7 @@ def _read_messages_table(data: bytes, sheet: str, limit: int, heading_line: int 
     if limit:
         table = table.slice_rows(0, limit)
     is_file_of_rejects = rejected_rows.CHOICES_PREFIX in table.title
-    return rejected_rows.strip_error_column_and_example_rows(table) if is_file_of_rejects else table
+    return rejected_rows.strip_error_column(table) if is_file_of_rejects else table
 
 
 def import_messages_file(
