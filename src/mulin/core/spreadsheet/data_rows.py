@@ -155,7 +155,7 @@ class ListBody:
             return "total"
         if self._is_note(line, columns, first_text):
             return "note"
-        if any(map(row_kinds.is_example_mark, opening_texts)):
+        if row_kinds.is_example_row(opening_texts):
             return "example"
         if len(columns) == 1:
             return "part" if self._is_title(line, first_text) else ""

@@ -14,7 +14,7 @@ from mulin.engines.workbook.hints import remove_spaces_nfkc
 from mulin.engines.workbook.references import REFERENCE, parse_cell_range
 from mulin.engines.workbook.row_kinds import (
     MOST_EXAMPLES,
-    is_example_mark,
+    is_example_row,
     is_footer_text,
     is_made_up_value,
     is_total_label,
@@ -270,7 +270,7 @@ class _RowClassifier:
     def _judge_example_row(self, row: int, *, notes_mention_example: bool) -> Literal["example", "suspect", "entry"]:
         """Return whether a row is an example, may be one, or shows no sign of being one."""
         texts = [remove_spaces_nfkc(str(value)) for value in self.grid.read_row(row).values()]
-        if any(is_example_mark(text) for text in texts):
+        if is_example_row(texts):
             return "example"
 
         is_red = all(self.grid.sheet.read_style(row, column).red for column in self.read_content(row))

@@ -39,7 +39,7 @@ _FOOTER = re.compile(
 
 _EXAMPLE_MARK = re.compile(
     r"\(?(?:填[写表报])?(?:[示样范举]?例|例如|例子|如|样表|样本)\d?[:)]?|.*\([示样范]?例\)|(?:填写)?[示样范]?例:.*"
-    r"|.*(?:[此本]行.*[示样]例|[示样]例.*删).*|\$?\{.*\}|</?jx:.*"  # the last two are a program's placeholders
+    r"|.*(?:[此本]行.*[示样]例|[示样]例.*删).*|\$?\{[^\"]+\}|</?jx:.*"  # the last two are a program's placeholders
 )
 _MADE_UP_VALUE = re.compile(r"^(?:张三|李四|王五|赵六)$|^[示样]例|^测试|(?<!\d)1\d\d?12345678")
 
@@ -66,9 +66,11 @@ def is_footer_text(text: str) -> bool:
     return bool(_FOOTER.match(text))
 
 
-def is_example_mark(text: str) -> bool:
+def is_example_row(texts: Sequence[str]) -> bool:
     """Return whether a cell says that its row is an example: 示例, 张三(例), {{name}}."""
-    return bool(_EXAMPLE_MARK.fullmatch(text))
+    # Further along a row, a bare 例 may be a unit, and 样本 a thing.
+    marks = [*texts[:1], *(text for text in texts[1:] if text not in {"例", "如", "样本", "样表"})]
+    return any(map(_EXAMPLE_MARK.fullmatch, marks))
 
 
 def is_made_up_value(text: str) -> bool:
