@@ -142,6 +142,7 @@ def seed_form_templates(stage: DemoContext, now: datetime) -> None:
             form_file = replace(form_file, setup=setup)
         if is_allowance_list:
             plan = compute_form_fill_values(form_file)
+            form_file = replace(form_file, setup=fills.confirm_proposed_setup(form_file.setup, plan))
             fills.log_form_handover(form_file, plan, **destination)
             fills.mark_form_fill_done(fill, form_file, plan)
 

@@ -152,6 +152,7 @@ def test_codes_are_confirmed_once_and_a_missing_one_is_asked(worker):
     form = build_sheet("流动人口登记表", "*姓名 *性别 出生日期(YYYYMMDD) 与户主关系 *民族", lists=lists)
     page = worker.upload(form)
 
+    assert "19900816 19881201" in page
     assert "配偶 1 行 留空" in page
     assert "民族：2 行在档案中未登记 必填" in page
     assert "女 → 2-女" in worker.read("?do=download")

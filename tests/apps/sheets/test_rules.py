@@ -210,6 +210,14 @@ def test_reference_date_proposed_on_3_august(named, last_reference, last_done, e
     assert propose_reference_date(named_day, previous, today=date(2026, 8, 3)) == read(expected)
 
 
+def test_an_own_column_is_filled_under_its_own_name_though_that_names_an_employer():
+    assignments = propose_assignments(
+        [build_slot("工作单位")], lambda heading: {"工作单位": "mark.work"}.get(heading, "")
+    )
+
+    assert assignments == {"1": SlotAssignment("fact:mark.work")}
+
+
 def test_an_age_finds_its_band_among_choices_without_a_unit():
     assert labels.find_age_band(83, ["60-69", "70-79", "80以上"]) == "80以上"
 

@@ -159,7 +159,7 @@ def test_a_form_left_empty_is_not_called_filled(worker):
         # Of the last three, only the size of the household is recognised.
         ("姓名 救助类别 家庭人口 60岁（含）以上", "吴月娥 _ 3 _", ""),
         # The person who is helped (帮扶对象) is somebody else.
-        ("党员姓名 帮扶对象姓名 对象电话", "吴月娥 _ _", ""),
+        ("党员姓名 帮扶对象姓名 对象电话", "吴月娥 _ _", "党员姓名 → 姓名"),
     ],
 )
 def test_a_heading_is_read_by_its_core_word_and_a_guess_is_asked_about(worker, headings, row, guess):

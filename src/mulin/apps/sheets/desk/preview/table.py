@@ -9,6 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
+from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.desk.preview.values import format_masked_value
@@ -20,6 +21,7 @@ from mulin.core.workbench import Cell
 
 SHOWN_ROWS = 3
 SHOWN_COUNTS = 200
+_LONGEST_SAMPLE = 40
 
 
 @dataclass
@@ -67,7 +69,11 @@ class PreviewTable:
 
         if not any(texts):
             return [] if self.plan.refusal else [_("（留空）")]
-        return [mask_sample(str(text or "—").replace("*" * 8, "…")) for text in texts]
+
+        samples = [str(text or "—").replace("*" * 8, "…") for text in texts]
+        if not self.opened.setup.get(slot).source:  # an unknown column may hold telephone numbers
+            return [mask_sample(sample) for sample in samples]
+        return [Truncator(sample).chars(_LONGEST_SAMPLE) for sample in samples]
 
     def _build_cell(self, planned_row: PlannedRow, slot: Slot, serial_number: int) -> Cell:
         if figure := planned_row.figures.get(slot.key):
