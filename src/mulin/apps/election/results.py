@@ -25,7 +25,7 @@ from mulin.core.records.writing import group_entries_by_thread
 
 def _describe_winners(winners: Sequence[Candidate], state: ElectionState) -> Iterator[str]:
     """Yield the post, name and votes of everyone who took office, then their pledges."""
-    votes = {}
+    votes: dict[str, str] = {}
     for vote in state.decided_votes:
         outcomes = vote.result.outcomes if vote.result else ()
         elected = {(outcome.post, outcome.name) for outcome in outcomes if outcome.elected}
