@@ -121,19 +121,22 @@ def test_a_month_gives_the_record_the_archive_and_the_summary(street: NewStreet)
     summary = worklog_page.follow("生成工作总结").open("?period=month&save=docx")
     assert read_word_text(summary.content).splitlines() == [
         "桂花社区2026年12月工作总结",
-        "现将我社区12月1日至28日工作情况总结如下。",
-        "一、主要工作情况",
-        "（一）诉求办理方面。本月共收到居民诉求1件。",
-        "（二）党建工作方面。开展主题党日活动1场，讲党课1次，共5人次参加。",
-        # The two talks had 23 + 12 = 35 people.
-        "（三）议事协商方面。召开“充电恳谈会”等恳谈议事会2场，35人次参加。会上反映的1个问题已登记为诉求。",
-        "（四）走访关爱方面。社区工作人员入户走访6户次。1名帮扶人上门走访4次，看望居民2人。",
-        # The two of the category "activity" had 46 + 38 = 84 people, and the "service" had 18.
-        "（五）社区活动和志愿服务方面。举办“冬至包饺子”等社区活动2场，84人次参加。开展志愿服务活动1场，主题为“楼道清理”，18人参加。",
-        "二、存在的问题",
-        "本月收到的诉求中，1件尚未受理。帮扶走访有4次尚待核实。",
-        "三、下一步工作打算",
-        "（请撰稿人填写）",
+        "辖区现有居民11户、11人，其中60岁及以上老人11人。现将2026年12月1日至28日工作情况报告如下。",
+        "主要工作",
+        (
+            "（一）基层党建。开展主题党日活动1场，讲党课1次，共5人次参加。"
+            "12月28日，开展主题党日活动“冬季敬老走访”，5人参加。议定：每天联系一次结对老人。"
+        ),
+        (
+            "（二）民生服务。本月共收到居民诉求1件。社区工作人员入户走访6户次。1名帮扶人上门走访4次，看望居民2人。"
+            "召开恳谈议事会2场，35人次参加。会上反映的1个问题已登记为诉求。"
+            "12月3日，召开“充电恳谈会”，23人参加。12月10日，召开“停车恳谈会”，12人参加。"
+        ),
+        (
+            "（三）文化活动。举办社区活动2场，84人次参加。开展志愿服务活动1场，18人参加。"
+            "12月22日，开展“冬至包饺子”，到场46人。12月12日，开办“反诈讲座”，到场38人。"
+            "12月19日，开展“楼道清理”，到场18人。"
+        ),
         "桂花社区居委会",
         "2026年12月28日",
     ]
@@ -148,24 +151,27 @@ def test_a_summary_has_no_empty_section_and_a_worker_gets_only_her_own(street: N
 
     assert own_summary.splitlines()[:5] == [
         "王芳2026年12月21日至27日工作总结",
-        "现将本人12月21日至27日工作情况总结如下。",
-        "一、主要工作情况",
-        "社区活动和志愿服务方面。举办社区活动1场，主题为“包饺子”，46人参加。",
-        "二、下一步工作打算",
+        "现将本人2026年12月21日至27日工作情况报告如下。",
+        "主要工作",
+        "文化活动。举办社区活动1场，46人参加。12月22日，开展“包饺子”，到场46人。",
+        "王芳",
     ]
     assert street.open("/desk/worklog/summary/?place=BG/GH/", "worker").status == 404
     assert "该时段暂无记录" in street.open("/desk/worklog/summary/?period=last_year&save=docx").text
 
 
 def test_the_streets_summary_takes_a_letterhead_and_the_monthly_report(street: NewStreet) -> None:
-    street.write_up(headcount=9)
+    street.write_up(headcount=9, **{"note-0": "贺敏反映，车棚没有插座。", "report-0": "on"})
 
     response = street.open("/desk/worklog/summary/?save=docx&letterhead=on&annex=on", "office")
     text = read_word_text(response.content)
 
     assert text.startswith("百果街道办事处\n百果街道2026年12月工作总结\n")
     assert "附件：百果街道2026年12月月报" in text
-    assert "召开会议1次" in text
+    assert "收到居民诉求1件" in text
+    assert "|收到诉求|1\n" in text
+    assert "各类会议合计（含党组织会议）|1\n" in text
+    assert "|0" not in text
 
 
 def test_an_offices_own_word_form_is_filled_from_an_event(street: NewStreet) -> None:
