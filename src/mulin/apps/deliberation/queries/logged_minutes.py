@@ -42,7 +42,7 @@ def load_logged_minutes(record: MeetingRecord, duties: dict[str, str]) -> EventM
     if state.summary and state.summary not in text:
         sections.append(("会议小结", [state.summary]))
 
-    additions = [sentence for sentence, what in duties.items() if what not in text]
+    additions = [sentence for sentence, what in duties.items() if f"前完成：{what}" not in text]
     additions += [f"{format_full_chinese_date(note.at)}：{note.text}" for note in state.annotations]
     if additions:
         sections.append(("补充说明", additions))

@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 from django.urls import reverse
+from django.utils.translation import gettext as _
 
 from mulin.apps.press.models import Article, Issue, Photo, Slot, State
 from mulin.apps.press.rules.issue_composition import ComposedPiece
@@ -18,6 +19,7 @@ from mulin.core.worklog.queries import list_events
 from mulin.core.worklog.sources import Event, EventQuery
 
 _MAX_EVENTS = 8
+_MAX_NAMED_PIECES = 4
 _INTERNAL_CATEGORIES = (Category.WORK, Category.PARTY_MEETING)
 
 
@@ -65,4 +67,9 @@ def name_pieces_with_unchecked_photos(pieces: Iterable[ComposedPiece]) -> str:
     """Return the titles of the pieces of whose photo nobody has said who is on it."""
     titles = {piece.photo.file: f"《{piece.heading}》" for piece in pieces if piece.photo}
     checked_files = set(map(str, Photo.objects.filter(file__uuid__in=titles).values_list("file__uuid", flat=True)))
-    return "".join(title for file, title in titles.items() if file not in checked_files)
+    unchecked_titles = [title for file, title in titles.items() if file not in checked_files]
+
+    named_titles = "".join(unchecked_titles[:_MAX_NAMED_PIECES])
+    if len(unchecked_titles) <= _MAX_NAMED_PIECES:
+        return named_titles
+    return _("%(titles)s等 %(n)s 篇") % {"titles": named_titles, "n": len(unchecked_titles)}
