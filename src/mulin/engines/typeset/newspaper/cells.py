@@ -179,6 +179,7 @@ class CellLayouts:
 
         pixel_width, pixel_height = pixels
         min_crop, max_crop = _CROP_RANGE
+        min_crop = min(min_crop, pixel_width / pixel_height)  # a phone's upright photo may be cut to a square
         points_per_row = self.grid.pitch
         sizes = []
         for photo_columns in range(min_columns, max_columns + 1):
