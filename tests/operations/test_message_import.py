@@ -197,7 +197,8 @@ def test_the_words_are_asked_for_where_two_columns_could_hold_them(
         run_import(tmp_path / "m.csv", world)
     outcome = run_import(tmp_path / "m.csv", world, chosen={"words": "内容"})
 
-    assert (outcome.new, outcome.unread_columns) == (1, ["详情", "答复内容"])
+    assert outcome.new == 1
+    assert "未读取的列：详情、答复内容" in capsys.readouterr().out
 
 
 def test_the_command_reads_a_list_as_the_desk_does(tmp_path: Path, world: World) -> None:

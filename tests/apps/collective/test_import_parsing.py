@@ -15,6 +15,7 @@ from typing import NamedTuple
 
 import pytest
 
+from mulin.apps.collective.imports import terms
 from mulin.apps.collective.imports import terms as collective_terms
 from mulin.apps.collective.models import Asset, Contract, Stake
 from mulin.core.imports.models import Import
@@ -388,3 +389,18 @@ def test_the_command_prints_values_and_refuses_a_hint(village, tmp_path, capsys)
     assert status == 2
     assert "上次导入同类表格时选的是“万元”" in output
     assert list_added_assets("fen") == [(12_000_00,), (500_00,), (80_000_00,)]
+
+
+@pytest.mark.parametrize(
+    ("choices", "parse"),
+    [
+        (Asset.Kind.choices, lambda text: terms.parse_asset_kind(text, "")),
+        (Contract.MONTHS, terms.parse_payment_interval),
+        (Contract.Found.choices, terms.parse_tenant_selection),
+    ],
+    ids=["kind", "months", "found"],
+)
+def test_each_choice_that_the_preview_offers_is_read_as_itself(choices, parse):
+    assert [parse(str(label)) for value, label in choices if value != ""] == [
+        value for value, _label in choices if value != ""
+    ]

@@ -237,7 +237,7 @@ def test_two_telephones_before_the_name_are_asked_about(street):
     preview = preview_list(street, "电话,紧急联系人,电话,门牌,姓名\n13800000003,甄梅,13800000001,3-901,甄一心\n")
 
     assert "请确认 1 项 C 电话" in preview.text
-    assert all(example in preview.text for example in ("例如 13800000003", "例如 13800000001"))
+    assert all(example in preview.text for example in ("138****0003", "138****0001"))
 
 
 def test_a_grid_column_after_the_owner_is_read_without_a_question(street):

@@ -15,7 +15,7 @@ from mulin.core.imports import history
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.models import Import
 from mulin.core.imports.plan import ImportPlan, ProgressCallback, RowProblem, list_unmapped_required_fields
-from mulin.core.imports.questions import NONE, ImportDraft
+from mulin.core.imports.questions import NONE, ImportDraft, ImportStep
 from mulin.core.imports.registry import IMPORT_TYPES, BatchImporter, ImportType, list_import_types
 from mulin.core.imports.remembered_choices import RememberedChoices
 from mulin.core.imports.steps.column_units import ask_about_measurement_units
@@ -92,12 +92,11 @@ def prepare_import_draft(
         step(draft)
     offer_status_targets(draft, kind.statuses)
 
-    value_labels = {code: labels for code, labels in kind.value_labels().items() if code != kind.statuses.state_field}
-    row_steps = (
+    row_steps: tuple[ImportStep, ...] = (
         ask_about_example_rows,
         *total_steps,
         fill_ditto_marks,
-        partial(choose_field_values, labels_by_field=value_labels),
+        partial(choose_field_values, kind=kind),
         *kind.steps,
         partial(ask_about_status_words, vocabulary=kind.statuses),
         *kind.last_steps,

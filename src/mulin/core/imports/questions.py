@@ -34,13 +34,12 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from itertools import chain
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple, Protocol
 
 from django.utils.translation import gettext as _
 
 if TYPE_CHECKING:
     from mulin.core.gate import Viewer
-    from mulin.core.imports.remembered_choices import RememberedChoices
     from mulin.core.places.models import Place
     from mulin.core.spreadsheet import Sheet, SheetRow
     from mulin.core.spreadsheet.fields import Mapped
@@ -171,6 +170,16 @@ class AskedQuestion(NamedTuple):
         return not self.origin.is_sure and not self.question.key.startswith("word:")
 
 
+class EarlierAnswers(Protocol):
+    """What a draft needs of `RememberedChoices`."""
+
+    answers: set[str]
+
+    def recall(self, question: ImportQuestion) -> tuple[AnswerOrigin, str]:
+        """Return the origin and the text of an earlier answer."""
+        ...
+
+
 class ImportDraft:
     """A whole list and its column mapping, while its questions are asked and the answers applied."""
 
@@ -183,7 +192,7 @@ class ImportDraft:
         by: Viewer,
         community: Place | None = None,
         given: Mapping[str, str] | None = None,
-        remembered: RememberedChoices | None = None,
+        remembered: EarlierAnswers | None = None,
         is_shown: bool = False,
     ) -> None:
         self.sheet = sheet

@@ -39,6 +39,8 @@ from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped
 
 _STEP_FREE_WORDS = {
+    "轮椅可通行": StepFree.YES,
+    "门口有台阶": StepFree.NO,
     "是": StepFree.YES,
     "能": StepFree.YES,
     "有": StepFree.YES,

@@ -320,6 +320,9 @@ def _merge_row_resident_marks(marks: Sequence[ImportedMark]) -> Iterator[Importe
 
 def list_importable_mark_facts(draft: ImportDraft) -> list[Fact]:
     """List the facts of the tags and own columns that the user may import, with those that the list will add."""
+    if len(draft.mapped) == len(draft.sheet.head) and not draft.is_shown:  # nothing to read or to offer
+        return []
+
     catalogue = facts.list_facts(get_viewer_for_resident_lookups(draft.by), internal=True)
     catalogue += [fact for kind in list_planned_kinds(draft) for fact in build_mark_facts(kind)]
     return [fact for fact in catalogue if fact.key.partition(".")[0] in {"mark", NEWCOMER}]

@@ -134,6 +134,8 @@ def _build_place_tests(draft: ImportDraft) -> dict[str, ValueTest]:
         return {}
 
     places = Place.objects.filter(kind__in=[*COMMUNITIES, Kind.COMPOUND]).values_list("name", "kind")
+    if not draft.is_shown:  # the command takes no proposal from them
+        places = places.none()
     return {
         "community": build_name_test(name for name, kind in places if kind in COMMUNITIES),
         "compound": build_name_test(name for name, kind in places if kind not in COMMUNITIES),

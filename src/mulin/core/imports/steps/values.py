@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
-from typing import Any
 
 from django.utils import translation
 from django.utils.translation import gettext as _
@@ -12,6 +11,7 @@ from django.utils.translation import pgettext
 
 from mulin.core.imports.column_preview import mask_sample
 from mulin.core.imports.questions import NONE, ImportDraft, ImportQuestion
+from mulin.core.imports.registry import ImportType
 from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
 from mulin.core.imports.steps.states import BACK
 
@@ -80,18 +80,21 @@ def _build_question(
     )
 
 
-def choose_field_values(draft: ImportDraft, labels_by_field: Mapping[str, Mapping[Any, Any]]) -> None:
+def choose_field_values(draft: ImportDraft, kind: ImportType) -> None:
     """Let the user say which of a field's choices a text means; the row's validation then reads that choice's name."""
-    for code, labels in labels_by_field.items():
-        if code not in draft.mapped:
+    for code, labels in kind.value_labels().items():
+        if code not in draft.mapped or code == kind.statuses.state_field:
             continue
 
         texts = (draft.get_raw_text(line, code) for line in draft.sheet.lines)
         readings = dict.fromkeys(filter(None, texts), _("按原文识别"))
         choices = [(str(value), str(label)) for value, label in labels.items() if value != ""]
         answers = choose_values(draft, draft.mapped[code], readings, choices)
+        if not answers:
+            continue
+
         with translation.override("zh-hans"):
-            names = {str(value): str(label) for value, label in labels.items() if value != ""}
+            names = {str(value): str(label) for value, label in kind.value_labels()[code].items() if value != ""}
 
         for line in draft.sheet.lines:
             answer = answers.get(draft.get_raw_text(line, code))
