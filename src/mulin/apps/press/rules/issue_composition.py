@@ -325,7 +325,7 @@ def build_typesetter_story(piece: ComposedPiece, photos: Mapping[str, bytes], si
         section=piece.section,
         text=text_blocks,
         priority=piece.weight,
-        must=piece.must,
+        must=piece.must or (piece.weight == LEAD_WEIGHT and not is_long),  # a long one would run on over pages
         number=piece.number,
         link=qr_code_link,
         photo=photo,

@@ -82,16 +82,18 @@ class PageAssignmentSearch:
     def _choose_initial_page(self, piece: int, free_lines: Sequence[int]) -> int:
         """Return the page that suits a piece best among those it fits on, the emptiest of equals; or `UNPLACED`.
 
-        A required piece that fits nowhere goes on the emptiest page all the same.
+        A required piece that fits nowhere goes on the emptiest page all the same. So does a short one, for which
+        the photos there may shrink.
         """
         if piece in self._pinned:
             return self._pinned[piece]
 
         area = self.estimate_story_area(piece)
-        is_required = self.cells.story_parts[piece].story.must
+        story = self.cells.story_parts[piece].story
+        is_always_tried = story.must or story.is_short
         open_pages = [page for page in range(len(free_lines)) if self._assignment.count(page) < MOST_ON_A_PAGE]
         fitting_pages = [page for page in open_pages if free_lines[page] >= area * _LEAST_SHARE_OF_AREA]
-        if not fitting_pages and is_required and open_pages:
+        if not fitting_pages and is_always_tried and open_pages:
             return max(open_pages, key=lambda page: free_lines[page])
 
         return min(
