@@ -6,10 +6,8 @@ from dataclasses import replace
 from typing import Any
 
 import pytest
-from django.utils import timezone
 
-from mulin.core.gate import SYSTEM
-from mulin.core.people.actions import add_person
+from mulin.core.access.models import Login
 from mulin.core.publications.results import Heading, Result, ResultKind
 from tests.browsing import Page
 from tests.new_street import NewStreet, read_word_text, street
@@ -131,7 +129,7 @@ def test_the_streets_headings_serve_a_community_and_a_move_teaches(street: NewSt
 
 def test_the_material_has_no_personal_data(street: NewStreet, results: list[Result]) -> None:
     results[:] = [build_result("走访9次，看望2人。", material="走访9次。"), build_result("为孙国平祝寿。")]
-    add_person(name="民生", place=street.people["贺敏"].place, by=SYSTEM, now=timezone.now())
+    Login.objects.filter(username="colleague").update(display_name="民生")  # a name that is also a word
     page = street.open(YEAR).press("走访9次").press("完成", text="九次看望那对老夫妻。")
     own_text = "王芳帮钱美芳修好水管，电话13900001234。慰问低保家庭3户。"
     page = begin_line(page, "民生服务").press("完成", text=own_text)

@@ -41,14 +41,14 @@ class SummaryLineForm(forms.Form):
     wording = _LineTextField(widget=forms.HiddenInput(), max_length=10 * LONGEST_LINE, required=False)
 
     def __init__(self, *args: Any, summary: WorkSummary, line: DraftLine) -> None:
-        initial = {
+        super().__init__(*args)
+        self.initial = {
             "text": line.text,
             "continues": line.stored.continues,
             "opened_text": line.stored.text,
             "opened_continues": line.stored.continues,
             "wording": line.wording,
         }
-        super().__init__(*args, initial=initial)
         self.summary = summary
         self.line = line
         self.fields["text"].widget.attrs["rows"] = 3 + len(line.text) // _CHARACTERS_IN_ROW

@@ -42,7 +42,9 @@ def _lock_drafts(subject: SummarySubject, by: Viewer) -> Iterator[SummaryOutline
         raise Http404
 
     with transaction.atomic():
-        outline_row, _created = SummaryOutline.objects.select_for_update().get_or_create(**subject.owner_lookups)
+        outline_row, _created = SummaryOutline.objects.select_for_update().get_or_create(
+            place_path=subject.place.path, author=subject.author
+        )
         yield outline_row
 
 

@@ -109,9 +109,11 @@ def find_personal_details(text: str, *, names: Iterable[str] = (), reads_roll: b
 
 
 def find_details_of_texts(texts: Sequence[str], *, names: Iterable[str] = ()) -> list[list[PersonalDetail]]:
-    """Return the personal details of each text, reading the roll only once."""
+    """Return the personal details of each text, reading the roll only once; `names` count as if they were on it."""
     separator = "。\n"  # no detail runs across it
-    details = find_personal_details(separator.join(texts), names=names)
+    whole_text = separator.join(texts)
+    used_names = [name.text for name in find_names(whole_text, names) if _stands_for_a_person(whole_text, name)]
+    details = find_personal_details(whole_text, names=used_names)
 
     details_of_texts = []
     start = 0
