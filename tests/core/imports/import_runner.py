@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
+from django.conf import settings
 from django.utils import timezone
 
 from mulin.core.gate import SYSTEM
-from mulin.core.imports import history
+from mulin.core.imports import history, staging
 from mulin.core.imports.lists import import_list, prepare_import_draft
 from mulin.core.imports.models import Import
 from mulin.core.imports.registry import IMPORT_TYPES
@@ -49,3 +52,7 @@ def undo_last_import():
     source = Import.objects.filter(state="done").exclude(new=0, changed=0).latest("pk")
     undo = undoing.undo_whole_import(source, by=SYSTEM, now=timezone.now())
     assert list(undoing.list_unreverted_rows(undo)) == []
+
+
+def get_uploads_folder():
+    return Path(settings.MEDIA_ROOT) / staging.FOLDER

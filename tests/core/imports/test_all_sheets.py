@@ -13,10 +13,10 @@ import re
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from mulin.core.imports import staging
 from mulin.core.imports.workbooks import find_community_by_worksheet_name
 from mulin.core.people.models import Person
 from mulin.operations.import_commands.command import add_list_import_parsers
+from tests.core.imports.import_runner import get_uploads_folder
 from tests.core.spreadsheet.files import build_xlsx
 from tests.core.street_setup import build, sign_in_with_role
 from tests.markup import compact_markup
@@ -86,7 +86,7 @@ def test_the_office_imports_one_sheet_after_the_other(town):
     assert list_stored_people() == STORED
 
     press_button(office, page, "取消导入")
-    assert list(staging.get_uploads_folder().iterdir()) == []
+    assert list(get_uploads_folder().iterdir()) == []
 
 
 def test_worker_cannot_import_another_communitys_sheet(town):

@@ -25,6 +25,7 @@ from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.spreadsheet import file_formats  # noqa: F401 - loaded once, not by every child
 from tests.child_processes import start_nursery
+from tests.core.imports.import_runner import get_uploads_folder
 from tests.core.street_setup import Street, build, sign_in_with_role
 
 ADDRESS = "/desk/import/people/"
@@ -106,7 +107,7 @@ def test_long_list_is_queued_and_imported_by_the_job(worker: Any) -> None:
     assert Person.objects.count() == ROWS
     assert "查看导入结果" in worker.get(job_url).content.decode()
     assert Import.objects.get().new == ROWS
-    assert list(staging.get_uploads_folder().iterdir()) == []
+    assert list(get_uploads_folder().iterdir()) == []
 
     _staged_url, second_job_url = queue_import(worker, build_people_csv())
     run_next_job(timezone.now)

@@ -11,6 +11,7 @@ from mulin.core.imports.models import Import
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.project.urls import urlpatterns as root
+from tests.core.imports.import_runner import get_uploads_folder
 from tests.core.street_setup import build, sign_in_with_role
 from tests.queries import no_query_per_row
 
@@ -70,7 +71,7 @@ def test_uploaded_list_is_mapped_previewed_and_imported(town, worker):
 
     page_after_back_button = worker.get(staged_url)
     assert "撤销本次导入" in get_body(page_after_back_button)
-    assert list(staging.get_uploads_folder().iterdir()) == []
+    assert list(get_uploads_folder().iterdir()) == []
 
 
 @pytest.mark.parametrize(
@@ -141,7 +142,7 @@ def test_files_that_are_no_lists_are_refused_kindly(town, worker, data, words):
     assert page.status_code == 422
     assert words in get_body(page)
 
-    uploads_folder = staging.get_uploads_folder()
+    uploads_folder = get_uploads_folder()
     if uploads_folder.exists():
         assert list(uploads_folder.iterdir()) == []
 
@@ -190,10 +191,10 @@ def test_uploads_expire_after_a_day(town, worker):
     deleted_count = staging.delete_expired_uploads(now=later)
     assert deleted_count == 1
     assert worker.get(staged_url).status_code == 404
-    assert list(staging.get_uploads_folder().iterdir()) == []
+    assert list(get_uploads_folder().iterdir()) == []
 
     # An unreadable file is deleted at once.
-    (staging.get_uploads_folder() / "x.json").write_text("{")
+    (get_uploads_folder() / "x.json").write_text("{")
     deleted_count = staging.delete_expired_uploads(now=timezone.now())
     assert deleted_count == 1
 

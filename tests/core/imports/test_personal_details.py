@@ -20,7 +20,7 @@ from mulin.core.imports.value_descriptions import build_parsed_preview
 from mulin.core.people import encryption
 from mulin.core.people.actions.marks import confirm_resident_marks_still_true
 from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
-from tests.core.imports.import_runner import import_rows, prepare_draft, undo_last_import
+from tests.core.imports.import_runner import get_uploads_folder, import_rows, prepare_draft, undo_last_import
 from tests.core.street_setup import NOW, build
 
 SHEN_ID = "990101193503080124"
@@ -335,7 +335,7 @@ def test_staged_upload_is_encrypted_and_lost_with_the_secret_key(settings):
     staged = staging.stage_upload(ROLL.encode(), kind="people", owner="login:a", name="名单.csv", now=NOW)
 
     assert staged.data == ROLL.encode()
-    assert SHEN_ID.encode() not in staged.path.read_bytes()
+    assert SHEN_ID.encode() not in (get_uploads_folder() / f"{staged.uuid}.data").read_bytes()
     assert staging.find_staged_upload(staged.uuid, owner="login:a", now=NOW) == staged
 
     settings.SECRET_KEY = "another " * 8

@@ -12,6 +12,7 @@ from django.utils import timezone
 
 from mulin.core.imports import staging
 from mulin.operations.tick import run_minute_tick
+from tests.core.imports.import_runner import get_uploads_folder
 from tests.core.street_setup import build
 
 OWNER = "login:1"
@@ -24,7 +25,7 @@ def now(settings: object, tmp_path: Path) -> datetime:
 
 
 def list_upload_suffixes() -> set[str]:
-    return {path.suffix for path in staging.get_uploads_folder().iterdir()}
+    return {path.suffix for path in get_uploads_folder().iterdir()}
 
 
 def stage_list(now: datetime) -> staging.StagedUpload:
@@ -47,9 +48,9 @@ def test_unconfirmed_upload_is_deleted_after_a_day(now: datetime) -> None:
 def test_orphaned_files_of_an_upload_are_deleted_too(now: datetime) -> None:
     """A process was killed between writing the two files, or the upload was dropped while its errors were saved."""
     staged = stage_list(now)
-    (staging.get_uploads_folder() / f"{staged.uuid}.json").unlink()
-    (staging.get_uploads_folder() / f"{staged.uuid}.problems").write_bytes(b"[]")
-    for path in staging.get_uploads_folder().iterdir():
+    (get_uploads_folder() / f"{staged.uuid}.json").unlink()
+    (get_uploads_folder() / f"{staged.uuid}.problems").write_bytes(b"[]")
+    for path in get_uploads_folder().iterdir():
         os.utime(path, (now.timestamp(), now.timestamp()))  # files have the real time, not that of the tests
 
     deleted_count = staging.delete_expired_uploads(now=now + timedelta(hours=1))
@@ -65,7 +66,7 @@ def test_orphaned_files_of_an_upload_are_deleted_too(now: datetime) -> None:
 
 def test_upload_expires_by_its_recorded_time_and_not_by_the_age_of_its_file(now: datetime) -> None:
     staged = stage_list(now)
-    os.utime(staged.path, (0, 0))  # dates the file to 1970
+    os.utime(get_uploads_folder() / f"{staged.uuid}.data", (0, 0))  # dates the file to 1970
 
     deleted_count = staging.delete_expired_uploads(now=now)
 
@@ -75,5 +76,5 @@ def test_upload_expires_by_its_recorded_time_and_not_by_the_age_of_its_file(now:
 
 def test_upload_whose_data_file_is_gone_is_not_found(now: datetime) -> None:
     staged = stage_list(now)
-    staged.path.unlink()
+    (get_uploads_folder() / f"{staged.uuid}.data").unlink()
     assert staging.find_staged_upload(UUID(staged.uuid), owner=OWNER, now=now) is None

@@ -11,13 +11,14 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.voice.models import Voice
-from mulin.core.imports import registry, staging
+from mulin.core.imports import registry
 from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.jobs.running import run_next_job
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records import checks
 from tests.browsers import signed_in
+from tests.core.imports.import_runner import get_uploads_folder
 from tests.world import World, build_world
 
 HEAD = "工单编号,来电人,联系电话,所属社区,事发地址,受理时间,诉求内容\n"
@@ -94,7 +95,7 @@ def test_three_broken_rows_stay_out_and_the_others_come_in_once(world: World, mo
     _staged, job_url = import_in_browser(worker, HEAD + "\n".join(valid_rows))
     assert read_job_counts(worker, job_url) == ["0", "0", "12", "0"]
     # The first upload is kept for a day, for corrections.
-    assert list(staging.get_uploads_folder().glob("*.json")) != []
+    assert list(get_uploads_folder().glob("*.json")) != []
     assert list(checks.run_integrity_checks()) == []
 
 

@@ -7,7 +7,7 @@ so they are written in one batch.
 
 from __future__ import annotations
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 from uuid import UUID
 
 from django.http import Http404
@@ -20,7 +20,12 @@ from mulin.core.access.viewers import get_viewer_by_ref
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.imports import history, rejected_rows, remembered_choices, staging
-from mulin.core.imports.lists import import_list, prepare_import_draft, with_coordinate_system
+from mulin.core.imports.lists import (
+    check_draft,
+    import_draft,
+    prepare_import_draft,
+    with_coordinate_system,
+)
 from mulin.core.imports.models import Import
 from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.registry import IMPORT_TYPES, ImportType
@@ -103,8 +108,7 @@ def _validate_whole_list(work: JobRun, kind: ImportType, draft: ImportDraft) -> 
     problems = []
     # A list that is written all at once, or whose invalid rows are always skipped (`partly`), is checked when written.
     if kind.batch and not kind.partly:
-        importer = kind.make(by=draft.by, now=work.now(), community=draft.community)
-        problems = importer.check(sheet, draft.mapped, send_heartbeat).problems
+        problems = check_draft(kind, draft, work.now(), progress=send_heartbeat).problems
 
     staging.save_upload_problems(work.facts["upload"], problems)
     bad_line_numbers = {problem.line for problem in problems}
@@ -118,18 +122,23 @@ def _begin_import_record(work: JobRun, staged: staging.StagedUpload, draft: Impo
         if Import.objects.filter(upload=staged.uuid).exists():
             raise Refusal(_("该名单已导入。"))
 
-        source = history.create_import_record(
-            kind=staged.kind,
-            name=staged.name,
-            sheet=staged.sheet,
-            data=staged.data,
-            upload=UUID(staged.uuid),
-            by=draft.by,
-            now=work.now(),
-        )
-        if staged.remember:
-            remembered_choices.remember_choices(draft, source)
-        step.cursor["source"] = source.pk
+        step.cursor["source"] = record_upload(staged, draft, work.now()).pk
+
+
+def record_upload(upload: staging.StagedUpload, draft: ImportDraft, now: datetime) -> Import:
+    """Create an upload's `Import` row, and remember the user's choices if she wishes."""
+    source = history.create_import_record(
+        kind=upload.kind,
+        name=upload.name,
+        sheet=upload.sheet,
+        data=upload.data,
+        upload=UUID(upload.uuid),
+        by=draft.by,
+        now=now,
+    )
+    if upload.remember:
+        remembered_choices.remember_choices(draft, source)
+    return source
 
 
 def _finish_import_record(work: JobRun) -> None:
@@ -153,29 +162,13 @@ def _write_rows_in_batches(work: JobRun, kind: ImportType, draft: ImportDraft) -
         end = min(start + batch_size, row_count)
         batch = sheet.slice_rows(start, end)
         batch_line_numbers = {line.number for line in batch.lines}
-        earlier_counts = {name: work.told.get(name, 0) for name in RESULT_LABELS}  # `told`: the counters so far
         known_batch_problems = [problem for problem in known_problems if problem.line in batch_line_numbers]
         with work.step(done=end, size=row_count, row=end):
-            plan = import_list(
-                kind,
-                batch,
-                draft.mapped,
-                by=draft.by,
-                now=work.now(),
-                community=draft.community,
-                leave_out=True,  # invalid rows are skipped; otherwise one of them would stop the whole batch
-                whole=sheet,  # some checks compare a row with the entire list, for example to tell namesakes apart
-                wrong=known_batch_problems,  # these rows are skipped without being checked again
-                source=source,
+            # Invalid rows are left out, so that none stops its batch; the known ones are not checked again.
+            plan = import_draft(
+                kind, draft, batch, now=work.now(), leave_out=True, wrong=known_batch_problems, source=source
             )
-
-            batch_counts = {
-                "new": plan.new,
-                "changed": plan.changed,
-                "same": plan.same,
-                "left_out": len({problem.line for problem in plan.problems}),
-            }
-            work.report_counters(**{name: earlier_counts[name] + batch_counts[name] for name in RESULT_LABELS})
+            work.report_counters(**{name: getattr(source, name) for name in RESULT_LABELS})
 
             # `plan.problems` holds `known_batch_problems` as well as any new ones, so it replaces this batch's share.
             other_problems = [problem for problem in known_problems if problem.line not in batch_line_numbers]

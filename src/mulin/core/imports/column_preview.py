@@ -6,7 +6,7 @@ A page builds `PreviewColumn`s and shows them with `<c-ui.columns>` inside its o
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -78,15 +78,3 @@ def list_samples(texts: Iterable[str]) -> list[str]:
     """List the first few different texts of a column, masked."""
     different_texts = list(dict.fromkeys(filter(None, texts)))
     return [mask_sample(text) for text in different_texts[:MAX_SAMPLES]]
-
-
-def read_posted_choices(posted: Mapping[str, Any], columns: Iterable[PreviewColumn]) -> dict[str, str]:
-    """Return the choice of each column and value by field name: the posted one if it was offered, else its own."""
-    choices = {}
-    for column in columns:
-        for drop_down in (column, *column.values):
-            if drop_down.offers(posted.get(drop_down.name)):
-                choices[drop_down.name] = posted[drop_down.name]
-            elif drop_down.options:
-                choices[drop_down.name] = drop_down.choice
-    return choices

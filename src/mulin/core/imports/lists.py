@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import datetime
 from functools import partial
+from typing import Any
 
 from django.db import transaction
 
@@ -163,3 +164,21 @@ def import_list(
                 history.record_import_batch(source, plan, journal)
 
     return plan
+
+
+def check_draft(
+    kind: ImportType,
+    draft: ImportDraft,
+    now: datetime,
+    rows: int | None = None,
+    progress: ProgressCallback | None = None,
+) -> ImportPlan:
+    """Validate a draft, or only so many of its first rows, and write nothing."""
+    sheet = draft.sheet if rows is None else draft.sheet.slice_rows(0, rows)
+    return kind.make(by=draft.by, now=now, community=draft.community).check(sheet, draft.mapped, progress)
+
+
+def import_draft(kind: ImportType, draft: ImportDraft, batch: Sheet | None = None, **options: Any) -> ImportPlan:
+    """Import a draft or one batch of it, with the options of `import_list`."""
+    sheet = batch or draft.sheet
+    return import_list(kind, sheet, draft.mapped, by=draft.by, community=draft.community, whole=draft.sheet, **options)

@@ -68,8 +68,7 @@ def _erase_uploads_naming_person(person: Person, by: Viewer, now: datetime) -> E
     """Delete every pending upload that names the person, as a whole; the uploader still has the original file."""
     try:
         uploads = [upload for upload in list_pending_uploads() if _is_person_in_upload(person, upload)]
-        for upload in uploads:
-            staging.delete_staged_upload(upload.uuid)
+        _delete_uploads(uploads, now)
         staging.delete_orphaned_upload_files(before=now)  # they are unreachable and may name the person
     except StorageUnavailable:
         # The uploads cannot be searched now. Nor can they be searched later, because this erasure removes the name and

@@ -223,10 +223,6 @@ class PlaceIndex:
         paths = {path for place in unsaved_places for path in list_path_prefixes(place.path)}
         return [self.by_path[path] for path in sorted(paths) if self.by_path[path].pk is None]
 
-    def has_buildings(self, community: Place) -> bool:
-        """Return whether a community has any registered building."""
-        return any(place.kind == Kind.BUILDING for place in self._places_by_community[community.path])
-
     def find_buildings(self, community: Place, text: str) -> list[Place]:
         """Return the registered buildings that an address may refer to."""
         return [match.building for match in self._match_address(community, text)]

@@ -38,6 +38,8 @@ from typing import TYPE_CHECKING, NamedTuple, Protocol
 
 from django.utils.translation import gettext as _
 
+from mulin.core.spreadsheet.data_rows import join_first_rows
+
 if TYPE_CHECKING:
     from mulin.core.gate import Viewer
     from mulin.core.places.models import Place
@@ -213,7 +215,7 @@ class ImportDraft:
         self._remembered = remembered
         self._fields = {field.code: field for field in fields}
         # For the preview: by column, the label and the `describe` of `add_preview_column`.
-        self.extra_preview_columns: dict[int, tuple[str, Callable[[str], str]]] = {}
+        self.extra_preview_columns: dict[int, tuple[str, Callable[[str], str | None]]] = {}
         # For the preview: by estate, each new building's name, units, number of doors and number of lines.
         self.tree: list[tuple[str, list[tuple[str, str, int, int]]]] = []
         self._left_out: list[SheetRow] = []
@@ -296,6 +298,10 @@ class ImportDraft:
         """Return the field with this code."""
         return self._fields[code]
 
+    def get_field_code(self, column: int) -> str:
+        """Return the code of a column's field, or "", under which a row is rejected as a whole."""
+        return next((code for code, index in self.mapped.items() if index == column), "")
+
     def get_raw_text(self, line: SheetRow, code: str) -> str:
         """Return the raw text of a field in a row, or "" if the list has no such column."""
         return line.cells[self.mapped[code]].text if code in self.mapped else ""
@@ -313,7 +319,7 @@ class ImportDraft:
         """Mark columns as read by a step, although no field is mapped to them."""
         self._also_read.update(columns)
 
-    def add_preview_column(self, column: int, label: str, describe: Callable[[str], str]) -> None:
+    def add_preview_column(self, column: int, label: str, describe: Callable[[str], str | None]) -> None:
         """Mark a column as read, and have the preview show `describe(text)` for each of its cells."""
         self.mark_columns_read(column)
         self.extra_preview_columns[column] = (label, describe)
@@ -321,6 +327,11 @@ class ImportDraft:
     def add_note(self, sentence: str) -> None:
         """Add a message about the list, shown by the preview and the command."""
         self.sheet = replace(self.sheet, told=(*self.sheet.told, sentence))
+
+    def note_lines(self, lines: Sequence[int], message: str, **values: str) -> None:
+        """Add a message about some rows, if there are any. It may name their `lines`, first `line` and number `n`."""
+        if lines:
+            self.add_note(message % {"lines": format_line_numbers(lines), "line": lines[0], "n": len(lines), **values})
 
     def skip_rows(self, lines: Iterable[int]) -> None:
         """Drop rows by line number; they are neither stored nor reported as rejected."""
@@ -337,6 +348,12 @@ class ImportDraft:
     def set_text(self, line: int, code: str, text: str) -> None:
         """Override the text that validation sees for a row's `code`, which need not be a field."""
         self._texts[line][code] = text
+
+    def set_column_texts(self, column: int, code: str, values: Mapping[str, str]) -> None:
+        """Give each row under `code` what its cell in a column stands for, if anything."""
+        for line in self.sheet.lines:
+            if value := values.get(line.cells[column].text):
+                self.set_text(line.number, code, value)
 
     def run_steps(self, steps: Iterable[ImportStep]) -> None:
         """Run the question steps, and store the answers and their effects on `sheet`, so that batches keep them."""
@@ -388,14 +405,16 @@ ImportStep = Callable[[ImportDraft], None]
 
 def format_line_numbers(lines: Sequence[int]) -> str:
     """Format line numbers for a message: the first few, and the total if there are more."""
-    first_lines = _("第 %(line)s 行") % {"line": _("、").join(map(str, lines[:MAX_EXAMPLES]))}
-    if len(lines) <= MAX_EXAMPLES:
-        return first_lines
-    return _("%(lines)s 等 %(count)s 行") % {"lines": first_lines, "count": len(lines)}
+    return join_first_rows(lines, MAX_EXAMPLES, _("第 %(line)s 行"))
+
+
+def join_first_names(names: Sequence[str], most: int = 8) -> str:
+    """Return the first few of some names, for a note or a question."""
+    ellipsis = "…" if len(names) > most else ""
+    return _("、").join(names[:most]) + ellipsis
 
 
 def skip_declined_rows(draft: ImportDraft, lines: set[int]) -> None:
     """Drop the rows that the user chose not to import, and add a note saying so."""
-    if lines:
-        draft.skip_rows(lines)
-        draft.add_note(_("已按您的选择跳过：%(lines)s。") % {"lines": format_line_numbers(sorted(lines))})
+    draft.skip_rows(lines)
+    draft.note_lines(sorted(lines), _("已按您的选择跳过：%(lines)s。"))

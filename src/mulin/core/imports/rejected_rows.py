@@ -150,9 +150,10 @@ def _add_rows_sharing_merged_cells(reasons_by_line: dict[int, list[str]], sheet:
                 reasons_by_line.setdefault(line.number, [_("本行与有错误的行共用合并单元格，因此一并退回。")])
 
 
-def _group_reasons_by_line(
+def group_reasons_by_line(
     sheet: Sheet, problems: Iterable[RowProblem], quantities: Iterable[int]
 ) -> dict[int, list[str]]:
+    """Return why each row is rejected; rows that share a merged cell in one of `quantities` go back together."""
     reasons_by_line: dict[int, list[str]] = defaultdict(list)
     for problem in problems:
         reason = f"{problem.column}：{problem.what}" if problem.column else problem.what
@@ -162,19 +163,6 @@ def _group_reasons_by_line(
         if column < len(sheet.head):
             _add_rows_sharing_merged_cells(reasons_by_line, sheet, column)
     return reasons_by_line
-
-
-def _undo_joining_of_surplus_cells(sheet: Sheet, choices: Mapping[str, str]) -> Sheet:
-    """Give back its own content to a cell into which the reader has joined a row's surplus cells.
-
-    A CSV row with an unquoted comma has more cells than there are headings. The reader joins the surplus into the cell
-    under `sheet.overflow_head`, and keeps that cell's own content in `sheet.overflow`, by line number. The joined text
-    stays if the user answered that it belongs together.
-    """
-    has_overflow = sheet.overflow_head in sheet.head and sheet.overflow
-    if has_overflow and choices.get(commas.KEY) != commas.JOIN:
-        return commas.split_overflow_cells(sheet)
-    return sheet
 
 
 def build_rejected_rows_file(
@@ -191,10 +179,11 @@ def build_rejected_rows_file(
     `more` are extra columns for answering a question, and `choices` come from `collect_choices_for_rejects_file`.
     Rows that share a merged cell in one of the columns `quantities` are returned together.
     """
-    reasons_by_line = _group_reasons_by_line(sheet, problems, quantities)
+    reasons_by_line = group_reasons_by_line(sheet, problems, quantities)
 
     choices = choices or {}
-    sheet = _undo_joining_of_surplus_cells(sheet, choices)
+    if choices.get(commas.KEY) != commas.JOIN:  # a joined text stays only if the user said that it belongs together
+        sheet = sheet.split_overflow_cells()
 
     added_headings = [name for name in more if name not in sheet.head]
     head = [*sheet.head, *added_headings, _("哪里不对")]

@@ -9,10 +9,8 @@ import json
 from collections.abc import Sequence
 from dataclasses import asdict, astuple, dataclass, field
 from datetime import datetime, timedelta
-from pathlib import Path, PurePosixPath
+from pathlib import PurePosixPath
 from uuid import UUID, uuid4
-
-from django.conf import settings
 
 from mulin.core import storage
 from mulin.core.imports.plan import RowProblem
@@ -51,19 +49,9 @@ class StagedUpload:
     by_community: bool = False  # some of its sheets are named after communities
 
     @property
-    def path(self) -> Path:
-        """Return the uploaded file's path when the storage backend is the file system."""
-        return get_uploads_folder() / f"{self.uuid}.data"
-
-    @property
     def data(self) -> bytes:
         """Return the uploaded file's decrypted bytes."""
         return decrypt_file(b"".join(storage.read_file_chunks(_format_storage_name(self.uuid, "data"))))
-
-
-def get_uploads_folder() -> Path:
-    """Return the folder of staged uploads when the storage backend is the file system."""
-    return Path(settings.MEDIA_ROOT) / FOLDER
 
 
 def _format_storage_name(uuid: UUID | str, ending: str) -> str:

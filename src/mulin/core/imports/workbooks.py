@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import datetime
 from typing import NamedTuple
+from uuid import UUID
 
 from mulin.core.gate import Viewer
 from mulin.core.imports import history, staging
@@ -33,15 +34,11 @@ def _strip_community_ending(name_key: str) -> str:
     return name_key.removesuffix("社区").removesuffix("村")
 
 
-def _match_full_names(sheet_key: str, places: Sequence[Place]) -> list[Place]:
-    """Return the places whose full name stands in a sheet's; of two names that contain each other, the longer."""
-    named_places = [place for place in places if place.name_key in sheet_key]
-    matches = []
-    for place in named_places:
-        is_part_of_other = any(place.name_key in other.name_key for other in named_places if other != place)
-        if not is_part_of_other:
-            matches.append(place)
-    return matches
+def match_full_names(text: str, places: Sequence[Place]) -> list[Place]:
+    """Return the places whose full name stands in a text; of two names that contain each other, the longer."""
+    key = build_name_key(text)
+    named = [place for place in places if place.name_key in key]
+    return [place for place in named if not any(place.name_key in other.name_key for other in named if other != place)]
 
 
 def _match_short_names_and_codes(sheet_key: str, places: Sequence[Place]) -> list[Place]:
@@ -60,7 +57,7 @@ def find_community_by_worksheet_name(sheet: str, known: Sequence[Place] | None =
     """Return the single community that a sheet is named after, as in 荷塘村, 荷塘, 2.荷塘村（312人） or its code."""
     sheet_key = build_name_key(sheet)
     places = list(list_communities()) if known is None else known
-    matches = _match_full_names(sheet_key, places) or _match_short_names_and_codes(sheet_key, places)
+    matches = match_full_names(sheet, places) or _match_short_names_and_codes(sheet_key, places)
     return matches[0] if len(matches) == 1 else None
 
 
@@ -108,12 +105,7 @@ def find_unfinished_workbook(digest: str, *, by: Viewer, now: datetime) -> stagi
         for upload in list_pending_uploads()
         if upload.waiting and upload.digest == digest and upload.owner == by.ref
     ]
-    if not uploads:
-        return None
-
-    latest_upload = uploads[-1]
-    is_fresh = now - datetime.fromisoformat(latest_upload.at) < staging.UPLOAD_LIFETIME
-    return latest_upload if is_fresh else None
+    return staging.find_staged_upload(UUID(uploads[-1].uuid), owner=by.ref, now=now) if uploads else None
 
 
 def choose_default_community(upload: staging.StagedUpload, own_codes: Sequence[str]) -> str:

@@ -366,10 +366,6 @@ def _is_total_of_rows_above(column: int, text: str, data_rows: Sequence[SheetRow
 
 
 def _describe_reason(reason: str, lines: Sequence[str]) -> str:
-    line_list = "、".join(lines[:MAX_LINES_SHOWN])
-    if len(lines) > MAX_LINES_SHOWN:
-        line_list = _("%(lines)s 等 %(count)s 行") % {"lines": line_list, "count": len(lines)}
-
     messages = {
         "hidden": _("已跳过隐藏或被筛选掉的行：%(lines)s。如需导入，请取消筛选和隐藏后重新上传。"),
         "total": _("已跳过合计行：%(lines)s。"),
@@ -380,4 +376,12 @@ def _describe_reason(reason: str, lines: Sequence[str]) -> str:
         "columns": _("已跳过栏号或填写说明：%(lines)s。"),
         "heads": _("已跳过重复的列名：%(lines)s。"),
     }
-    return messages[reason] % {"lines": line_list}
+    return messages[reason] % {"lines": join_first_rows(lines, MAX_LINES_SHOWN)}
+
+
+def join_first_rows(rows: Sequence[object], most: int, frame: str = "%(line)s") -> str:
+    """Name the first few of some rows within a frame of words, and give their total if there are more."""
+    first_rows = frame % {"line": _("、").join(map(str, rows[:most]))}
+    if len(rows) <= most:
+        return first_rows
+    return _("%(lines)s 等 %(count)s 行") % {"lines": first_rows, "count": len(rows)}

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import codecs
+from contextlib import suppress
 
 from django.utils.translation import gettext as _
 
@@ -36,10 +37,8 @@ def decode_unknown_encoding(data: bytes) -> str:
             return _strip_bom_and_nuls(text)
 
     for encoding in ENCODINGS:
-        try:
+        with suppress(UnicodeDecodeError):
             return _strip_bom_and_nuls(data.decode(encoding))
-        except UnicodeDecodeError:
-            continue
 
     candidates = (data.decode(encoding, "replace") for encoding in ENCODINGS)
     text = min(candidates, key=lambda candidate: candidate.count(REPLACEMENT_CHARACTER))

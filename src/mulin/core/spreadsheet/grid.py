@@ -2,23 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field
-from typing import NamedTuple
 
-from mulin.core.spreadsheet.table import SheetRow
-from mulin.engines.workbook import references
+from mulin.core.spreadsheet.cells import EMPTY
+from mulin.core.spreadsheet.table import SheetCell, SheetRow
+from mulin.engines.workbook import Area, references
 
 MAX_COLUMNS = 200  # columns further to the right are not read, and the user is told so
-
-
-class MergedArea(NamedTuple):
-    """A range of merged cells: rows by number, columns from 0, both ends inclusive."""
-
-    top: int
-    left: int
-    bottom: int
-    right: int
 
 
 @dataclass
@@ -29,7 +20,7 @@ class RawGrid:
     """
 
     lines: list[SheetRow] = field(default_factory=list)
-    merged: list[MergedArea] = field(default_factory=list)
+    merged: list[Area] = field(default_factory=list)  # rows by number, columns from 0
     hidden: set[int] = field(default_factory=set)
     hidden_columns: set[int] = field(default_factory=set)
     first_too_wide_row: int = 0
@@ -38,6 +29,18 @@ class RawGrid:
     def hide_columns(self, first: int, count: int) -> None:
         """Record a range of hidden columns, counted from 0."""
         self.hidden_columns.update(range(max(first, 0), min(first + count, MAX_COLUMNS)))
+
+    def add_row(self, number: int, cells: Mapping[int, SheetCell], *, hidden: bool) -> None:
+        """Add a row from its cells by column, unless none within `MAX_COLUMNS` holds anything."""
+        columns = [column for column, cell in cells.items() if cell is not EMPTY]
+        if max(columns, default=0) >= MAX_COLUMNS:
+            self.first_too_wide_row = self.first_too_wide_row or number
+            columns = [column for column in columns if column < MAX_COLUMNS]
+
+        if columns:
+            self.lines.append(SheetRow(number, tuple(cells.get(column, EMPTY) for column in range(max(columns) + 1))))
+            if hidden:
+                self.hidden.add(number)
 
 
 @dataclass(frozen=True)

@@ -45,7 +45,7 @@ class _FirstRows:
     def __init__(self, grid: RawGrid, lines: Sequence[SheetRow]) -> None:
         self._hidden = grid.hidden
         self._texts: dict[int, dict[Area, str]] = {}
-        first_merges = [Area(*area) for area in grid.merged if area.top <= lines[-1].number]
+        first_merges = [area for area in grid.merged if area.top <= lines[-1].number]
         texts_above: dict[Area, str] = {}
         for row, cells in lines:
             texts = {area: text for area, text in texts_above.items() if area.bottom >= row}

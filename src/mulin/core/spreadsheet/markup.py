@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 from datetime import datetime
+from functools import partial
 from typing import Any
 
 from django.utils.translation import gettext as _
@@ -13,8 +14,9 @@ from openpyxl.utils.datetime import WINDOWS_EPOCH
 
 from mulin.core.spreadsheet import cells
 from mulin.core.spreadsheet.encoding import decode_unknown_encoding
-from mulin.core.spreadsheet.grid import MAX_COLUMNS, MergedArea, RawGrid, SheetSource
-from mulin.core.spreadsheet.table import BadTable, SheetCell, SheetRow
+from mulin.core.spreadsheet.grid import MAX_COLUMNS, RawGrid, SheetSource
+from mulin.core.spreadsheet.table import BadTable, SheetCell
+from mulin.engines.workbook import Area
 
 _HIDDEN_STYLE = re.compile(r"display\s*:\s*none", re.IGNORECASE)
 _XML_DECLARATION = re.compile(r"^\s*<\?xml[^>]*\?>")
@@ -67,14 +69,14 @@ def _read_html_grid(root: Any, max_rows: int) -> RawGrid:
             if row_span > 1 or column_span > 1:
                 last_row = row_number + row_span - 1
                 last_column = column + column_span - 1
-                grid.merged.append(MergedArea(row_number, column, last_row, last_column))
+                grid.merged.append(Area(row_number, column, last_row, last_column))
                 covered_until_row.update(dict.fromkeys(range(column, last_column + 1), last_row))
 
             line[column] = cells.build_displayed_text_cell(_extract_html_cell_text(cell_element))
             hidden_surplus[column] += 1 if _is_html_element_hidden(cell_element) else -1
             column += column_span
 
-        _append_grid_row(grid, row_number, line, hidden=_is_html_element_hidden(row))
+        grid.add_row(row_number, line, hidden=_is_html_element_hidden(row))
         if len(grid.lines) >= max_rows:
             break
 
@@ -122,19 +124,6 @@ def _extract_html_cell_text(cell: Any) -> str:
     return "".join(parts)
 
 
-def _append_grid_row(grid: RawGrid, row_number: int, line: dict[int, SheetCell], *, hidden: bool) -> None:
-    filled_columns = [column for column, cell in line.items() if cell is not cells.EMPTY]
-    if not filled_columns:
-        return
-    if max(filled_columns) >= MAX_COLUMNS:
-        grid.first_too_wide_row = grid.first_too_wide_row or row_number
-
-    width = min(max(filled_columns) + 1, MAX_COLUMNS)
-    grid.lines.append(SheetRow(row_number, tuple(line.get(column, cells.EMPTY) for column in range(width))))
-    if hidden:
-        grid.hidden.add(row_number)
-
-
 def is_excel_2003_xml(start: str) -> bool:
     """Return whether a text begins like an Excel 2003 XML workbook."""
     return start.lstrip().startswith("<?xml") and "urn:schemas-microsoft-com:office:spreadsheet" in start
@@ -147,12 +136,8 @@ def open_excel_2003_xml(data: bytes) -> list[SheetSource]:
     for sheet in root.iter(f"{_OFFICE}Worksheet"):
         name = sheet.get(f"{_OFFICE}Name", "")
         is_hidden = sheet.find(".//{*}Visible") is not None  # only hidden sheets have this element
-        sources.append(SheetSource(name, is_hidden, _build_xml_sheet_reader(sheet)))
+        sources.append(SheetSource(name, is_hidden, partial(_read_xml_grid, sheet)))
     return sources
-
-
-def _build_xml_sheet_reader(sheet: Any) -> Any:
-    return lambda max_rows: _read_xml_grid(sheet, max_rows)
 
 
 def _record_hidden_xml_columns(grid: RawGrid, sheet: Any) -> None:
@@ -180,7 +165,7 @@ def _read_xml_grid(sheet: Any, max_rows: int) -> RawGrid:
             merged_across = int(cell.get(f"{_OFFICE}MergeAcross", 0))
             merged_down = int(cell.get(f"{_OFFICE}MergeDown", 0))
             if merged_across or merged_down:
-                grid.merged.append(MergedArea(row_number, column, row_number + merged_down, column + merged_across))
+                grid.merged.append(Area(row_number, column, row_number + merged_down, column + merged_across))
 
             value_element = cell.find(f"{_OFFICE}Data")
             if value_element is not None:
@@ -188,7 +173,7 @@ def _read_xml_grid(sheet: Any, max_rows: int) -> RawGrid:
                 line[column] = _build_xml_cell(text, value_element.get(f"{_OFFICE}Type", "String"))
             column_number += merged_across
 
-        _append_grid_row(grid, row_number, line, hidden=row.get(f"{_OFFICE}Hidden") == "1")
+        grid.add_row(row_number, line, hidden=row.get(f"{_OFFICE}Hidden") == "1")
         if len(grid.lines) >= max_rows:
             break
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import io
 import re
 import time
-from bisect import bisect_left
+from bisect import bisect_left, bisect_right
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
@@ -143,8 +143,6 @@ def _read_table(boxes: Sequence[Box], characters: Sequence[dict[str, Any]]) -> D
     """Return the table whose cells have these boxes, with rows and columns counted from 1."""
     column_starts = sorted({left for left, _top, _right, _bottom in boxes})
     row_starts = sorted({top for _left, top, _right, _bottom in boxes})
-    column_starting_at = {left: column for column, left in enumerate(column_starts, start=1)}
-    row_starting_at = {top: row for row, top in enumerate(row_starts, start=1)}
 
     characters_by_row = defaultdict(list)
     for character in characters:
@@ -155,9 +153,9 @@ def _read_table(boxes: Sequence[Box], characters: Sequence[dict[str, Any]]) -> D
     cells = []
     for box in sorted(boxes, key=lambda box: (box[1], box[0])):  # by top, then left
         left, top, right, bottom = box
-        first_row = row_starting_at[top]
+        first_row = bisect_right(row_starts, top)
         last_row = _find_row_or_column(row_starts, bottom)
-        first_column = column_starting_at[left]
+        first_column = bisect_right(column_starts, left)
         last_column = _find_row_or_column(column_starts, right)
 
         row_characters = (character for row in range(first_row, last_row + 1) for character in characters_by_row[row])

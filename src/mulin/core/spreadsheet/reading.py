@@ -278,12 +278,9 @@ def _describe_empty_file(sources: Sequence[SheetSource]) -> str:
 def _find_used_columns(lines: Sequence[SheetRow]) -> set[int]:
     """Return the columns in which any data row has a value."""
     width = max((len(line.cells) for line in lines), default=0)
-    empty_columns = set(range(width))
-    for line in lines:
-        if not empty_columns:
-            break
-        empty_columns -= {column for column in empty_columns if column < len(line.cells) and line.cells[column].text}
-    return set(range(width)) - empty_columns
+    return {
+        column for column in range(width) if any(column < len(cells) and cells[column].text for _row, cells in lines)
+    }
 
 
 def _normalize_row_widths(lines: list[SheetRow], width: int, max_length: int) -> tuple[SheetRow, ...]:

@@ -58,6 +58,10 @@ class SheetRow(NamedTuple):
     number: int
     cells: tuple[SheetCell, ...]
 
+    def replace_cell(self, column: int, cell: SheetCell) -> SheetRow:
+        """Return the row with another cell in one column."""
+        return SheetRow(self.number, (*self.cells[:column], cell, *self.cells[column + 1 :]))
+
 
 @dataclass(frozen=True)
 class Sheet:
@@ -100,3 +104,14 @@ class Sheet:
         """Return a range of the sheet's rows as a sheet of its own."""
         is_partial = self.partial or start != 0 or end < len(self.lines)
         return replace(self, lines=self.lines[start:end], partial=is_partial)
+
+    def replace_cells(self, column: int, cells: Mapping[int, SheetCell]) -> Sheet:
+        """Return the sheet with other cells in one column, which are given by line number."""
+        lines = (line.replace_cell(column, cells[line.number]) if line.number in cells else line for line in self.lines)
+        return replace(self, lines=tuple(lines))
+
+    def split_overflow_cells(self) -> Sheet:
+        """Return the sheet with each joined cell replaced by the original; the surplus is in the cells after it."""
+        if self.overflow_head not in self.head:
+            return self
+        return self.replace_cells(self.head.index(self.overflow_head), self.overflow)

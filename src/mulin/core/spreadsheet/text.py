@@ -6,7 +6,7 @@ import csv
 import io
 import re
 from collections.abc import Collection, Sequence
-from functools import partial
+from functools import lru_cache, partial
 from itertools import islice
 from typing import NamedTuple
 
@@ -61,7 +61,7 @@ def parse_csv_grid(text: str, most: int) -> RawGrid:
     directive = _SEPARATOR_DIRECTIVE.match(text)
     separator = directive[1] if directive else _detect_separator(text)
     grid = RawGrid(read_rest=partial(_read_trailing_csv_cells, text, separator))
-    cell_cache = dict[str, SheetCell]()
+    build_cell = lru_cache(_CELL_CACHE_SIZE)(cells.build_displayed_text_cell)
     line_number = 0
     reader = csv.reader(io.StringIO(text, newline=""), delimiter=separator, strict=True)
     try:
@@ -69,7 +69,7 @@ def parse_csv_grid(text: str, most: int) -> RawGrid:
             if not any(row) or (directive and line_number == 1):
                 continue
 
-            line = tuple(_get_cached_cell(value, cell_cache) for value in row[:MAX_COLUMNS])
+            line = tuple(map(build_cell, row[:MAX_COLUMNS]))
             if not grid.first_too_wide_row and any(row[MAX_COLUMNS:]):
                 grid.first_too_wide_row = line_number
             if not any(cell.text for cell in line):  # nothing is left after cleaning the cells and cutting the row
@@ -99,8 +99,6 @@ def _find_split_lines(
 ) -> dict[int, SheetRow]:
     """Return, by line number, the rows whose cells beyond the last heading seem to come from an unquoted comma."""
     longer_lines = {line.number: line for line in lines if any(cell.text for cell in line.cells[last_column + 1 :])}
-    if not longer_lines:
-        return {}
 
     # Free text, such as a note, often has commas, so any cell after it is taken to be a part of it.
     if normalize_heading(last_heading) in get_free_text_headings():
@@ -110,25 +108,6 @@ def _find_split_lines(
     heading_width = max(len(line.cells) for line in heading_lines)
     fit_unnamed_columns = all(len(line.cells) <= heading_width for line in longer_lines.values())
     return {} if fit_unnamed_columns else longer_lines
-
-
-class _LastHeading(NamedTuple):
-    column: int
-    text: str
-
-
-def _find_last_heading(heading_lines: Sequence[SheetRow]) -> _LastHeading:
-    """Return the heading that is furthest to the right."""
-    return max(
-        _LastHeading(column, cell.text) for line in heading_lines for column, cell in enumerate(line.cells) if cell.text
-    )
-
-
-def _replace_column_texts(lines: list[SheetRow], column: int, texts_by_line_number: dict[int, str]) -> None:
-    for index, line in enumerate(lines):
-        if line.number in texts_by_line_number:
-            new_cell = cells.build_text_cell(texts_by_line_number[line.number])
-            lines[index] = SheetRow(line.number, (*line.cells[:column], new_cell, *line.cells[column + 1 :]))
 
 
 def join_overflow_cells(
@@ -142,27 +121,18 @@ def join_overflow_cells(
     The import lets the user undo the repair. Return what it needs for that: the index of the last named column, and
     that column's original cells ("old") by line number.
     """
-    last_column, last_heading = _find_last_heading(heading_lines)
-    read_joined_texts = grid.read_rest
-    if read_joined_texts is None:  # the file is not plain text, so it has no separators
+    last_column, last_heading = max(
+        (column, cell.text) for line in heading_lines for column, cell in enumerate(line.cells) if cell.text
+    )
+    if grid.read_rest is None:  # the file is not plain text, so it has no separators
         return last_column, {}
 
     split_lines = _find_split_lines(heading_lines, lines, last_column, last_heading)
-    original_cells = {number: line.cells[last_column] for number, line in split_lines.items()}
-    if split_lines:
-        joined_texts = read_joined_texts(split_lines.keys(), last_column)
-        _replace_column_texts(lines, last_column, joined_texts)
-
-    return last_column, original_cells
-
-
-def _get_cached_cell(text: str, cell_cache: dict[str, SheetCell]) -> SheetCell:
-    cell = cell_cache.get(text)
-    if cell is None:
-        cell = cells.build_displayed_text_cell(text)
-        if len(cell_cache) < _CELL_CACHE_SIZE:
-            cell_cache[text] = cell
-    return cell
+    joined_texts = grid.read_rest(split_lines.keys(), last_column) if split_lines else {}
+    for index, line in enumerate(lines):
+        if line.number in joined_texts:
+            lines[index] = line.replace_cell(last_column, cells.build_text_cell(joined_texts[line.number]))
+    return last_column, {number: line.cells[last_column] for number, line in split_lines.items()}
 
 
 def _detect_separator(text: str) -> str:

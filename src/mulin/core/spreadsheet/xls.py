@@ -10,8 +10,9 @@ from django.utils.translation import gettext as _
 from openpyxl.utils.datetime import MAC_EPOCH, WINDOWS_EPOCH
 
 from mulin.core.spreadsheet import cells
-from mulin.core.spreadsheet.grid import MAX_COLUMNS, MergedArea, RawGrid, SheetSource
-from mulin.core.spreadsheet.table import BadTable, SheetCell, SheetRow
+from mulin.core.spreadsheet.grid import RawGrid, SheetSource
+from mulin.core.spreadsheet.table import BadTable, SheetCell
+from mulin.engines.workbook import Area
 
 
 def open_xls_workbook(data: bytes) -> list[SheetSource]:
@@ -46,29 +47,17 @@ def get_password_protected_message() -> str:
 
 def _read_xls_grid(book: xlrd.Book, sheet: xlrd.sheet.Sheet, max_rows: int) -> RawGrid:
     # xlrd counts from 0 and excludes the ends; an area includes them and counts its rows from 1.
-    grid = RawGrid(
-        merged=[MergedArea(top + 1, left, bottom, right - 1) for top, bottom, left, right in sheet.merged_cells]
-    )
+    grid = RawGrid(merged=[Area(top + 1, left, bottom, right - 1) for top, bottom, left, right in sheet.merged_cells])
     grid.hidden_columns = {column for column, layout in sheet.colinfo_map.items() if layout.hidden or not layout.width}
 
     for index in range(sheet.nrows):
         if set(sheet.row_types(index)) <= {xlrd.XL_CELL_EMPTY, xlrd.XL_CELL_BLANK}:
             continue
 
-        row = [_read_xls_cell(book, sheet, index, column) for column in range(min(sheet.row_len(index), MAX_COLUMNS))]
-        while row and row[-1] is cells.EMPTY:
-            row.pop()
-
-        if any(sheet.row_values(index, start_colx=MAX_COLUMNS)):
-            grid.first_too_wide_row = grid.first_too_wide_row or index + 1
-        if not row:
-            continue
+        row = {column: _read_xls_cell(book, sheet, index, column) for column in range(sheet.row_len(index))}
+        grid.add_row(index + 1, row, hidden=index in sheet.rowinfo_map and bool(sheet.rowinfo_map[index].hidden))
         if len(grid.lines) >= max_rows:
             break
-
-        grid.lines.append(SheetRow(index + 1, tuple(row)))
-        if index in sheet.rowinfo_map and sheet.rowinfo_map[index].hidden:
-            grid.hidden.add(index + 1)
 
     return grid
 

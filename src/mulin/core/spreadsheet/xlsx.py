@@ -11,7 +11,7 @@ import posixpath
 import zipfile
 from collections.abc import Iterator
 from datetime import datetime
-from functools import partial
+from functools import lru_cache, partial
 from typing import Any
 
 from django.utils.translation import gettext as _
@@ -20,8 +20,9 @@ from openpyxl.utils.datetime import MAC_EPOCH, WINDOWS_EPOCH
 from openpyxl.utils.escape import unescape
 
 from mulin.core.spreadsheet import cells
-from mulin.core.spreadsheet.grid import MAX_COLUMNS, MergedArea, RawGrid, SheetSource
-from mulin.core.spreadsheet.table import BadTable, SheetCell, SheetRow
+from mulin.core.spreadsheet.grid import RawGrid, SheetSource
+from mulin.core.spreadsheet.table import BadTable, SheetCell
+from mulin.engines.workbook import Area
 from mulin.engines.workbook.references import parse_cell_range, parse_column_letters
 from mulin.engines.workbook.trimming import estimate_cell_count, trim_empty_formatting
 
@@ -49,7 +50,7 @@ class XlsxReader:
         self._shared_strings: list[SheetCell] | None = None
         self._formats: list[str] = []  # the number format of each style
         self._struck_styles: set[str] = set()  # the numbers of the struck-through styles, as cells name them
-        self._text_cell_cache: dict[str, SheetCell] = {}
+        self._build_text_cell = lru_cache(_CELL_CACHE_SIZE)(cells.build_text_cell)
 
     def _open_zip_member(self, name: str) -> Any:
         member = self._zip.getinfo(self._member_names[name.lower()])
@@ -138,29 +139,18 @@ class XlsxReader:
 
             # "r" is a row's number or a cell's reference, such as B7; without it, each follows the one before.
             row_number = int(element.get("r") or row_number + 1)
-            row: list[SheetCell] = []
+            row: dict[int, SheetCell] = {}
             column = -1
             for cell in element:
                 column = _parse_column_index(cell.get("r")) if cell.get("r") else column + 1
-                sheet_cell = self._read_cell(cell, texts, formats) if len(cell) else cells.EMPTY
-                if sheet_cell is cells.EMPTY:
-                    continue
-                if column >= MAX_COLUMNS:
-                    grid.first_too_wide_row = grid.first_too_wide_row or row_number
-                    break
+                if len(cell):
+                    sheet_cell = self._read_cell(cell, texts, formats)
+                    is_struck = self._struck_styles and cell.get("s") in self._struck_styles  # "s" is its style
+                    row[column] = cells.flag_struck_through(sheet_cell) if is_struck else sheet_cell
 
-                while len(row) < column:
-                    row.append(cells.EMPTY)
-
-                is_struck = self._struck_styles and cell.get("s") in self._struck_styles  # "s" is its style
-                row.append(cells.flag_struck_through(sheet_cell) if is_struck else sheet_cell)
-
-            if row:
-                if len(grid.lines) >= max_rows:
-                    break
-                grid.lines.append(SheetRow(row_number, tuple(row)))
-                if element.get("hidden") in {"1", "true"}:
-                    grid.hidden.add(row_number)
+            grid.add_row(row_number, row, hidden=element.get("hidden") in {"1", "true"})
+            if len(grid.lines) >= max_rows:
+                break
 
         return grid
 
@@ -188,21 +178,14 @@ class XlsxReader:
         if kind == "d":
             return cells.build_date_cell(datetime.fromisoformat(value))
 
-        cell = self._text_cell_cache.get(value)
-        if cell is None:
-            text = unescape(value) if "_x" in value else value  # _x000D_ stands for a control character
-            cell = cells.build_text_cell(text)
-            if len(self._text_cell_cache) < _CELL_CACHE_SIZE:
-                self._text_cell_cache[value] = cell
-
-        return cell
+        return self._build_text_cell(unescape(value) if "_x" in value else value)  # _x000D_ is a control character
 
 
 def _record_sheet_layout(grid: RawGrid, element: Any) -> None:
     """Record a merged range, or columns that are hidden or have zero width."""
     if element.tag.endswith("mergeCell"):
         top, left, bottom, right = parse_cell_range(element.get("ref"))
-        grid.merged.append(MergedArea(top, left - 1, bottom, right - 1))
+        grid.merged.append(Area(top, left - 1, bottom, right - 1))
     elif element.get("hidden") in {"1", "true"} or element.get("width") in {"0", "0.0"}:
         first_column = int(element.get("min"))
         last_column = int(element.get("max", first_column))

@@ -154,23 +154,15 @@ def _store_list(
 
     from mulin.core.gate import SYSTEM
     from mulin.core.imports import history, remembered_choices
-    from mulin.core.imports.lists import import_list
+    from mulin.core.imports.lists import import_draft
 
     with transaction.atomic():
         import_record = history.create_import_record(
             kind=kind.code, name=args.file.name, data=data, by=SYSTEM, now=now, sheet=args.sheet
         )
         remembered_choices.remember_choices(draft, import_record)
-        plan = import_list(
-            kind,
-            draft.sheet,
-            draft.mapped,
-            by=SYSTEM,
-            now=now,
-            community=draft.community,
-            progress=_print_progress_bar,
-            leave_out=args.good_rows,
-            source=import_record,
+        plan = import_draft(
+            kind, draft, now=now, progress=_print_progress_bar, leave_out=args.good_rows, source=import_record
         )
         if not plan.good or (plan.problems and not args.good_rows):
             # Rolling back also removes the `Import` row created above, so a failed import leaves no record.
@@ -186,7 +178,7 @@ def _import_list_file(args: argparse.Namespace) -> int:
 
     from mulin.core.gate import SYSTEM
     from mulin.core.imports import rejected_rows, remembered_choices
-    from mulin.core.imports.lists import with_coordinate_system
+    from mulin.core.imports.lists import check_draft, with_coordinate_system
     from mulin.core.imports.registry import IMPORT_TYPES
     from mulin.core.imports.value_descriptions import build_parsed_preview
     from mulin.core.spreadsheet import ALL_BYTES, ALL_ROWS, convert_to_spreadsheet, read_spreadsheet
@@ -225,8 +217,7 @@ def _import_list_file(args: argparse.Namespace) -> int:
     kind = with_coordinate_system(kind, coordinates)
 
     if args.dry_run:
-        importer = kind.make(by=SYSTEM, now=now, community=community)
-        plan = importer.check(draft.sheet, draft.mapped, _print_progress_bar)
+        plan = check_draft(kind, draft, now, progress=_print_progress_bar)
         import_record = None
     else:
         plan, import_record = _store_list(args, kind, draft, data=data, now=now)

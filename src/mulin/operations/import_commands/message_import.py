@@ -16,11 +16,10 @@ from pathlib import Path
 from mulin.core.exports.spreadsheets import build_csv
 from mulin.core.gate import Viewer
 from mulin.core.imports import history, rejected_rows, remembered_choices
-from mulin.core.imports.lists import import_list
+from mulin.core.imports.lists import check_draft, import_draft
 from mulin.core.imports.models import Import
 from mulin.core.imports.plan import FIRST_ROWS, ImportPlan
-from mulin.core.imports.questions import ImportDraft
-from mulin.core.imports.registry import IMPORT_TYPES, ImportType
+from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.imports.value_descriptions import build_parsed_preview
 from mulin.core.places.models import Place
 from mulin.core.spreadsheet import ALL_BYTES, BadTable, Sheet, read_spreadsheet
@@ -104,59 +103,26 @@ def import_messages_file(
     outcome = MessageImportResult(
         choices=rejected_rows.collect_choices_for_rejects_file(draft) if draft.answers else {}
     )
+    plan = check_draft(kind, draft, now, None if dry else FIRST_ROWS)
+    preview = build_parsed_preview(kind.code, draft, plan)
+    # Totals of the first rows alone would mislead.
+    outcome.notes += console.describe_parsed_values(preview if dry else replace(preview, figures=[]))
     if dry:
-        _check_all_rows(outcome, kind, draft, place=place, by=by, now=now)
+        _add_batch_result(outcome, plan, draft.sheet)
         return outcome
 
-    outcome.notes += _describe_first_rows(kind, draft, place=place, by=by, now=now)
     import_record = history.create_import_record(kind=kind.code, name=path.name, data=data, by=by, now=now, sheet=sheet)
     remembered_choices.remember_choices(draft, import_record)
     # Marked done at once, so that the batches of an interrupted run can be undone too.
     history.mark_import_done(import_record)
     outcome.source = import_record
-    _import_in_batches(outcome, kind, draft, place=place, by=by, now=now)
-    return outcome
 
-
-def _check_all_rows(
-    outcome: MessageImportResult, kind: ImportType, draft: ImportDraft, *, place: Place, by: Viewer, now: datetime
-) -> None:
-    """Add to `outcome` what importing the rows would do, without storing anything."""
-    importer = kind.make(by=by, now=now, community=place)
-    plan = importer.check(draft.sheet, draft.mapped)
-    outcome.notes += console.describe_parsed_values(build_parsed_preview(kind.code, draft, plan))
-    _add_batch_result(outcome, plan, draft.sheet)
-
-
-def _describe_first_rows(kind: ImportType, draft: ImportDraft, *, place: Place, by: Viewer, now: datetime) -> list[str]:
-    """Return notes that show the user how the values in the first rows were read."""
-    first_rows = draft.sheet.slice_rows(0, FIRST_ROWS)
-    importer = kind.make(by=by, now=now, community=place)
-    preview = build_parsed_preview(kind.code, draft, importer.check(first_rows, draft.mapped))
-    preview_without_totals = replace(preview, figures=[])  # totals of the first rows alone would mislead
-    return list(console.describe_parsed_values(preview_without_totals))
-
-
-def _import_in_batches(
-    outcome: MessageImportResult, kind: ImportType, draft: ImportDraft, *, place: Place, by: Viewer, now: datetime
-) -> None:
-    """Store the rows under the import record `outcome.source`, and add each batch's result to `outcome`."""
-    table = draft.sheet
-    for start in range(0, len(table.lines), BATCH):
-        batch = table.slice_rows(start, start + BATCH)
-        batch_plan = import_list(
-            kind,
-            batch,
-            draft.mapped,
-            by=by,
-            now=now,
-            community=place,
-            leave_out=True,  # skip the invalid rows and store the others
-            source=outcome.source,
-            whole=table,  # lets the importer look at all rows, not only at this batch
-        )
-        _add_batch_result(outcome, batch_plan, batch)
+    for start in range(0, len(draft.sheet.lines), BATCH):
+        batch = draft.sheet.slice_rows(start, start + BATCH)
+        plan = import_draft(kind, draft, batch, now=now, leave_out=True, source=import_record)
+        _add_batch_result(outcome, plan, batch)
         _print_progress(outcome)
+    return outcome
 
 
 def _add_batch_result(outcome: MessageImportResult, plan: ImportPlan, batch: Sheet) -> None:
@@ -164,11 +130,8 @@ def _add_batch_result(outcome: MessageImportResult, plan: ImportPlan, batch: She
     outcome.read += plan.rows
     outcome.new += plan.new
     outcome.known += plan.same
-    reasons_by_line: dict[int, list[str]] = {}
-    for problem in plan.problems:
-        reason = f"{problem.column}：{problem.what}" if problem.column else problem.what
-        reasons_by_line.setdefault(problem.line, []).append(reason)
 
+    reasons_by_line = rejected_rows.group_reasons_by_line(batch, plan.problems, ())
     for line in batch.lines:
         if line.number in reasons_by_line:
             cells = dict(zip(batch.head, (cell.text for cell in line.cells), strict=False))

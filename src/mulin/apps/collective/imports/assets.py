@@ -22,7 +22,7 @@ from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.place_index import PlaceIndex
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong
 from mulin.core.imports.quantities import format_measurement_unit_key
-from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.questions import ImportDraft, ImportQuestion, join_first_names
 from mulin.core.imports.row_numbers import NameAgreement, find_row_numbers
 from mulin.core.parsing import amounts
 from mulin.core.people.named_people import NamedText
@@ -297,13 +297,8 @@ def _build_asset_number_clash_question(clashes: list[tuple[AssetRow, Asset]], *,
     )
 
 
-def _join_first_names(names: list[str], limit: int) -> str:
-    ellipsis = "…" if len(names) > limit else ""
-    return _("、").join(names[:limit]) + ellipsis
-
-
 def _build_unlisted_assets_question(unlisted_assets: list[Asset], *, part: bool) -> ImportQuestion:
-    names = _join_first_names([asset.name for asset in unlisted_assets], _MAX_NAMES_IN_QUESTION)
+    names = join_first_names([asset.name for asset in unlisted_assets], _MAX_NAMES_IN_QUESTION)
     return ImportQuestion(
         EXTENT,
         _("有 %(n)s 项已登记的资产（%(names)s）不在本表中。本表是否为全部资产？")
@@ -356,7 +351,7 @@ class AssetsImport(CollectiveImport):
             asset.name for missing_assets in self.unlisted_assets.values() for asset in missing_assets
         ]:
             message = _("有 %(n)s 项原有资产不在本表中：%(names)s。这些资产不会被删除，导入后请核实去向。")
-            names = _join_first_names(missing_names, MAX_NAMES_SHOWN)
+            names = join_first_names(missing_names, MAX_NAMES_SHOWN)
             plan.notes.append(message % {"n": len(missing_names), "names": names})
         return plan
 

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from django.utils.translation import gettext as _
 
 from mulin.core.imports.quantities import RowGroups
-from mulin.core.imports.questions import ImportDraft
+from mulin.core.imports.questions import ImportDraft, join_first_names
 from mulin.core.spreadsheet import SheetRow
 
 MAX_SPANS_SHOWN = 10
@@ -59,9 +59,6 @@ def _join_contract_rows(draft: ImportDraft, groups: Sequence[Sequence[SheetRow]]
         joined_numbers += [line.number for line in later_lines]
     draft.skip_rows(joined_numbers)
 
-    spans = [f"{group[0].number}–{group[-1].number}" for group in groups[:MAX_SPANS_SHOWN]]
-    spans_text = _("、").join(spans)
-    if len(groups) > MAX_SPANS_SHOWN:
-        spans_text += "…"
+    spans = [f"{group[0].number}–{group[-1].number}" for group in groups]
     template = _("第 %(lines)s 行共用一个租金单元格，将合并为一份合同，包含这几行的资产。")
-    draft.add_note(template % {"lines": spans_text})
+    draft.add_note(template % {"lines": join_first_names(spans, MAX_SPANS_SHOWN)})

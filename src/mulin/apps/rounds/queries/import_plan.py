@@ -42,6 +42,7 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.questions import ONE, TEXT
 from mulin.core.spreadsheet import Sheet, SheetCell, vocabulary
 from mulin.core.spreadsheet.cells import EMPTY
+from mulin.core.spreadsheet.data_rows import join_first_rows
 from mulin.core.spreadsheet.import_field import ImportField
 
 _DOOR_FIELD = ImportField(roles.DOOR, "", (), numbered=True)
@@ -80,10 +81,7 @@ class KeptColumn:
 
 def describe_lines(line_numbers: Sequence[int]) -> str:
     """Name some lines of a file, or the first of many."""
-    lines = _("第 %(line)s 行") % {"line": _("、").join(map(str, line_numbers[:_MOST_LINES_NAMED]))}
-    if len(line_numbers) <= _MOST_LINES_NAMED:
-        return lines
-    return _("%(lines)s 等 %(count)s 行") % {"lines": lines, "count": len(line_numbers)}
+    return join_first_rows(line_numbers, _MOST_LINES_NAMED, _("第 %(line)s 行"))
 
 
 def _encode_value(text: str) -> str:

@@ -19,7 +19,7 @@ from mulin.core.people.matching.remarks import describe_remarks, list_line_remar
 from mulin.core.people.matching.resolver import Scope
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal, require
-from mulin.core.spreadsheet import BadTable, Sheet, SheetCell, SheetRow
+from mulin.core.spreadsheet import BadTable, Sheet, SheetRow
 from mulin.core.spreadsheet.cells import EMPTY, build_text_cell
 from mulin.core.spreadsheet.data_rows import is_section_title
 from mulin.core.spreadsheet.fields import get_known_headings
@@ -138,15 +138,8 @@ def _undo_joined_cells(sheet: Sheet) -> Sheet:
     if not sheet.overflow:
         return sheet
 
-    column = sheet.head.index(sheet.overflow_head)
-    lines = []
-    for line in sheet.lines:
-        cells: list[SheetCell] = list(line.cells)
-        cells[column] = sheet.overflow.get(line.number, cells[column])
-        lines.append(SheetRow(line.number, tuple(cells)))
-
     notice = _("第 %(line)s 行的单元格多于列名，请核对各列是否错位。") % {"line": min(sheet.overflow)}
-    return replace(sheet, lines=tuple(lines), told=(*sheet.told, notice))
+    return replace(sheet.split_overflow_cells(), told=(*sheet.told, notice))
 
 
 def _read_sheet(source: ImportSource, sheet_name: str, headings: str, scope: Scope) -> Sheet:

@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.rounds.rules.imported_cells import clean_row_label
 from mulin.core.refusals import Refusal, require
 from mulin.core.spreadsheet import Sheet, SheetRow
+from mulin.core.spreadsheet.data_rows import join_first_rows
 
 LONGEST_LINE_LIST = 200
 _LINE_RANGE = re.compile(r"(\d{1,9})(?:-(\d{1,9}))?")
@@ -46,10 +47,7 @@ def leave_out_lines(sheet: Sheet, typed_lines: str) -> Sheet:
     lines = tuple(line for line in sheet.lines if line.number not in numbers)
     require(lines, _("请至少保留一行。"))
 
-    omitted_lines = [line for line in sheet.lines if line.number in numbers]
-    names = _("、").join(map(_describe_row, omitted_lines[:_MOST_NAMED_ROWS]))
-    if len(omitted_lines) > _MOST_NAMED_ROWS:
-        names = _("%(lines)s 等 %(count)s 行") % {"lines": names, "count": len(omitted_lines)}
+    names = join_first_rows([_describe_row(line) for line in sheet.lines if line.number in numbers], _MOST_NAMED_ROWS)
     return replace(sheet, lines=lines, told=(*sheet.told, _("按您的选择不导入：%(lines)s。") % {"lines": names}))
 
 

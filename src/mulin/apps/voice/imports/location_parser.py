@@ -14,6 +14,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.imports.place_index import PlaceIndex, ResolvedHome
 from mulin.core.imports.plan import Wrong
 from mulin.core.imports.steps.past_addresses import DatedAddress
+from mulin.core.imports.workbooks import match_full_names
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES, find_latest_successor
 from mulin.core.refusals import Refusal
@@ -110,11 +111,7 @@ class LocationResolver:
 
     def _infer_community_from_address(self, text: str) -> Place:
         """Return the community named in full in an address, else the list's chosen one, else one named in short."""
-        mentioned = [place for place in self._communities if place.name in text]
-        # A name that is part of another mentioned one does not count.
-        named_in_full = [
-            place for place in mentioned if not any(place.name in other.name for other in mentioned if other != place)
-        ]
+        named_in_full = match_full_names(text, self._communities)
         if len(named_in_full) == 1:
             return named_in_full[0]
 

@@ -22,13 +22,19 @@ from django.utils.translation import gettext as _
 
 from mulin.core import jobs
 from mulin.core.imports import history, rejected_rows, remembered_choices, staging, workbooks
-from mulin.core.imports.background import IMPORT_JOB
+from mulin.core.imports.background import IMPORT_JOB, record_upload
 from mulin.core.imports.coordinates import detect_coordinate_system, locate_point_per_coordinate_system
 from mulin.core.imports.desk.column_rows import build_column_rows, read_changed_answers, read_changed_columns
 from mulin.core.imports.desk.forms import QuestionsForm
 from mulin.core.imports.desk.history_views import show_import
 from mulin.core.imports.desk.views import get_own_upload_or_404
-from mulin.core.imports.lists import import_list, prepare_import_draft, suggest_import_type, with_coordinate_system
+from mulin.core.imports.lists import (
+    check_draft,
+    import_draft,
+    prepare_import_draft,
+    suggest_import_type,
+    with_coordinate_system,
+)
 from mulin.core.imports.models import Import
 from mulin.core.imports.plan import ImportPlan, list_unmapped_required_fields
 from mulin.core.imports.quantities import list_quantity_columns
@@ -308,9 +314,7 @@ def _needs_preview_again(request: Request, draft: ImportDraft) -> bool:
 
 def _build_preview_plan(kind: ImportType, draft: ImportDraft) -> ImportPlan:
     """Validate a list for the preview; only the first rows of a long one, unless it has quantities to total."""
-    importer = kind.make(by=draft.by, now=timezone.now(), community=draft.community)
-    sheet = draft.sheet if kind.previews_all_rows else draft.sheet.slice_rows(0, MAX_INLINE_ROWS)
-    return importer.check(sheet, draft.mapped)
+    return check_draft(kind, draft, timezone.now(), None if kind.previews_all_rows else MAX_INLINE_ROWS)
 
 
 def _build_preview_context(
@@ -361,7 +365,6 @@ def _store_valid_rows(
 
     A repeated submission gives no plan, a list without a valid row gives no import, and a refusal gives neither.
     """
-    by = request.viewer
     now = timezone.now()
     token = f"import:{upload.uuid}"
     with refusal_as_message(request):
@@ -370,27 +373,8 @@ def _store_valid_rows(
             if earlier_uuid is not None:
                 return None, Import.objects.get(uuid=earlier_uuid)
 
-            source = history.create_import_record(
-                kind=kind.code,
-                name=upload.name,
-                sheet=upload.sheet,
-                data=upload.data,
-                upload=UUID(upload.uuid),
-                by=by,
-                now=now,
-            )
-            if upload.remember:
-                remembered_choices.remember_choices(draft, source)
-            plan = import_list(
-                kind,
-                draft.sheet,
-                draft.mapped,
-                by=by,
-                now=now,
-                community=draft.community,
-                leave_out=True,
-                source=source,
-            )
+            source = record_upload(upload, draft, now)
+            plan = import_draft(kind, draft, now=now, leave_out=True, source=source)
             refused_lines = {problem.line for problem in plan.problems}
             if len(refused_lines) == plan.rows:
                 # No row is valid: roll back the `Import` row and the claimed token, so that the user can try again.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from uuid import UUID
 
 from django.contrib import messages
@@ -60,13 +61,13 @@ def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
         file = form.cleaned_data["file"]
         try:
             data = convert_to_spreadsheet(file.read(MOST_BYTES + 1))  # the extra byte shows that a file is too large
-            read_spreadsheet(data, longest=kind.longest)  # only as a check
-        except WhichSheet:  # readable, but the user has yet to choose a sheet
-            return _stage_upload_and_redirect(request, kind, data, file.name)
+            with suppress(WhichSheet):  # readable, but the user has yet to choose a sheet
+                read_spreadsheet(data, longest=kind.longest)  # only as a check
         except BadTable as error:
             form.add_error("file", str(error))
         else:
-            return _stage_upload_and_redirect(request, kind, data, file.name)
+            upload = staging.stage_upload(data, kind=kind.code, owner=viewer.ref, name=file.name, now=timezone.now())
+            return redirect("imports:staged", upload.uuid)
 
     offered_kinds = [other_kind for other_kind in list_import_types() if _is_offered_to(other_kind, viewer)]
     roles_that_may_import = []
@@ -82,11 +83,6 @@ def _serve_upload_page(request: Request, kind: ImportType) -> HttpResponse:
         "roles": roles_that_may_import,
     }
     return render(request, "imports/upload.html", context, status=get_form_status_code(request))
-
-
-def _stage_upload_and_redirect(request: Request, kind: ImportType, data: bytes, name: str | None) -> HttpResponse:
-    upload = staging.stage_upload(data, kind=kind.code, owner=request.viewer.ref, name=name or "", now=timezone.now())
-    return redirect("imports:staged", upload.uuid)
 
 
 def _get_template_url(kind: ImportType) -> str:

@@ -15,12 +15,13 @@ from mulin.core.imports.roll.columns import ADDRESS_FIELDS
 from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups
 from mulin.core.imports.roll.guest_rows import GUEST
 from mulin.core.imports.roll.person_columns import join_address_cells
+from mulin.core.imports.steps.dropped_values import ask_to_return_rows
+from mulin.core.imports.steps.states import BACK
 from mulin.core.people.models import Person
 from mulin.core.places import address
 from mulin.core.places.normalization import build_name_key
 from mulin.core.spreadsheet import SheetRow
 
-BACK = "back"
 ABOVE = "above"
 _BUILDING_ALONE = re.compile("(?:[幢栋座]|号楼|单元)$")  # an address that ends before the room
 
@@ -62,22 +63,19 @@ def ask_about_rows_without_door(draft: ImportDraft) -> None:
     """Ask about the rows that name no door, in a list whose other rows do."""
     resident_lines = [line for line in draft.sheet.lines if not draft.get_row_text(line, GUEST)]
     line_numbers = [line.number for line in resident_lines if not draft.get_row_text(line, "door")]
-    if not line_numbers or len(line_numbers) == len(resident_lines):
+    if len(line_numbers) == len(resident_lines):
         return
 
-    choices = [(NONE, _("继续导入，新增居民不登记门牌")), (BACK, _("退回这些行，修改后再导入"))]
+    choices = {NONE: _("继续导入，新增居民不登记门牌")}
     if not draft.sheet.partial:  # rows that were sent back no longer stand below their neighbours
-        choices.insert(0, (ABOVE, _("与上一行为同一户，沿用其门牌")))
+        choices[ABOVE] = _("与上一行为同一户，沿用其门牌")
     text = _("%(lines)s未填写门牌，如何处理？") % {"lines": format_line_numbers(line_numbers)}
-    answer = draft.ask_question(ImportQuestion("door:empty", text, tuple(choices), default=NONE, remember=False))
-
+    reasons = dict.fromkeys(line_numbers, _("请填写门牌。"))
+    answer = ask_to_return_rows(draft, "door:empty", text, choices, reasons, code="door")
     if answer == ABOVE:
         _copy_addresses_from_above(draft, line_numbers)
-    elif answer == BACK:
-        for number in line_numbers:
-            draft.reject_row(number, "door", _("请填写门牌。"))
-    else:
-        draft.add_note(_("%(lines)s未填写门牌，新增居民将没有门牌。") % {"lines": format_line_numbers(line_numbers)})
+    elif answer == NONE:
+        draft.note_lines(line_numbers, _("%(lines)s未填写门牌，新增居民将没有门牌。"))
 
 
 def _copy_addresses_from_above(draft: ImportDraft, numbers: Sequence[int]) -> None:
@@ -136,12 +134,5 @@ def _list_rows_without_entrance(draft: ImportDraft) -> list[SheetRow]:
 
 def _ask_about_missing_part(draft: ImportDraft, lines: Sequence[SheetRow], key: str, text: str, advice: str) -> None:
     numbers = sorted(_list_newcomers(draft, lines))
-    if not numbers:
-        return
-
-    choices = ((NONE, _("按现有住址导入")), (BACK, _("退回这些行，修改后再导入")))
     text %= {"lines": format_line_numbers(numbers)}
-    answer = draft.ask_question(ImportQuestion(key, text, choices, default=NONE, remember=False))
-    if answer == BACK:
-        for number in numbers:
-            draft.reject_row(number, "door", advice)
+    ask_to_return_rows(draft, key, text, {NONE: _("按现有住址导入")}, dict.fromkeys(numbers, advice), code="door")

@@ -13,10 +13,9 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportRow
-from mulin.core.imports.questions import ImportDraft, format_line_numbers
-from mulin.core.imports.roll.corrections import join_first_names
+from mulin.core.imports.questions import ImportDraft, join_first_names
 from mulin.core.imports.roll.departures import Departure
-from mulin.core.imports.roll.fact_columns import list_distinct_values
+from mulin.core.imports.roll.fact_columns import list_distinct_values, parse_texts
 from mulin.core.imports.roll.person_columns import ImportedPerson
 from mulin.core.imports.steps.dropped_values import LONGEST_QUOTE, MOST_QUOTED
 from mulin.core.parsing import parse_typed_date
@@ -26,7 +25,6 @@ from mulin.core.people.models import Change, Person
 from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.people.rules.choices import Arrival
 from mulin.core.places.queries import get_community_path
-from mulin.core.refusals import catch_refusal
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 
@@ -34,13 +32,11 @@ _ROW_TEXT = "arrival_day"
 
 
 def _note_unusable_days(draft: ImportDraft, column: int, texts: list[str], message: str) -> None:
-    if not texts:
-        return
 
     unusable_texts = set(texts)
     lines = [line.number for line in draft.sheet.lines if line.cells[column].text in unusable_texts]
     quotes = _("、").join(mask_identity_numbers_in_text(text)[:LONGEST_QUOTE] for text in texts[:MOST_QUOTED])
-    draft.add_note(message % {"lines": format_line_numbers(lines), "words": quotes})
+    draft.note_lines(lines, message, words=quotes)
 
 
 def read_arrival_days(draft: ImportDraft) -> None:
@@ -51,10 +47,7 @@ def read_arrival_days(draft: ImportDraft) -> None:
 
     column = columns[0]
     texts = [text for text in list_distinct_values(draft, column) if text.lower() not in EMPTY_WORDS]
-    days = {}
-    for text in texts:
-        with catch_refusal():
-            days[text] = parse_typed_date(text)
+    days = parse_texts(texts, parse_typed_date)
     today = timezone.localdate()
     past_days = {text: day.isoformat() for text, day in days.items() if day <= today}
 
@@ -63,10 +56,8 @@ def read_arrival_days(draft: ImportDraft) -> None:
     message = _("%(lines)s的迁入日期晚于今天，该日期不导入：%(words)s。改正后可再次导入。")
     _note_unusable_days(draft, column, [text for text in days if text not in past_days], message)
 
-    draft.add_preview_column(column, _("迁入日期"), lambda text: past_days.get(text, ""))
-    for line in draft.sheet.lines:
-        if day_text := past_days.get(line.cells[column].text):
-            draft.set_text(line.number, _ROW_TEXT, day_text)
+    draft.add_preview_column(column, _("迁入日期"), past_days.get)
+    draft.set_column_texts(column, _ROW_TEXT, past_days)
 
 
 def _fits_row(day: date, row: ImportRow, listed: ImportedPerson, departure: Departure | None) -> bool:

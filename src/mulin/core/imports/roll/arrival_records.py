@@ -39,14 +39,11 @@ def read_arrival_column(draft: ImportDraft) -> None:
 
     column = draft.sheet.head.index(HEADING)
     texts = list_distinct_values(draft, column)
-    if not any(map(_is_arrival_cell, texts)):
-        return
-
-    draft.mark_columns_read(column)
-    ask_about_dropped_values(draft, column, [text for text in texts if not _is_arrival_cell(text)])
-    for line in draft.sheet.lines:
-        if _is_arrival_cell(line.cells[column].text):
-            draft.set_text(line.number, _ROW_TEXT, collapse_whitespace(line.cells[column].text))
+    cells = {text: collapse_whitespace(text) for text in texts if _is_arrival_cell(text)}
+    if cells:
+        draft.mark_columns_read(column)
+        ask_about_dropped_values(draft, column, [text for text in texts if text not in cells])
+        draft.set_column_texts(column, _ROW_TEXT, cells)
 
 
 def parse_arrival(row: ImportRow, birth_year: int | None, now: datetime) -> tuple[tuple[str, str | date], ...]:

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator
 
 from django.utils.translation import gettext as _
 
-from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.questions import ImportDraft, ImportQuestion, join_first_names
 from mulin.core.imports.roll.dwelling_columns import DWELLING_TEXTS
 from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups
 from mulin.core.people.changes import former_values
@@ -20,7 +20,6 @@ from mulin.core.spreadsheet import Sheet
 QUESTION = "corrections"
 KEEP = "keep"
 TAKE_LIST = "list"
-MOST_NAMED = 8
 
 
 def _names_changed_people(draft: ImportDraft) -> bool:
@@ -95,9 +94,3 @@ class NewerCorrections:
         if self._handed_over:
             text = _("%(n)s 人的档案已转至其他社区，本次跳过：%(names)s。如已迁回，请联系该社区转回档案。")
             yield text % {"n": len(self._handed_over), "names": join_first_names(self._handed_over)}
-
-
-def join_first_names(names: Sequence[str]) -> str:
-    """Return the first few of some names, for a note in the preview."""
-    ellipsis = "…" if len(names) > MOST_NAMED else ""
-    return _("、").join(names[:MOST_NAMED]) + ellipsis

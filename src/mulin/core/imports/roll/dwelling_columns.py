@@ -11,15 +11,15 @@ from django.utils.translation import gettext as _
 from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.roll.columns import OWNER, OWNER_PHONE
 from mulin.core.imports.roll.fact_columns import (
+    choose_fact_values,
     list_distinct_values,
+    parse_column,
     read_address_texts,
 )
-from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
-from mulin.core.imports.steps.values import choose_values
 from mulin.core.people.facts.dwellings import DOOR_USE
 from mulin.core.people.rules.choices import DoorUse
 from mulin.core.people.rules.phone import parse_imported_phone, split_off_phone
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, require
 from mulin.core.spreadsheet import SheetRow
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 
@@ -43,12 +43,8 @@ def _parse_door_use(text: str) -> str:
 
 def _read_use_column(draft: ImportDraft, column: int) -> None:
     words = [word for word in list_distinct_values(draft, column) if word.lower() not in EMPTY_WORDS]
-    parsed_uses = {word: _parse_door_use(word) for word in words}
-    uses = {word: use for word, use in parsed_uses.items() if use}
-    readings = {word: DOOR_USE.describe(uses[word]) if word in uses else None for word in words}
-    choices = [(choice.code, str(choice.label)) for choice in DOOR_USE.choices]
-    uses |= choose_values(draft, column, readings, choices)
-    uses = {word: use for word, use in uses.items() if use}
+    parsed_uses = {word: use for word in words if (use := _parse_door_use(word))}
+    uses = choose_fact_values(draft, DOOR_USE, column, words, parsed_uses)
 
     lines_by_door = defaultdict(list)
     for line in draft.sheet.lines:
@@ -65,31 +61,11 @@ def _read_use_column(draft: ImportDraft, column: int) -> None:
         for line in lines:
             draft.set_text(line.number, USE, door_use)
 
-    labels = {word: DOOR_USE.describe(use) for word, use in uses.items()}
-    draft.add_preview_column(column, str(DOOR_USE.label), lambda text: labels.get(text, ""))
-
-
-def _read_phone_column(draft: ImportDraft, column: int) -> dict[str, str]:
-    """Return the telephone number for each cell text of a column, and ask about those that cannot be read."""
-    phones = {}
-    unreadable_words = []
-    for word in list_distinct_values(draft, column):
-        try:
-            phones[word] = "" if word.lower() in EMPTY_WORDS else parse_imported_phone(word)
-        except Refusal:
-            unreadable_words.append(word)
-
-    ask_about_dropped_values(draft, column, unreadable_words)
-    return phones
-
 
 def _read_owner_columns(draft: ImportDraft) -> None:
     """Give each row its owner's name and telephone; a telephone column wins over a number beside the name."""
-    phones = _read_phone_column(draft, draft.mapped[OWNER_PHONE]) if OWNER_PHONE in draft.mapped else {}
-    words = [word for word in list_distinct_values(draft, draft.mapped[OWNER]) if word.lower() not in _NO_OWNER]
-    owners = {word: split_off_phone(word) for word in words}
-    owners = {word: (name, phone) for word, (name, phone) in owners.items() if _may_be_owner_name(name)}
-    ask_about_dropped_values(draft, draft.mapped[OWNER], [word for word in words if word not in owners])
+    phones = parse_column(draft, draft.mapped[OWNER_PHONE], parse_imported_phone) if OWNER_PHONE in draft.mapped else {}
+    owners = parse_column(draft, draft.mapped[OWNER], _parse_owner, _NO_OWNER)
 
     for line in draft.sheet.lines:
         name, phone = owners.get(draft.get_raw_text(line, OWNER), ("", ""))
@@ -97,8 +73,10 @@ def _read_owner_columns(draft: ImportDraft) -> None:
         draft.set_text(line.number, OWNER_PHONE, phones.get(draft.get_raw_text(line, OWNER_PHONE)) or phone)
 
 
-def _may_be_owner_name(text: str) -> bool:
-    return 0 < len(text) <= LONGEST_OWNER_NAME and text.isprintable() and not _LONG_NUMBER_OR_MASK.search(text)
+def _parse_owner(text: str) -> tuple[str, str]:
+    name, phone = split_off_phone(text)
+    require(0 < len(name) <= LONGEST_OWNER_NAME and name.isprintable() and not _LONG_NUMBER_OR_MASK.search(name), text)
+    return name, phone
 
 
 def read_dwelling_columns(draft: ImportDraft) -> None:

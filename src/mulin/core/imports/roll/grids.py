@@ -10,31 +10,26 @@ from mulin.core.access.actions.grids import LONGEST_NAME
 from mulin.core.gate import Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.plan import ImportRow, Wrong
-from mulin.core.imports.questions import ImportDraft
-from mulin.core.imports.roll.fact_columns import list_distinct_values
-from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
-from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.imports.questions import ImportDraft, join_first_names
+from mulin.core.imports.roll.fact_columns import parse_column
+from mulin.core.people.queries.personal_details import clean_unencrypted_text
 from mulin.core.places.grids import GridMap, get_grid_title, normalize_grid_name
 from mulin.core.places.imported_grids import assign_homes_to_grids
 from mulin.core.places.models import GridPlace
-from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.queries import get_community_path, list_communities
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 
 GRID = "grid"
 NO_GRID = frozenset((*EMPTY_WORDS, "未划入网格", "未划分", "待定"))
-MAX_NAMES_SHOWN = 8
 
 
 def read_management_grid_column(draft: ImportDraft) -> None:
     """Give each import row the name of its management grid; a bare number 1 becomes 第1网格."""
     for column in draft.list_columns(GRID):
-        names_by_word = _parse_grid_names(draft, column)
-        for line in draft.sheet.lines:
-            name = names_by_word.get(line.cells[column].text, "")
-            if name:
-                draft.set_text(line.number, GRID, name)
-        draft.add_preview_column(column, _("网格"), partial(_get_management_grid_name, names_by_word))
+        community_names = sorted(list_communities().values_list("name", flat=True), key=len, reverse=True)
+        names_by_word = parse_column(draft, column, partial(_clean_management_grid_name, community_names), NO_GRID)
+        draft.set_column_texts(column, GRID, names_by_word)
+        draft.add_preview_column(column, _("网格"), names_by_word.get)
 
         grid_names = list(dict.fromkeys(names_by_word.values()))
         if grid_names:
@@ -42,35 +37,12 @@ def read_management_grid_column(draft: ImportDraft) -> None:
                 "将按“%(column)s”列把楼栋和门牌划入以下网格：%(names)s。尚未建立的网格会自动新建，"
                 "没有门牌的行不划入网格。"
             )
-            ellipsis = "…" if len(grid_names) > MAX_NAMES_SHOWN else ""
-            shown_names = _("、").join(grid_names[:MAX_NAMES_SHOWN]) + ellipsis
-            draft.add_note(message % {"column": draft.sheet.head[column], "names": shown_names})
+            draft.add_note(message % {"column": draft.sheet.head[column], "names": join_first_names(grid_names)})
 
 
-def _parse_grid_names(draft: ImportDraft, column: int) -> dict[str, str]:
-    """Return the grid name for each word of a column, and ask about the words that cannot be stored."""
-    words = [word for word in list_distinct_values(draft, column) if word.lower() not in NO_GRID]
-    unreadable_words = [word for word in words if len(word) > LONGEST_NAME or _has_identity_number(word)]
-    community_names = sorted(list_communities().values_list("name", flat=True), key=len, reverse=True)
-    cleaned_names = {
-        word: _clean_management_grid_name(word, community_names) for word in words if word not in unreadable_words
-    }
-
-    ask_about_dropped_values(draft, column, unreadable_words)
-    return {word: name for word, name in cleaned_names.items() if name}
-
-
-def _has_identity_number(text: str) -> bool:
-    return mask_identity_numbers_in_text(text) != text
-
-
-def _get_management_grid_name(names: dict[str, str], word: str) -> str:
-    return names.get(word, "")
-
-
-def _clean_management_grid_name(word: str, community_names: list[str]) -> str:
+def _clean_management_grid_name(community_names: list[str], word: str) -> str:
     """Strip a leading community name from a management grid's name, and expand a bare number."""
-    name = collapse_whitespace(word)
+    name = clean_unencrypted_text(word, LONGEST_NAME)
     for community_name in community_names:
         short_name = name.removeprefix(community_name).strip(" -—·")
         is_shortened = short_name != name

@@ -16,6 +16,7 @@ from mulin.core.imports.roll.community_places import CommunityPlaces
 from mulin.core.imports.roll.new_buildings import BuildingPlanner
 from mulin.core.imports.roll.new_estates import ask_about_missing_estates, unify_estate_names
 from mulin.core.imports.roll.unregistered_homes import collect_unregistered_homes
+from mulin.core.imports.workbooks import match_full_names
 from mulin.core.places import address
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.queries import COMMUNITIES
@@ -45,15 +46,12 @@ def _infer_row_communities(draft: ImportDraft, place_index: PlaceIndex) -> None:
     if draft.community is not None:
         return
 
-    names = [place.name for place in place_index.by_path.values() if place.kind in COMMUNITIES]
+    communities = [place for place in place_index.by_path.values() if place.kind in COMMUNITIES]
     for line in draft.sheet.lines:
         if not draft.get_row_text(line, "community"):
-            text = draft.get_row_text(line, "door")
-            mentioned_names = [name for name in names if name in text]
-            longest_name = max(mentioned_names, key=len, default="")
-            # Several names may be mentioned only as parts of the longest.
-            if mentioned_names and all(name in longest_name for name in mentioned_names):
-                draft.set_text(line.number, "community", longest_name)
+            named = match_full_names(draft.get_row_text(line, "door"), communities)
+            if len(named) == 1:
+                draft.set_text(line.number, "community", named[0].name)
 
 
 def _ask_if_worksheet_names_estate(draft: ImportDraft, place_index: PlaceIndex) -> None:

@@ -10,16 +10,14 @@ from django.utils.translation import gettext as _
 
 from mulin.core.imports.questions import ImportDraft, ImportQuestion
 from mulin.core.imports.roll.fact_columns import (
-    list_distinct_values,
+    parse_column,
     read_address_texts,
 )
-from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
-from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people.actions.households import LONGEST_NUMBER
 from mulin.core.people.facts.dwellings import HOUSEHOLD_NUMBER
+from mulin.core.people.queries.personal_details import clean_unencrypted_text
 from mulin.core.people.rules.choices import Relation
 from mulin.core.spreadsheet import SheetRow
-from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 
 NUMBER = "household_number"
 HEAD = "household_head"
@@ -27,16 +25,8 @@ SPLIT = "split"
 
 
 def _read_household_numbers(draft: ImportDraft, column: int) -> None:
-    words = [word for word in list_distinct_values(draft, column) if word.lower() not in EMPTY_WORDS]
-    unreadable_words = []
-    numbers = {}
-    for word in words:
-        has_identity_number = mask_identity_numbers_in_text(word) != word
-        if len(word) > LONGEST_NUMBER or has_identity_number:
-            unreadable_words.append(word)
-        else:
-            numbers[word] = word.removesuffix(".0")  # a spreadsheet took it for a number
-    ask_about_dropped_values(draft, column, unreadable_words)
+    # A spreadsheet that takes it for a number adds ".0".
+    numbers = parse_column(draft, column, lambda word: clean_unencrypted_text(word, LONGEST_NUMBER).removesuffix(".0"))
 
     # A 户号 often stands only in its household's first row, so it is carried down until the next head.
     for lines in _group_lines_by_door(draft):
@@ -49,7 +39,7 @@ def _read_household_numbers(draft: ImportDraft, column: int) -> None:
             elif starts_household:
                 number = ""
             draft.set_text(line.number, NUMBER, number)
-    draft.add_preview_column(column, str(HOUSEHOLD_NUMBER.label), lambda text: numbers.get(text, ""))
+    draft.add_preview_column(column, str(HOUSEHOLD_NUMBER.label), numbers.get)
 
 
 def _group_lines_by_door(draft: ImportDraft) -> Iterator[list[SheetRow]]:

@@ -31,9 +31,9 @@ from mulin.core.imports.roll import mark_records
 from mulin.core.imports.roll.fact_columns import (
     get_viewer_for_resident_lookups,
     list_distinct_values,
+    parse_column,
 )
 from mulin.core.imports.roll.own_columns import list_planned_kinds, plan_own_column
-from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
 from mulin.core.imports.steps.values import choose_values
 from mulin.core.people import facts
 from mulin.core.people.actions.marks import LONGEST_VALUE
@@ -91,20 +91,12 @@ def load_imported_resident_marks(text: str) -> list[ImportedMark]:
     return [ImportedMark(*fields) for fields in json.loads(text or "[]")]
 
 
-def _parse_optional_day(text: str) -> date | None:
-    with suppress(Refusal):
-        return parsing.parse_typed_date(text)
+def _parse_day_in(pattern: re.Pattern[str], text: str) -> date | None:
+    """Return the day in whichever group of a pattern matches, if it is readable."""
+    if match := pattern.fullmatch(text):
+        with suppress(Refusal):
+            return parsing.parse_typed_date("".join(match.groups("")))
     return None
-
-
-def _parse_end_day(text: str) -> date | None:
-    match = _UNTIL_DAY.fullmatch(text)
-    return _parse_optional_day(match["after_word"] or match["before_word"]) if match else None
-
-
-def _parse_start_day(text: str) -> date | None:
-    match = _SINCE_DAY.fullmatch(text)
-    return _parse_optional_day(match["day"]) if match else None
 
 
 def _parse_optional_day_range(text: str) -> tuple[date, date] | None:
@@ -128,9 +120,9 @@ def _parse_resident_mark_details(name: str, text: str) -> ImportedMark:
     details = []
     parts = [part.strip() for part in re.split("[;；,，]", text)]
     for part in filter(None, parts):
-        if ends_on := _parse_end_day(part):
+        if ends_on := _parse_day_in(_UNTIL_DAY, part):
             mark = mark._replace(ends_on=ends_on.isoformat())
-        elif starts_on := _parse_start_day(part):
+        elif starts_on := _parse_day_in(_SINCE_DAY, part):
             mark = mark._replace(starts_on=starts_on.isoformat())
         elif _ENDED_WORD.fullmatch(part):  # nothing but a word such as 已取消
             mark = mark._replace(applies=False)
@@ -274,20 +266,16 @@ def _parse_column_value(fact: Fact, text: str) -> list[ImportedMark]:
     ]
 
 
-def _parse_optional_yes_no(flag: Fact, text: str) -> ImportedMark | None:
-    with suppress(Refusal):
-        return _parse_resident_mark_yes_no(flag, text)
-    return None
-
-
 def _parse_resident_mark_detail_cell(flag: Fact, text: str) -> ImportedMark:
     """Parse a cell of the column that holds a flag's detail, such as the grade of a disability.
 
     A cell that a yes/no column would accept, such as 是, 否 or 已取消, means the same here. The exception is "1",
     which is a grade and not a yes. Any other text means that the flag applies, and is parsed as its details.
     """
-    yes_no_mark = None if text == "1" else _parse_optional_yes_no(flag, text)
-    return yes_no_mark or _parse_resident_mark_details(_get_resident_mark_name(flag), text)
+    with suppress(Refusal):
+        if text != "1" and (mark := _parse_resident_mark_yes_no(flag, text)):
+            return mark
+    return _parse_resident_mark_details(_get_resident_mark_name(flag), text)
 
 
 def _describe_resident_marks_in_cell(mark_facts: Sequence[Fact], marks_by_text: _MarksByText, text: str) -> str:
@@ -363,14 +351,7 @@ def _read_mark_records(draft: ImportDraft) -> dict[int, list[ImportedMark]]:
         return {}
 
     column = draft.sheet.head.index(mark_records.HEADING)
-    records_by_text = {}
-    unreadable_texts = []
-    for text in list_distinct_values(draft, column):
-        try:
-            records_by_text[text] = mark_records.parse_mark_records(text)
-        except Refusal:
-            unreadable_texts.append(text)
-    ask_about_dropped_values(draft, column, unreadable_texts)
+    records_by_text = parse_column(draft, column, mark_records.parse_mark_records)
 
     declined_names = {draft.sheet.head[column] for column, use in draft.uses.items() if use.code == NONE}
     marks_by_line = defaultdict(list)

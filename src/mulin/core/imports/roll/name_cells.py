@@ -10,7 +10,7 @@ from datetime import date
 from django.utils.translation import gettext as _
 
 from mulin.core.imports.plan import Wrong
-from mulin.core.imports.questions import ImportDraft, format_line_numbers
+from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.roll.columns import ADDRESS_FIELDS, OWNER
 from mulin.core.imports.roll.person_columns import parse_person_name
 from mulin.core.people.changes import former_values
@@ -173,12 +173,9 @@ def read_names_out_of_cells(draft: ImportDraft) -> None:
         elif is_registered:
             doubtful_lines.append(line_number)
 
-    if shortened_lines:
-        message = _("姓名旁的符号和附注不导入：%(lines)s。")
-        draft.add_note(message % {"lines": format_line_numbers(shortened_lines)})
-    if doubtful_lines:
-        message = _("姓名带有附注，按原样读取，不视为已登记的同名居民：%(lines)s。如为同一人，请删除附注后重新上传。")
-        draft.add_note(message % {"lines": format_line_numbers(doubtful_lines)})
+    draft.note_lines(shortened_lines, _("姓名旁的符号和附注不导入：%(lines)s。"))
+    message = _("姓名带有附注，按原样读取，不视为已登记的同名居民：%(lines)s。如为同一人，请删除附注后重新上传。")
+    draft.note_lines(doubtful_lines, message)
 
 
 def read_owners_like_names(draft: ImportDraft) -> None:

@@ -13,7 +13,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.core.imports.address_parser import GROUP, ParsedHome
-from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.questions import ImportDraft, ImportQuestion, join_first_names
 from mulin.core.imports.roll.community_places import BuildingKey, CommunityPlaces
 from mulin.core.imports.roll.person_columns import PLANNED
 from mulin.core.imports.roll.unregistered_homes import HomesByLine
@@ -21,8 +21,6 @@ from mulin.core.imports.steps.states import BACK
 from mulin.core.places import address
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import build_natural_sort_key
-
-MAX_NAMES_SHOWN = 8
 
 
 class BuildingPlanner:
@@ -84,9 +82,7 @@ class BuildingPlanner:
 
     def _ask_to_create_buildings(self, new_buildings: dict[BuildingKey, str]) -> bool:
         full_names = [key.estate + name for key, name in new_buildings.items()]
-        ellipsis = "…" if len(full_names) > MAX_NAMES_SHOWN else ""
-        shown_names = _("、").join(sorted(full_names, key=build_natural_sort_key)[:MAX_NAMES_SHOWN]) + ellipsis
-
+        shown_names = join_first_names(sorted(full_names, key=build_natural_sort_key))
         text = _("%(place)s尚无以下楼栋（组、路），是否按名单新建？%(names)s")
         question = ImportQuestion(
             f"buildings:{self._community.code}",

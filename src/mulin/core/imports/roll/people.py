@@ -14,9 +14,10 @@ from mulin.core.gate import Viewer
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.place_index import ResolvedHome
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.core.imports.questions import join_first_names
 from mulin.core.imports.roll.arrival_records import parse_arrival
 from mulin.core.imports.roll.columns import OWNER, PEOPLE
-from mulin.core.imports.roll.corrections import NewerCorrections, join_first_names
+from mulin.core.imports.roll.corrections import NewerCorrections
 from mulin.core.imports.roll.departures import Departure, read_departure
 from mulin.core.imports.roll.dwelling_columns import NO_RESIDENT
 from mulin.core.imports.roll.dwellings import DwellingChanges

@@ -8,21 +8,21 @@ from __future__ import annotations
 import re
 from contextlib import suppress
 from dataclasses import replace
-from datetime import date
-from functools import partial
 
 from django.utils.translation import gettext as _
 
 from mulin.core import parsing
-from mulin.core.imports.questions import ImportDraft, ImportQuestion
+from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.roll.dwelling_columns import read_dwelling_columns
 from mulin.core.imports.roll.fact_columns import (
+    choose_fact_values,
     get_viewer_for_resident_lookups,
     list_distinct_values,
+    parse_texts,
 )
 from mulin.core.imports.roll.household_columns import read_household_columns
 from mulin.core.imports.roll.marks import read_resident_mark_columns
-from mulin.core.imports.steps.values import choose_values
+from mulin.core.imports.steps.dropped_values import ask_to_return_rows
 from mulin.core.parsing.identity_numbers import (
     LENGTH,
     extract_birth_date,
@@ -41,7 +41,6 @@ from mulin.core.spreadsheet import LONGEST_CELL, SheetRow
 
 NUMBER = "identity_number"
 WITHOUT = "without"
-BACK = "back"
 BY_NUMBER = "number"
 BY_LIST = "list"
 _SEX_CODES = {"male": "1", "female": "2"}
@@ -85,24 +84,6 @@ def read_personal_details(draft: ImportDraft) -> None:
         _ask_about_identity_number_conflicts(draft, _read_identity_numbers(draft))
 
 
-def _parse_column_texts(draft: ImportDraft, fact: Fact, column: int) -> dict[str, str]:
-    """Return the value to store for each distinct text of a column, asking about those that are not understood."""
-    values = dict[str, str]()
-    max_length = get_column_length(fact.column) if fact.type is facts.FactType.TEXT else LONGEST_CELL
-    for word in list_distinct_values(draft, column):
-        if word in {"无", "暂无"}:
-            values[word] = ""
-            continue
-
-        with suppress(Refusal):
-            values[word] = clean_unencrypted_text(str(fact.parse(word) or ""), max_length)
-
-    readings: dict[str, str | None] = dict.fromkeys(list_distinct_values(draft, column))
-    readings |= {word: _describe_fact_cell(fact, values, word) for word in values}
-    choices = [(choice.code, str(choice.label)) for choice in fact.choices]
-    return values | choose_values(draft, column, readings, choices)
-
-
 def _read_fact_column(draft: ImportDraft, fact: Fact, column: int) -> None:
     """Give each row the parsed value of its cell in a column, under the name of the fact's `Person` field."""
     is_hukou = fact.key in _HUKOU_KEYS
@@ -113,15 +94,19 @@ def _read_fact_column(draft: ImportDraft, fact: Fact, column: int) -> None:
         choices = (replace(choice, spellings=(*choice.spellings, _SEX_CODES[choice.code])) for choice in fact.choices)
         fact = replace(fact, choices=tuple(choices))
 
-    values = _parse_column_texts(draft, fact, column)
-    for line in draft.sheet.lines:
-        value = values.get(line.cells[column].text)
-        if value and is_hukou:
-            _set_row_value(draft, line, "hukou_area" if value in HukouArea.values else "hukou_kind", value)
-        elif value:
-            draft.set_text(line.number, fact.column, value)
+    max_length = get_column_length(fact.column) if fact.type is facts.FactType.TEXT else LONGEST_CELL
+    words = list_distinct_values(draft, column)
+    values = parse_texts(words, lambda word: clean_unencrypted_text(str(fact.parse(word) or ""), max_length))
+    values = choose_fact_values(draft, fact, column, words, values | {"无": "", "暂无": ""})
+    if not is_hukou:
+        draft.set_column_texts(column, fact.column, values)
+        return
 
-    draft.add_preview_column(column, str(fact.label), partial(_describe_fact_cell, fact, values))
+    for line in draft.sheet.lines:
+        if value := values.get(line.cells[column].text):
+            name = "hukou_area" if value in HukouArea.values else "hukou_kind"
+            earlier_value = draft.get_row_text(line, name)  # from another column
+            draft.set_text(line.number, name, min(value, earlier_value, key=_HUKOU_ORDER.index))
 
 
 def _has_standard_sex_codes(draft: ImportDraft, column: int) -> bool:
@@ -135,25 +120,11 @@ def _has_standard_sex_codes(draft: ImportDraft, column: int) -> bool:
     return agreements.count(True) > agreements.count(False)
 
 
-def _set_row_value(draft: ImportDraft, line: SheetRow, field_name: str, value: str) -> None:
-    earlier_value = draft.get_row_text(line, field_name)
-    if earlier_value:  # only the hukou is read from several columns
-        value = min(value, earlier_value, key=_HUKOU_ORDER.index)
-    draft.set_text(line.number, field_name, value)
-
-
-def _describe_fact_cell(fact: Fact, values: dict[str, str], text: str) -> str:
-    return fact.describe(values[text]) if values.get(text) else ""
-
-
 def _read_birth_dates(draft: ImportDraft) -> None:
     """Read birth dates; of a lunar date or a date without a day, only the year is kept."""
     column = draft.mapped["birth_year"]
-    days = dict[str, date]()
     heading = draft.sheet.head[column]
-    for word in list_distinct_values(draft, column):
-        with suppress(Refusal):
-            days[word] = parsing.parse_typed_date(word)
+    days = parse_texts(list_distinct_values(draft, column), parsing.parse_typed_date)
 
     # A spreadsheet stores a month such as 1940年10月 as 1 October 1940. So if every date is the first of a month, the
     # column probably holds only months. But with just one or two distinct dates that can be chance, and then they are
@@ -166,10 +137,7 @@ def _read_birth_dates(draft: ImportDraft) -> None:
         draft.add_note(message % {"column": heading})
         return
 
-    for line in draft.sheet.lines:
-        birth_date = days.get(line.cells[column].text)
-        if birth_date:
-            draft.set_text(line.number, "birth_date", birth_date.isoformat())
+    draft.set_column_texts(column, "birth_date", {word: day.isoformat() for word, day in days.items()})
 
 
 def _read_row_identity_number(draft: ImportDraft, line: SheetRow) -> str:
@@ -219,9 +187,8 @@ def _read_identity_numbers(draft: ImportDraft) -> dict[int, str]:
 
     if numbers:
         draft.add_note(_("%(n)s 个身份证号将加密保存。如非工作必需，请勿导入该列。") % {"n": len(numbers)})
-    if masked_lines:
-        message = _("%(n)s 行的身份证号不完整（部分被遮盖，首次出现在第 %(line)s 行），不导入；已登记的号码不变。")
-        draft.add_note(message % {"n": len(masked_lines), "line": masked_lines[0]})
+    message = _("%(n)s 行的身份证号不完整（部分被遮盖，首次出现在第 %(line)s 行），不导入；已登记的号码不变。")
+    draft.note_lines(masked_lines, message)
     if errors_by_line:
         _ask_about_invalid_identity_numbers(draft, errors_by_line)
 
@@ -232,11 +199,8 @@ def _ask_about_invalid_identity_numbers(draft: ImportDraft, errors_by_line: dict
     message = _("%(n)s 行的身份证号无法登记，首次出现在第 %(line)s 行：%(why)s这些行如何处理？")
     first_line = min(errors_by_line)
     text = message % {"n": len(errors_by_line), "line": first_line, "why": errors_by_line[first_line]}
-    choices = ((WITHOUT, _("继续导入，不保存这些号码")), (BACK, _("退回这些行，修改后再导入")))
-    answer = draft.ask_question(ImportQuestion("id_card:wrong", text, choices, default=WITHOUT, remember=False))
-    if answer == BACK:
-        for line_number, error in errors_by_line.items():
-            draft.reject_row(line_number, "id_card", error)
+    choices = {WITHOUT: _("继续导入，不保存这些号码")}
+    ask_to_return_rows(draft, "id_card:wrong", text, choices, errors_by_line, code="id_card")
 
 
 def _ask_about_identity_number_conflicts(draft: ImportDraft, numbers: dict[int, str]) -> None:
@@ -261,13 +225,10 @@ def _ask_about_identity_number_conflicts(draft: ImportDraft, numbers: dict[int, 
         return
 
     message = _("%(n)s 行的出生日期或性别与身份证号不一致（首次出现在第 %(line)s 行），以哪个为准？")
-    choices = ((BY_NUMBER, _("以身份证号为准")), (BY_LIST, _("以名单为准")), (BACK, _("退回这些行，修改后再导入")))
+    choices = {BY_NUMBER: _("以身份证号为准"), BY_LIST: _("以名单为准")}
     text = message % {"n": len(values_by_line), "line": min(values_by_line)}
-    answer = draft.ask_question(ImportQuestion("id_card:differs", text, choices, default=BY_NUMBER, remember=False))
-
-    for line_number, number_values in values_by_line.items():
-        if answer == BACK:
-            draft.reject_row(line_number, "birth_year", _("出生日期或性别与身份证号不一致。"))
-        elif answer == BY_NUMBER:
+    reasons = dict.fromkeys(values_by_line, _("出生日期或性别与身份证号不一致。"))
+    if ask_to_return_rows(draft, "id_card:differs", text, choices, reasons, code="birth_year") == BY_NUMBER:
+        for line_number, number_values in values_by_line.items():
             for name, value in number_values.items():
                 draft.set_text(line_number, name, value)

@@ -6,7 +6,7 @@ import json
 
 from django.utils.translation import gettext as _
 
-from mulin.core.imports.questions import ImportDraft, format_line_numbers
+from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups
 from mulin.core.imports.roll.marks import MARKS, ImportedMark, load_imported_resident_marks
 from mulin.core.people.models import SENSITIVE
@@ -49,9 +49,6 @@ def read_phones_out_of_cells(draft: ImportDraft) -> None:
         if len(phones) > len(own_numbers) + has_contact:
             surplus_lines.append(line.number)
 
-    if contact_lines:
-        message = _("带附注的号码（如“女儿”）登记为紧急联系人，不作为本人电话：%(lines)s。")
-        draft.add_note(message % {"lines": format_line_numbers(contact_lines)})
-    if surplus_lines:
-        message = _("本人电话只登记第一个，其余号码不导入：%(lines)s。")
-        draft.add_note(message % {"lines": format_line_numbers(surplus_lines)})
+    message = _("带附注的号码（如“女儿”）登记为紧急联系人，不作为本人电话：%(lines)s。")
+    draft.note_lines(contact_lines, message)
+    draft.note_lines(surplus_lines, _("本人电话只登记第一个，其余号码不导入：%(lines)s。"))

@@ -15,7 +15,7 @@ from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.roll import mark_records
 from mulin.core.imports.roll.columns import OWNER
 from mulin.core.imports.roll.departures import LATEST_DAY, MOVED_ON
-from mulin.core.imports.roll.fact_columns import list_distinct_values
+from mulin.core.imports.roll.fact_columns import list_distinct_values, parse_column
 from mulin.core.imports.roll.guest_rows import GUEST_WORD, read_guest_rows
 from mulin.core.imports.roll.own_columns import OWN_COLUMN_WORD, read_own_column_rows
 from mulin.core.imports.roll.person_records import (
@@ -24,11 +24,9 @@ from mulin.core.imports.roll.person_records import (
     describe_person_records,
     parse_person_records,
 )
-from mulin.core.imports.steps.dropped_values import ask_about_dropped_values
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import build_name_key
-from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import SheetRow
 
 RECORDS = "person_records"
@@ -57,15 +55,7 @@ def _read_row_types(draft: ImportDraft, column: int) -> None:
 
 
 def _read_person_records(draft: ImportDraft, column: int) -> None:
-    records_by_text = {}
-    unreadable_texts = []
-    for text in list_distinct_values(draft, column):
-        try:
-            records_by_text[text] = parse_person_records(text)
-        except Refusal:
-            unreadable_texts.append(text)
-    ask_about_dropped_values(draft, column, unreadable_texts)
-
+    records_by_text = parse_column(draft, column, parse_person_records)
     for line in draft.sheet.lines:
         text = line.cells[column].text
         if text in records_by_text:
@@ -73,10 +63,8 @@ def _read_person_records(draft: ImportDraft, column: int) -> None:
             draft.set_text(line.number, LATEST_DAY, str(records_by_text[text].latest_departure or ""))
             draft.set_text(line.number, MOVED_ON, str(records_by_text[text].moved_on or ""))
 
-    def describe_cell(text: str) -> str:
-        return describe_person_records(records_by_text[text]) if text in records_by_text else ""
-
-    draft.add_preview_column(column, _("同意、委托和名下房屋"), describe_cell)
+    descriptions = {text: describe_person_records(records) for text, records in records_by_text.items()}
+    draft.add_preview_column(column, _("同意、委托和名下房屋"), descriptions.get)
 
 
 def _find_door_path(draft: ImportDraft, place_index: PlaceIndex, line: SheetRow, address: str) -> str:

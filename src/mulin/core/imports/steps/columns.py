@@ -20,7 +20,7 @@ from mulin.core.imports.questions import (
 )
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES
-from mulin.core.spreadsheet import SheetCell
+from mulin.core.spreadsheet.cells import EMPTY
 from mulin.core.spreadsheet.column_owners import is_family_role
 from mulin.core.spreadsheet.fields import analyze_headings, get_known_headings, guess_column_mapping
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS
@@ -108,15 +108,9 @@ def _review_remembered_use(draft: ImportDraft, column: int, use: ColumnUse) -> C
 def empty_declined_columns(draft: ImportDraft) -> None:
     """Keep the cells that the user does not want from the steps that find a column by its heading."""
     draft.source_lines = draft.sheet.lines
-    declined = {column for column, use in draft.uses.items() if use.code == NONE}
-    if not declined:
-        return
-
-    lines = []
-    for line in draft.sheet.lines:
-        cells = (SheetCell("") if column in declined else cell for column, cell in enumerate(line.cells))
-        lines.append(line._replace(cells=tuple(cells)))
-    draft.sheet = replace(draft.sheet, lines=tuple(lines))
+    for column, use in draft.uses.items():
+        if use.code == NONE:
+            draft.sheet = draft.sheet.replace_cells(column, {line.number: EMPTY for line in draft.sheet.lines})
 
 
 def list_telling_headings(draft: ImportDraft) -> tuple[str, ...]:

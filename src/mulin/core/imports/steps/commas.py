@@ -8,7 +8,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.imports.questions import NONE, ImportDraft, ImportQuestion, format_line_numbers
 from mulin.core.imports.steps.states import BACK
-from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow
+from mulin.core.spreadsheet import SheetRow
 
 KEY = "commas"
 JOIN = "join"
@@ -32,11 +32,10 @@ def ask_about_extra_commas(draft: ImportDraft) -> None:
         return
 
     column = sheet.head.index(sheet.overflow_head)
-    codes_by_column = {index: code for code, index in draft.mapped.items()}
     reads_later_column = any(index > column and use.code != NONE for index, use in draft.uses.items())
     answer = APART if reads_later_column else draft.ask_question(_build_extra_csv_commas_question(draft, lines, column))
     if answer == APART:
-        draft.sheet = split_overflow_cells(sheet)
+        draft.sheet = sheet.split_overflow_cells()
         return
 
     # The surplus stays joined. Any headings after the joined column are blanked, so that it is not read twice.
@@ -46,21 +45,7 @@ def ask_about_extra_commas(draft: ImportDraft) -> None:
     if answer == BACK:
         message = _("本行比表头多出了几列，可能是内容中含有逗号。请核对各项内容是否错列。")
         for line in lines:
-            draft.reject_row(line.number, codes_by_column.get(column, ""), message)
-
-
-def split_overflow_cells(sheet: Sheet) -> Sheet:
-    """Return the sheet with each joined cell replaced by the original; the surplus is still in the cells after it."""
-    column = sheet.head.index(sheet.overflow_head)
-    return replace(
-        sheet, lines=tuple(_replace_cell(line, column, sheet.overflow.get(line.number)) for line in sheet.lines)
-    )
-
-
-def _replace_cell(line: SheetRow, column: int, cell: SheetCell | None) -> SheetRow:
-    if cell is None:
-        return line
-    return SheetRow(line.number, (*line.cells[:column], cell, *line.cells[column + 1 :]))
+            draft.reject_row(line.number, draft.get_field_code(column), message)
 
 
 def _build_extra_csv_commas_question(draft: ImportDraft, lines: list[SheetRow], column: int) -> ImportQuestion:

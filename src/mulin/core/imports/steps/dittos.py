@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from mulin.core.imports.questions import ImportDraft, format_line_numbers
+from mulin.core.imports.questions import ImportDraft
 from mulin.core.spreadsheet.table import SheetCell
 
 _DITTO = re.compile(r"""[（(]?(?:[住地]址)?同上[)）]?|[〃″"“”]{1,2}""")  # 同上, （住址同上） or 〃
@@ -22,29 +22,26 @@ def _fill_column(draft: ImportDraft, column: int, dittos: set[str], code: str) -
         cell = line.cells[column]
         if cell.text in dittos:
             cell = cells_by_line.get(line.number - 1, SheetCell(""))._replace(group=cell.group)
-            lines[index] = line._replace(cells=(*line.cells[:column], cell, *line.cells[column + 1 :]))
+            lines[index] = line.replace_cell(column, cell)
             (filled_numbers if cell.text else unclear_numbers).append(line.number)
         if not draft.sheet.partial:  # rows that were sent back no longer stand below their neighbours
             cells_by_line[line.number] = cell
     draft.sheet = replace(draft.sheet, lines=tuple(lines))
 
     heading = draft.sheet.head[column]
-    if filled_numbers:
-        message = _("“%(column)s”中的“同上”已按上一行读取：%(lines)s。")
-        draft.add_note(message % {"column": heading, "lines": format_line_numbers(filled_numbers)})
+    draft.note_lines(filled_numbers, _("“%(column)s”中的“同上”已按上一行读取：%(lines)s。"), column=heading)
     if code:
         for number in unclear_numbers:
             draft.reject_row(number, code, _("无法确定“同上”指哪一行，请填写完整。"))
-    elif unclear_numbers:
+    else:
         message = _("“%(column)s”中的“同上”没有对应的上一行内容，不导入：%(lines)s。")
-        draft.add_note(message % {"column": heading, "lines": format_line_numbers(unclear_numbers)})
+        draft.note_lines(unclear_numbers, message, column=heading)
 
 
 def fill_ditto_marks(draft: ImportDraft) -> None:
     """Replace each ditto mark with the cell directly above, except in the name of the row's own person."""
-    codes_by_column = {column: code for code, column in draft.mapped.items()}
     for column in range(len(draft.sheet.head)):
-        code = codes_by_column.get(column, "")
+        code = draft.get_field_code(column)
         dittos = set(filter(_DITTO.fullmatch, {line.cells[column].text for line in draft.sheet.lines}))
         if dittos and not (code and draft.get_field(code).person):
             _fill_column(draft, column, dittos, code)

@@ -76,12 +76,11 @@ def get_status_heading(draft: ImportDraft, position: int) -> str:
 
 def find_status_columns(draft: ImportDraft, vocabulary: StatusVocabulary) -> list[StatusColumn]:
     """Return the columns that may state a status, the most explicit first."""
-    field_codes_by_position = {position: code for code, position in draft.mapped.items()}
     unread_headings = draft.unread_columns
     columns = []
     for position, written_heading in enumerate(draft.sheet.head):
-        if position in field_codes_by_position:
-            column = _classify_field_column(position, field_codes_by_position[position], vocabulary)
+        if code := draft.get_field_code(position):
+            column = _classify_field_column(position, code, vocabulary)
         elif vocabulary.about_people and written_heading and written_heading not in unread_headings:
             continue  # an earlier step has read it to the letter
         else:

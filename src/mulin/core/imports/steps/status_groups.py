@@ -72,26 +72,17 @@ def _read_status_word(vocabulary: StatusVocabulary, column: StatusColumn, text: 
         return vocabulary.search_remark(text)
     if column.type is StatusColumnType.STATE:
         return _read_status_column_cell(vocabulary, text)
-    if column.type is StatusColumnType.NEGATED_FLAG:
-        return _read_negated_flag_cell(vocabulary, column, text)
     return _read_flag_column_cell(vocabulary, column, text)
 
 
-def _read_negated_flag_cell(vocabulary: StatusVocabulary, column: StatusColumn, text: str) -> StatusWord | None:
-    """Read a cell of a column such as 是否在世 (still alive?), in which "no" ends the row."""
-    word = build_name_key(text)
-    if word in YES or vocabulary.is_active_status(word):
-        return None  # harmless
-    if word in NO:
-        return StatusWord("否", column.ending)  # every way of saying no shares one question
-    return StatusWord(word, ending=None)
-
-
 def _read_flag_column_cell(vocabulary: StatusVocabulary, column: StatusColumn, text: str) -> StatusWord | None:
-    """Read a cell of a column whose heading names an ending, such as 是否注销 or 注销日期."""
+    """Read a cell of a column whose heading names an ending, such as 注销日期, or its opposite (是否在世)."""
     word = build_name_key(text)
-    if word in NO or vocabulary.is_active_status(word):
+    is_negated = column.type is StatusColumnType.NEGATED_FLAG
+    if word in (YES if is_negated else NO) or vocabulary.is_active_status(word):
         return None  # harmless
+    if is_negated:  # every way of saying no shares one question
+        return StatusWord("否", column.ending) if word in NO else StatusWord(word, ending=None)
 
     # A date or a reason confirms the ending by being there; a yes/no column has to say so, or give a year.
     confirms_ending = (

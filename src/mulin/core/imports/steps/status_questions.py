@@ -200,9 +200,7 @@ def _reject_row_for_status(
 
     message = _("本行的“%(column)s”列填有“%(text)s”。请核对并修改，或在导入时选择其他处理方式。")
     placeholders = {"text": quote[:MAX_QUOTE_LENGTH], "column": draft.sheet.head[group.column.position]}
-    # A column that belongs to no field has no code, so the row is rejected as a whole.
-    codes_by_position = {position: code for code, position in draft.mapped.items()}
-    draft.reject_row(line_number, codes_by_position.get(group.column.position, ""), message % placeholders)
+    draft.reject_row(line_number, draft.get_field_code(group.column.position), message % placeholders)
 
 
 def _remove_status_asides(vocabulary: StatusVocabulary, name: str) -> str:
