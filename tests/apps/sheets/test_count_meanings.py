@@ -5,10 +5,12 @@
 
 from __future__ import annotations
 
+import io
 import uuid
 from datetime import UTC, date, datetime
 
 import lxml.html
+import openpyxl
 import pytest
 
 from mulin.apps.sheets.rules.population_words import find_title_period
@@ -123,6 +125,32 @@ def test_figures_above_a_list_are_filled_and_follow_next_month(june, worker):
     assert read_rows(worker.download(), first=4)[0] == "4 3 0 1 2"
 
 
+def test_figures_after_their_labels_follow_next_month(june, worker):
+    note = "上月人数：   本月退出：__人  电话：13800000099"
+    worker.upload(build_sheet("2026年6月低保名册", "序号 姓名 性别", note=note))
+    worker.upload(worker.download())
+    worker.do("who", day="2026-07-31")
+
+    sheet = openpyxl.load_workbook(io.BytesIO(worker.download())).active
+    assert sheet.cell(sheet.max_row, 1).value.split() == ["上月人数：3", "本月退出：1人", "电话：13800000099"]
+
+
+def test_a_filled_return_keeps_her_figure_in_its_month_and_follows_in_the_next(june, worker):
+    worker.upload(build_sheet("2026年6月低保月报表", "社区 上月人数 本月人数 金额", free=1))
+    filled = type_into(worker.download(), C3=9, D3=800)
+
+    assert "表中原有数字与档案不一致，未修改" in worker.upload(filled)
+    assert "表中原有数字将按档案更新" in worker.upload(type_into(filled, A1="2026年7月低保月报表"))
+    assert read_rows(worker.download()) == ["桂花新村社区 3 2 800"]
+
+
+def test_a_tag_that_nobody_has_is_a_question(worker):
+    page = worker.upload(build_sheet("统计表", "社区 失地农民人数 低保人数", note=JUNE))
+
+    assert "无人登记为“失地农民”" in page
+    assert "无人登记为“低保”" not in page
+
+
 def test_a_log_has_a_row_for_each_visit_made_here_in_its_month(world, roll, worker):
     def record(names, month, day, channel="visit", finding="reached", *, private=False):
         source = uuid.uuid4()
@@ -149,7 +177,17 @@ def test_a_log_has_a_row_for_each_visit_made_here_in_its_month(world, roll, work
     ]
 
     worker.upload(build_sheet("2026年6月独居老人走访记录表", heads))
-    assert read_rows(worker.download()) == [visits[0], visits[2]]
+    filled = worker.download()
+    assert read_rows(filled) == [visits[0], visits[2]]
+
+    record("shen91", 6, 25)
+    assert "已原样保留" in worker.upload(type_into(filled, C3=None, D3="送米", A5="2026-06-21", B5="钱福生"))
+    assert [visit.replace(" 00:00:00", "") for visit in read_rows(worker.download())] == [
+        "2026-06-03 沈桂英 女 送米",
+        "2026-06-20 沈桂英 女 _",
+        "2026-06-21 钱福生 _ _",
+        "2026-06-25 沈桂英 女 _",
+    ]
 
 
 @pytest.mark.parametrize(

@@ -70,9 +70,6 @@ def _build_row(visit: Sequence[ContactRecord], visitor: str | None, details: Map
 
 
 def _list_visit_rows(query: RowQuery) -> list[SourceRow]:
-    if query.keys is not None:  # a day does not tell which visit a filled row means
-        return []
-
     visits = _load_visits(query)
     actors = {visit[0].actor for visit in visits}
     people = gate.filter_visible(Person.objects.all(), query.viewer, "list")

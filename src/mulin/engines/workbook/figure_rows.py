@@ -1,4 +1,4 @@
-"""One row of figures under headings of its own, above a list on the same sheet. Its cells are read as blanks.
+"""Figures beside a list, which are read as blanks even when filled: after a label, or in a row with its own headings.
 
 | 上月人数 | 本月新增 | 本月退出 |
 |          |          |          |
@@ -7,14 +7,19 @@
 
 from __future__ import annotations
 
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
 from mulin.engines.workbook.columns import build_columns_from_headers
 from mulin.engines.workbook.grid import SheetView
 from mulin.engines.workbook.headers import HeadingPredicate, TableHeader, count_known_headings, find_table_header
-from mulin.engines.workbook.labels import BlankLocation
+from mulin.engines.workbook.labels import BlankLocation, FormCell, find_fillable_form_fields
 from mulin.engines.workbook.layout import Blank
 from mulin.engines.workbook.slots import TextSlot
 
 _MOST_ROWS_TO_LIST = 4  # from the row of figures: empty rows and a caption
+_FIGURE = re.compile(r"(?:^|(?<=[：:])|(?<=[：:] ))\d{1,5}(?=[人户]?(?:[\s，。；;]|$))")  # 89, or 上月人数：89人
 
 
 def _heads_one_row_of_figures(grid: SheetView, header: TableHeader) -> bool:
@@ -66,3 +71,15 @@ def list_figures_above(grid: SheetView, list_top: int) -> list[BlankLocation]:
             slot = TextSlot(start=0, end=0, label="", kind="text")
             locations.append(BlankLocation(blank, (cell._replace(text=""),), slot))
     return locations
+
+
+def list_figures_after_labels(cells: Sequence[FormCell]) -> Iterator[BlankLocation]:
+    """Yield the blanks that would be found if their figures had not been written yet."""
+    texts = {cell.key: cell.text for cell in cells}
+    emptied_cells = [cell._replace(text=_FIGURE.sub(lambda figure: " " * len(figure[0]), cell.text)) for cell in cells]
+    for blank, (cell, *_others), slot in find_fillable_form_fields(emptied_cells):
+        text = texts[cell.key]
+        figure = text[slot.start : slot.end].strip()
+        if figure.isdecimal():
+            filled_cell = cell._replace(text=text) if cell.text.strip() else cell  # alone, it stays a number
+            yield BlankLocation(replace(blank, printed=int(figure)), (filled_cell,), slot)

@@ -11,7 +11,7 @@ from mulin.engines.workbook import hints, parts
 from mulin.engines.workbook.body import TableBody, classify_table_body_rows
 from mulin.engines.workbook.book import Workbook
 from mulin.engines.workbook.columns import add_hints_and_choices_to_columns, build_columns_from_headers
-from mulin.engines.workbook.figure_rows import list_figures_above
+from mulin.engines.workbook.figure_rows import list_figures_above, list_figures_after_labels
 from mulin.engines.workbook.grid import SheetView
 from mulin.engines.workbook.headers import TableHeader
 from mulin.engines.workbook.labels import BlankLocation, find_fillable_form_fields
@@ -164,7 +164,8 @@ def list_fillable_fields_outside_table(grid: SheetView, layout: Layout) -> list[
     figures = list_figures_above(grid, layout.head_rows[0])
     figure_rows = {figure.fields[0].area.top for figure in figures}
     other_rows = [row for row in list_rows_outside_table(grid, layout) if row not in figure_rows]
-    return [*figures, *find_fillable_form_fields(grid.list_fields(other_rows))]
+    cells = grid.list_fields(other_rows)
+    return [*figures, *list_figures_after_labels(cells), *find_fillable_form_fields(cells)]
 
 
 def list_rows_outside_table(grid: SheetView, layout: Layout) -> list[int]:

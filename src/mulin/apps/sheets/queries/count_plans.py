@@ -98,7 +98,19 @@ class _CountPlanner:
                 self.plan.elsewhere_keys.add(key)
 
         add_questions(self.reader, self.wording, own_counts)
+        for count in own_counts:
+            count.question = count.question or self._ask_about_unused_tag(count)
         return counts
+
+    def _ask_about_unused_tag(self, count: PlannedCount) -> str:
+        """Ask once about a tag that nobody here has: it may never have been entered, and then 0 would be wrong."""
+        if count.measure is None or not self.opened.setup.get(count.slot).guessed:
+            return ""
+
+        for condition in count.measure.narrow_by_title(count.title).conditions:
+            if condition.values == ("yes",) and self.counter.find_matching_resident_ids(Measure((condition,))) == set():
+                return _("档案中无人登记为“%(tag)s”，请核对") % {"tag": self.opened.catalogue[condition.key].label}
+        return ""
 
     def _describe_alternative(self, count: PlannedCount) -> str:
         """Return a count's other reading, with its figure if it has only one."""
@@ -177,7 +189,7 @@ class _CountPlanner:
         """Add a row to the plan with its figures.
 
         `sheet_row` is the row as it stands in the uploaded file, or None for a new row. A text that is printed there
-        always stays. A printed number stays too, unless the worker chose to replace the file's figures.
+        always stays. A printed number stays too, unless the file's figures are being replaced or brought up to date.
         """
         self.plan.rows.append(planned_row)
         for column in columns:
@@ -192,7 +204,14 @@ class _CountPlanner:
                 column.cells.append(cell)
                 planned_row.figures[slot.key] = cell  # for the preview
                 planned_row.cells[slot.key] = cell.count.number if cell.count else None  # for the file
+            elif cell.count and self.opened.setup.update_rows:
+                column.cells.append(cell)
+                planned_row.figures[slot.key] = cell
+                planned_row.changed_cells[slot.key] = cell.count.number
+                if cell.count.number != printed_value:
+                    column.question = _("表中原有数字将按档案更新，请核对")
             elif cell.count and cell.count.number != printed_value:
+                column.question = _("表中原有数字与档案不一致，未修改")
                 subject = RowSubject(planned_row.subject.label, url=cell.count.url)
                 linked_row = PlannedRow(subject, row_number=planned_row.row_number)
                 self.plan.differences.append(CellDifference(linked_row, slot, printed_value, cell.count.number))

@@ -7,6 +7,7 @@ resident's name. The steps that take a `formatter` add their results to `formatt
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Sequence
 from uuid import UUID
 
@@ -205,7 +206,7 @@ def _compute_record_list_values(formatter: CellFormatter) -> None:
     if record_type is None:
         raise Refusal(_("您没有填写此类表格的权限。"))
 
-    if not opened.has_rows or opened.layout is None:
+    if not opened.has_rows or opened.layout is None or record_type.name == VISITS:
         has_sections = opened.layout and opened.layout.parts
         require(not has_sections, describe_ambiguous_form_sections(opened))
         placeholders = {
@@ -217,7 +218,9 @@ def _compute_record_list_values(formatter: CellFormatter) -> None:
         subjects = row_subjects.load_non_resident_record_rows(opened)
         if record_type.name == VISITS:
             subjects = _keep_visits_to_selection(opened, plan, subjects)
-        plan.rows = [formatter.build_planned_row(subject, list_writable_columns(opened)) for subject in subjects]
+        if opened.has_rows and opened.layout:
+            subjects = _complete_logged_visits(formatter, opened.layout.rows, subjects)
+        plan.rows += [formatter.build_planned_row(subject, list_writable_columns(opened)) for subject in subjects]
         return
 
     key_slot = opened.find_column_by_source(FACT + record_type.key)
@@ -231,6 +234,38 @@ def _compute_record_list_values(formatter: CellFormatter) -> None:
         if not subject:
             plan.not_found.append((row.number, key))
         _complete_existing_row(formatter, row, subject or RowSubject(label=key, url=""), is_matched=subject is not None)
+
+
+def _complete_logged_visits(
+    formatter: CellFormatter, rows: Sequence[Row], visits: Sequence[RowSubject]
+) -> list[RowSubject]:
+    """Complete the rows that a log came with, and return the visits that it lacks."""
+    day_slot = formatter.opened.find_column_by_source(FACT + "day")
+    name_slot = formatter.opened.find_column_by_source(FACT + "name")
+    require(day_slot and name_slot, _("表中已有内容，请在下方选择走访日期和走访对象所在的列。"))
+    visits_by_name = defaultdict(list)
+    for visit in visits:
+        visits_by_name[_normalize_record_key(visit.label)].append(visit)
+
+    logged_ids = set()  # two visits may be equal in every value
+    for row in rows:
+        day = matching.read_cell_text(row, day_slot)
+        name = matching.read_cell_text(row, name_slot)
+        candidates = [
+            visit
+            for visit in visits_by_name[_normalize_record_key(name)]
+            if value_formats.matches_resident_roll_value(day, visit.values[FACT + "day"])
+        ]
+        logged_ids.update(map(id, candidates))
+        if len(candidates) == 1:
+            _complete_existing_row(formatter, row, candidates[0], is_matched=True)
+        else:
+            formatter.plan.not_found.append((row.number, day))
+            _complete_existing_row(formatter, row, RowSubject(label=name, url=""), is_matched=False)
+
+    if formatter.plan.not_found:
+        formatter.plan.questions.append(_("表中有的行无法对应到本期的某一次走访，已原样保留，请核对。"))
+    return [visit for visit in visits if id(visit) not in logged_ids]
 
 
 def _keep_visits_to_selection(opened: OpenForm, plan: FillPlan, visits: list[RowSubject]) -> list[RowSubject]:

@@ -50,6 +50,13 @@ def check_plan_for_sense(opened: OpenForm, plan: FillPlan) -> None:
 
     keys = [slot.key for slot in opened.slots if opened.setup.get(slot).source not in _LABEL_SOURCES]
     plan.is_empty = all(planned_row.cells.get(key) is None for planned_row in plan.rows for key in keys)
+    plan.is_empty &= not any(planned_row.changed_cells for planned_row in plan.rows)
+
+    for slot in opened.slots:  # a remembered text must not silently undo a figure that was corrected in the file
+        printed = slot.blank.printed if slot.blank and opened.setup.get(slot).text else None
+        if printed is not None and printed != plan.blanks.get(slot.key):
+            question = _("表中原为 %(n)s，请核对") % {"n": printed}
+            plan.questions.append(_("%(act)s：%(subject)s") % {"act": slot.label, "subject": question})
 
 
 def _read_final_value(planned_row: PlannedRow, slot: Slot, uploaded_rows: Mapping[int, Row]) -> object:

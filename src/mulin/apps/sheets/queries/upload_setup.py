@@ -165,7 +165,8 @@ def _find_last_fill_by_title(title: str, place: Place) -> Fill | None:
 
 
 def _take_over_selection(opened: OpenForm, last_setup: FormSetup) -> OpenForm:
-    if last_setup.mode not in LISTS or opened.setup.mode not in LISTS:
+    are_lists = last_setup.mode in LISTS and opened.setup.mode in LISTS
+    if not are_lists and last_setup.mode != opened.setup.mode:
         return opened
 
     slots = {key: last_setup.slots.get(key, assignment) for key, assignment in opened.setup.slots.items()}
@@ -197,6 +198,8 @@ def _follow_last_fill(opened: OpenForm, last_fill: Fill | None, *, is_stored_bla
     is_update = opened.came_filled and setup.mode in LISTS and has_chosen_residents
     if is_update:
         setup = replace(setup, update_rows=True, replace_rows=False)
+    elif setup.mode == RowMode.COUNTS and last_fill and last_fill.day < opened.day:
+        setup = replace(setup, update_rows=opened.came_filled)
 
     if opened.layout and (is_update or is_stored_blank):
         title = initial_setup.propose_title(opened.parsed.title, opened.day, last_fill, is_update=is_update)
