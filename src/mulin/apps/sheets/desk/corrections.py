@@ -6,9 +6,7 @@ parameter is the Django form that the worker posted.
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import replace
-from datetime import date
 from functools import partial
 
 from django.utils.translation import gettext as _
@@ -16,19 +14,19 @@ from django.utils.translation import gettext as _
 from mulin.apps.sheets.actions import fills
 from mulin.apps.sheets.forms.fills import PersonForm, RecordKeyForm, ResidentSelectionForm
 from mulin.apps.sheets.forms.mapping import MappingForm
-from mulin.apps.sheets.forms.rows import RowsForm
+from mulin.apps.sheets.forms.rows import RowsForm, list_rows_needing_answers
 from mulin.apps.sheets.forms.setup import LayoutForm, OtherSheetsForm
 from mulin.apps.sheets.models import Fill
 from mulin.apps.sheets.queries import setup_changes
-from mulin.apps.sheets.queries.form_loading import OpenForm
-from mulin.apps.sheets.queries.initial_setup import propose_form_setup
+from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
+from mulin.apps.sheets.queries.initial_setup import propose_form_setup, propose_update_date
 from mulin.apps.sheets.queries.list_updates import TAKE_ROLL, limit_day_to_title
 from mulin.apps.sheets.queries.other_sheets import list_other_sheet_names
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.single_forms import FOR_EACH, RECORD
-from mulin.apps.sheets.rules.setup import BY_ROW, LISTS, FormSetup, RowMode
+from mulin.apps.sheets.rules.setup import LISTS, RowMode
+from mulin.core.dates import to_local_date
 from mulin.core.people.forms.person_field import resolve_person_field
-from mulin.core.places.models import Place
 from mulin.core.places.queries import find_community_of_path
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
@@ -46,6 +44,9 @@ class SheetCorrections:
         self.plan = plan
         self.setup = opened.setup
         self.is_sent_by_office = fill.collection_id is not None
+        # This stores the sheet's setup. `answers` are choices for this one fill, and are merged into the stored ones.
+        other_sheet = opened.parsed.sheet if opened.is_other_sheet else ""
+        self._store = partial(fills.update_form_fill, fill=fill, by=request.viewer, other_sheet=other_sheet)
 
     def build_actions(self) -> dict[str, Action]:
         """Return the actions that change what is filled in."""
@@ -74,26 +75,6 @@ class SheetCorrections:
             actions["sheets"] = self._build_sheets_action()
         return actions
 
-    def _store(
-        self,
-        setup: FormSetup,
-        *,
-        day: date | None = None,
-        place: Place | None = None,
-        answers: Mapping[str, str] | None = None,
-    ) -> None:
-        """Store this sheet's setup. `answers` are choices for this one fill, and are merged into the stored ones."""
-        other_sheet = self.opened.parsed.sheet if self.opened.is_other_sheet else ""
-        fills.update_form_fill(
-            fill=self.fill,
-            setup=setup,
-            by=self.request.viewer,
-            day=day,
-            place=place,
-            answers=answers,
-            other_sheet=other_sheet,
-        )
-
     def _build_selection_action(self) -> Action:
         is_list = self.setup.mode in LISTS
         is_about_one_resident = self.setup.mode == RowMode.ONE
@@ -121,7 +102,7 @@ class SheetCorrections:
         day = form.cleaned_data["day"]
         if "title" not in form.changed_data:
             setup = setup_changes.adjust_title(self.fill, self.opened, setup, day)
-        self._store(setup, day=day, place=form.cleaned_data.get("place"), answers=form.answers)
+        self._store(setup=setup, day=day, place=form.cleaned_data.get("place"), answers=form.answers)
 
     def save_mapping(self, form: MappingForm) -> None:
         """Store the choices made on the page itself."""
@@ -129,7 +110,9 @@ class SheetCorrections:
         setup = setup_changes.adjust_title(self.fill, self.opened, form.build_setup(), day)
         is_unticked = "day" in form.data and "remember" not in form.data  # a program may send single fields
         self._store(
-            setup, day=day if day != self.opened.day else None, answers={fills.FORGET: "yes" if is_unticked else ""}
+            setup=setup,
+            day=day if day != self.opened.day else None,
+            answers={fills.FORGET: "yes" if is_unticked else ""},
         )
 
     def _build_person_action(self) -> Action:
@@ -140,12 +123,12 @@ class SheetCorrections:
         person = resolve_person_field(form, "name", self.request.viewer)
         # The answer FOR_EACH asks for a copy for every selected resident. Choosing one resident switches that off.
         answers = {"person": str(person.uuid), FOR_EACH: ""}
-        self._store(self.setup, place=find_community_of_path(person.place_path), answers=answers)
+        self._store(setup=self.setup, place=find_community_of_path(person.place_path), answers=answers)
 
     def _build_record_action(self) -> Action:
         return Action(
             _("填写编号"),
-            lambda form: self._store(self.setup, answers={RECORD: form.cleaned_data["key"]}),
+            lambda form: self._store(setup=self.setup, answers={RECORD: form.cleaned_data["key"]}),
             RecordKeyForm,
             button=_("保存"),
             icon="search",
@@ -159,28 +142,16 @@ class SheetCorrections:
             _("逐行核对"),
             self.save_row_answers,
             partial(RowsForm, opened=self.opened, plan=self.plan, start=first_row_number),
-            offered=self._has_rows_to_check(),
+            offered=bool(list_rows_needing_answers(self.opened, self.plan)),
             button=_("保存"),
             note=_("未确认的行不会填写。"),
             icon="check",
             edits=True,
         )
 
-    def _has_rows_to_check(self) -> bool:
-        """Return whether the worker has something to decide about single rows of the uploaded list."""
-        plan = self.plan
-        if plan.update:  # the list is being brought up to date
-            has_unmatched_row = any(not match.person for match in plan.matches)
-            if plan.update.outdated_row_numbers or has_unmatched_row:
-                return True
-
-        has_column_chosen_by_row = self.setup.uses_source(BY_ROW)
-        has_uncertain_match = any(match.candidates for match in plan.matches)  # the residents whom a row may mean
-        return has_column_chosen_by_row or has_uncertain_match
-
     def save_row_answers(self, form: RowsForm) -> str:
         """Store the worker's answers to questions on the form's rows; return the next batch's URL, if any."""
-        self._store(self.setup, answers=form.answers)
+        self._store(setup=self.setup, answers=form.answers)
         return f"{self.request.path}?do=rows&start={form.next_start}" if form.next_start else ""
 
     def _build_update_action(self) -> Action:
@@ -197,16 +168,22 @@ class SheetCorrections:
 
     def start_update(self, _form: object) -> None:
         """Bring the uploaded list up to date: remove those who no longer qualify, and add those who now do."""
-        day = setup_changes.choose_update_day(self.fill, self.opened)
+        opened = self.opened
+        # The office sets the date of a collected form, and a further sheet shares the date of the first one.
+        has_own_day = not (self.is_sent_by_office or opened.is_other_sheet)
+        day = opened.day
+        if has_own_day:
+            day = propose_update_date(day, printed=opened.parsed.day, today=to_local_date(opened.now))
+
         setup = replace(self.setup, update_rows=True, replace_rows=False)
-        setup = setup_changes.adjust_title(self.fill, self.opened, setup, day)
-        if not (self.is_sent_by_office or self.opened.is_other_sheet or self.opened.parsed.day):
+        setup = setup_changes.adjust_title(self.fill, opened, setup, day)
+        if has_own_day and not opened.parsed.day:
             day = limit_day_to_title(setup.title, day)
-        self._store(setup, day=day)
+        self._store(setup=setup, day=day)
 
     def _build_typed_cells_action(self, label: str, answer: str) -> Action:
         def store_answer(_form: object) -> None:
-            self._store(self.setup, answers={TAKE_ROLL: answer})
+            self._store(setup=self.setup, answers={TAKE_ROLL: answer})
 
         return Action(label, store_answer, offered=self.setup.update_rows, success="", in_menu=False)
 
@@ -222,7 +199,7 @@ class SheetCorrections:
     def cancel_update(self, _form: object) -> None:
         """Keep every row that the file came with, and only fill its empty cells."""
         # An empty `title` brings back the file's own, whose month the update may have moved on.
-        self._store(replace(self.setup, update_rows=False, title=""))
+        self._store(setup=replace(self.setup, update_rows=False, title=""))
 
     def _build_layout_action(self) -> Action:
         layout_form = partial(LayoutForm, opened=self.opened)
@@ -231,7 +208,10 @@ class SheetCorrections:
     def save_layout(self, form: LayoutForm) -> None:
         """Read the worksheet again with the chosen sheet, header rows and mode, and store the setup that follows."""
         is_new_sheet = "sheet" in form.changed_data
-        reopened = setup_changes.reopen_with_layout(self.opened, form.build_setup(), is_new_sheet=is_new_sheet)
+        setup = form.build_setup()
+        reopened = replace(
+            self.opened, setup=setup, parsed=parse_form_file(self.opened.data, setup, self.opened.viewer)
+        )
         title = self.fill.title
         if is_new_sheet and reopened.parsed.title:
             title = reopened.parsed.title
@@ -246,12 +226,12 @@ class SheetCorrections:
             proposed_setup = propose_form_setup(reopened, title, mode=form.cleaned_data["mode"])
             cleared_answers = {}
 
-        self._store(setup_changes.keep_slot_assignments(self.setup, proposed_setup), answers=cleared_answers)
+        self._store(setup=setup_changes.keep_slot_assignments(self.setup, proposed_setup), answers=cleared_answers)
 
     def _build_sheets_action(self) -> Action:
         return Action(
             _("选择工作表"),
-            lambda form: self._store(replace(self.setup, others=form.cleaned_data["sheets"])),
+            lambda form: self._store(setup=replace(self.setup, others=form.cleaned_data["sheets"])),
             partial(OtherSheetsForm, opened=self.opened),
             button=_("保存"),
             icon="layers",

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable
 from typing import Any
 
 from django import forms
@@ -12,10 +11,9 @@ from mulin.apps.sheets.forms.setup import ROWS_AT_ONCE
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.list_updates import KEEP, REMOVE
 from mulin.apps.sheets.queries.matching import NOBODY, RowMatch
-from mulin.apps.sheets.queries.plan import FillPlan
+from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
 from mulin.apps.sheets.rules.setup import BY_ROW, Slot
 from mulin.core.people.models import Person
-from mulin.engines.workbook import Row
 
 
 def describe_match_candidate(person: Person) -> str:
@@ -34,20 +32,12 @@ def _list_undecided_rows(plan: FillPlan) -> dict[int, str]:
     return absent_rows | dict.fromkeys(plan.update.outdated_row_numbers, REMOVE)
 
 
-def _list_rows_needing_answers(
-    row_numbers: Iterable[int], plan: FillPlan, undecided_rows: Collection[int], *, has_asked_columns: bool
-) -> list[int]:
+def list_rows_needing_answers(opened: OpenForm, plan: FillPlan) -> list[int]:
     """Return the rows that may stay or go, and the planned rows that have several candidates or cells to choose."""
-    matches = {match.row.number: match for match in plan.matches}
-    planned_numbers = {planned_row.row_number for planned_row in plan.rows if planned_row.row_number}
-
-    def needs_answer(number: int) -> bool:
-        if number in undecided_rows:
-            return True
-        is_ambiguous = number in matches and bool(matches[number].candidates)
-        return number in planned_numbers and (has_asked_columns or is_ambiguous)
-
-    return [number for number in row_numbers if needs_answer(number)]
+    numbers = {planned_row.row_number for planned_row in plan.rows if planned_row.row_number}
+    if not opened.find_column_by_source(BY_ROW):
+        numbers &= {match.row.number for match in plan.matches if match.candidates}
+    return sorted({*numbers, *_list_undecided_rows(plan)})
 
 
 class RowsForm(forms.Form):
@@ -69,27 +59,23 @@ class RowsForm(forms.Form):
 
         # These are keyed by the row's number in the sheet.
         matches = {match.row.number: match for match in plan.matches}
-        layout_rows = opened.layout.rows if opened.layout else ()
-        rows = {row.number: row for row in layout_rows}
-        planned_row_names = {
-            planned_row.row_number: planned_row.subject.label for planned_row in plan.rows if planned_row.row_number
-        }
+        planned_rows = {planned_row.row_number: planned_row for planned_row in plan.rows}
         undecided_rows = _list_undecided_rows(plan)
 
-        row_numbers = _list_rows_needing_answers(rows, plan, undecided_rows, has_asked_columns=bool(asked_slots))
+        row_numbers = list_rows_needing_answers(opened, plan)
         end = start + ROWS_AT_ONCE
         self.next_start = end if len(row_numbers) > end else 0
 
         for number in row_numbers[start:end]:
             match = matches.get(number)
-            row_name = match.name if match else planned_row_names[number]
+            row_name = match.name if match else planned_rows[number].subject.label
             label = _("第 %(row)s 行 %(name)s") % {"row": number, "name": row_name}
             if match and match.candidates:
                 self._add_person_field(match, label)
             if match and number in undecided_rows:
                 self._add_fate_field(match, label, default=undecided_rows[number])
-            if number in planned_row_names:
-                self._add_cell_fields(rows[number], match, label, asked_slots)
+            if number in planned_rows:
+                self._add_cell_fields(planned_rows[number], match, label, asked_slots)
 
         # The answer of the field row_5 is stored under row:5.
         self.initial = {name: opened.answers.get(name.replace("_", ":"), "") for name in self.fields}
@@ -115,14 +101,14 @@ class RowsForm(forms.Form):
             required=False,
         )
 
-    def _add_cell_fields(self, row: Row, match: RowMatch | None, label: str, asked_slots: list[Slot]) -> None:
+    def _add_cell_fields(self, row: PlannedRow, match: RowMatch | None, label: str, asked_slots: list[Slot]) -> None:
         help_text = ""
         if match and not match.candidates:
             help_text = match.reason_text or _("已有档案")
 
         for slot in asked_slots:
-            if slot.column and slot.column.number in row.open:  # the row's empty cells that take a value
-                self.fields[f"cell_{row.number}_{slot.column.number}"] = forms.ChoiceField(
+            if row.takes_value(slot):
+                self.fields[f"cell_{row.row_number}_{slot.column_number}"] = forms.ChoiceField(
                     label=f"{label}：{slot.label}",
                     help_text=help_text,
                     choices=[("", _("留空")), *((choice, choice) for choice in slot.choices)],

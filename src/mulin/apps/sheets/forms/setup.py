@@ -98,6 +98,7 @@ class LayoutForm(forms.Form):
                 head_rows=None,
                 example_rows=None,
                 kind="",
+                query=None,  # another sheet lists other people, who are proposed anew
                 others=other_sheets,
                 # Bringing existing rows up to date, and replacing the printed title, were chosen for the former sheet.
                 update_rows=False,

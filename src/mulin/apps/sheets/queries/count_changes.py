@@ -16,7 +16,7 @@ from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules import labels, population_words
 from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.population_words import DECREASE, INCREASE, get_report_period
-from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, Slot
+from mulin.apps.sheets.rules.setup import Slot
 from mulin.core.dates import choose_default_month, to_local_date
 from mulin.core.people.facts import UNKNOWN, Condition, SelectionCount
 from mulin.core.people.population import Balance, Population
@@ -45,7 +45,7 @@ def asks_for_changes(opened: OpenForm) -> bool:
 
 def find_counted_period(opened: OpenForm, title: str) -> Period | None:
     """Return the period that the title of a form with counts names."""
-    has_counts = any(assignment.source.startswith((AS_LABELLED, COUNT)) for assignment in opened.setup.slots.values())
+    has_counts = any(assignment.is_count for assignment in opened.setup.slots.values())
     return population_words.find_title_period(title, to_local_date(opened.now)) if has_counts else None
 
 

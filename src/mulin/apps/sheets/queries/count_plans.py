@@ -12,6 +12,7 @@ The `formatter` is passed around for what it holds: the form (`opened`) and the 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from decimal import Decimal
 from functools import reduce
 
@@ -29,20 +30,11 @@ from mulin.apps.sheets.queries.initial_setup import propose_resident_query
 from mulin.apps.sheets.queries.plan import CellDifference, PlannedCount, PlannedRow
 from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.rules.labels import Measure
-from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, FACT, TYPED, RowMode, Slot, list_count_table_rows
+from mulin.apps.sheets.rules.setup import FACT, TYPED, RowMode, Slot, list_count_table_rows
 from mulin.core.people.facts import Selection
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.refusals import require
-from mulin.engines.workbook import Row
-
-
-def _get_column_number(slot: Slot) -> int:
-    """Return a slot's column number, or 0 for a blank, which is in no column."""
-    return slot.column.number if slot.column else 0
-
-
-def _is_counted(opened: OpenForm, slot: Slot) -> bool:
-    return opened.setup.get(slot).source.startswith((AS_LABELLED, COUNT))
+from mulin.engines.workbook import Layout, Row
 
 
 def plan_counts(formatter: CellFormatter) -> None:
@@ -50,7 +42,7 @@ def plan_counts(formatter: CellFormatter) -> None:
     opened = formatter.opened
     plan = formatter.plan
     is_count_table = opened.setup.mode == RowMode.COUNTS
-    blanks = [slot for slot in opened.slots if slot.blank and opened.layout and _is_counted(opened, slot)]
+    blanks = [slot for slot in opened.slots if slot.blank and opened.layout and opened.setup.get(slot).is_count]
     if not is_count_table and not blanks:
         return
 
@@ -87,7 +79,7 @@ class _CountPlanner:
         """Note the columns, the rows or the blanks in the plan; `others` are the measures that cross them."""
         crossed = reduce(Measure.combine_with, filter(None, others), Measure())
         counts = [PlannedCount(slot, measure, title, crossed) for slot, measure in zip(slots, measures, strict=True)]
-        own_counts = [count for count in counts if _is_counted(self.opened, count.slot)]
+        own_counts = [count for count in counts if self.opened.setup.get(count.slot).is_count]
         for count in own_counts:
             key = count.slot.key
             count.alternative = find_other_reading(self.reader, count)
@@ -139,7 +131,7 @@ class _CountPlanner:
     def plan_table(self) -> None:
         """Plan a figure for each row and column of a count table."""
         opened = self.opened
-        column_slots = [slot for slot in list_writable_columns(opened) if _is_counted(opened, slot)]
+        column_slots = [slot for slot in list_writable_columns(opened) if opened.setup.get(slot).is_count]
         row_slots = [slot for slot in opened.slots if slot.row_number]
         column_measures = self.reader.parse_axis_measures(column_slots)
         row_measures = self.reader.parse_axis_measures(row_slots)
@@ -156,12 +148,13 @@ class _CountPlanner:
         table = opened.layout  # None if the form has only blanks
         if table and rows:  # each row says whom it counts, such as an age band
             for row, sheet_row in zip(rows, list_count_table_rows(table), strict=True):
-                planned_row = PlannedRow(RowSubject(row.slot.label, url=""), row_number=row.slot.row_number)
-                self._add_row(planned_row, row.measure, columns, sheet_row)
-                _add_manually_entered_counts(self.formatter, planned_row, row.slot, sheet_row)
+                file_row = _clear_figures(sheet_row, table) if opened.setup.replace_rows else sheet_row
+                planned_row = PlannedRow(RowSubject(row.slot.label), row_number=file_row.number, file_row=file_row)
+                self._add_row(planned_row, row.measure, columns)
+                _add_manually_entered_counts(self.formatter, planned_row, row.slot)
                 row.cells = list(planned_row.figures.values())
         elif table and table.kind == "rows" and opened.setup.is_submission:  # the community's own figures stay
-            self.plan.rows = [PlannedRow(RowSubject(label="", url=""), row_number=row.number) for row in table.rows]
+            self.plan.rows = [PlannedRow(RowSubject(), row_number=row.number, file_row=row) for row in table.rows]
         else:  # the form names no rows, so it gets one for each area
             for measure, subject in areas:
                 self._add_row(
@@ -179,28 +172,17 @@ class _CountPlanner:
         measure = row_measure.combine_with(column.measure).combine_with(households)
         return self.counter.count_cell(measure.narrow_by_title(column.title))
 
-    def _add_row(
-        self,
-        planned_row: PlannedRow,
-        measure: Measure | None,
-        columns: list[PlannedCount],
-        sheet_row: Row | None = None,
-    ) -> None:
-        """Add a row to the plan with its figures.
-
-        `sheet_row` is the row as it stands in the uploaded file, or None for a new row. A text that is printed there
-        always stays. A printed number stays too, unless the file's figures are being replaced or brought up to date.
-        """
+    def _add_row(self, planned_row: PlannedRow, measure: Measure | None, columns: list[PlannedCount]) -> None:
+        """Add a row to the plan with its figures. A printed text stays, and a number is compared or updated."""
         self.plan.rows.append(planned_row)
         for column in columns:
             slot = column.slot
-            printed_value = sheet_row.values.get(_get_column_number(slot)) if sheet_row else None
-            is_empty = sheet_row is None or _get_column_number(slot) in sheet_row.open
-            if not is_empty and not isinstance(printed_value, int | Decimal):
+            printed_value = planned_row.read_final_value(slot)
+            if not planned_row.takes_value(slot) and not isinstance(printed_value, int | Decimal):
                 continue
 
             cell = self._count_cell(measure, column)
-            if is_empty or self.opened.setup.replace_rows:
+            if planned_row.takes_value(slot):
                 column.cells.append(cell)
                 planned_row.figures[slot.key] = cell  # for the preview
                 planned_row.cells[slot.key] = cell.count.number if cell.count else None  # for the file
@@ -217,6 +199,14 @@ class _CountPlanner:
                 self.plan.differences.append(CellDifference(linked_row, slot, printed_value, cell.count.number))
 
 
+def _clear_figures(row: Row, table: Layout) -> Row:
+    """Return a row as it stands once the figures that the file came with are taken out."""
+    texts = {
+        column: value for column, value in row.values.items() if column in table.label_columns or isinstance(value, str)
+    }
+    return replace(row, values=texts, open=(*row.open, *(row.values.keys() - texts.keys())))
+
+
 def _list_areas(opened: OpenForm, areas: Areas) -> list[tuple[Measure, RowSubject]]:
     """Return the rows of a table that names none: one for each community or grid, or one for the whole place."""
     # A column that is filled with the name of a grid, or of a community, shows that the form wants a row for each.
@@ -230,7 +220,7 @@ def _list_areas(opened: OpenForm, areas: Areas) -> list[tuple[Measure, RowSubjec
     rows = []
     for measure, community, grid in area_rows:
         # The values are keyed by data source, and fill the form's columns for the community, grid and subdistrict.
-        subject = RowSubject(label=f"{community} {grid}".strip(), url="")
+        subject = RowSubject(label=f"{community} {grid}".strip())
         subject.values[FACT + "community"] = community
         subject.values[FACT + "grid"] = grid
         subject.values[FACT + "street"] = subdistrict.name if subdistrict else None
@@ -264,21 +254,13 @@ def _ask_about_title(formatter: CellFormatter, *, depends_on_title: bool) -> Non
         formatter.plan.questions.append(question)
 
 
-def _add_manually_entered_counts(
-    formatter: CellFormatter, planned_row: PlannedRow, row_slot: Slot, sheet_row: Row
-) -> None:
+def _add_manually_entered_counts(formatter: CellFormatter, planned_row: PlannedRow, row_slot: Slot) -> None:
     """Write into a labelled row the fixed values that a worker typed for that row or for whole columns.
 
     A value typed for the row goes into all its cells, in place of any counts. A value typed for a column goes only
     into rows in which something was counted, and not into those about another community or grid.
     """
-    # The cells that may be written: those that are empty in the file, and those that `_add_row` has taken over.
-    fillable_columns = [
-        column
-        for column in list_writable_columns(formatter.opened)
-        if _get_column_number(column) in sheet_row.open or column.key in planned_row.figures
-    ]
-
+    fillable_columns = list(filter(planned_row.takes_value, list_writable_columns(formatter.opened)))
     is_typed_for_row = formatter.opened.setup.get(row_slot).source == TYPED
     if is_typed_for_row:
         row_value = formatter.get_constant_value(row_slot)

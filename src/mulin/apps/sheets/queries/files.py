@@ -58,7 +58,9 @@ def write_filled_file(opened: OpenForm, plan: FillPlan, others: Sequence[Planned
         filled = _fill_sheet(opened, plan, opened.data) if opened.layout else _fill_copies(opened, plan)
         for sheet in others:
             if not sheet.plan.refusal:
-                filled = _add_filled_sheet(filled, _fill_sheet(sheet.opened, sheet.plan, filled.files[0]))
+                # Rows that do not fit a protected sheet go into further copies, which stay files of their own.
+                main_file, *copies = _fill_sheet(sheet.opened, sheet.plan, filled.files[0]).files
+                filled = replace(filled, files=[main_file, *filled.files[1:], *copies])
     except ReadBackError as error:
         raise Refusal(_("填写后的文件校验未通过，无法下载。请用 Excel 或 WPS 另存后重新上传。")) from error
     except CellRefusedError as error:
@@ -70,22 +72,6 @@ def write_filled_file(opened: OpenForm, plan: FillPlan, others: Sequence[Planned
         raise Refusal(str(REFUSALS[error.reason])) from error
 
     return filled
-
-
-def _add_filled_sheet(earlier: Filled, later: Filled) -> Filled:
-    """Combine the results of filling two sheets of one workbook, one after the other.
-
-    A protected sheet cannot grow, so rows that do not fit go into further copies of the file. A result's first file
-    is therefore the main one, and each sheet's copies stay files of their own.
-    """
-    earlier_copies = earlier.files[1:]  # its first file is the one in which `later` was filled
-    main_file, *later_copies = later.files
-    return Filled(
-        files=[main_file, *earlier_copies, *later_copies],
-        problems=[*earlier.problems, *later.problems],
-        uncomputed=later.uncomputed,  # every save recomputes the formulas of all sheets, so this list is complete
-        added_rows=earlier.added_rows + later.added_rows,
-    )
 
 
 def _map_values_to_blanks(opened: OpenForm, values: Mapping[str, WrittenValue]) -> dict[str, Any]:

@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Collection, Iterator, Mapping, Sequence
-from typing import Protocol
+from collections.abc import Collection, Iterator, Sequence
 
 from django.utils import translation
 
 from mulin.apps.sheets.queries.form_loading import OpenForm
-from mulin.apps.sheets.queries.row_subjects import RowSubject, list_withheld_form_fields
+from mulin.apps.sheets.queries.plan import PlannedRow
+from mulin.apps.sheets.queries.row_subjects import PLACE_FACTS, list_withheld_form_fields
 from mulin.apps.sheets.rules.setup import (
     BY_ROW,
     EMPTY,
@@ -33,32 +33,10 @@ from mulin.core.people.facts import Fact
 
 _FROM_BIRTH_DATE = ("age", "birth_year", "birthday")
 # What follows from a resident's registration or from the records, and cannot be asked at the door.
-_NOT_ASKED = (
-    "address",
-    "street",
-    "community",
-    "compound",
-    "building",
-    "entrance",
-    "door",
-    "grid",
-    "state",
-    "lacks",
-    "last_visit",
-)
+_NOT_ASKED = (*PLACE_FACTS, "state", "lacks", "last_visit")
 _FOR_STAFF = re.compile(
     "备注|意见|签[字名收]|盖章|手印|金额|标准|编号|日期$|时间$|(?:填[表报]|经办|审核|录入|调查|负责)[人员]|网格员"
 )
-
-
-class _PlannedRow(Protocol):
-    """A planned row, as far as its gaps depend on it."""
-
-    subject: RowSubject
-    row_number: int  # in the uploaded file, or 0 for a new row
-
-    def is_filled(self, slot: Slot) -> bool:
-        """Return whether something is written into the row's cell."""
 
 
 def compute_form_key(opened: OpenForm) -> str:
@@ -117,7 +95,7 @@ def _list_options(slot: Slot) -> tuple[str, ...]:
 
 
 def _is_cell_unanswered(
-    planned_row: _PlannedRow, slot: Slot, source: str, answers: dict[int, dict[str, str | bool]]
+    planned_row: PlannedRow, slot: Slot, source: str, answers: dict[int, dict[str, str | bool]]
 ) -> bool:
     """Return whether a cell stays empty, and its resident still lives here and has not answered for it."""
     person = planned_row.subject.person
@@ -125,15 +103,8 @@ def _is_cell_unanswered(
         return False
     if source in planned_row.subject.refused_sources:  # the roll has the number, so there is nothing to ask
         return False
-    return planned_row.subject.values.get(source) is None and not planned_row.is_filled(slot)
-
-
-def _takes_answer(
-    planned_row: _PlannedRow, column_number: int, open_columns_by_row: Mapping[int, Collection[int]]
-) -> bool:
-    """Return whether a planned row's cell can be written; in a row that the file came with, it must be empty there."""
-    is_new_row = not planned_row.row_number
-    return is_new_row or column_number in open_columns_by_row[planned_row.row_number]
+    stays_empty = planned_row.takes_value(slot) and not planned_row.is_filled(slot)
+    return stays_empty and planned_row.subject.values.get(source) is None
 
 
 def _can_be_asked(opened: OpenForm, slot: Slot, withheld_keys: Collection[str]) -> bool:
@@ -143,7 +114,7 @@ def _can_be_asked(opened: OpenForm, slot: Slot, withheld_keys: Collection[str]) 
     return slot.writable and slot.key not in withheld_keys and is_open_to_answers(opened, slot)
 
 
-def list_form_gaps(opened: OpenForm, planned_rows: Sequence[_PlannedRow]) -> Iterator[FormGap]:
+def list_form_gaps(opened: OpenForm, planned_rows: Sequence[PlannedRow]) -> Iterator[FormGap]:
     """Yield each column that is empty for somebody who was not asked yet.
 
     Several columns may need the same fact of a resident's record, as age and year of birth both need the date of
@@ -154,13 +125,9 @@ def list_form_gaps(opened: OpenForm, planned_rows: Sequence[_PlannedRow]) -> Ite
 
     answers = load_door_answers(opened)
     withheld_keys = list_withheld_form_fields(opened)
-    # A sheet row's `open` holds the numbers of its empty, writable columns.
-    open_columns_by_row = {row.number: row.open for row in opened.layout.rows} if opened.layout else {}
-
     asked_fact_keys: set[str] = set()
     for slot in opened.slots:
-        column = slot.column
-        if not column or not _can_be_asked(opened, slot, withheld_keys):
+        if not _can_be_asked(opened, slot, withheld_keys):
             continue
 
         fact_key = _find_editable_fact(opened, slot)  # "" if an answer would not go into the resident's record
@@ -168,13 +135,8 @@ def list_form_gaps(opened: OpenForm, planned_rows: Sequence[_PlannedRow]) -> Ite
             continue
 
         source = opened.setup.get(slot).source
-        unanswered_rows = [
-            planned_row for planned_row in planned_rows if _is_cell_unanswered(planned_row, slot, source, answers)
-        ]
         open_rows = [
-            planned_row
-            for planned_row in unanswered_rows
-            if _takes_answer(planned_row, column.number, open_columns_by_row)
+            planned_row for planned_row in planned_rows if _is_cell_unanswered(planned_row, slot, source, answers)
         ]
         people = frozenset(planned_row.subject.person.pk for planned_row in open_rows if planned_row.subject.person)
         if not people:

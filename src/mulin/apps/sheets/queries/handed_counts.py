@@ -26,7 +26,7 @@ def _iter_counts(opened: OpenForm, plan: FillPlan) -> Iterator[tuple[str, str, i
     # A fill's place and day can be changed after its download.
     form = f"{strip_dates_from_title(opened.parsed.title)} {opened.setup.sheet} {opened.place.path} {opened.day}"
     blank_figures = {key: count.cells[0] for key, count in plan.counts.items() if count.slot.blank and opened.layout}
-    for row in (*plan.rows, PlannedRow(RowSubject(label="", url=""), figures=blank_figures)):
+    for row in (*plan.rows, PlannedRow(RowSubject(), figures=blank_figures)):
         for slot_key, figure in row.figures.items():
             if figure.count:
                 cell = f"{form} {row.row_number or row.subject.label} {slot_key}"

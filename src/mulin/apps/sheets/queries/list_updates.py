@@ -12,7 +12,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from datetime import date
 from itertools import count, product
-from typing import Any
+from typing import cast
 from uuid import UUID
 
 from django.utils.translation import gettext as _
@@ -28,24 +28,18 @@ from mulin.apps.sheets.queries.written_cells import hash_cell
 from mulin.apps.sheets.rules.population_words import find_title_period
 from mulin.apps.sheets.rules.setup import HOUSEHOLD_SERIAL, SERIAL, RowMode
 from mulin.apps.sheets.rules.titles import find_title_month
-from mulin.apps.sheets.rules.value_formats import WrittenValue, matches_resident_roll_value
+from mulin.apps.sheets.rules.value_formats import WrittenValue, matches_cell
 from mulin.core.dates import to_local_date
 from mulin.core.parsing import parse_typed_date
-from mulin.core.people.facts import SelectionCount
 from mulin.core.people.models import Person
-from mulin.core.refusals import Refusal, catch_refusal, require
-from mulin.engines.workbook import Column, Layout, Row, format_value_for_column
+from mulin.core.refusals import catch_refusal, require
+from mulin.engines.workbook import Layout
 
 KEEP = "keep"
 REMOVE = "remove"
 TAKE_ROLL = "take_roll"  # the key of the answer that typed cells are to follow the roll too
 _FILING_DAY = re.compile(r"填[报表](?:日期|时间)[:：]?(\d{4}\D\d\d?\D\d\d?日?)")
 FEWEST_TO_QUESTION = 3  # rows; where more than these and more than half go, the selection is probably wrong
-
-
-def build_fate_key(row_number: int) -> str:
-    """Return the key of the worker's answer on whether a row stays."""
-    return f"fate:{row_number}"
 
 
 def limit_day_to_title(title: str, day: date) -> date:
@@ -84,17 +78,10 @@ def plan_list_update(formatter: CellFormatter, update: PlannedUpdate, *, log: bo
     """
     opened = formatter.opened
     plan = formatter.plan
-    layout = opened.layout
-    selection = opened.selection
-    if layout is None or selection is None:
-        raise Refusal(_("无法从标题判断填报对象，请先选择人员。"))
+    layout = cast("Layout", opened.layout)
     require(not _has_lists_side_by_side(opened), _("左右并排的名单无法更新，请上传空白表重新填写。"))
 
-    selected = selection.run(opened.viewer, opened.now)
-    people = list(selected.people)
-    undecided_people = set(selected.uncounted)  # the roll lacks the data to say whether they belong
-    plan.scope_description = selected.describe()
-    plan.count = SelectionCount(len(people), len(undecided_people), selection.url, selection.uncounted_url)
+    people, undecided_people = plan.select_residents(opened)
     subjects = row_subjects.load_person_or_household_rows(opened, people, log=log)
     placements = assign_rows_to_sections(opened, plan, subjects)
 
@@ -138,7 +125,7 @@ def _choose_rows_to_remove(
             if match.reason == "left" or no_longer_belongs:
                 update.outdated_row_numbers.add(match.row.number)
 
-        answer = opened.answers.get(build_fate_key(match.row.number))
+        answer = opened.answers.get(f"fate:{match.row.number}")  # whether the row stays
         if answer == REMOVE or (match.row.number in update.outdated_row_numbers and answer != KEEP):
             update.removed.append(match)
 
@@ -168,10 +155,10 @@ def _update_cells(formatter: CellFormatter, update: PlannedUpdate, layout: Layou
 
     for planned_row, slot in product(plan.rows, written_cells.list_following_columns(opened)):
         match = matches.get(planned_row.row_number)
-        if not match or not slot.column or (match.row.number, slot.column.number) in shared_cells:
+        if not match or (match.row.number, slot.column_number) in shared_cells:
             continue
-        old_value = match.row.values.get(slot.column.number)
-        if old_value is None or slot.column.number in match.row.open:
+        old_value = match.row.values.get(slot.column_number)
+        if old_value is None or slot.column_number in match.row.open:
             continue
 
         cell_key = (match.row.number, slot.key)
@@ -181,7 +168,7 @@ def _update_cells(formatter: CellFormatter, update: PlannedUpdate, layout: Layou
         if old_hash in match.written:
             is_outdated = hash_cell(slot, new_value) != old_hash and slot.key not in formatter.withheld_slot_keys
         elif assignment.fact == "age" and planned_row.subject.values.get(assignment.source) is not None:
-            is_outdated = _is_cell_outdated(slot.column, old_value, _add_printed_age_unit(new_value, old_value))
+            is_outdated = not matches_cell(slot, old_value, _add_printed_age_unit(new_value, old_value))
         elif cell_key in differences and opened.answers.get(TAKE_ROLL):
             is_outdated = True
         else:
@@ -232,7 +219,7 @@ def hash_written_rows(opened: OpenForm, plan: FillPlan) -> Iterator[tuple[Person
             continue
 
         match = matches.get(planned_row.row_number)
-        cells = read_row_cells(opened, match.row, planned_row) if match else planned_row.cells
+        cells = read_row_cells(opened, planned_row)
         hashes = {title_hash, written_cells.hash_row_identity(opened, cells)}
         for slot in slots:
             if planned_row.is_filled(slot) or slot.key in planned_row.changed_cells:
@@ -256,41 +243,9 @@ def _add_printed_age_unit(new_age: WrittenValue, old_age: object) -> WrittenValu
     return new_age
 
 
-def _is_cell_outdated(column: Column, old_value: object, new_value: WrittenValue) -> bool:
-    """Return whether writing a new value in the column's format would change a cell that is not empty."""
-    # The test for a list is for the type checker: only a blank with boxes to tick gets one, never a column.
-    written_value = None if isinstance(new_value, list) else format_value_for_column(column, new_value)
-    must_be_emptied = written_value is None  # such as the tick of an age band that the resident has left
-    return must_be_emptied or not matches_resident_roll_value(old_value, written_value)
-
-
 def find_part_of_row(layout: Layout, row_number: int) -> int:
     """Return the index of the part of a list in which a row stands."""
     return next((index for index, part in enumerate(layout.parts) if part.top <= row_number <= part.bottom), 0)
-
-
-class _ListedResidents:
-    """The residents whom the file lists already, including those whose rows are to be removed."""
-
-    def __init__(self, matches: Sequence[RowMatch]) -> None:
-        self.match_by_uuid = {match.person.uuid: match for match in matches if match.person}
-        # An open match is a row for which the worker has yet to choose among several residents, its `candidates`.
-        self._candidate_uuids = {person.uuid for match in matches if match.is_open for person in match.candidates}
-
-    def find_match(self, uuids: set[UUID]) -> RowMatch | None:
-        """Return the match of a row that lists one of these residents."""
-        return next((self.match_by_uuid[uuid] for uuid in uuids if uuid in self.match_by_uuid), None)
-
-    def may_include(self, uuids: set[UUID]) -> bool:
-        """Return whether an open match may turn out to be one of these residents."""
-        return not uuids.isdisjoint(self._candidate_uuids)
-
-
-def _group_parts_by_person(placements: Sequence[tuple[int, RowSubject]]) -> dict[Person | None, set[int]]:
-    parts_by_person: dict[Person | None, set[int]] = defaultdict(set)
-    for part, subject in placements:
-        parts_by_person[subject.person].add(part)
-    return parts_by_person
 
 
 def _add_rows(
@@ -302,107 +257,60 @@ def _add_rows(
     parts has a placement for each. Their row stays if it is in any of those parts, and otherwise moves to the first.
     """
     opened = formatter.opened
-    listed = _ListedResidents(formatter.plan.matches)
-    fitting_parts = _group_parts_by_person(placements)
-    household_numbers = _read_household_numbers(opened, placements, listed.match_by_uuid)
+    plan = formatter.plan
+    match_by_uuid = {match.person.uuid: match for match in plan.matches if match.person}
+    # An open match is a row for which the worker has yet to choose among several residents, its `candidates`.
+    candidate_uuids = {person.uuid for match in plan.matches if match.is_open for person in match.candidates}
+    fitting_parts = {(part, subject.person) for part, subject in placements}
+    unmoved_rows = {planned_row.row_number: planned_row for planned_row in plan.rows}
+    _follow_household_numbers(opened, [subject for _part, subject in placements], match_by_uuid)
 
     for part, subject in placements:
         uuids = _list_row_people(opened, subject)
-        if match := listed.find_match(uuids):
-            present_part = find_part_of_row(layout, match.row.number)
-            if present_part not in fitting_parts[subject.person]:
-                _move_row(formatter, update, match, part)  # does nothing if the row has been moved or removed
-        elif not listed.may_include(uuids):
-            _add_row(formatter, update, subject, part, household_numbers)
+        if match := next((match_by_uuid[uuid] for uuid in uuids if uuid in match_by_uuid), None):
+            is_misplaced = (find_part_of_row(layout, match.row.number), subject.person) not in fitting_parts
+            if is_misplaced and (old_row := unmoved_rows.pop(match.row.number, None)):
+                plan.rows.remove(old_row)
+                plan.rows.append(PlannedRow(old_row.subject, read_row_cells(opened, old_row), part=part))
+                update.moved.append(match)
+        elif subject.person and uuids.isdisjoint(candidate_uuids):
+            plan.rows.append(formatter.build_planned_row(subject, list_writable_columns(opened), part))
+            update.added.append(subject.person)
 
 
-def _add_row(
-    formatter: CellFormatter,
-    update: PlannedUpdate,
-    subject: RowSubject,
-    part: int,
-    household_numbers: dict[object, Any],
-) -> None:
-    """Plan a row for a resident whom the file does not list yet."""
-    if not subject.person:
-        return
-
-    # The households were numbered from 1 when their rows were loaded. The new row must follow the file's numbering.
-    loaded_household_number = subject.values.get(HOUSEHOLD_SERIAL)
-    subject.values[HOUSEHOLD_SERIAL] = household_numbers.get(loaded_household_number)
-    formatter.plan.rows.append(formatter.build_planned_row(subject, list_writable_columns(formatter.opened), part))
-    update.added.append(subject.person)
-
-
-def _read_household_numbers(
-    opened: OpenForm, placements: Sequence[tuple[int, RowSubject]], matches: dict[UUID, RowMatch]
-) -> dict[object, Any]:
-    """Return the file's number for each of the roll's households; a new household gets the next one.
-
-    The keys are the numbers that households were given when loaded from the roll. For example, {1: 7, 2: 13} says that
-    the first is number 7 in the file, and that the second, if the file's numbers end at 12, is new.
-    """
+def _follow_household_numbers(opened: OpenForm, subjects: Sequence[RowSubject], matches: dict[UUID, RowMatch]) -> None:
+    """Give the households, which were numbered from 1 when loaded, the file's numbers; a new one gets the next."""
     slot = opened.find_column_by_source(HOUSEHOLD_SERIAL)
-    if slot is None or slot.column is None:
-        return {}
-
-    column = slot.column.number
-    file_number_by_roll_number: dict[object, Any] = {}
-    for _part, subject in placements:
-        own_uuid = subject.people[0]
-        if match := matches.get(own_uuid):
-            file_number_by_roll_number.setdefault(subject.values.get(HOUSEHOLD_SERIAL), match.row.values.get(column))
-
-    printed_numbers = (str(match.row.values.get(column)) for match in matches.values())
-    highest_number = max((int(number) for number in printed_numbers if number.isdecimal()), default=0)
-    next_numbers = count(highest_number + 1)
-    for _part, subject in placements:
-        roll_number = subject.values.get(HOUSEHOLD_SERIAL)
-        if roll_number not in file_number_by_roll_number:
-            file_number_by_roll_number[roll_number] = next(next_numbers)
-    return file_number_by_roll_number
-
-
-def _move_row(formatter: CellFormatter, update: PlannedUpdate, match: RowMatch, part: int) -> None:
-    """Plan a row anew in another part of the list, with everything that it holds."""
-    planned_row = next(
-        (planned_row for planned_row in formatter.plan.rows if planned_row.row_number == match.row.number), None
-    )
-    if planned_row is None:  # the row was removed, or has been moved already to another part that the resident fits
+    if slot is None:
         return
 
-    cells = read_row_cells(formatter.opened, match.row, planned_row)
-    formatter.plan.rows.remove(planned_row)
-    formatter.plan.rows.append(PlannedRow(planned_row.subject, cells, part=part))
-    update.moved.append(match)
+    printed_numbers = {uuid: match.row.values.get(slot.column_number) for uuid, match in matches.items()}
+    highest_number = max((int(text) for text in map(str, printed_numbers.values()) if text.isdecimal()), default=0)
+    new_numbers = count(highest_number + 1)
+    households = defaultdict(list)
+    for subject in subjects:
+        households[subject.values.get(HOUSEHOLD_SERIAL)].append(subject)
+
+    for members in households.values():
+        listed_uuids = [member.people[0] for member in members if member.people[0] in matches]
+        number = printed_numbers[listed_uuids[0]] if listed_uuids else next(new_numbers)
+        for member in members:
+            member.values[HOUSEHOLD_SERIAL] = number
 
 
-def _read_own_cell_value(row: Row, column_number: int, *, is_household_number: bool) -> WrittenValue:
-    """Return what a cell of the file holds for this row alone.
+def read_row_cells(opened: OpenForm, planned_row: PlannedRow) -> dict[str, WrittenValue]:
+    """Return, by column, what a row holds for itself alone once it is written; no serial number.
 
     A cell that is merged over several rows gives its value to each of them. For example, a household's allowance of 300
     may span the rows of its three members. Only the first of them keeps such a figure, or the column would add up to
     900. A merged text or household number is kept by all three.
     """
-    value = row.values.get(column_number, row.results.get(column_number))  # a formula's cell has only its result
-    is_merged_from_above = column_number in row.continued
-    is_figure = not isinstance(value, str) and not is_household_number
-    return None if is_merged_from_above and is_figure else value
-
-
-def read_row_cells(opened: OpenForm, row: Row, planned_row: PlannedRow) -> dict[str, WrittenValue]:
-    """Return, by column, what a `row` of the file holds once its `planned_row` is written; no serial number."""
-    cells: dict[str, WrittenValue] = {}
+    row = planned_row.file_row
+    cells = dict(planned_row.cells)
     for slot in opened.slots:
-        if not slot.column or slot.column.serial:
-            continue
         source = opened.setup.get(slot).source
-        if source != SERIAL:
-            cells[slot.key] = _read_own_cell_value(
-                row, slot.column.number, is_household_number=source == HOUSEHOLD_SERIAL
-            )
-
-    # The plan fills the empty cells for which it has a value.
-    cells |= {key: value for key, value in planned_row.cells.items() if value is not None}
-    # It also overwrites outdated cells, and may empty one, such as the tick of an age band that the resident has left.
-    return cells | planned_row.changed_cells
+        if row and slot.column and not slot.column.serial and source != SERIAL:
+            value = row.results.get(slot.column_number, planned_row.read_final_value(slot))  # of a formula, its result
+            is_figure = not isinstance(value, str) and source != HOUSEHOLD_SERIAL
+            cells[slot.key] = None if is_figure and slot.column_number in row.continued else value
+    return cells

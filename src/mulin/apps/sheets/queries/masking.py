@@ -5,8 +5,6 @@ A key names a fact, which is a field of a resident's data, or a column of anothe
 
 from __future__ import annotations
 
-from datetime import date
-
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.rules import value_formats
 from mulin.apps.sheets.rules.setup import Slot
@@ -36,15 +34,13 @@ def get_mask(opened: OpenForm, key: str) -> masks.Mask:
     return masks.hide_text
 
 
-def mask_for_preview(opened: OpenForm, slot: Slot, value: object) -> object:
+def mask_for_preview(opened: OpenForm, slot: Slot, value: str) -> str:
     """Mask a value for the web page; identity, phone and account numbers are whole only in the file."""
     # `setup.get(slot)` would return an empty assignment for a read-only slot, whose value must be masked too.
     key = opened.setup.slots[slot.key].fact if slot.key in opened.setup.slots else ""
     mask = _find_preview_mask(opened, key)
-    if mask and isinstance(value, str | date) and not is_masked(str(value)):
-        return mask(value)
-    if not isinstance(value, str):
-        return value
+    if mask and not is_masked(value):
+        return str(mask(value) or "")
     return value_formats.mask_account_numbers(mask_identity_numbers_in_text(value))
 
 

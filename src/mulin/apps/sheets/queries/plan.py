@@ -10,8 +10,11 @@ from dataclasses import dataclass, field
 from datetime import date
 from uuid import UUID
 
+from django.utils.translation import gettext as _
+
 from mulin.apps.sheets.queries.count_tables import CountCell
 from mulin.apps.sheets.queries.counted_changes import CountedChange
+from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.matching import RowMatch
 from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.rules.labels import Measure
@@ -19,6 +22,8 @@ from mulin.apps.sheets.rules.setup import Slot
 from mulin.apps.sheets.rules.value_formats import FormattedValue, WrittenValue
 from mulin.core.people.facts import SelectionCount
 from mulin.core.people.models import Person
+from mulin.core.refusals import Refusal
+from mulin.engines.workbook import Row
 
 
 @dataclass
@@ -32,6 +37,19 @@ class PlannedRow:
     part: int = 0  # the index of its section, in a list that has several
     changed_cells: dict[str, WrittenValue] = field(default_factory=dict)  # written over what the row held
     below_row: int = 0  # a new row follows this one of the uploaded sheet, the last of its household
+    file_row: Row | None = None  # what the uploaded sheet holds in this row and keeps
+
+    def takes_value(self, slot: Slot) -> bool:
+        """Return whether the row is new, or its cell is empty and neither locked nor covered by a merged cell."""
+        return self.file_row is None or slot.column_number in self.file_row.open
+
+    def read_final_value(self, slot: Slot) -> WrittenValue:
+        """Return what a cell will hold once the file is written: a corrected, a planned or the uploaded value."""
+        if slot.key in self.changed_cells:
+            return self.changed_cells[slot.key]
+        if self.file_row and not self.is_filled(slot):
+            return self.file_row.values.get(slot.column_number)
+        return self.cells.get(slot.key)
 
     def is_filled(self, slot: Slot) -> bool:
         """Return whether something is written into the row's cell."""
@@ -102,6 +120,19 @@ class FillPlan:
     elsewhere_keys: set[str] = field(default_factory=set)  # a count table's rows and columns about other communities
     counted_changes: list[CountedChange] = field(default_factory=list)  # its figures of population change
     is_empty: bool = False  # nothing would be written but serial numbers and the names of places
+
+    def select_residents(self, opened: OpenForm) -> tuple[list[Person], set[Person]]:
+        """Note the form's selection; return who meets it, and for whom the roll lacks the data to say."""
+        selection = opened.selection
+        if selection is None:
+            raise Refusal(_("无法从标题判断填报对象，请先选择人员。"))
+
+        selected = selection.run(opened.viewer, opened.now)
+        people = list(selected.people)
+        undecided_people = set(selected.uncounted)
+        self.scope_description = selected.describe()
+        self.count = SelectionCount(len(people), len(undecided_people), selection.url, selection.uncounted_url)
+        return people, undecided_people
 
     @property
     def people(self) -> list[UUID]:

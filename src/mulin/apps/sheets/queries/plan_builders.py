@@ -28,7 +28,7 @@ from mulin.apps.sheets.queries.written_cells import find_earlier_download
 from mulin.apps.sheets.rules import value_formats
 from mulin.apps.sheets.rules.setup import BY_ROW, FACT, HOUSEHOLD_SERIAL, MARKS, VISITS, RowMode, Slot
 from mulin.apps.sheets.rules.value_formats import WrittenValue
-from mulin.core.people.facts import Selection, SelectionCount
+from mulin.core.people.facts import Selection
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal, catch_refusal, require
 from mulin.engines.workbook import Row
@@ -47,14 +47,10 @@ def compute_form_fill_values(
     plan.blanks = formatter.get_blank_values()
     with catch_refusal() as attempt:
         mode = opened.setup.mode
-        has_table = opened.layout is not None
         if mode == RowMode.ONE:  # a copy of the whole form for each resident
             plan_forms_for_residents(formatter, log=log)
         elif mode == RowMode.RECORDS:  # another app's records, such as tickets, instead of residents
-            if has_table:
-                _compute_record_list_values(formatter)
-            else:
-                plan_form_for_one_record(formatter)
+            _compute_record_values(formatter)
         elif opened.has_rows:  # a list of residents that came with people already on it
             _compute_prefilled_row_values(formatter, log=log)
         elif mode != RowMode.COUNTS:
@@ -67,28 +63,16 @@ def compute_form_fill_values(
     return plan
 
 
-def _select_residents(opened: OpenForm, plan: FillPlan, selection: Selection) -> list[Person]:
-    """Return the residents who meet the form's selection, and describe it in the plan."""
-    selected = selection.run(opened.viewer, opened.now)
-    people = list(selected.people)
-    plan.scope_description = selected.describe()
-    plan.count = SelectionCount(len(people), selected.uncounted.count(), selection.url, selection.uncounted_url)
-    return people
-
-
 def _compute_resident_list_values(formatter: CellFormatter, reported: Sequence[Person] | None, *, log: bool) -> None:
-    """Plan an empty list of residents. It must have a selection, even if the `reported` people are listed instead."""
+    """Plan an empty list of residents. The `reported` people are listed in place of its selection."""
     opened = formatter.opened
     plan = formatter.plan
-    selection = opened.selection
-    if selection is None:
-        raise Refusal(_("无法从标题判断填报对象，请先选择人员。"))
+    people = plan.select_residents(opened)[0] if reported is None else reported
 
     # A column reads either one fact or, with the source `MARKS`, all of a resident's tags.
     assignments = (opened.setup.get(slot) for slot in opened.slots)
     reads_roll = any(assignment.fact or assignment.source == MARKS for assignment in assignments)
     require(reads_roll, _("没有可从档案填写的列。请在下方选择，或修改表头所在行。"))
-    people = _select_residents(opened, plan, selection) if reported is None else reported
 
     columns = list_writable_columns(opened)
     # A list of household members normally adds everybody who lives with one of `people`. A community's reported people
@@ -103,11 +87,7 @@ def _note_difference(formatter: CellFormatter, planned_row: PlannedRow, slot: Sl
     """Note in the plan a filled cell that says something other than the roll, whether in words or as a code."""
     fact_key = formatter.opened.setup.get(slot).fact
     roll_value = formatter.format_for_comparison(planned_row.subject, slot)
-    # A heading may print codes, as in 性别（1.男 2.女）. A cell that says 1 then agrees with the roll's 男.
-    coded_value = slot.column.codes.get(str(roll_value), roll_value) if slot.column else roll_value
-    is_same = any(
-        value_formats.matches_resident_roll_value(sheet_value, value, fact_key) for value in (roll_value, coded_value)
-    )
+    is_same = value_formats.matches_cell(slot, sheet_value, roll_value, fact_key)
     # A head who has died leaves the roll without one.
     may_be_former_head = fact_key == "head_name" and formatter.plan.update is not None
     if (may_be_former_head or _says_something(formatter, roll_value)) and not is_same:
@@ -119,9 +99,9 @@ def _says_something(formatter: CellFormatter, value: object) -> bool:
     return value not in (None, formatter.nothing_symbol)
 
 
-def _read_row_choice(formatter: CellFormatter, row: Row, subject: RowSubject, slot: Slot, column: int) -> WrittenValue:
+def _read_row_choice(formatter: CellFormatter, row: Row, subject: RowSubject, slot: Slot) -> WrittenValue:
     """Return the worker's choice for one cell, or else what the resident answered on a door-to-door round."""
-    answer = formatter.opened.answers.get(f"cell:{row.number}:{column}")
+    answer = formatter.opened.answers.get(f"cell:{row.number}:{slot.column_number}")
     return answer if answer in slot.choices else formatter.format_slot_value(subject, slot)
 
 
@@ -132,19 +112,16 @@ def _complete_existing_row(formatter: CellFormatter, row: Row, subject: RowSubje
     Without a match, only the columns that are chosen by hand for each row (`BY_ROW`) are filled.
     """
     opened = formatter.opened
-    planned_row = PlannedRow(subject, row_number=row.number)
+    planned_row = PlannedRow(subject, row_number=row.number, file_row=row)
     for slot in list_writable_columns(opened):
-        column = slot.column.number if slot.column else 0  # in a table, each of these slots has a column
         assignment = opened.setup.get(slot)
-
-        can_be_written = column in row.open  # the cell is empty, and is not locked or covered by a merged cell
-        if can_be_written:
+        if planned_row.takes_value(slot):
             if assignment.source == BY_ROW:
-                planned_row.cells[slot.key] = _read_row_choice(formatter, row, subject, slot, column)
+                planned_row.cells[slot.key] = _read_row_choice(formatter, row, subject, slot)
             elif is_matched:
                 planned_row.cells[slot.key] = formatter.format_slot_value(subject, slot)
         elif is_matched and assignment.fact:
-            sheet_value = row.values.get(column)
+            sheet_value = row.values.get(slot.column_number)
             if sheet_value != "" and _says_something(formatter, sheet_value):
                 _note_difference(formatter, planned_row, slot, sheet_value)
 
@@ -159,7 +136,7 @@ def _compute_prefilled_row_values(formatter: CellFormatter, *, log: bool) -> Non
     rows = opened.layout.rows if opened.layout else ()
     if opened.setup.is_submission and not identifying_slot:
         # This is a community's completed file, whose rows are taken as they are.
-        plan.rows = [PlannedRow(RowSubject(label="", url=""), row_number=row.number) for row in rows]
+        plan.rows = [PlannedRow(RowSubject(), row_number=row.number, file_row=row) for row in rows]
         return
 
     require(identifying_slot, _("表中已有内容，但未识别到姓名或身份证号列。请在下方选择。"))
@@ -187,7 +164,7 @@ def _compute_prefilled_row_values(formatter: CellFormatter, *, log: bool) -> Non
 
     for match in plan.matches:
         if match.person is None:
-            _complete_existing_row(formatter, match.row, RowSubject(label=match.name, url=""), is_matched=False)
+            _complete_existing_row(formatter, match.row, RowSubject(label=match.name), is_matched=False)
         elif match.person in subject_by_person:
             _complete_existing_row(formatter, match.row, subject_by_person[match.person], is_matched=True)
         else:  # the resident has moved away or died
@@ -198,27 +175,30 @@ def _compute_prefilled_row_values(formatter: CellFormatter, *, log: bool) -> Non
         plan_list_update(formatter, plan.update, log=log)
 
 
-def _compute_record_list_values(formatter: CellFormatter) -> None:
-    """Plan a list of records other than residents: all those of its period, or those whose keys it already has."""
+def _compute_record_values(formatter: CellFormatter) -> None:
+    """Plan a form for records other than residents: all those of its period, or those whose keys it already has."""
     opened = formatter.opened
     plan = formatter.plan
     record_type = opened.record_type
     if record_type is None:
         raise Refusal(_("您没有填写此类表格的权限。"))
 
-    if not opened.has_rows or opened.layout is None or record_type.name == VISITS:
-        has_sections = opened.layout and opened.layout.parts
-        require(not has_sections, describe_ambiguous_form_sections(opened))
+    if opened.layout is None:
+        plan_form_for_one_record(formatter, record_type)
+        return
+
+    if not opened.has_rows or record_type.name == VISITS:
+        require(not opened.layout.parts, describe_ambiguous_form_sections(opened))
         placeholders = {
             "what": record_type.title,
             "first": row_subjects.get_form_period_start(opened),
             "last": opened.day,
         }
         plan.scope_description = _("%(what)s，%(first)s 至 %(last)s") % placeholders
-        subjects = row_subjects.load_non_resident_record_rows(opened)
+        subjects = row_subjects.load_non_resident_record_rows(opened, record_type)
         if record_type.name == VISITS:
             subjects = _keep_visits_to_selection(opened, plan, subjects)
-        if opened.has_rows and opened.layout:
+        if opened.has_rows:
             subjects = _complete_logged_visits(formatter, opened.layout.rows, subjects)
         plan.rows += [formatter.build_planned_row(subject, list_writable_columns(opened)) for subject in subjects]
         return
@@ -226,14 +206,14 @@ def _compute_record_list_values(formatter: CellFormatter) -> None:
     key_slot = opened.find_column_by_source(FACT + record_type.key)
     require(key_slot, _("表中已有内容，但未识别到编号列。请在下方选择。"))
     keys = [matching.read_cell_text(row, key_slot) for row in opened.layout.rows]
-    records = row_subjects.load_non_resident_record_rows(opened, [key for key in keys if key])
+    records = row_subjects.load_non_resident_record_rows(opened, record_type, [key for key in keys if key])
     record_by_key = {_normalize_record_key(subject.values.get(FACT + record_type.key)): subject for subject in records}
     plan.scope_description = _("表中已有编号，仅补全空白")
     for row, key in zip(opened.layout.rows, keys, strict=True):
         subject = record_by_key.get(_normalize_record_key(key))
         if not subject:
             plan.not_found.append((row.number, key))
-        _complete_existing_row(formatter, row, subject or RowSubject(label=key, url=""), is_matched=subject is not None)
+        _complete_existing_row(formatter, row, subject or RowSubject(label=key), is_matched=subject is not None)
 
 
 def _complete_logged_visits(
@@ -261,7 +241,7 @@ def _complete_logged_visits(
             _complete_existing_row(formatter, row, candidates[0], is_matched=True)
         else:
             formatter.plan.not_found.append((row.number, day))
-            _complete_existing_row(formatter, row, RowSubject(label=name, url=""), is_matched=False)
+            _complete_existing_row(formatter, row, RowSubject(label=name), is_matched=False)
 
     if formatter.plan.not_found:
         formatter.plan.questions.append(_("表中有的行无法对应到本期的某一次走访，已原样保留，请核对。"))

@@ -39,7 +39,7 @@ from mulin.apps.sheets.rules.setup import (
     SlotAssignment,
 )
 from mulin.apps.sheets.rules.value_formats import NotRecorded, Value, Word
-from mulin.core.exports.row_sources import RowQuery
+from mulin.core.exports.row_sources import RowQuery, RowSource
 from mulin.core.people import facts
 from mulin.core.people.access_log import log_person_access
 from mulin.core.people.facts import Fact, FactType
@@ -49,26 +49,18 @@ from mulin.core.places.queries import get_community_path
 
 PURPOSE = gettext_noop("填写上级的表格")
 DETAIL = ".detail"
+_OWN = (FACT, OR_NO, IS, MARKS)  # the sources about the row's own resident
 _SPOUSE_BY_SEX: dict[object, tuple[str, ...]] = {"male": ("夫", "丈夫"), "female": ("妻", "妻子")}
-_HOUSEHOLD_FACTS = (
-    "address",
-    "household_size",
-    "community",
-    "street",
-    "grid",
-    "compound",
-    "building",
-    "entrance",
-    "door",
-)
+PLACE_FACTS = ("address", "street", "community", "grid", "compound", "building", "entrance", "door")
+_HOUSEHOLD_FACTS = (*PLACE_FACTS, "household_size")
 
 
 @dataclass
 class RowSubject:
     """The person or record that one form row is about, with its values and everybody whose data it shows."""
 
-    label: str
-    url: str
+    label: str = ""
+    url: str = ""
     values: dict[str, Value] = field(default_factory=dict)
     people: tuple[UUID, ...] = ()
     person: Person | None = None
@@ -115,25 +107,21 @@ def list_withheld_form_fields(opened: OpenForm) -> set[str]:
     return withheld_slot_keys
 
 
-def _list_sources(opened: OpenForm) -> set[str]:
+def _list_sources(opened: OpenForm, *prefixes: str) -> set[str]:
+    """Return the form's sources that begin with one of the prefixes and are not withheld."""
     withheld = list_withheld_form_fields(opened)
-    return {opened.setup.get(slot).source for slot in opened.slots if slot.key not in withheld}
+    sources = {opened.setup.get(slot).source for slot in opened.slots if slot.key not in withheld}
+    return {source for source in sources if source.startswith(prefixes)}
 
 
-def _list_named_fact_keys(sources: Iterable[str]) -> set[str]:
+def _list_named_fact_keys(opened: OpenForm, sources: Collection[str]) -> set[str]:
     """Return the keys of the facts that these sources name, such as "sex" for "is:sex:female"."""
-    keys = {SlotAssignment(source=source).fact for source in sources}
+    keys = {SlotAssignment(source=source).fact for source in sources if source != MARKS}
+    if MARKS in sources:
+        keys |= {key for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO or key.endswith(DETAIL)}
     if "relation" in keys:  # a form may offer 妻 and 夫 in place of 配偶
         keys.add("sex")
     return keys | {key.removesuffix(DETAIL) for key in keys}  # a mark's detail needs the mark too
-
-
-def _list_own_fact_keys(opened: OpenForm, sources: Collection[str]) -> set[str]:
-    """Return the keys of the facts to load about the row's own resident, as opposed to the head or other members."""
-    keys = _list_named_fact_keys(source for source in sources if source.startswith((FACT, OR_NO, IS)))
-    if MARKS in sources:
-        keys |= {key for key, fact in opened.catalogue.items() if fact.type == FactType.YES_NO or key.endswith(DETAIL)}
-    return keys
 
 
 def _build_tag_word(tag: Fact, roll_values: Mapping[str, facts.Value]) -> Word:
@@ -179,27 +167,33 @@ def _map_sources_to_values(
                 for key, tag in opened.catalogue.items()
                 if roll_values.get(key) is True
             )
-        elif fact and source.startswith(FACT):
-            values[source] = _convert_resident_value_for_form(opened, fact, roll_values)
         elif fact and source.startswith(OR_NO):
             values[source] = bool(roll_values[fact.key])
         elif source.startswith(IS):
             condition = facts.Condition.from_text(source.removeprefix(IS))
             value = roll_values[condition.key]
             values[source] = None if value is None else is_value_within_condition(condition, value)
+        elif fact:
+            values[source] = _convert_resident_value_for_form(opened, fact, roll_values)
 
     return values
 
 
-def _read_values_as_own(
-    opened: OpenForm, own_sources: Mapping[str, str], roll_values: Mapping[str, facts.Value]
-) -> dict[str, Value]:
-    """Return a head's or member's own values, under the sources by which the form asks for them.
+def _add_values(opened: OpenForm, subject: RowSubject, owner: Person | None, values: Mapping[str, Value]) -> None:
+    """Add a resident's values to a row, noting a telephone number that is withheld rather than missing."""
+    subject.values.update(values)
+    empty_phones = {source for source, value in values.items() if source.endswith(":phone") and value is None}
+    if empty_phones and owner and owner.phone and has_refused_calls(owner, now=opened.now):
+        subject.refused_sources |= empty_phones
 
-    For example, with {"head:phone": "fact:phone"}, the resident's own phone is returned under the key "head:phone".
-    """
-    own_values = _map_sources_to_values(opened, own_sources.values(), roll_values)
-    return {source: own_values.get(own_source) for source, own_source in own_sources.items()}
+
+def _load_rows(opened: OpenForm, people: Sequence[Person], sources: set[str], *, log: bool) -> list[RowSubject]:
+    """Return a row for each person with their own values for these sources, whatever relative those name."""
+    roll_values = _load_facts(opened, people, _list_named_fact_keys(opened, sources), log=log)
+    subjects = [build_empty_row_for_person(person) for person in people]
+    for person, subject in zip(people, subjects, strict=True):
+        _add_values(opened, subject, person, _map_sources_to_values(opened, sources, roll_values[person.pk]))
+    return subjects
 
 
 def _load_facts(
@@ -210,16 +204,9 @@ def _load_facts(
     )
 
 
-def _note_refused_phone(opened: OpenForm, subject: RowSubject, source: str, owner: Person) -> None:
-    """Note in a row that the telephone number of `owner`, which `source` asks for, is withheld rather than missing."""
-    is_empty = source in subject.values and subject.values[source] is None
-    if is_empty and owner.phone and has_refused_calls(owner, now=opened.now):
-        subject.refused_sources.add(source)
-
-
-def _add_table_values(opened: OpenForm, subjects: Sequence[RowSubject], sources: Iterable[str], *, log: bool) -> None:
+def _add_table_values(opened: OpenForm, subjects: Sequence[RowSubject], *, log: bool) -> None:
     """Add to each row what the community's own tables hold about its resident."""
-    table_sources = [source for source in sources if source.startswith(TABLE)]
+    table_sources = _list_sources(opened, TABLE)
     if not table_sources:
         return
 
@@ -241,15 +228,9 @@ def _add_table_values(opened: OpenForm, subjects: Sequence[RowSubject], sources:
 
 def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
     """Return each person's values for a form's row. With `log`, access to sensitive values is logged."""
-    sources = _list_sources(opened)
-    own_values = _load_facts(opened, people, _list_own_fact_keys(opened, sources), log=log)
-    subjects = [build_empty_row_for_person(person) for person in people]
-    for person, subject in zip(people, subjects, strict=True):
-        subject.values = _map_sources_to_values(opened, sources, own_values[person.pk])
-        _note_refused_phone(opened, subject, FACT + "phone", person)
-
-    _add_table_values(opened, subjects, sources, log=log)
-    _add_values_of_relatives(opened, subjects, sources, log=log)
+    subjects = _load_rows(opened, people, _list_sources(opened, *_OWN), log=log)
+    _add_table_values(opened, subjects, log=log)
+    _add_values_of_relatives(opened, subjects, RELATIVES, log=log)
     return subjects
 
 
@@ -273,36 +254,27 @@ def _find_relatives(opened: OpenForm, people: Sequence[Person], prefix: str) -> 
 
 
 def _add_values_of_relatives(
-    opened: OpenForm, subjects: Sequence[RowSubject], sources: Collection[str], *, log: bool
+    opened: OpenForm, subjects: Sequence[RowSubject], prefixes: Iterable[str], *, log: bool
 ) -> None:
     """Add to each row the values of the resident's relatives, whose data the row then discloses too."""
     people = [subject.person for subject in subjects if subject.person]
-    for prefix in RELATIVES:
-        own_sources = {source: source.replace(prefix, FACT) for source in sources if source.startswith(prefix)}
-        if not own_sources:
+    for prefix in prefixes:
+        sources = _list_sources(opened, prefix)
+        if not sources:
             continue
 
         relatives = _find_relatives(opened, people, prefix)
-        roll_values = _load_facts(opened, set(relatives.values()), _list_named_fact_keys(own_sources), log=log)
+        roll_values = _load_facts(opened, set(relatives.values()), _list_named_fact_keys(opened, sources), log=log)
         for person, subject in zip(people, subjects, strict=True):
             if relative := relatives.get(person.pk):
                 subject.people += (relative.uuid,)
-                subject.values |= _read_values_as_own(opened, own_sources, roll_values[relative.pk])
-                _note_refused_phone(opened, subject, prefix + "phone", relative)
+                values = _map_sources_to_values(opened, sources, roll_values[relative.pk])
+                _add_values(opened, subject, relative, values)
 
 
 def load_member_rows(opened: OpenForm, members: Sequence[Person], *, log: bool) -> list[RowSubject]:
     """Return each member's values for the lines of a form's small table."""
-    sources = [source for source in _list_sources(opened) if source.startswith(MEMBER)]
-    own_sources = {source: source.replace(MEMBER, FACT) for source in sources}  # to each member, its facts are its own
-    keys = _list_named_fact_keys(own_sources.values())
-    roll_values = _load_facts(opened, members, keys, log=log)
-
-    subjects = [build_empty_row_for_person(member) for member in members]
-    for member, subject in zip(members, subjects, strict=True):
-        subject.values = _read_values_as_own(opened, own_sources, roll_values[member.pk])
-        _note_refused_phone(opened, subject, MEMBER + "phone", member)
-    return subjects
+    return _load_rows(opened, members, _list_sources(opened, MEMBER), log=log)
 
 
 def group_by_household(opened: OpenForm, people: Sequence[Person]) -> list[facts.HouseholdRow]:
@@ -320,14 +292,8 @@ def group_by_household(opened: OpenForm, people: Sequence[Person]) -> list[facts
 def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -> list[RowSubject]:
     """Return a row for each household of these people, with its head's details and the marks of any member."""
     households = group_by_household(opened, people)
-    sources = _list_sources(opened)
-    # The row is about the head, so a source such as "head:phone" is read as "fact:phone".
-    own_sources = {
-        source: source.replace(HEAD, FACT)
-        for source in sources
-        if source == MARKS or source.startswith((FACT, HEAD, OR_NO, IS))
-    }
-    keys = _list_own_fact_keys(opened, own_sources.values())
+    sources = _list_sources(opened, *_OWN, HEAD)  # the row is about the head
+    keys = _list_named_fact_keys(opened, sources)
     roll_values = facts.load_household_values(
         households, keys, viewer=opened.viewer, now=opened.now, day=opened.day, purpose=PURPOSE, log=log
     )
@@ -339,16 +305,14 @@ def load_household_rows(opened: OpenForm, people: Sequence[Person], *, log: bool
             household_values = _clear_personal_values(household_values)
 
         subject = build_empty_row_for_person(household.head)
-        subject.values = _read_values_as_own(opened, own_sources, household_values)
-        if household.has_head:
-            _note_refused_phone(opened, subject, FACT + "phone", household.head)
-            _note_refused_phone(opened, subject, HEAD + "phone", household.head)
+        head = household.head if household.has_head else None
+        _add_values(opened, subject, head, _map_sources_to_values(opened, sources, household_values))
         subject.values[HOUSEHOLD_SERIAL] = number
         subject.people = tuple(member.uuid for member in household.members)
         subjects.append(subject)
 
-    _add_table_values(opened, subjects, sources, log=log)
-    _add_values_of_relatives(opened, subjects, sources - own_sources.keys(), log=log)
+    _add_table_values(opened, subjects, log=log)
+    _add_values_of_relatives(opened, subjects, RELATIVES.keys() - {HEAD}, log=log)
     return subjects
 
 
@@ -378,7 +342,7 @@ def load_person_or_household_rows(
     if opened.setup.mode == RowMode.MEMBERS:
         return _load_rows_grouped_by_household(opened, people, only_given_people=only_given_people, log=log)
 
-    has_household_number_column = HOUSEHOLD_SERIAL in _list_sources(opened)
+    has_household_number_column = opened.find_column_by_source(HOUSEHOLD_SERIAL) is not None
     if has_household_number_column:
         return _load_rows_grouped_by_household(opened, people, only_given_people=True, log=log)
     people_on_day = facts.FactContext(opened.viewer, opened.now, opened.day).rewind(people)
@@ -407,11 +371,10 @@ def get_form_period_start(opened: OpenForm) -> date:
     return date.fromisoformat(chosen_day) if chosen_day else opened.day.replace(day=1)
 
 
-def load_non_resident_record_rows(opened: OpenForm, keys: Collection[str] | None = None) -> list[RowSubject]:
+def load_non_resident_record_rows(
+    opened: OpenForm, record_type: RowSource, keys: Collection[str] | None = None
+) -> list[RowSubject]:
     """Return the non-resident records for a form: those with the given keys, or those in its period."""
-    record_type = opened.record_type
-    if record_type is None:
-        return []
     query = RowQuery(opened.viewer, opened.place.path, get_form_period_start(opened), opened.day, keys)
     return [
         RowSubject(record.label, record.url, {FACT + key: value for key, value in record.values.items()}, record.people)

@@ -15,19 +15,19 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from decimal import Decimal
-from typing import NamedTuple
+from itertools import filterfalse
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_columns_or_blanks
 from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
-from mulin.apps.sheets.rules.parts import Whole, find_wholes
+from mulin.apps.sheets.rules.parts import find_wholes
 from mulin.apps.sheets.rules.setup import FACT, MEMBER, RELATIVES, SERIAL, RowMode, Slot
 from mulin.apps.sheets.rules.value_formats import matches_resident_roll_value
 from mulin.core.parsing.identity_numbers import extract_birth_date, parse_identity_number
 from mulin.core.people.queries.personal_details import parse_sex_from_identity_number
 from mulin.core.refusals import catch_refusal
-from mulin.engines.workbook import Row, format_value_for_column
+from mulin.engines.workbook import format_value_for_column
 
 MOST_NAMED = 5
 _IDENTITY_FACTS = ("id_number", "sex", "birth_date", "age")
@@ -37,16 +37,12 @@ _SEXES = {"male": "男", "female": "女"}
 
 def check_plan_for_sense(opened: OpenForm, plan: FillPlan) -> None:
     """Add a question to the plan for whatever in the filled file would make no sense."""
-    uploaded_rows = {}  # those that the file came with and keeps, by number
-    if opened.layout and not opened.setup.replace_rows:
-        uploaded_rows = {row.number: row for row in opened.layout.rows}
-
-    plan.questions += _check_dropdowns(opened, plan, uploaded_rows)
+    plan.questions += _check_dropdowns(opened, plan)
     if opened.setup.mode == RowMode.COUNTS:
         plan.questions += _check_parts(opened, plan)
     elif opened.setup.mode != RowMode.RECORDS:
         plan.questions += _check_owners(opened, plan)
-        plan.questions += _check_identity_numbers(opened, plan, uploaded_rows)
+        plan.questions += _check_identity_numbers(opened, plan)
 
     keys = [slot.key for slot in opened.slots if opened.setup.get(slot).source not in _LABEL_SOURCES]
     plan.is_empty = all(planned_row.cells.get(key) is None for planned_row in plan.rows for key in keys)
@@ -59,36 +55,22 @@ def check_plan_for_sense(opened: OpenForm, plan: FillPlan) -> None:
             plan.questions.append(_("%(act)s：%(subject)s") % {"act": slot.label, "subject": question})
 
 
-def _read_final_value(planned_row: PlannedRow, slot: Slot, uploaded_rows: Mapping[int, Row]) -> object:
-    """Return what a cell will hold once the file is written.
-
-    `changed_cells` overwrite what the file came with, as when an age is brought up to date. `cells` are the other
-    planned values. Where neither has a value, the cell keeps what was uploaded.
-    """
-    if slot.key in planned_row.changed_cells:
-        return planned_row.changed_cells[slot.key]
-
-    planned_value = planned_row.cells.get(slot.key)
-    if planned_value is None and planned_row.row_number in uploaded_rows and slot.column is not None:
-        return uploaded_rows[planned_row.row_number].values.get(slot.column.number)
-    return planned_value
-
-
 def _name_rows(planned_rows: Sequence[PlannedRow]) -> str:
     names = [planned_row.subject.label or str(planned_row.row_number) for planned_row in planned_rows]
     ellipsis = "…" if len(names) > MOST_NAMED else ""
     return _("、").join(names[:MOST_NAMED]) + ellipsis
 
 
-def _is_allowed(slot: Slot, value: object) -> bool:
+def _is_allowed(planned_row: PlannedRow, slot: Slot) -> bool:
+    value = planned_row.read_final_value(slot)
     if slot.column is None:
-        return str(value) in slot.choices
+        return value is None or str(value) in slot.choices
 
     written_value = format_value_for_column(slot.column, value)  # type: ignore[arg-type]
     return written_value is None or str(written_value).strip() in {*slot.choices, *slot.column.codes.values()}
 
 
-def _check_dropdowns(opened: OpenForm, plan: FillPlan, uploaded_rows: Mapping[int, Row]) -> Iterator[str]:
+def _check_dropdowns(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     """Question each value that a drop-down would refuse; one that Mulin planned is also left out."""
     for slot in opened.slots:
         if slot.column:
@@ -101,10 +83,7 @@ def _check_dropdowns(opened: OpenForm, plan: FillPlan, uploaded_rows: Mapping[in
         if not has_dropdown or not slot.choices or is_beside_table:
             continue
 
-        values = ((planned_row, _read_final_value(planned_row, slot, uploaded_rows)) for planned_row in plan.rows)
-        refused_rows = [
-            planned_row for planned_row, value in values if value is not None and not _is_allowed(slot, value)
-        ]
+        refused_rows = [planned_row for planned_row in plan.rows if not _is_allowed(planned_row, slot)]
         rows_filled_by_mulin = [planned_row for planned_row in refused_rows if planned_row.is_filled(slot)]
         rows_filled_before_upload = [planned_row for planned_row in refused_rows if not planned_row.is_filled(slot)]
         for planned_row in rows_filled_by_mulin:
@@ -118,90 +97,37 @@ def _check_dropdowns(opened: OpenForm, plan: FillPlan, uploaded_rows: Mapping[in
             yield question % {"column": slot.label, "names": _name_rows(rows_filled_before_upload)}
 
 
-def _index_uploaded_count_rows(opened: OpenForm) -> dict[int, Row]:
-    """Return the rows and total rows that a count table came with and keeps, by number."""
-    layout = opened.layout
-    if not layout or opened.setup.replace_rows:
-        return {}
-
-    uploaded_rows: dict[int, Row] = {}
-    for row in (*layout.rows, *layout.total_rows):  # a table in two halves has two rows of one number
-        earlier_values = uploaded_rows[row.number].values if row.number in uploaded_rows else {}
-        uploaded_rows[row.number] = Row(row.number, values={**earlier_values, **row.values}, open=())
-    return uploaded_rows
-
-
-class _Cell(NamedTuple):
-    planned_row: PlannedRow
-    column: Slot
-
-
-class _PartAndWhole(NamedTuple):
-    """Two cells of a count table, such as 其中:女 (of which women) and the 老年人 (the elderly) that include them."""
-
-    part: _Cell
-    whole: _Cell
-
-
-def _is_upper_limit(whole: Whole) -> bool:
-    """Return whether a part may not exceed this whole; one that is only guessed or counts households sets no limit."""
-    return whole.is_certain and not _counts_households(whole.slot)
-
-
-def _pair_cells_of_part_columns(columns: Sequence[Slot], plan: FillPlan) -> Iterator[_PartAndWhole]:
-    """Yield the two cells to compare in every row, for each column that counts a part of another."""
-    wholes = find_wholes(columns)
-    for column in columns:
-        whole = wholes.get(column.key)
-        if whole and _is_upper_limit(whole):
-            for planned_row in plan.rows:
-                yield _PartAndWhole(part=_Cell(planned_row, column), whole=_Cell(planned_row, whole.slot))
-
-
-def _pair_cells_of_part_rows(
-    row_slots: Sequence[Slot], columns: Sequence[Slot], plan: FillPlan
-) -> Iterator[_PartAndWhole]:
-    """Yield the two cells to compare in every column of figures, for each row that counts a part of another."""
-    # The plan has one row for each named row of the table, in the same order. A table that names no rows has
-    # planned rows but no row slots, hence the zip is not strict.
-    planned_row_by_key = dict(zip((slot.key for slot in row_slots), plan.rows, strict=False))
-    for part_key, whole in find_wholes(row_slots).items():
-        if not _is_upper_limit(whole):
-            continue
-        for column in columns:
-            if not _is_label(column):
-                yield _PartAndWhole(
-                    part=_Cell(planned_row_by_key[part_key], column),
-                    whole=_Cell(planned_row_by_key[whole.slot.key], column),
-                )
-
-
-def _list_cells_with_wholes(opened: OpenForm, plan: FillPlan) -> list[_PartAndWhole]:
-    """Return each cell of a count table that counts a part (其中), together with the cell that counts its whole."""
+def _check_parts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
+    """Compare each cell that counts a part, such as 其中:女 (of which women), with the cell that counts its whole."""
     columns = list_columns_or_blanks(opened)
     row_slots = [slot for slot in opened.slots if slot.row_number]
-    return [*_pair_cells_of_part_columns(columns, plan), *_pair_cells_of_part_rows(row_slots, columns, plan)]
+    # The plan has one row for each named row of the table, in the same order. A table that names no rows has
+    # planned rows but no row slots, hence the zip is not strict.
+    named_rows = dict(zip((slot.key for slot in row_slots), plan.rows, strict=False))
+
+    for key, whole in (find_wholes(columns) | find_wholes(row_slots)).items():
+        if not whole.is_certain or _counts_households(whole.slot):  # such a whole sets no limit
+            continue
+        if key in named_rows:
+            for column in filterfalse(_is_label, columns):
+                yield from _check_part(named_rows[key], column, named_rows[whole.slot.key], column)
+        else:
+            for planned_row in plan.rows:
+                yield from _check_part(planned_row, opened.slots_by_key[key], planned_row, whole.slot)
 
 
-def _check_parts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
-    """Question each figure that exceeds its whole; one that Mulin computed is also left out."""
-    uploaded_rows = _index_uploaded_count_rows(opened)
-    for (planned_row, slot), (whole_row, whole_slot) in _list_cells_with_wholes(opened, plan):
-        part = _read_final_value(planned_row, slot, uploaded_rows)
-        total = _read_final_value(whole_row, whole_slot, uploaded_rows)
-        if isinstance(part, int | Decimal) and isinstance(total, int | Decimal) and part > total:
-            placeholders = {
-                "part": _name_cell(planned_row, slot),
-                "whole": _name_cell(whole_row, whole_slot),
-                "n": part,
-                "all": total,
-            }
-            if planned_row.is_filled(slot):
-                planned_row.cells[slot.key] = None
-                planned_row.figures.pop(slot.key, None)
-                yield _("“%(part)s”为 %(n)s，大于“%(whole)s”的 %(all)s，未填写，请核对。") % placeholders
-            else:
-                yield _("“%(part)s”为 %(n)s，大于“%(whole)s”的 %(all)s，请核对。") % placeholders
+def _check_part(planned_row: PlannedRow, slot: Slot, whole_row: PlannedRow, whole_slot: Slot) -> Iterator[str]:
+    """Question a figure that exceeds its whole; one that Mulin computed is also left out."""
+    part = planned_row.read_final_value(slot)
+    total = whole_row.read_final_value(whole_slot)
+    if isinstance(part, int | Decimal) and isinstance(total, int | Decimal) and part > total:
+        question = _("“%(part)s”为 %(n)s，大于“%(whole)s”的 %(all)s，请核对。")
+        if planned_row.is_filled(slot):
+            planned_row.cells[slot.key] = None
+            planned_row.figures.pop(slot.key, None)
+            question = _("“%(part)s”为 %(n)s，大于“%(whole)s”的 %(all)s，未填写，请核对。")
+        names = {"part": _name_cell(planned_row, slot), "whole": _name_cell(whole_row, whole_slot)}
+        yield question % {**names, "n": part, "all": total}
 
 
 def _counts_households(slot: Slot) -> bool:
@@ -250,7 +176,7 @@ def _is_head(planned_row: PlannedRow) -> bool:
     return planned_row.subject.values.get(FACT + "head_name") == resident_name
 
 
-def _check_identity_numbers(opened: OpenForm, plan: FillPlan, uploaded_rows: Mapping[int, Row]) -> Iterator[str]:
+def _check_identity_numbers(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     """Question a sex or a birth date that contradicts the identity number beside it."""
     # Group the slots by the person whom they describe. A form for one resident may list the family, a member to a row.
     # All those blanks have the prefix MEMBER, so they are told apart by their row number, `blank.line`.
@@ -259,25 +185,20 @@ def _check_identity_numbers(opened: OpenForm, plan: FillPlan, uploaded_rows: Map
         assignment = opened.setup.get(slot)
         if assignment.source.startswith((FACT, *RELATIVES, MEMBER)) and assignment.fact in _IDENTITY_FACTS:
             owner_prefix = assignment.source.removesuffix(assignment.fact)
-            line_number = slot.blank.line if slot.blank else 0
-            slots_by_fact = slots_by_person.setdefault((owner_prefix, line_number), {})
+            slots_by_fact = slots_by_person.setdefault((owner_prefix, slot.line), {})
             slots_by_fact.setdefault(assignment.fact, slot)  # the first field for each fact
 
     for slots in slots_by_person.values():
         if "id_number" in slots and len(slots) > 1:
             planned_rows = [
-                planned_row
-                for planned_row in plan.rows
-                if _contradicts_identity_number(planned_row, slots, uploaded_rows)
+                planned_row for planned_row in plan.rows if _contradicts_identity_number(planned_row, slots)
             ]
             if planned_rows:
                 yield _("性别或出生日期与身份证号不一致，请核对（%(names)s）。") % {"names": _name_rows(planned_rows)}
 
 
-def _contradicts_identity_number(
-    planned_row: PlannedRow, slots: Mapping[str, Slot], uploaded_rows: Mapping[int, Row]
-) -> bool:
-    values = {fact: _read_final_value(planned_row, slot, uploaded_rows) for fact, slot in slots.items()}
+def _contradicts_identity_number(planned_row: PlannedRow, slots: Mapping[str, Slot]) -> bool:
+    values = {fact: planned_row.read_final_value(slot) for fact, slot in slots.items()}
     number = ""
     with catch_refusal():
         number = parse_identity_number(str(values["id_number"])) if values["id_number"] else ""

@@ -10,10 +10,9 @@ from dataclasses import replace
 from datetime import date
 
 from mulin.apps.sheets.models import Fill
-from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
-from mulin.apps.sheets.queries.initial_setup import list_completed_form_fills, propose_title, propose_update_date
+from mulin.apps.sheets.queries.form_loading import OpenForm
+from mulin.apps.sheets.queries.initial_setup import list_completed_form_fills, propose_title
 from mulin.apps.sheets.rules.setup import LISTS, FormSetup
-from mulin.core.dates import to_local_date
 
 
 def adjust_title(fill: Fill, opened: OpenForm, new_setup: FormSetup, day: date) -> FormSetup:
@@ -30,36 +29,10 @@ def adjust_title(fill: Fill, opened: OpenForm, new_setup: FormSetup, day: date) 
     starts_update = will_update and not was_updating
     is_override_outdated = bool(new_setup.title) and day != opened.day
     if starts_update or is_override_outdated:
-        return replace(new_setup, title=_build_title_override(fill, opened, day, is_update=will_update))
+        last_fill = list_completed_form_fills(fill.form, fill.place).exclude(pk=fill.pk).first()
+        return replace(new_setup, title=propose_title(opened.parsed.title, day, last_fill, is_update=will_update))
 
     return new_setup
-
-
-def _build_title_override(fill: Fill, opened: OpenForm, day: date, *, is_update: bool) -> str:
-    """Return the printed title with its month moved to suit `day`, or "" if it needs no change."""
-    last_fill = list_completed_form_fills(fill.form, fill.place).exclude(pk=fill.pk).first()
-    printed_title = opened.parsed.title
-    return propose_title(printed_title, day, last_fill, is_update=is_update)
-
-
-def choose_update_day(fill: Fill, opened: OpenForm) -> date:
-    """Return the reference date to which the list is brought up to date."""
-    # The office sets the date of a collected form, and a further sheet shares the date of the first one.
-    if fill.collection_id or opened.is_other_sheet:
-        return opened.day
-
-    # If `opened.day` is still the date printed in the file, and is past, it moves on: on 10 July, 31 May becomes
-    # 31 July. Any other date stays.
-    return propose_update_date(opened.day, printed=opened.parsed.day, today=to_local_date(opened.now))
-
-
-def reopen_with_layout(opened: OpenForm, chosen_setup: FormSetup, *, is_new_sheet: bool) -> OpenForm:
-    """Return the file as it is read with the sheet and header rows of `chosen_setup`."""
-    parsed = parse_form_file(opened.data, chosen_setup, opened.viewer)
-    if is_new_sheet:
-        # Another sheet lists other people. `query` selects the residents, and None has it proposed anew.
-        chosen_setup = replace(chosen_setup, query=None)
-    return replace(opened, setup=chosen_setup, parsed=parsed)
 
 
 def keep_slot_assignments(old_setup: FormSetup, new_setup: FormSetup) -> FormSetup:

@@ -19,10 +19,11 @@ from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.initial_setup import find_printed_record_key
 from mulin.apps.sheets.queries.plan import PlannedRow
 from mulin.apps.sheets.queries.row_subjects import RowSubject
-from mulin.apps.sheets.rules.setup import FACT, MEMBER, Slot
+from mulin.apps.sheets.rules.setup import FACT, MEMBER
 from mulin.core import gate
+from mulin.core.exports.row_sources import RowSource
 from mulin.core.parsing import parse_uuid
-from mulin.core.people.facts import HouseholdRow, SelectionCount
+from mulin.core.people.facts import HouseholdRow
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal, require
 
@@ -95,16 +96,10 @@ def plan_forms_for_residents(formatter: CellFormatter, *, log: bool) -> None:
 
 def _select_people(formatter: CellFormatter) -> list[Person]:
     opened = formatter.opened
-    selection = opened.selection
-    if opened.answers.get(FOR_EACH) and selection is not None:
-        selected = selection.run(opened.viewer, opened.now)
-        people = row_subjects.sort_in_roll_order(selected.people)
+    if opened.answers.get(FOR_EACH) and opened.selection is not None:
+        people, _undecided_people = formatter.plan.select_residents(opened)
         require(people, _("没有符合条件的居民，请修改筛选条件。"))
-        formatter.plan.scope_description = selected.describe()
-        formatter.plan.count = SelectionCount(
-            len(people), selected.uncounted.count(), selection.url, selection.uncounted_url
-        )
-        return people
+        return row_subjects.sort_in_roll_order(people)
 
     person = find_resident_for_individual_form(opened)
     if person is None:
@@ -150,35 +145,26 @@ def _plan_copies(formatter: CellFormatter, subject: RowSubject, members: Sequenc
     member_slots = [slot for slot in opened.slots if opened.setup.get(slot).source.startswith(MEMBER)]
     own_slots = [slot for slot in opened.slots if slot.writable and slot not in member_slots]
     own_cells = formatter.build_planned_row(subject, own_slots).cells
-    members_per_copy = max(map(_get_line, member_slots), default=1)
+    members_per_copy = max((slot.line or 1 for slot in member_slots), default=1)
 
     copies = []
     for start in range(0, max(1, len(members)), members_per_copy):  # one copy even without members
         member_by_line = dict(enumerate(members[start : start + members_per_copy], start=1))
         cells = {
-            slot.key: formatter.format_slot_value(member_by_line[_get_line(slot)], slot)
+            slot.key: formatter.format_slot_value(member_by_line[slot.line or 1], slot)
             for slot in member_slots
-            if _get_line(slot) in member_by_line
+            if (slot.line or 1) in member_by_line
         }
         copies.append(PlannedRow(subject, own_cells | cells))
     return copies
 
 
-def _get_line(slot: Slot) -> int:
-    """Return the number of a field's row in the form's small table of members, counted from 1."""
-    return max(1, slot.blank.line) if slot.blank else 1
-
-
-def plan_form_for_one_record(formatter: CellFormatter) -> None:
+def plan_form_for_one_record(formatter: CellFormatter, record_type: RowSource) -> None:
     """Plan a form about one record, such as the reply to a hotline's ticket."""
     opened = formatter.opened
-    record_type = opened.record_type  # None unless it is one that the viewer may use
-    if record_type is None:
-        raise Refusal(_("您没有填写此类表格的权限。"))
-
     key = opened.answers.get(RECORD) or find_printed_record_key(opened, record_type)
     require(key, _("请先填写该表对应的编号。"))
-    records = row_subjects.load_non_resident_record_rows(opened, [key])
+    records = row_subjects.load_non_resident_record_rows(opened, record_type, [key])
     require(records, _("未找到“%(key)s”，请核对编号。") % {"key": key[:_MAX_QUOTED_LENGTH]})
 
     record = records[-1]  # should several records have the key, the last one is used

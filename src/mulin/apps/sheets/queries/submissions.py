@@ -19,11 +19,11 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.models import Collection, Fill
 from mulin.apps.sheets.queries.fills import compare_with_previous_list
-from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
+from mulin.apps.sheets.queries.form_loading import OpenForm, list_writable_columns, parse_form_file
 from mulin.apps.sheets.queries.list_updates import find_part_of_row, read_row_cells
 from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
 from mulin.apps.sheets.queries.row_subjects import RowSubject
-from mulin.apps.sheets.rules.setup import SERIAL, FormSetup, RowMode, list_count_table_rows
+from mulin.apps.sheets.rules.setup import SERIAL, FormSetup, list_count_table_rows
 from mulin.apps.sheets.rules.value_formats import WrittenValue
 from mulin.core.gate import Viewer
 from mulin.core.people.encryption import decrypt_file, encrypt_file
@@ -97,16 +97,10 @@ def list_submitted_rows(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> li
     if layout.kind == "counts":
         return _list_submitted_counts(blank, opened, layout, plan)
 
-    rows = {row.number: row for row in layout.rows}
     submitted_rows = []
     for planned_row in plan.rows:
-        is_existing_row = planned_row.row_number != _NEW_ROW
-        if is_existing_row:
-            cells = read_row_cells(opened, rows[planned_row.row_number], planned_row)
-            part = find_part_of_row(layout, planned_row.row_number)
-        else:
-            cells = planned_row.cells
-            part = planned_row.part
+        cells = read_row_cells(opened, planned_row)
+        part = find_part_of_row(layout, planned_row.row_number) if planned_row.row_number else planned_row.part
         submitted_rows.append(PlannedRow(planned_row.subject, _keep_cells_for(blank, cells, plan), part=part))
     return submitted_rows
 
@@ -127,7 +121,7 @@ def _map_keys_to_column_numbers(opened: OpenForm, layout: Layout, *, with_label_
 
 
 def _read_count_cells(
-    file_row: Row, planned_row: PlannedRow, column_numbers: dict[str, int], *, replace_rows: bool
+    file_row: Row, planned_row: PlannedRow, column_numbers: dict[str, int]
 ) -> dict[str, WrittenValue]:
     """Return one row of counts by column key: what the file holds, overridden by the planned figures."""
     # By column number, a row has its typed `values`, the `results` of its formulas, and its `open` (empty) cells.
@@ -136,8 +130,7 @@ def _read_count_cells(
     cells: dict[str, WrittenValue] = {
         key: file_values.get(number) for key, number in column_numbers.items() if number in used_columns
     }
-    # An empty planned cell overrides the file's figure only if the file's figures are to be replaced.
-    return cells | {key: value for key, value in planned_row.cells.items() if value is not None or replace_rows}
+    return cells | {key: value for key, value in planned_row.cells.items() if value is not None}
 
 
 def _list_submitted_counts(blank: OpenForm, opened: OpenForm, layout: Layout, plan: FillPlan) -> list[PlannedRow]:
@@ -162,7 +155,7 @@ def _list_submitted_counts(blank: OpenForm, opened: OpenForm, layout: Layout, pl
         if is_about_other_community or (is_total and writes_own_rows):
             continue
 
-        cells = _read_count_cells(file_row, planned_row, column_numbers, replace_rows=opened.setup.replace_rows)
+        cells = _read_count_cells(planned_row.file_row or file_row, planned_row, column_numbers)
         kept_cells = _keep_cells_for(blank, cells, plan)
         row_number = blank_row_numbers.get(row_slot.key, _NEW_ROW)
         submitted_rows.append(PlannedRow(planned_row.subject, kept_cells, row_number=row_number))
@@ -183,9 +176,10 @@ def _keep_cells_for(blank: OpenForm, cells: dict[str, Any], plan: FillPlan) -> d
 
 def summarize_gaps(fill: Fill, opened: OpenForm, plan: FillPlan, planned_rows: list[PlannedRow]) -> SubmissionGaps:
     """Count a submission's empty cells, and the residents who meet the office's conditions and are not listed."""
-    return SubmissionGaps(
-        empty=_count_empty_cells(opened, planned_rows), unlisted=_count_unlisted_residents(fill, opened, plan)
-    )
+    # A list that the community typed is compared with the residents who meet the conditions today, so `changes.new`
+    # are the residents whom it lacks.
+    changes = compare_with_previous_list(fill, opened, plan) if opened.has_rows else None
+    return SubmissionGaps(_count_empty_cells(opened, planned_rows), unlisted=len(changes.new) if changes else 0)
 
 
 def _count_empty_cells(opened: OpenForm, planned_rows: list[PlannedRow]) -> dict[str, int]:
@@ -194,31 +188,13 @@ def _count_empty_cells(opened: OpenForm, planned_rows: list[PlannedRow]) -> dict
     In a `tick` column, "yes" is written as √ and "no" as an empty cell, so an empty cell there is not a gap. A row's
     `cells` leave out what is not to be handed in, such as a formula, so only a cell that is present and None counts.
     """
-    writable_slots = [slot for slot in opened.slots if slot.heads and slot.writable]
-    expected_slots = [
-        slot
-        for slot in writable_slots
-        if slot.column and not slot.column.tick and not _OPTIONAL_COLUMN_LABEL.search(slot.label)
-    ]
-    empty_counts = {
-        slot.label: sum(
-            slot.key in planned_row.cells and planned_row.cells[slot.key] is None for planned_row in planned_rows
-        )
-        for slot in expected_slots
+    expected_labels = {
+        slot.key: slot.label
+        for slot in list_writable_columns(opened)
+        if slot.heads and slot.column and not slot.column.tick and not _OPTIONAL_COLUMN_LABEL.search(slot.label)
     }
-    return {label: count for label, count in empty_counts.items() if count}
-
-
-def _count_unlisted_residents(fill: Fill, opened: OpenForm, plan: FillPlan) -> int:
-    """Return how many residents meet the office's conditions but are missing from a list that the community typed."""
-    lists_other_records = opened.setup.mode == RowMode.RECORDS  # its rows are not residents
-    if not opened.has_rows or lists_other_records:
-        return 0
-
-    # For a file that came with rows, the "previous list" is those rows. They are compared with the residents who meet
-    # the conditions today, so `changes.new` are the residents whom the file lacks.
-    changes = compare_with_previous_list(fill, opened, plan)
-    return len(changes.new) if changes else 0
+    counts = Counter(key for planned_row in planned_rows for key, value in planned_row.cells.items() if value is None)
+    return {label: counts[key] for key, label in expected_labels.items() if counts[key]}
 
 
 def _encode_value(value: object) -> dict[str, str]:
@@ -244,9 +220,7 @@ def serialize_figures(planned_rows: list[PlannedRow]) -> str:
 def parse_figures(text: str) -> list[PlannedRow]:
     """Parse the rows of `serialize_figures`."""
     return [
-        PlannedRow(
-            RowSubject(label="", url=""), {key: _decode_value(value) for key, value in cells.items()}, row_number=number
-        )
+        PlannedRow(RowSubject(), {key: _decode_value(value) for key, value in cells.items()}, row_number=number)
         for number, cells in json.loads(text)
     ]
 
@@ -269,7 +243,7 @@ def decrypt_rows(data: bytes) -> list[PlannedRow] | None:
 
     return [
         PlannedRow(
-            RowSubject(label="", url="", people=tuple(map(UUID, people))),
+            RowSubject(people=tuple(map(UUID, people))),
             {key: _decode_value(value) for key, value in cells.items()},
             part=part,
         )

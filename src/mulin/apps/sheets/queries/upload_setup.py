@@ -28,7 +28,6 @@ from mulin.apps.sheets.queries.recalled_columns import check_uploaded_values, re
 from mulin.apps.sheets.rules.population_words import find_title_period
 from mulin.apps.sheets.rules.setup import (
     AS_LABELLED,
-    COUNT,
     LISTS,
     FormSetup,
     RowMode,
@@ -211,7 +210,7 @@ def _follow_last_fill(opened: OpenForm, last_fill: Fill | None, *, is_stored_bla
 def _keep_only_columns(setup: FormSetup) -> FormSetup:
     """Return what a setup can lend to another form with the same headings: how its columns are filled."""
     slots = setup.strip_local_values().slots  # without typed texts and counts that are tied to one place
-    count_keys = [key for key, assignment in slots.items() if assignment.source.startswith((AS_LABELLED, COUNT))]
+    count_keys = [key for key, assignment in slots.items() if assignment.is_count]
     slots = {**slots, **{key: replace(slots[key], guessed=True) for key in count_keys}}  # the title may change them
     return replace(setup, slots=slots, query=None, wall=False, recipient="", purpose="", replace_rows=False)
 

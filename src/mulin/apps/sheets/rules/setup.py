@@ -87,6 +87,11 @@ class Slot:
         return self.heads[-1] if self.heads else ""
 
     @property
+    def column_number(self) -> int:
+        """Return the number of the slot's column, or 0 for a row or a blank."""
+        return self.column.number if self.column else 0
+
+    @property
     def line(self) -> int:
         """Return the line, from 1, of a blank in a small table such as that of the family; otherwise 0."""
         return self.blank.line if self.blank else 0
@@ -122,6 +127,11 @@ class SlotAssignment:
     text: str = ""
     codes: Mapping[str, str] = field(default_factory=dict)
     guessed: bool = False
+
+    @property
+    def is_count(self) -> bool:
+        """Return whether the form field takes a number of residents or households."""
+        return self.source.startswith((AS_LABELLED, COUNT))
 
     @property
     def fact(self) -> str:

@@ -262,6 +262,13 @@ def _matches_date(text: str, day: date) -> bool:
     return all(written_part is None or int(written_part) == day_part for written_part, day_part in parts)
 
 
+def matches_cell(slot: Slot, cell_value: object, ours: object, key: str = "") -> bool:
+    """Return whether a pre-filled cell says the roll's value, whether in words or as a code."""
+    # A heading may print codes, as in 性别（1.男 2.女）. A cell that says 1 then agrees with the roll's 男.
+    code = slot.column.codes.get(str(ours), ours) if slot.column else ours
+    return any(matches_resident_roll_value(cell_value, value, key) for value in (ours, code))
+
+
 def matches_resident_roll_value(cell_value: object, ours: object, key: str = "") -> bool:
     """Return whether a pre-filled cell means the same as the roll's value, however it is spelt."""
     if isinstance(ours, bool):

@@ -7,19 +7,20 @@ roll is the register of residents.
 from __future__ import annotations
 
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any
 
-from mulin.apps.sheets.desk.preview import access_log
 from mulin.apps.sheets.desk.preview.remarks import list_remarks
 from mulin.apps.sheets.desk.preview.table import PreviewTable
 from mulin.apps.sheets.desk.preview.values import SHOWN_NAMES, format_masked_value
+from mulin.apps.sheets.queries import row_subjects
 from mulin.apps.sheets.queries.files import write_filled_file
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_writable_columns
 from mulin.apps.sheets.queries.matching import RowMatch
-from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
-from mulin.apps.sheets.queries.row_subjects import RowSubject
-from mulin.apps.sheets.rules.setup import EMPTY, TABLE, TYPED, Slot
+from mulin.apps.sheets.queries.plan import CellDifference, FillPlan
+from mulin.apps.sheets.rules.setup import EMPTY, TABLE, TYPED, RowMode, Slot
+from mulin.core.people.access_log import log_person_access
+from mulin.core.people.models import Person
 from mulin.core.refusals import catch_refusal, require
 from mulin.engines.workbook import Filled
 
@@ -33,8 +34,15 @@ class FillPreview:
 
     def __post_init__(self) -> None:
         self.table = PreviewTable(self.opened, self.plan)
-        self.differences = self.plan.differences[:SHOWN_NAMES]  # pre-filled cells that disagree with the roll
-        self.cell_changes = self.plan.update.changes[:SHOWN_NAMES] if self.plan.update else []
+        self.differences = self._mask_cells(self.plan.differences)  # pre-filled cells that disagree with the roll
+        self.cell_changes = self._mask_cells(self.plan.update.changes if self.plan.update else [])
+
+    def _mask_cells(self, cells: list[CellDifference]) -> list[CellDifference]:
+        mask = partial(format_masked_value, self.opened)
+        return [
+            replace(cell, sheet_value=mask(cell.slot, cell.sheet_value), roll_value=mask(cell.slot, cell.roll_value))
+            for cell in cells[:SHOWN_NAMES]
+        ]
 
     @cached_property
     def _written(self) -> tuple[Filled | None, str]:
@@ -97,30 +105,6 @@ class FillPreview:
         return cells[:SHOWN_NAMES]
 
     @property
-    def shown_differences(self) -> list[tuple[PlannedRow, str, object, object]]:
-        """Return (row, column, sheet's value, roll's value) for pre-filled cells that differ from the roll."""
-        differences: list[tuple[PlannedRow, str, object, object]] = []
-        for difference in self.differences:
-            slot = difference.slot
-            sheet_value = format_masked_value(self.opened, slot, difference.sheet_value)
-            roll_value = format_masked_value(self.opened, slot, difference.roll_value)
-            differences.append((difference.planned_row, slot.label, sheet_value, roll_value))
-        return differences
-
-    @property
-    def changed_cells(self) -> list[tuple[RowSubject, str, object, object]]:
-        """Return the resident, the column, and the old and the new value of each cell that an update changes."""
-        return [
-            (
-                change.planned_row.subject,
-                change.slot.label,
-                format_masked_value(self.opened, change.slot, change.sheet_value),
-                format_masked_value(self.opened, change.slot, change.roll_value),
-            )
-            for change in self.cell_changes
-        ]
-
-    @property
     def unmatched(self) -> list[RowMatch]:
         """Return the sheet's existing rows that match no current resident."""
         removed_numbers = {match.row.number for match in self.plan.update.removed} if self.plan.update else set()
@@ -129,9 +113,21 @@ class FillPreview:
 
     def log_previewed_people(self) -> None:
         """Log access to the data of the people whose values or names the preview shows."""
-        shown_rows = self.table.shown_rows
+        opened = self.opened
         differing_rows = [difference.planned_row for difference in (*self.differences, *self.cell_changes)]
+        subjects = [planned_row.subject for planned_row in (*self.table.shown_rows, *differing_rows)]
+        log_access = partial(log_person_access, purpose=row_subjects.PURPOSE, viewer=opened.viewer, now=opened.now)
 
-        access_log.log_people_in_rows(self.opened, [*shown_rows, *differing_rows])
-        access_log.log_household_members_on_form(self.opened, shown_rows)
-        access_log.log_people_added_or_removed(self.opened, self.plan)
+        if opened.record_type:  # the rows are an app's records, such as hotline tickets
+            log_access({uuid for subject in subjects for uuid in subject.people}, field=opened.record_type.field)
+        elif residents := list(dict.fromkeys(subject.person for subject in subjects if subject.person)):
+            # The loaders log each sensitive field as they read it, so the rows are loaded again and then discarded.
+            # A form that lists whole households must not log the members who are not shown.
+            row_subjects.load_person_or_household_rows(opened, residents, log=True, only_given_people=True)
+            if opened.setup.mode == RowMode.ONE:  # it may have a small table of household members
+                members = Person.objects.filter(uuid__in=subjects[0].people)
+                row_subjects.load_member_rows(opened, list(members), log=True)
+
+        if update := self.plan.update:
+            removed_people = [match.person for match in update.removed if match.person]
+            log_access([person.uuid for person in (*update.added, *removed_people)], field="name")

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator
 
 from django.utils.translation import gettext as _
@@ -15,9 +16,9 @@ from mulin.apps.sheets.queries import row_subjects
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.handed_counts import describe_changed_counts
 from mulin.apps.sheets.queries.plan import FillPlan
-from mulin.apps.sheets.rules.setup import BY_ROW, FACT
+from mulin.apps.sheets.rules.setup import BY_ROW
 from mulin.core.people.queries.identity_numbers import list_undecryptable_numbers
-from mulin.engines.workbook import Filled, Problem
+from mulin.engines.workbook import Filled
 
 PROBLEMS = {
     "formula": gettext_lazy("%(cell)s 是公式，未填写。"),
@@ -51,35 +52,24 @@ def list_remarks(opened: OpenForm, plan: FillPlan, filled: Filled | None) -> lis
 
 def _explain_empty_counts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     """Yield a sentence for each reason why cells of a count table have no figure."""
-    cells_by_reason: dict[str, list[tuple[str, str]]] = {}  # a cell is a row's label and a column's key
+    labels_by_reason = defaultdict(list)
     for planned_row in plan.rows:
+        # A wholly empty row is named by its own label, and any other empty cell by its column's.
+        is_uniform = len({figure.blank_reason for figure in planned_row.figures.values()}) == 1
         for key, figure in planned_row.figures.items():
             if figure.count is None:
-                cells_by_reason.setdefault(figure.blank_reason, []).append((planned_row.subject.label, key))
+                label = planned_row.subject.label if is_uniform else opened.slots_by_key[key].label
+                labels_by_reason[figure.blank_reason].append(label)
 
-    for reason, cells in cells_by_reason.items():
-        labels = _("、").join(_name_empty_cells(opened, plan, cells))
-        yield _("%(labels)s：%(why)s，已留空（不填 0）。") % {"labels": labels, "why": reason}
-
-
-def _name_empty_cells(opened: OpenForm, plan: FillPlan, cells: list[tuple[str, str]]) -> list[str]:
-    """Name a wholly empty row by its own label, and any other empty cell by its column's."""
-    empty_cells = set(cells)
-    empty_row_labels = []
-    for planned_row in plan.rows:
-        cells_of_row = {(planned_row.subject.label, key) for key in planned_row.figures}
-        if cells_of_row and cells_of_row <= empty_cells:
-            empty_row_labels.append(planned_row.subject.label)
-
-    column_labels = [opened.slots_by_key[key].label for row_label, key in cells if row_label not in empty_row_labels]
-    return [*empty_row_labels, *dict.fromkeys(column_labels)]
+    for reason, labels in labels_by_reason.items():
+        names = _("、").join(dict.fromkeys(labels))
+        yield _("%(labels)s：%(why)s，已留空（不填 0）。") % {"labels": names, "why": reason}
 
 
 def _explain_unrecorded_tags(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     for key, row_count in plan.unrecorded.items():
-        if row_count:
-            message = _("%(column)s：有 %(n)s 行在档案中未登记，已留空。如确认都应填“否”，可在“取自”中选择。")
-            yield message % {"column": opened.slots_by_key[key].label, "n": row_count}
+        message = _("%(column)s：有 %(n)s 行在档案中未登记，已留空。如确认都应填“否”，可在“取自”中选择。")
+        yield message % {"column": opened.slots_by_key[key].label, "n": row_count}
 
 
 def _explain_withheld_slots(opened: OpenForm) -> Iterator[str]:
@@ -105,9 +95,7 @@ def _explain_refused_phones(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
 
 def _has_unreadable_id_numbers(opened: OpenForm) -> bool:
     """Return whether the form asks for identity numbers and some at its place cannot be decrypted."""
-    has_id_column = opened.find_column_by_source(FACT + "id_number") is not None
-    has_id_field = any(assignment.fact == "id_number" for assignment in opened.setup.slots.values())
-    if not (has_id_column or has_id_field):
+    if not any(assignment.fact == "id_number" for assignment in opened.setup.slots.values()):
         return False
     return list_undecryptable_numbers().filter(person__place_path__startswith=opened.place.path).exists()
 
@@ -134,7 +122,8 @@ def _count_cells_awaiting_choice(opened: OpenForm, plan: FillPlan) -> int:
 
 
 def _list_file_warnings(opened: OpenForm, plan: FillPlan, filled: Filled) -> Iterator[str]:
-    yield from map(_explain_cell_problem, filled.problems[:SHOWN_NAMES])
+    for problem in filled.problems[:SHOWN_NAMES]:
+        yield str(PROBLEMS[problem.reason]) % {"cell": problem.cell, "length": len(str(problem.wanted))}
 
     update = plan.update
     total_rows = opened.layout.total_rows if opened.layout else ()
@@ -150,7 +139,3 @@ def _list_file_warnings(opened: OpenForm, plan: FillPlan, filled: Filled) -> Ite
     if filled.uncomputed:
         message = _("有 %(n)s 个公式须打开文件后才会计算。上报前请用 Excel 或 WPS 打开并保存一次。")
         yield message % {"n": len(filled.uncomputed)}
-
-
-def _explain_cell_problem(problem: Problem) -> str:
-    return str(PROBLEMS[problem.reason]) % {"cell": problem.cell, "length": len(str(problem.wanted))}

@@ -7,7 +7,6 @@ table. `opened.layout` is the table as it was uploaded, and `plan` holds what wi
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Any
 
 from django.utils.text import Truncator
 from django.utils.translation import gettext as _
@@ -78,32 +77,17 @@ class PreviewTable:
     def _build_cell(self, planned_row: PlannedRow, slot: Slot, serial_number: int) -> Cell:
         if figure := planned_row.figures.get(slot.key):
             return Cell(str(figure.count.number), href=figure.count.url) if figure.count else Cell("—")
-        if slot.key in planned_row.changed_cells:
-            return Cell(format_masked_value(self.opened, slot, planned_row.changed_cells[slot.key]))
 
-        uploaded_value = self._find_uploaded_value(planned_row, slot)
-        if uploaded_value is not None:
-            return Cell(format_masked_value(self.opened, slot, uploaded_value), style="soft")
+        value = planned_row.read_final_value(slot)
+        is_renumbered = self.plan.update and slot.column and slot.column.serial
+        if value is not None and not is_renumbered:
+            style = "" if planned_row.is_filled(slot) else "soft"
+            return Cell(format_masked_value(self.opened, slot, value), style=style)
         if self._holds_formula(planned_row, slot):
             return Cell(_("公式"), style="soft")
         if self._shows_serial_number(slot):
             return Cell(str(serial_number))
-
-        return Cell(format_masked_value(self.opened, slot, planned_row.cells.get(slot.key)))
-
-    def _find_uploaded_value(self, planned_row: PlannedRow, slot: Slot) -> Any:
-        """Return what the uploaded file holds in a cell, or None if it holds nothing or that is not kept."""
-        layout = self.opened.layout
-        column = slot.column
-        if not (layout and column and planned_row.row_number):
-            return None
-        if self.plan.update and column.serial:  # an update numbers the rows anew
-            return None
-
-        for row in layout.rows:
-            if row.number == planned_row.row_number:
-                return row.values.get(column.number)
-        return None
+        return Cell("")
 
     def _holds_formula(self, planned_row: PlannedRow, slot: Slot) -> bool:
         """Return whether a cell is in a column of formulas, or in a total row that has no cell to fill."""
