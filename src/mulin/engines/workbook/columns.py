@@ -6,7 +6,6 @@ import re
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date
-from typing import NamedTuple
 
 from mulin.engines.workbook import hints
 from mulin.engines.workbook.body import TableBody
@@ -29,14 +28,6 @@ _SHORT_DATE_PART = re.compile(r"\D(?:0\d|\d)(?:\D|$)")  # a month or day below 1
 _LOOKUP_SHEET_NAME = re.compile("字典|代码|编码|选项|码表|数据源")
 _MAX_LOOKUP_ROW = 500
 SAMPLED_ROWS = 50  # entries that are looked at
-
-
-class _HeaderCell(NamedTuple):
-    """The parts of a header cell: *出生日期(YYYYMMDD) has the heading 出生日期, the note YYYYMMDD and a star."""
-
-    heading: str
-    note: str
-    is_starred: bool
 
 
 def _has_subheading(grid: SheetView, heads: TableHeader, row: int, column: int) -> bool:
@@ -96,28 +87,21 @@ def build_columns_from_headers(grid: SheetView, heads: TableHeader) -> list[Colu
     return columns
 
 
-def _list_column_headings(cells: Sequence[_HeaderCell]) -> tuple[str, ...]:
-    """Return a column's headings. A cell that is all in brackets is a note instead, unless it is the only one."""
-    if len(cells) == 1:
-        return (cells[0].heading,)
-    return tuple(cell.heading for cell in cells if not re.fullmatch(r"\(.*\)", cell.heading))
-
-
-def _join_header_notes(grid: SheetView, heads: TableHeader, number: int, cells: Sequence[_HeaderCell]) -> str:
-    """Join the notes in a column's header cells, its rows of hints, and the cells that are only a note."""
-    headings = _list_column_headings(cells)
-    notes = [cell.note for cell in cells]
-    notes += [" ".join(grid.read_text(row, number).split()) for row in heads.hint_rows]
-    notes += [cell.heading.strip("()") for cell in cells if cell.heading not in headings]
-    return " ".join(dict.fromkeys(filter(None, notes)))
+def _join_hints(texts: Sequence[str]) -> str:
+    return " ".join(dict.fromkeys(" ".join(text.split()) for text in texts if text.strip()))
 
 
 def _build_column(grid: SheetView, heads: TableHeader, number: int, lowest_row: int) -> Column:
     """Build one column from its header cells; `lowest_row` is the last header row with a text for it, or 0."""
     # A cell that is merged downwards gives its text in each of its rows, but counts once.
     texts = dict.fromkeys(filter(None, (_read_header_text(grid, heads, row, number) for row in heads.rows)))
-    cells = [_HeaderCell(*hints.split_column_heading_and_notes(text)) for text in texts]
-    headings = _list_column_headings(cells)
+    cells = [hints.split_column_heading_and_notes(text) for text in texts]
+    # A cell that is all in brackets is a note instead of a heading, unless it is the only one.
+    headings = tuple(cell.heading for cell in cells if len(cells) == 1 or not re.fullmatch(r"\(.*\)", cell.heading))
+
+    notes = [cell.note for cell in cells]
+    notes += [grid.read_text(row, number) for row in heads.hint_rows]
+    notes += [cell.heading.strip("()") for cell in cells if cell.heading not in headings]
 
     # A star or red print marks a required column.
     is_required = any(cell.is_starred for cell in cells)
@@ -129,7 +113,7 @@ def _build_column(grid: SheetView, heads: TableHeader, number: int, lowest_row: 
         number,
         headings,
         label=" / ".join("".join(text.split()) for text in texts),
-        hint=_join_header_notes(grid, heads, number, cells),
+        hint=_join_hints(notes),
         required=is_required,
         hidden=grid.widths.get(number) == 0,
         reserved=bool(headings and _SIGNATURE_OR_PHOTO_HEADING.search(headings[-1])),
@@ -155,7 +139,7 @@ def _read_allowed_value_lists(book: Workbook, grid: SheetView) -> dict[str, tupl
             rows_below_heading = range(2, min(lookup_grid.last, _MAX_LOOKUP_ROW) + 1)
             for column, header_text in lookup_grid.read_row(1).items():
                 entries = (lookup_grid.read_text(row, column).strip() for row in rows_below_heading)
-                heading, _notes, _starred = hints.split_column_heading_and_notes(str(header_text))
+                heading = hints.split_column_heading_and_notes(str(header_text)).heading
                 lists[heading] = tuple(dict.fromkeys(filter(None, entries)))
     return lists
 
@@ -209,7 +193,9 @@ def _choose_sample_rows(heads: TableHeader, body: TableBody) -> list[int]:
     return body.examples[-1:]  # the row under the examples is already outside the table
 
 
-class _ColumnDescriber:
+class ColumnDescriber:
+    """A reader of the hints, choices, limits and date patterns that a form gives for its columns."""
+
     def __init__(
         self, book: Workbook, grid: SheetView, heads: TableHeader, body: TableBody, notes: Sequence[str]
     ) -> None:
@@ -270,8 +256,7 @@ class _ColumnDescriber:
     def _build_hint(self, column: Column, rules: Sequence[Element]) -> str:
         """Join a column's hint, the comments on its headings and its validations' prompts, each text once."""
         comments = [self.comments.get(format_cell_reference(row, column.number), "") for row in self.heads.rows]
-        texts = [column.hint, *comments, *(rule.get("prompt", "") for rule in rules)]
-        return " ".join(dict.fromkeys(" ".join(text.split()) for text in texts if text.strip()))
+        return _join_hints([column.hint, *comments, *(rule.get("prompt", "") for rule in rules)])
 
     def _read_dropdown(self, number: int) -> list[str]:
         """Return the entries of the drop-down in a column's last sample row, or else in its first."""
@@ -358,23 +343,5 @@ def _is_said_to_be_required(hint: str, column_notes: Sequence[str]) -> bool:
 
     The hint is all about this column. A note may go on to other subjects, so only its first clause counts.
     """
-    return bool(_REQUIRED.search(hint)) or any(map(_hint_says_required, column_notes))
-
-
-def _hint_says_required(note: str) -> bool:
-    first_clause = re.split("[,;]", note)[0]
-    return bool(_REQUIRED.search(first_clause))
-
-
-def add_hints_and_choices_to_columns(
-    book: Workbook,
-    grid: SheetView,
-    heads: TableHeader,
-    body: TableBody,
-    *,
-    columns: Sequence[Column],
-    notes: Sequence[str],
-) -> tuple[Column, ...]:
-    """Complete the columns with the hints, choices, limits and date patterns that the form gives."""
-    describer = _ColumnDescriber(book, grid, heads, body, notes)
-    return tuple(describer.describe_column(column, columns) for column in columns)
+    first_clauses = [re.split("[,;]", note)[0] for note in column_notes]
+    return any(map(_REQUIRED.search, (hint, *first_clauses)))

@@ -6,10 +6,10 @@ The result is a `Layout` for a table, or a `Document` for a form about one perso
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from typing import NamedTuple
+from functools import partial
 
 from mulin.engines.workbook.book import Workbook
 from mulin.engines.workbook.figure_rows import skip_row_of_figures
@@ -31,25 +31,6 @@ from mulin.engines.workbook.word_tables import is_word_document
 
 # The names of sheets with instructions, code lists, examples or a cover.
 _AUXILIARY_SHEET_NAME = re.compile(r"说明|须知|字典|代码|编码|选项|码表|数据源|[示样范]例|样表|封面|目录")
-
-
-class _CandidateSheet(NamedTuple):
-    """A sheet that may hold the form, with what was taken for its table's header."""
-
-    grid: SheetView
-    header: TableHeader | None
-
-    @property
-    def name(self) -> str:
-        return self.grid.sheet.name
-
-
-class _Corrections(NamedTuple):
-    """What a user has said about one table, overriding the detection; None leaves a value to be detected."""
-
-    head_rows: tuple[int, int] | None
-    example_rows: Sequence[int] | None
-    kind: TableKind | None
 
 
 def read_form(
@@ -79,12 +60,13 @@ def read_form(
 
     """
     package = OfficePackage(data, MOST_CELLS)
+    detect = partial(detect_sheet_layout, head_rows=head_rows, example_rows=example_rows, kind=kind, knows=knows)
     if is_word_document(package):
-        return _detect_word_form(package, sheet, _Corrections(head_rows, example_rows, kind), knows)
+        return _detect_word_form(package, sheet, detect, knows, has_given_header=bool(head_rows))
 
     book = Workbook(package)
     try:
-        return detect_sheet_layout(book, sheet, head_rows=head_rows, example_rows=example_rows, kind=kind, knows=knows)
+        return detect(book, sheet)
     except BadWorkbookError:
         raise
     except ValueError as error:  # a malformed range or width
@@ -110,7 +92,7 @@ def detect_sheet_layout(
     if not candidates:
         raise BadWorkbookError("no-table")
 
-    sure_candidates = [candidate for candidate in candidates if candidate.header and candidate.header.sure]
+    sure_candidates = [(grid, header) for grid, header in candidates if header and header.sure]
     grid, header = (sure_candidates or candidates)[0]
     if head_rows:
         top, bottom = head_rows
@@ -121,93 +103,65 @@ def detect_sheet_layout(
         return read_single_person_sheet(book, grid)
 
     layout = read_table_layout(book, grid, header, example_rows, kind)
-    layout = replace(layout, tables=tuple(candidate.name for candidate in candidates))
+    layout = replace(layout, tables=tuple(view.sheet.name for view, _header in candidates))
     return replace(layout, doubts=("sheet", *layout.doubts)) if len(candidates) > 1 else layout
 
 
 def _list_sheets_with_forms(
     worksheets: Sequence[Sheet], knows: HeadingPredicate | None, *, has_given_header: bool
-) -> list[_CandidateSheet]:
-    """Return the sheets that may hold the form; auxiliary sheets only as a last resort."""
+) -> list[tuple[SheetView, TableHeader | None]]:
+    """Return the sheets that may hold the form, each with its header; auxiliary sheets only as a last resort."""
     candidates = []
     for worksheet in worksheets:
         grid = SheetView(worksheet)
         header = find_table_header(grid, knows)
         header = header and skip_row_of_figures(grid, header, knows)
         if header or has_given_header or is_single_person_form(grid, header=None):
-            candidates.append(_CandidateSheet(grid, header))
+            candidates.append((grid, header))
 
-    main_candidates = [candidate for candidate in candidates if not _AUXILIARY_SHEET_NAME.search(candidate.name)]
+    main_candidates = [
+        (grid, header) for grid, header in candidates if not _AUXILIARY_SHEET_NAME.search(grid.sheet.name)
+    ]
     return main_candidates or candidates
 
 
 def _detect_word_form(
-    package: OfficePackage, chosen_name: str | None, corrections: _Corrections, knows: HeadingPredicate | None
+    package: OfficePackage,
+    chosen_name: str | None,
+    detect_corrected: Callable[[Workbook, str], Layout | Document],
+    knows: HeadingPredicate | None,
+    *,
+    has_given_header: bool,
 ) -> Layout | Document:
-    """Detect a list or a count table in a Word document, or else the blanks of a form for one person."""
+    """Detect a list or a count table in a Word document, or else the blanks of a form for one person.
+
+    Each table counts as a sheet. The user's corrections are for the chosen one, or else for the first that is accepted.
+    """
     document = build_single_person_form(WordFile(package).fields)
-    layouts = _detect_word_tables(package, document, chosen_name, corrections, knows)
+    layouts: dict[str, Layout] = {}
+    if word_tables := list_word_sheets(package):
+        book = Workbook(build_workbook_of_tables(word_tables))
+        # If the document asks for one person's name, its tables are mostly part of that person's form and not lists.
+        has_own_name = asks_for_one_name(document, word_tables.values())
+        # Giving the header rows of the only table says that it is a list or count table, whatever it looks like.
+        is_chosen_by_header = len(word_tables) == 1 and has_given_header
+
+        for name, word_table in word_tables.items():
+            with suppress(BadWorkbookError):  # a table that cannot be read is left out
+                layout = detect_sheet_layout(book, name, knows=knows)
+                if not isinstance(layout, Layout):
+                    continue
+                if is_chosen_by_header or is_table_of_rows(layout, word_table, has_own_name=has_own_name):
+                    needs_corrections = (name == chosen_name) if chosen_name else not layouts
+                    corrected = detect_corrected(book, name) if needs_corrections else layout
+                    layouts[name] = corrected if isinstance(corrected, Layout) else layout
 
     if layouts and (not chosen_name or chosen_name in layouts):
-        first_table = next(iter(layouts))
-        layout = layouts[chosen_name or first_table]
-        doubts = layout.doubts
-        if len(layouts) > 1 and not chosen_name:
-            doubts = ("sheet", *doubts)
         names = tuple(layouts)
-        title = layout.title or document.title
-        return replace(layout, title=title, sheets=names, tables=names, doubts=doubts, extension="docx")
+        table = layouts[chosen_name or names[0]]
+        if len(layouts) > 1 and not chosen_name:
+            table = replace(table, doubts=("sheet", *table.doubts))
+        return replace(table, title=table.title or document.title, sheets=names, tables=names, extension="docx")
     if not document.blanks:
         raise BadWorkbookError("no-table")
     return document
-
-
-def _detect_word_tables(
-    package: OfficePackage,
-    document: Document,
-    chosen_name: str | None,
-    corrections: _Corrections,
-    knows: HeadingPredicate | None,
-) -> dict[str, Layout]:
-    """Return the layouts of a document's lists and count tables, each of which counts as a sheet.
-
-    The `corrections` are for the table with the `chosen_name`, or else for the first table that is accepted.
-    """
-    word_tables = list_word_sheets(package)
-    if not word_tables:
-        return {}
-
-    book = Workbook(build_workbook_of_tables(word_tables))
-    # If the document asks for one person's name, its tables are mostly part of that person's form and not lists.
-    has_own_name = asks_for_one_name(document, word_tables.values())
-    # Giving the header rows of a document's only table says that it is a list or count table, whatever it looks like.
-    is_chosen_by_header = len(word_tables) == 1 and corrections.head_rows
-
-    layouts: dict[str, Layout] = {}
-    for name, word_table in word_tables.items():
-        with suppress(BadWorkbookError):  # a table that cannot be read is left out
-            layout = detect_sheet_layout(book, name, knows=knows)
-            if not isinstance(layout, Layout):
-                continue
-            if not (is_chosen_by_header or is_table_of_rows(layout, word_table, has_own_name=has_own_name)):
-                continue
-
-            is_first_accepted = not layouts
-            needs_corrections = (name == chosen_name) if chosen_name else is_first_accepted
-            layouts[name] = _correct_layout(book, name, layout, corrections, knows) if needs_corrections else layout
-    return layouts
-
-
-def _correct_layout(
-    book: Workbook, name: str, layout: Layout, corrections: _Corrections, knows: HeadingPredicate | None
-) -> Layout:
-    """Detect a table again with the user's corrections; keep `layout` if that gives a form for one person instead."""
-    corrected = detect_sheet_layout(
-        book,
-        name,
-        head_rows=corrections.head_rows,
-        example_rows=corrections.example_rows,
-        kind=corrections.kind,
-        knows=knows,
-    )
-    return corrected if isinstance(corrected, Layout) else layout

@@ -57,7 +57,7 @@ class TableHeader(NamedTuple):
 
 def _can_be_heading(text: str) -> bool:
     """Return whether a text is short, is no datum, and has no colon or blank of its own to fill in."""
-    heading, _notes, _starred = split_column_heading_and_notes(text)
+    heading = split_column_heading_and_notes(text).heading
     is_year = re.fullmatch(r"20\d\d", heading)  # a year may head a column of figures
     if looks_like_data_not_heading(heading) and not is_year:
         return False
@@ -81,7 +81,7 @@ def count_known_headings(grid: TextGrid, row: int, knows: HeadingPredicate | Non
     """Return how many texts of a row are headings that forms commonly have, or that the caller knows."""
     count = 0
     for text in list_heading_candidates(grid, row).values():
-        heading, _notes, _starred = split_column_heading_and_notes(text)
+        heading = split_column_heading_and_notes(text).heading
         is_known = _COMMON_HEADING.fullmatch(heading) or (knows and knows(heading))
         if is_known and not _SURROUNDING_LABEL.fullmatch(heading):
             count += 1

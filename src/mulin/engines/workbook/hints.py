@@ -7,6 +7,7 @@ import unicodedata
 from collections.abc import Iterable
 from contextlib import suppress
 from datetime import date, timedelta
+from typing import NamedTuple
 
 _BRACKETS = re.compile(r"[(\[【]([^()\[\]【】]*)[)\]】]")  # group 1 is the text inside
 _STARS = "*★☆※"
@@ -68,6 +69,14 @@ NO_CHOICE = re.compile(r"^(?:[元人户个家次岁年月日天位字]|周岁|�
 _CODES_BEFORE_LIST = re.compile(r"\d+(?:[或、/]\d+)+(?=[,;:]\s*\d)")
 
 
+class HeadingParts(NamedTuple):
+    """The parts of a header cell: *出生日期(YYYYMMDD) has the heading 出生日期, the note YYYYMMDD and a star."""
+
+    heading: str
+    note: str
+    is_starred: bool
+
+
 def remove_spaces_nfkc(text: str) -> str:
     """Return a text in NFKC (half-width) form, with all whitespace removed."""
     return "".join(unicodedata.normalize("NFKC", text).split())
@@ -117,15 +126,15 @@ def _is_starred(text: str) -> bool:
     return any(star in both_ends or f"{star}(" in compact_text for star in _STARS)
 
 
-def split_column_heading_and_notes(text: str, *, asides: bool = False) -> tuple[str, str, bool]:
+def split_column_heading_and_notes(text: str, *, asides: bool = False) -> HeadingParts:
     """Split a column heading into its bare text, its bracketed notes and whether it is starred.
 
     With `asides`, the brackets stay in place.
 
     Examples
     --------
-    >>> split_column_heading_and_notes("*出生 日期（YYYYMMDD）"), split_column_heading_and_notes("人数（80岁以上）")
-    (('出生日期', 'YYYYMMDD', True), ('人数80岁以上', '', False))
+    >>> [tuple(split_column_heading_and_notes(text)) for text in ("*出生 日期（YYYYMMDD）", "人数（80岁以上）")]
+    [('出生日期', 'YYYYMMDD', True), ('人数80岁以上', '', False)]
 
     """
     whole_text = unicodedata.normalize("NFKC", text).strip()
@@ -142,7 +151,7 @@ def split_column_heading_and_notes(text: str, *, asides: bool = False) -> tuple[
     heading = strip_heading_number(remove_spaces_nfkc(heading)).strip(f"{_STARS}:")
     if not heading:  # nothing was left, so the whole text is the heading
         heading = remove_spaces_nfkc(whole_text).strip(_STARS)
-    return heading, " ".join(notes), _is_starred(whole_text)
+    return HeadingParts(heading, " ".join(notes), _is_starred(whole_text))
 
 
 def parse_numbered_choice_list(text: str) -> list[tuple[str, str, str]]:

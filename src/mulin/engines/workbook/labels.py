@@ -252,7 +252,7 @@ class _BlankFinder:
 
         # Under no title, or one such as 基本情况, a blank is taken to be about the form's own person. A table of
         # several rows is taken to list other people, so it is given a title that says so.
-        heading, _notes, _starred = split_column_heading_and_notes(title)
+        heading = split_column_heading_and_notes(title).heading
         if has_several_rows and _OWN_DETAILS_TITLE.fullmatch(heading):
             return "其他人员"
         return title
@@ -344,7 +344,7 @@ class _BlankFinder:
         A detail such as a telephone belongs to the other person last named in the row. For example, in
         监护人 | (empty) | 电话 | (empty), the first blank sets `self.person`, and the second is labelled 监护人, 电话.
         """
-        nearest_heading, _notes, _starred = split_column_heading_and_notes(slot.label or left_label)
+        nearest_heading = split_column_heading_and_notes(slot.label or left_label).heading
         detail_owner = self.person if _PERSON_DETAIL_LABEL.fullmatch(nearest_heading) else ""
         if person_match := _OTHER_PERSON.search(nearest_heading):
             self.person = person_match[0]  # for the blanks further along the row
@@ -368,11 +368,7 @@ def list_labelled_texts(fields: Sequence[FormCell]) -> list[tuple[str, str]]:
         if following.area.top == field.area.top and following.text.strip() and _is_form_field_label(field):
             pairs.append((field.text, following.text.strip()))
 
-    labelled_texts = []
-    for label, text in pairs:
-        heading, _notes, _starred = split_column_heading_and_notes(label)
-        labelled_texts.append((heading, text))
-    return labelled_texts
+    return [(split_column_heading_and_notes(label).heading, text) for label, text in pairs]
 
 
 def plan_edits_to_fill_form(

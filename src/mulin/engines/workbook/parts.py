@@ -77,7 +77,7 @@ def find_table_sections(body: TableBody) -> tuple[Part, ...]:
     for banner_row, next_banner_row in pairwise([*banner_rows, LAST_ROW]):
         if any(banner_row < row < next_banner_row for row in data_rows):
             # With `asides`, a remark in brackets stays part of the label.
-            label, _notes, _starred = split_column_heading_and_notes(body.sections[banner_row], asides=True)
+            label = split_column_heading_and_notes(body.sections[banner_row], asides=True).heading
             parts.append(Part(label, top=banner_row + 1, bottom=next_banner_row - 1))
 
     has_several_labels = len({part.label for part in parts}) > 1

@@ -214,7 +214,7 @@ def _find_section_path(body: TableBody, row_number: int) -> tuple[str, ...]:
     if not banners_above:
         return ()
 
-    section_name, _notes, _starred = hints.split_column_heading_and_notes(banners_above[-1])
+    section_name = hints.split_column_heading_and_notes(banners_above[-1]).heading
     return (section_name,)
 
 

@@ -5,17 +5,16 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import replace
-from typing import NamedTuple
 
 from mulin.engines.workbook import hints, parts
 from mulin.engines.workbook.body import TableBody, classify_table_body_rows
 from mulin.engines.workbook.book import Workbook
-from mulin.engines.workbook.columns import add_hints_and_choices_to_columns, build_columns_from_headers
+from mulin.engines.workbook.columns import ColumnDescriber, build_columns_from_headers
 from mulin.engines.workbook.figure_rows import list_figures_above, list_figures_after_labels
 from mulin.engines.workbook.grid import SheetView
 from mulin.engines.workbook.headers import TableHeader
 from mulin.engines.workbook.labels import BlankLocation, find_fillable_form_fields
-from mulin.engines.workbook.layout import Blank, Column, Layout, LayoutDoubt, Part, Row, TableKind
+from mulin.engines.workbook.layout import Blank, Layout, LayoutDoubt, TableKind
 from mulin.engines.workbook.package import BadWorkbookError
 from mulin.engines.workbook.row_values import read_row_values
 from mulin.engines.workbook.statistics_tables import find_label_columns, guess_table_kind, read_statistics_table
@@ -23,17 +22,6 @@ from mulin.engines.workbook.titles import find_form_title
 
 _MAX_INSTRUCTION_ROW = 100
 _MAX_ROWS_OUTSIDE_TABLE = 40  # so many are read for the title, notes and blanks
-
-
-class _TableContent(NamedTuple):
-    """The part of a layout that is read differently for each kind of table."""
-
-    kind: TableKind
-    columns: Sequence[Column]
-    rows: Sequence[Row]
-    totals: Sequence[Row]
-    table_parts: tuple[Part, ...] = ()  # for different kinds of entry, such as 80-89岁 and 90岁以上
-    label_columns: Sequence[int] = ()
 
 
 def read_table_layout(
@@ -55,15 +43,24 @@ def read_table_layout(
     body = classify_table_body_rows(grid, header, column_numbers, serial_columns, example_rows)
 
     # Side-by-side lists only say where new entries go, so a table that has entries is not split into them.
-    if body.entries:
-        content = _read_table_with_entries(grid, header, body, header_columns, chosen_kind)
+    columns = header_columns if body.entries else columns_without_list_headings
+    table_parts = side_by_side_lists if side_by_side_lists and not body.entries else parts.find_table_sections(body)
+
+    # It is a statistics table if that kind is chosen or guessed and the rows have labels, and otherwise a list.
+    label_columns = find_label_columns(grid, header, body, columns)
+    kind = chosen_kind or guess_table_kind(columns)
+    if kind == "counts" and label_columns.labels:
+        rows, totals, columns = read_statistics_table(grid, body, columns, label_columns)
+        table_parts = ()
     else:
-        content = _read_empty_list(grid, body, columns_without_list_headings, side_by_side_lists)
+        kind = "rows" if body.entries else "blank"
+        rows = [read_row_values(grid, row_number, columns) for row_number in body.entries]
+        totals = [read_row_values(grid, row_number, columns) for row_number in body.totals]
 
     # An empty list may repeat its columns to the right to save paper. 序号 | 姓名 | 序号 | 姓名 has two such panels,
     # at the offsets 0 and 2, and the layout lists only the first panel's columns. Side-by-side lists are panels too.
-    panel_offsets = (0,) if content.rows else parts.find_repeated_column_group_offsets(content.columns)
-    columns_per_panel = len(content.columns) // len(panel_offsets)
+    panel_offsets = (0,) if rows else parts.find_repeated_column_group_offsets(columns)
+    columns_per_panel = len(columns) // len(panel_offsets)
 
     doubts: dict[LayoutDoubt, bool] = {
         "heads": not header.sure,
@@ -73,44 +70,21 @@ def read_table_layout(
     layout = Layout(
         sheet=grid.sheet.name,
         sheets=tuple(sheet.name for sheet in book.sheets if not sheet.hidden),
-        kind=content.kind,
+        kind=kind,
         head_rows=(header.top, header.bottom),
-        columns=tuple(content.columns[:columns_per_panel]),
-        rows=tuple(content.rows),
+        columns=tuple(columns[:columns_per_panel]),
+        rows=tuple(rows),
         free_rows=tuple(body.free),
         example_rows=tuple(body.examples),
-        total_rows=tuple(content.totals),
-        label_columns=tuple(content.label_columns),
+        total_rows=tuple(totals),
+        label_columns=tuple(label_columns.labels) if kind == "counts" else (),
         protected=grid.sheet.protected,
         open_ended=body.open_ended,
         panels=panel_offsets,
-        parts=content.table_parts,
+        parts=table_parts,
         doubts=tuple(doubt for doubt, applies in doubts.items() if applies),
     )
     return _add_texts_around_table(book, grid, header, body, layout)
-
-
-def _read_empty_list(
-    grid: SheetView, body: TableBody, columns: Sequence[Column], side_by_side_lists: tuple[Part, ...]
-) -> _TableContent:
-    totals = [read_row_values(grid, row_number, columns) for row_number in body.totals]
-    table_parts = side_by_side_lists or parts.find_table_sections(body)
-    return _TableContent("blank", columns, rows=(), totals=totals, table_parts=table_parts)
-
-
-def _read_table_with_entries(
-    grid: SheetView, header: TableHeader, body: TableBody, columns: Sequence[Column], chosen_kind: TableKind | None
-) -> _TableContent:
-    """Read a statistics table if that kind is chosen or guessed and the rows have labels, and otherwise a list."""
-    label_columns = find_label_columns(grid, header, body, columns)
-    kind = chosen_kind or guess_table_kind(columns)
-    if kind == "counts" and label_columns.labels:
-        table = read_statistics_table(grid, body, columns, label_columns)
-        return _TableContent("counts", table.columns, table.rows, table.totals, label_columns=label_columns.labels)
-
-    rows = [read_row_values(grid, row_number, columns) for row_number in body.entries]
-    totals = [read_row_values(grid, row_number, columns) for row_number in body.totals]
-    return _TableContent("rows", columns, rows, totals, table_parts=parts.find_table_sections(body))
 
 
 def _add_texts_around_table(
@@ -125,7 +99,8 @@ def _add_texts_around_table(
     notes = tuple(dict.fromkeys(text for text in texts if text and hints.remove_spaces_nfkc(text) != compact_title))
 
     instructions = [*notes, *_read_instruction_worksheets(book, grid)]
-    columns = add_hints_and_choices_to_columns(book, grid, header, body, columns=layout.columns, notes=instructions)
+    describer = ColumnDescriber(book, grid, header, body, instructions)
+    columns = tuple(describer.describe_column(column, layout.columns) for column in layout.columns)
 
     blanks = [_reserve_blank_if_locked(grid, location) for location in list_fillable_fields_outside_table(grid, layout)]
 

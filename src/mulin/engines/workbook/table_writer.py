@@ -8,7 +8,6 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from datetime import date
-from typing import NamedTuple
 
 from mulin.engines.workbook import removal
 from mulin.engines.workbook.body import is_ellipsis_cell, is_placeholder_value
@@ -21,14 +20,6 @@ from mulin.engines.workbook.writer import FormWriter
 
 Values = Mapping[int, Value]
 _WRITTEN_DAY = re.compile(r"(\d{4})( ?[-./年] ?)(\d\d?)( ?[-./月] ?)(\d\d?)")
-
-
-class _InheritedValue(NamedTuple):
-    """The value of a merged cell whose top row is removed, with the row that becomes its top row."""
-
-    old_row: int  # as numbered before the rows are moved
-    column: int
-    value: Value
 
 
 class TableWriter(FormWriter):
@@ -131,7 +122,13 @@ class TableWriter(FormWriter):
     def _empty_and_move_rows(self, removed: Collection[int], new_row_by_old: dict[int, int]) -> None:
         staying_rows_by_merge = removal.find_surviving_merges(self.sheet, new_row_by_old, removed)
         removal.require_movable_rows(self.book.package, self.sheet, new_row_by_old)
-        inherited_values = self._list_inherited_values(staying_rows_by_merge, removed)  # before they are cleared
+        # A household's address may be merged over the rows 3 to 5, and so be stored in row 3. If row 3 is removed,
+        # row 4 inherits the address, which is read here before it is cleared.
+        inherited_values = {
+            (new_row_by_old[staying_rows[0]], area.left): self.shown[area.top].get(area.left)
+            for area, staying_rows in staying_rows_by_merge.items()
+            if staying_rows and area.top in removed
+        }
 
         for row in removed:
             self.clear_entry(row)
@@ -139,22 +136,8 @@ class TableWriter(FormWriter):
 
         self.move_rows(new_row_by_old, fixed_columns=self._list_unmerged_serial_columns(staying_rows_by_merge))
         removal.move_merges(self.sheet, new_row_by_old, staying_rows_by_merge)
-        for inherited in inherited_values:
-            self.write(new_row_by_old[inherited.old_row], inherited.column, inherited.value)
-
-    def _list_inherited_values(
-        self, staying_rows_by_merge: Mapping[Area, Sequence[int]], removed: Collection[int]
-    ) -> list[_InheritedValue]:
-        """Return the values of merged cells that would be lost with the removed rows.
-
-        For example, a household's address is merged over the rows 3 to 5, and so is stored in row 3. If row 3 is
-        removed, row 4 inherits the address.
-        """
-        return [
-            _InheritedValue(old_row=staying_rows[0], column=area.left, value=self.shown[area.top].get(area.left))
-            for area, staying_rows in staying_rows_by_merge.items()
-            if staying_rows and area.top in removed
-        ]
+        for (row, column), value in inherited_values.items():
+            self.write(row, column, value)
 
     def _list_unmerged_serial_columns(self, merges: Collection[Area]) -> set[int]:
         """Return the serial columns that stay in place; a number merged over several rows moves with them."""

@@ -145,10 +145,8 @@ class WordPassage:
         first_run = next(iter_word_children(paragraph, "r"), None)
         properties = paragraph.find(f"{W}pPr/{W}rPr") if first_run is None else first_run.find(f"{W}rPr")
         paragraph[:] = paragraph.findall(f"{W}pPr")  # drop everything but the paragraph's properties
-        new_run = etree.SubElement(paragraph, f"{W}r")
-        _copy_run_properties(properties, new_run)
-
-        node = etree.SubElement(new_run, f"{W}t", PRESERVE)
+        node = _build_text_in_new_run(properties)
+        paragraph.append(node.getparent())
         node.text = NOT_XML.sub("", text)
         _convert_newlines_to_breaks(node)
 
@@ -166,34 +164,24 @@ class WordPassage:
         """
         paragraph = self.paragraphs[bisect_right(self._paragraph_starts, position) - 1]
         nodes_before = self._list_nodes_in_span(position - 1, position)
-        if not nodes_before:  # the position is at the start of the paragraph
-            return _PlacedNode(position, _add_text_node_at_start(paragraph))
+        if nodes_before and nodes_before[0].node.tag == f"{W}t":
+            return nodes_before[0]
 
-        previous = nodes_before[0]
-        if previous.node.tag == f"{W}t":
-            return previous
-        # A symbol, tab or break holds no text.
-        return _PlacedNode(position, _add_text_node_after(previous.node, paragraph))
-
-
-def _add_text_node_at_start(paragraph: Element) -> Element:
-    run = _build_empty_run(paragraph)
-    index = 0 if paragraph.find(f"{W}pPr") is None else 1  # the paragraph's properties stay first
-    paragraph.insert(index, run)
-    return etree.SubElement(run, f"{W}t")
+        node = _build_text_in_new_run(paragraph.find(f"{W}pPr/{W}rPr"))
+        if nodes_before:  # a symbol, tab or break, which holds no text
+            nodes_before[0].node.getparent().addnext(node.getparent())
+        else:  # at the start of the paragraph, whose properties stay first
+            paragraph.insert(len(paragraph.findall(f"{W}pPr")), node.getparent())
+        return _PlacedNode(position, node)
 
 
-def _add_text_node_after(node: Element, paragraph: Element) -> Element:
-    run = _build_empty_run(paragraph)
-    node.getparent().addnext(run)
-    return etree.SubElement(run, f"{W}t")
-
-
-def _build_empty_run(paragraph: Element) -> Element:
-    """Return a new run in the format of a paragraph."""
+def _build_text_in_new_run(properties: Element | None) -> Element:
+    """Return the text node of a new run with a copy of some properties, without their marks of tracked changes."""
     run = etree.Element(f"{W}r")
-    _copy_run_properties(paragraph.find(f"{W}pPr/{W}rPr"), run)
-    return run
+    if properties is not None:
+        run.append(deepcopy(properties))
+        etree.strip_elements(run, f"{W}ins", f"{W}del")
+    return etree.SubElement(run, f"{W}t", PRESERVE)
 
 
 def _replace_span_in_nodes(text_nodes: Sequence[_PlacedNode], start: int, end: int, text: str) -> None:
@@ -210,13 +198,6 @@ def _replace_span_in_nodes(text_nodes: Sequence[_PlacedNode], start: int, end: i
         inserted_text = text if number == 0 else ""
         node.text = old_text[:start_in_node] + inserted_text + old_text[end_in_node:]
         node.attrib.update(PRESERVE)
-
-
-def _copy_run_properties(properties: Element | None, run: Element) -> None:
-    """Give a new run a copy of some run properties, without their marks of tracked changes."""
-    if properties is not None:
-        run.append(deepcopy(properties))
-        etree.strip_elements(run, f"{W}ins", f"{W}del")
 
 
 def _check_content_control(node: Element) -> None:
@@ -263,14 +244,39 @@ def is_word_file_protected(package: OfficePackage) -> bool:
     )
 
 
-def _read_number_property(element: Element, path: str, *, fallback: int) -> int:
-    """Return a property as a number, or `fallback` if it is absent or has no value."""
-    return int(read_word_value(element, path, default="") or fallback)
+class WordCell(NamedTuple):
+    """A table cell with its columns; one that `continues` is merged with the cell above it."""
+
+    element: Element
+    left: int
+    right: int
+    continues: bool
+
+    @property
+    def passage(self) -> WordPassage:
+        """Return the cell's editable text."""
+        return WordPassage([*iter_word_children(self.element, "p")])
 
 
-def _continues_vertical_merge(cell: Element) -> bool:
-    """Return whether a cell is merged with the one above; Word marks that by a `vMerge` that is bare or "continue"."""
-    return read_word_value(cell, "tcPr/vMerge", default="continue") == "continue"
+class WordRow(NamedTuple):
+    """A table row with its cells from left to right."""
+
+    element: Element
+    cells: list[WordCell]
+
+
+def read_word_row(element: Element) -> WordRow:
+    """Return a table row with its cells in the columns of Word's own grid."""
+    cells = []
+    skipped_columns = int(read_word_value(element, "trPr/gridBefore", default="0") or 0)
+    left = 1 + skipped_columns
+    for cell in iter_word_children(element, "tc"):
+        span = max(1, int(read_word_value(cell, "tcPr/gridSpan", default="1") or 1))
+        # An unmerged cell has no `vMerge` and gives None. The default is for a `vMerge` without a value.
+        continues = read_word_value(cell, "tcPr/vMerge", default="continue") == "continue"
+        cells.append(WordCell(cell, left=left, right=left + span - 1, continues=continues))
+        left += span
+    return WordRow(element, cells)
 
 
 class WordFile:
@@ -310,21 +316,16 @@ class WordFile:
         field_index_by_column: dict[int, int] = {}  # the field that a vertical merge continues, by its first column
         for row in iter_word_children(table, "tr"):
             self._row += 1
-            skipped_columns = _read_number_property(row, "trPr/gridBefore", fallback=0)
-            left = 1 + skipped_columns
             cells_with_tables = []
-            for cell in iter_word_children(row, "tc"):
-                span = _read_number_property(cell, "tcPr/gridSpan", fallback=1)
+            for cell, left, right, continues in read_word_row(row).cells:
                 paragraphs = [*iter_word_children(cell, "p")]
-                if _continues_vertical_merge(cell) and left in field_index_by_column:
+                if continues and left in field_index_by_column:
                     self._extend_field_to_current_row(field_index_by_column[left])
                 elif list(iter_word_children(cell, "tbl")):
                     cells_with_tables.append(cell)
                 elif paragraphs:
                     field_index_by_column[left] = len(self.fields)
-                    self._add_paragraphs_as_form_cell(paragraphs, left, left + span - 1, framed=True)
-
-                left += span
+                    self._add_paragraphs_as_form_cell(paragraphs, left, right, framed=True)
 
             for cell in cells_with_tables:  # a nested table is read after the row that holds it
                 self._read_paragraphs_and_tables(cell)

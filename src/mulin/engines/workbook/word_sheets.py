@@ -25,8 +25,8 @@ from mulin.engines.workbook.references import Area, format_cell_reference
 from mulin.engines.workbook.sheet import CellRefusedError, Sheet
 from mulin.engines.workbook.slots import TextEdit, is_placeholder_text
 from mulin.engines.workbook.styles import read_bool_attribute
-from mulin.engines.workbook.word import W14, W, WordPassage, is_word_file_protected
-from mulin.engines.workbook.word_tables import WordCell, WordRow, WordTable, list_word_blocks
+from mulin.engines.workbook.word import W14, W, WordCell, WordPassage, WordRow, is_word_file_protected
+from mulin.engines.workbook.word_tables import WordTable, list_word_blocks
 
 Line = WordPassage | WordRow
 ORIGIN = "origin"  # an attribute of each row of a sheet, which inserted rows inherit: the line that it came from

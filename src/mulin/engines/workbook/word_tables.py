@@ -7,28 +7,14 @@ from typing import NamedTuple
 
 from mulin.engines.workbook.package import BadWorkbookError, Element, OfficePackage
 from mulin.engines.workbook.references import Area
-from mulin.engines.workbook.word import W, WordPassage, iter_word_children, read_word_value
-
-
-class WordCell(NamedTuple):
-    """A table cell with its columns; one that `continues` is merged with the cell above it."""
-
-    element: Element
-    left: int
-    right: int
-    continues: bool
-
-    @property
-    def passage(self) -> WordPassage:
-        """Return the cell's editable text."""
-        return WordPassage([*iter_word_children(self.element, "p")])
-
-
-class WordRow(NamedTuple):
-    """A table row with its cells from left to right."""
-
-    element: Element
-    cells: list[WordCell]
+from mulin.engines.workbook.word import (
+    W,
+    WordCell,
+    WordPassage,
+    WordRow,
+    iter_word_children,
+    read_word_row,
+)
 
 
 class WordTable(NamedTuple):
@@ -82,24 +68,11 @@ def _list_blocks(parent: Element) -> list[WordPassage | WordTable]:
             for cell in element.iterfind(f"{W}tr/{W}tc"):
                 blocks += _list_blocks(cell)
         else:
-            rows = [row for row in map(_read_row, iter_word_children(element, "tr")) if row.cells]
+            rows = [row for row in map(read_word_row, iter_word_children(element, "tr")) if row.cells]
             if rows:
                 blocks.append(WordTable(_align_columns(rows)))
 
     return blocks
-
-
-def _read_row(element: Element) -> WordRow:
-    cells = []
-    skipped_columns = int(read_word_value(element, "trPr/gridBefore", default="0") or 0)
-    left = 1 + skipped_columns
-    for cell in iter_word_children(element, "tc"):
-        span = max(1, int(read_word_value(cell, "tcPr/gridSpan", default="1") or 1))
-        # An unmerged cell has no `vMerge` and gives None. The default is for a `vMerge` without a value.
-        continues = read_word_value(cell, "tcPr/vMerge", default="continue") == "continue"
-        cells.append(WordCell(cell, left=left, right=left + span - 1, continues=continues))
-        left += span
-    return WordRow(element, cells)
 
 
 def _align_columns(rows: Sequence[WordRow]) -> list[WordRow]:
