@@ -88,6 +88,9 @@ def test_a_title_that_is_not_understood_is_asked_about(worker):
 
     assert "标题中有无法识别的词" in page
 
+    worker.download()  # which confirms this title only
+    assert "标题中有无法识别的词" in worker.upload(build_sheet("失独家庭统计表", "社区 低保人数", free=1, note=JUNE))
+
 
 def test_a_value_that_its_drop_down_lacks_is_not_written(worker):
     page = worker.upload(build_sheet("独居老人名单", "姓名 家庭住址", lists={"B": "东区,西区"}, note=JUNE))

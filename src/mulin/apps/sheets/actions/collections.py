@@ -14,7 +14,6 @@ from django.utils.translation import gettext as _
 from mulin.apps.sheets.actions.fills import confirm_proposed_setup, remember_form_setup
 from mulin.apps.sheets.models import Answer, Collection, Fill
 from mulin.apps.sheets.policies import COLLECT_PERMISSION
-from mulin.apps.sheets.queries.count_areas import list_community_and_grid_conditions
 from mulin.apps.sheets.queries.count_labels import LabelReader
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
@@ -40,14 +39,11 @@ def _require_mergeable_form(fill: Fill, opened: OpenForm) -> None:
 def _require_grids_with_community(opened: OpenForm) -> None:
     """Refuse a count table that names a grid (第一网格, 网格1) without saying which community's it is."""
     reader = LabelReader(opened)
-    grid_slots = [slot for slot in opened.slots if re.search(r"第.+网格|网格\d", slot.label)]
-    area_keys_by_slot = []
-    for slot in grid_slots:
-        areas = list_community_and_grid_conditions(reader.parse_slot_measure(slot))
-        area_keys_by_slot.append({area.key for area in areas})
-
     message = _("各社区的网格不同，预填了网格名称的表格无法汇总。请将网格名称留空，由各社区填写。")
-    require(all("community" in area_keys for area_keys in area_keys_by_slot), message)
+    for slot in opened.slots:
+        if re.search(r"第.+网格|网格\d", slot.label):
+            measure = reader.parse_slot_measure(slot)
+            require(measure and any(area.key == "community" for area in measure.areas), message)
 
 
 def _build_setup_for_communities(opened: OpenForm) -> FormSetup:

@@ -32,7 +32,6 @@ from mulin.apps.sheets.rules.setup import (
     FormSetup,
     RowMode,
     hash_form_headings,
-    list_fillable_form_fields,
     strip_dates_from_title,
 )
 from mulin.apps.sheets.rules.titles import follow_title
@@ -153,7 +152,7 @@ def remember_form_setup(*, fill: Fill, opened: OpenForm, by: Viewer, now: dateti
     file_fields = {"blank": blank, "file_name": file_name} if blank else {}
 
     fill.form, _created = RememberedForm.objects.update_or_create(
-        headings_key=hash_form_headings(list_fillable_form_fields(opened.parsed)),
+        headings_key=hash_form_headings(opened.slots),
         title_key=strip_dates_from_title(fill.title),
         defaults={**setup_fields, **file_fields, "saved_by": by.ref, "saved_at": now},
     )
@@ -182,12 +181,9 @@ def log_form_handover(opened: OpenForm, plan: FillPlan, recipient: str, purpose:
     used_keys -= list_withheld_form_fields(opened)
     # What the file came with leaves with it, whoever wrote it.
     file_rows = opened.layout.rows if opened.layout and opened.has_rows else ()
-    filled_columns = {column for row in file_rows for column in (*row.values, *row.results) if column not in row.open}
-    used_keys |= {
-        slot.key
-        for slot in opened.slots
-        if slot.column and slot.column.number in filled_columns and not slot.column.serial
-    }
+    filled_columns = {column for row in file_rows for column in (*row.values, *row.results)}
+    data_slots = [slot for slot in opened.slots if slot.column and not slot.column.serial]
+    used_keys |= {slot.key for slot in data_slots if slot.column_number in filled_columns}
     columns = [slot.label for slot in opened.slots if slot.key in used_keys]
 
     people = [

@@ -37,7 +37,6 @@ from mulin.apps.sheets.rules.value_formats import WrittenValue
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.models import SENSITIVE
-from mulin.core.places.queries import find_subdistrict
 from mulin.core.refusals import Refusal, require
 from mulin.engines.workbook import Filled
 
@@ -60,45 +59,12 @@ def _store_submitted_content(
     fill.save(update_fields=["file", "figures", "submitted_rows", "gaps"])
 
 
-def _compute_submitted_values(opened: OpenForm) -> FillPlan:
-    """Return the values that Mulin writes into the community's form, or refuse if it cannot be filled in yet."""
-    # `log` records the reading of sensitive values in the access log. For a file that the community completed, they
-    # are read now and stored. Otherwise they are read, and logged, when the office downloads the joined file.
-    is_completed_by_community = opened.setup.is_submission
-    plan = compute_form_fill_values(opened, log=is_completed_by_community)
-    require(not plan.refusal, plan.refusal)
-    return plan
-
-
-def _build_rows_for_office(
-    collection: Collection, opened: OpenForm, plan: FillPlan, *, by: Viewer, now: datetime
-) -> list[PlannedRow]:
-    """Return the rows that the office receives: the values of the `plan`, and all that the community typed itself."""
-    office_blank = submissions.open_collected_form(collection, by, now)
-    planned_rows = submissions.list_submitted_rows(office_blank, opened, plan)
-    # This is a trial run, which refuses any value that the office's file cannot take.
-    _write_joined_file(office_blank, planned_rows)
-    return planned_rows
-
-
-def _build_final_setup(fill: Fill, setup: FormSetup, plan: FillPlan) -> FormSetup:
-    """Return the setup to store: addressed to the office, with Mulin's guesses about the columns marked as accepted."""
-    subdistrict = find_subdistrict()
-    office_name = subdistrict.name if subdistrict else ""
-    return replace(confirm_proposed_setup(setup, plan), recipient=office_name, purpose=fill.title)
-
-
 def _lock_open_answer(fill: Fill) -> Answer:
     """Lock and return the community's `Answer`, which points to the fill that it has submitted, if any."""
     answer = Answer.objects.select_for_update().filter(collection=fill.collection, place=fill.place).first()
     if answer is None or answer.collection.closed_at:
         raise Refusal(_("街道已结束收表。"))
     return answer
-
-
-def _log_handover_to_office(opened: OpenForm, office_rows: list[PlannedRow], final_setup: FormSetup) -> None:
-    """Log whose data the office receives, and in which columns, including those that the community typed itself."""
-    log_form_handover(opened, FillPlan(rows=office_rows), final_setup.recipient, final_setup.purpose)
 
 
 def _replace_submitted_fill(answer: Answer, fill: Fill) -> None:
@@ -114,9 +80,17 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
     if fill.collection is None:
         raise Refusal(_("街道已结束收表。"))
 
-    plan = _compute_submitted_values(opened)
-    office_rows = _build_rows_for_office(fill.collection, opened, plan, by=by, now=now)
-    final_setup = _build_final_setup(fill, opened.setup, plan)
+    # `log` records the reading of sensitive values in the access log. For a file that the community completed, they
+    # are read now and stored. Otherwise they are read, and logged, when the office downloads the joined file.
+    plan = compute_form_fill_values(opened, log=opened.setup.is_submission)
+    require(not plan.refusal, plan.refusal)
+
+    # The office receives the values of the plan, and all that the community typed itself.
+    blank = submissions.open_collected_form(fill.collection, by, now)
+    office_rows = submissions.list_submitted_rows(blank, opened, plan)
+    _write_joined_file(blank, office_rows)  # a trial run, which refuses any value that the office's file cannot take
+
+    final_setup = replace(confirm_proposed_setup(opened.setup, plan), recipient=blank.place.name, purpose=fill.title)
     gaps = submissions.summarize_gaps(fill, opened, plan, office_rows)
 
     with transaction.atomic():
@@ -124,7 +98,7 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
         if answer.fill_id == fill.pk:  # submitted already
             return
 
-        _log_handover_to_office(opened, office_rows, final_setup)
+        log_form_handover(opened, FillPlan(office_rows), final_setup.recipient, final_setup.purpose)
         # This copies the form's `setup` and `now` to `fill.setup` and `fill.done_at`.
         mark_form_fill_done(fill, replace(opened, setup=final_setup, now=now), plan)
         _store_submitted_content(fill, final_setup, office_rows, gaps)
@@ -205,22 +179,14 @@ def _add_figures(joined_rows: list[PlannedRow], planned_rows: Sequence[PlannedRo
     """
     joined_by_number = {joined_row.row_number: joined_row for joined_row in joined_rows if joined_row.row_number}
     for planned_row in planned_rows:
-        if not planned_row.row_number:
-            joined_rows.append(planned_row)
-        elif planned_row.row_number in joined_by_number:
-            _add_cells(joined_by_number[planned_row.row_number], planned_row)
+        if joined_row := joined_by_number.get(planned_row.row_number):
+            cells = joined_row.cells
+            for key, value in planned_row.cells.items():
+                cells[key] = _add_values(key, cells[key], value) if key in cells else value
         else:
             joined_rows.append(planned_row)
-            joined_by_number[planned_row.row_number] = planned_row
-
-
-def _add_cells(joined_row: PlannedRow, planned_row: PlannedRow) -> None:
-    """Add the cells of `planned_row` to those of `joined_row`; a cell that only one of them has keeps its value."""
-    for key, value in planned_row.cells.items():
-        if key in joined_row.cells:
-            joined_row.cells[key] = _add_values(key, joined_row.cells[key], value)
-        else:
-            joined_row.cells[key] = value
+            if planned_row.row_number:
+                joined_by_number[planned_row.row_number] = planned_row
 
 
 def _add_values(heading: str, first: WrittenValue, second: WrittenValue) -> WrittenValue:

@@ -18,13 +18,13 @@ from mulin.apps.sheets.forms.rows import RowsForm, list_rows_needing_answers
 from mulin.apps.sheets.forms.setup import LayoutForm, OtherSheetsForm
 from mulin.apps.sheets.models import Fill
 from mulin.apps.sheets.queries import setup_changes
-from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
+from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.initial_setup import propose_form_setup, propose_update_date
 from mulin.apps.sheets.queries.list_updates import TAKE_ROLL, limit_day_to_title
 from mulin.apps.sheets.queries.other_sheets import list_other_sheet_names
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.single_forms import FOR_EACH, RECORD
-from mulin.apps.sheets.rules.setup import LISTS, RowMode
+from mulin.apps.sheets.rules.setup import LISTS, FormSetup, RowMode
 from mulin.core.dates import to_local_date
 from mulin.core.people.forms.person_field import resolve_person_field
 from mulin.core.places.queries import find_community_of_path
@@ -53,7 +53,7 @@ class SheetCorrections:
         opened = self.opened
         actions = {"who": self._build_selection_action()}
         if self.setup.mode == RowMode.ONE:  # a form about one resident
-            actions["person"] = self._build_person_action()
+            actions["person"] = Action(_("选择居民"), self.save_person, PersonForm, button=_("保存"), icon="user-round")
         elif self.setup.mode == RowMode.RECORDS and opened.layout is None:  # a form about one record, without a table
             actions["record"] = self._build_record_action()
 
@@ -61,15 +61,21 @@ class SheetCorrections:
             actions["rows"] = self._build_rows_action()
             if self.setup.mode in LISTS:
                 actions["update"] = self._build_update_action()
-                actions["keep_rows"] = self._build_keep_rows_action()
-                actions["take_roll"] = self._build_typed_cells_action(_("不一致的内容以档案为准"), "yes")
-                actions["keep_typed"] = self._build_typed_cells_action(_("保留手工填写的内容"), "")
+                # An empty `title` brings back the file's own, whose month the update may have moved on.
+                without_update = replace(self.setup, update_rows=False, title="")
+                build_button = self._build_button_of_update
+                actions["keep_rows"] = build_button(_("不更新名单，仅补全空白"), without_update, {})
+                actions["take_roll"] = build_button(_("不一致的内容以档案为准"), self.setup, {TAKE_ROLL: "yes"})
+                actions["keep_typed"] = build_button(_("保留手工填写的内容"), self.setup, {TAKE_ROLL: ""})
 
         # The layout of a form that the office sent is the office's to set. A community may adjust it only for a copy
         # that it has completed itself and uploaded, which is what `is_submission` marks.
         may_change_layout = not self.is_sent_by_office or self.setup.is_submission
         if opened.layout and may_change_layout:
-            actions["layout"] = self._build_layout_action()
+            form = partial(LayoutForm, opened=opened)
+            actions["layout"] = Action(
+                _("调整表头"), self.save_layout, form, button=_("保存"), icon="layers", edits=True
+            )
 
         if list_other_sheet_names(opened) and not (self.is_sent_by_office or opened.is_other_sheet):
             actions["sheets"] = self._build_sheets_action()
@@ -114,9 +120,6 @@ class SheetCorrections:
             day=day if day != self.opened.day else None,
             answers={fills.FORGET: "yes" if is_unticked else ""},
         )
-
-    def _build_person_action(self) -> Action:
-        return Action(_("选择居民"), self.save_person, PersonForm, button=_("保存"), icon="user-round")
 
     def save_person(self, form: PersonForm) -> None:
         """Store the resident that a one-person form is about, and use that resident's community."""
@@ -181,37 +184,16 @@ class SheetCorrections:
             day = limit_day_to_title(setup.title, day)
         self._store(setup=setup, day=day)
 
-    def _build_typed_cells_action(self, label: str, answer: str) -> Action:
-        def store_answer(_form: object) -> None:
-            self._store(setup=self.setup, answers={TAKE_ROLL: answer})
+    def _build_button_of_update(self, label: str, setup: FormSetup, answers: dict[str, str]) -> Action:
+        def store_choice(_form: object) -> None:
+            self._store(setup=setup, answers=answers)
 
-        return Action(label, store_answer, offered=self.setup.update_rows, success="", in_menu=False)
-
-    def _build_keep_rows_action(self) -> Action:
-        return Action(
-            _("不更新名单，仅补全空白"),
-            self.cancel_update,
-            offered=self.setup.update_rows,
-            success="",
-            icon="undo-2",
-        )
-
-    def cancel_update(self, _form: object) -> None:
-        """Keep every row that the file came with, and only fill its empty cells."""
-        # An empty `title` brings back the file's own, whose month the update may have moved on.
-        self._store(setup=replace(self.setup, update_rows=False, title=""))
-
-    def _build_layout_action(self) -> Action:
-        layout_form = partial(LayoutForm, opened=self.opened)
-        return Action(_("调整表头"), self.save_layout, layout_form, button=_("保存"), icon="layers", edits=True)
+        return Action(label, store_choice, offered=self.setup.update_rows, success="", in_menu=False)
 
     def save_layout(self, form: LayoutForm) -> None:
         """Read the worksheet again with the chosen sheet, header rows and mode, and store the setup that follows."""
         is_new_sheet = "sheet" in form.changed_data
-        setup = form.build_setup()
-        reopened = replace(
-            self.opened, setup=setup, parsed=parse_form_file(self.opened.data, setup, self.opened.viewer)
-        )
+        reopened = self.opened.reread(form.build_setup())
         title = self.fill.title
         if is_new_sheet and reopened.parsed.title:
             title = reopened.parsed.title

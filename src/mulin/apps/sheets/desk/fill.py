@@ -374,7 +374,9 @@ def _show_unavailable_form_fill(request: Request, fill: Fill, record: Record) ->
     return render_record(request, closed_record, next_step=next_step)
 
 
-def _open_fill(request: Request, uuid: UUID) -> tuple[Fill, OpenForm | None, Record]:
+@declare_page_access(verb=FILL_PERMISSION, post=True)
+def show_form_fill(request: Request, uuid: UUID, number: int | None = None) -> HttpResponse:
+    """Show the preview of a form, or of its further sheet of this `number`, or serve one of its actions."""
     fill = gate.get_visible_or_404(Fill.objects.select_related("place"), request.viewer, "read", uuid=uuid)
     opened = open_stored_form_file(fill, request.viewer, timezone.now(), request.COOKIES.get(encryption.COOKIE, ""))
     new_title = opened.setup.title if opened else ""
@@ -385,31 +387,13 @@ def _open_fill(request: Request, uuid: UUID) -> tuple[Fill, OpenForm | None, Rec
         template="sheets/fill.html",
         facts="sheets/fill_facts.html",
     )
-    return fill, opened, record
-
-
-@declare_page_access(verb=FILL_PERMISSION, post=True)
-def show_form_fill(request: Request, uuid: UUID) -> HttpResponse:
-    """Show the preview of a form being filled in, or serve one of its actions."""
-    fill, opened, record = _open_fill(request, uuid)
     if opened is None:
         return _show_unavailable_form_fill(request, fill, record)
 
+    if number is not None:
+        opened = dict(enumerate(open_other_sheets(opened), _FIRST_OTHER_SHEET_NUMBER)).get(number)
+        if opened is None:
+            raise Http404
+        title = opened.setup.title or opened.parsed.title or opened.parsed.sheet
+        record = replace(record, title=title, parent=Link(record.title, reverse("sheets:fill", args=[fill.uuid])))
     return FillPage(request, fill, opened).serve(record)
-
-
-@declare_page_access(verb=FILL_PERMISSION, post=True)
-def show_other_sheet(request: Request, uuid: UUID, number: int) -> HttpResponse:
-    """Show the preview of a further sheet, counted from 2, or serve one of its corrections."""
-    fill, first_sheet, record = _open_fill(request, uuid)
-    if first_sheet is None:
-        return _show_unavailable_form_fill(request, fill, record)
-
-    sheets_by_number = dict(enumerate(open_other_sheets(first_sheet), _FIRST_OTHER_SHEET_NUMBER))
-    opened = sheets_by_number.get(number)
-    if opened is None:
-        raise Http404
-
-    first_url = reverse("sheets:fill", args=[fill.uuid])
-    title = opened.setup.title or opened.parsed.title or opened.parsed.sheet
-    return FillPage(request, fill, opened).serve(replace(record, title=title, parent=Link(record.title, first_url)))

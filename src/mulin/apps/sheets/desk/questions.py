@@ -63,20 +63,16 @@ def list_other_sheet_questions(sheet: PlannedSheet) -> list[Question]:
 
 def _list_layout_doubts(opened: OpenForm) -> Iterator[Question]:
     layout = opened.layout
-    if layout is None:
+    if layout is None or opened.setup.checked:
         return
 
     filled_sheet_names = [layout.sheet, *opened.setup.others]  # `others` are the further sheets being filled, by name
-    sheet_names_with_tables = layout.tables
     first_row, last_row = layout.head_rows
     placeholders = {"sheet": _("、").join(filled_sheet_names), "first": first_row, "last": last_row}
-    for doubt in opened.doubts:
-        if doubt == "sheet":
-            has_unfilled_table = any(name not in filled_sheet_names for name in sheet_names_with_tables)
-            if has_unfilled_table:
-                yield Question(str(DOUBTS[doubt]) % placeholders, action="sheets")
-        else:
-            yield Question(str(DOUBTS[doubt]) % placeholders, action="layout")
+    has_unfilled_table = any(name not in filled_sheet_names for name in layout.tables)
+    for doubt in layout.doubts:
+        if doubt != "sheet" or has_unfilled_table:
+            yield Question(str(DOUBTS[doubt]) % placeholders, action="sheets" if doubt == "sheet" else "layout")
 
 
 def _list_proposals(opened: OpenForm, plan: FillPlan) -> Iterator[Question]:

@@ -10,12 +10,12 @@ from django import forms
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
-from mulin.apps.sheets.queries.count_areas import AREAS, Areas, list_community_and_grid_conditions
+from mulin.apps.sheets.queries.count_areas import Areas
 from mulin.apps.sheets.queries.count_labels import LIVING_HERE, REGISTERED_HERE
 from mulin.apps.sheets.queries.count_sentences import CountWording
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import PlannedCount
-from mulin.apps.sheets.rules.labels import Measure
+from mulin.apps.sheets.rules.labels import AREAS, Measure
 from mulin.apps.sheets.rules.population_words import TERMS_BY_FIGURE
 from mulin.apps.sheets.rules.setup import EMPTY
 from mulin.core.access.saved_lists import list_saved_resident_lists
@@ -87,7 +87,7 @@ class CountFields:
             time_by_label.setdefault(wording.describe_time(time, count.crossed), time)
         self._add_drop_down("when", _("统计时间"), {time: label for label, time in time_by_label.items()}, own_time)
 
-        own_area = Measure(tuple(list_community_and_grid_conditions(measure)))
+        own_area = Measure(measure.areas)
         areas = {area: wording.describe_area(area.conditions, count.crossed) for area in (Measure(), own_area)}
         self._add_drop_down("where", _("统计范围"), areas | options.areas, own_area)
 

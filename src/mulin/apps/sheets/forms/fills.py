@@ -99,19 +99,6 @@ class UploadForm(FileForm):
             raise forms.ValidationError(_("填表需要整个社区的权限，请联系管理员开通。"))
 
 
-def _list_marks_in_condition(condition: Condition) -> list[str]:
-    """Return the values of the "marks" checkboxes that a condition asks for; none if it is of another kind.
-
-    For example, both `Condition("mark.a", ("yes",))` and `Condition("mark", ("a",))` give ["mark.a"]. Only the second
-    form can name several tags, and it then means that a resident has any one of them.
-    """
-    if condition.key == "mark":
-        return [f"mark.{code}" for code in condition.values]
-    if condition.values[0] == "yes":
-        return [condition.key]
-    return []
-
-
 class ResidentSelectionForm(forms.Form):
     """A form for the residents to list and the reference date, with only the fields that fit the sheet.
 
@@ -188,17 +175,12 @@ class ResidentSelectionForm(forms.Form):
         saved_lists = [(query or EVERYBODY, name) for query, name in list_saved_resident_lists(opened.viewer)]
         sex_choices = [(choice.code, choice.label) for choice in opened.catalogue["sex"].choices]
 
-        choices: dict[str, Sequence[tuple[str, Any]]] = {
-            "saved": [],
+        return {
+            "saved": [("", _("不使用")), *saved_lists] if saved_lists else [],
             "sex": [*no_limit, *sex_choices],
             "marks": list(flags.items()),
-            "grid": [],
+            "grid": [*no_limit, *grids.build_grid_choices(local_grids)] if local_grids else [],
         }
-        if saved_lists:
-            choices["saved"] = [("", _("不使用")), *saved_lists]
-        if local_grids:
-            choices["grid"] = [*no_limit, *grids.build_grid_choices(local_grids)]
-        return choices
 
     def _set_up_condition_fields(self) -> set[str]:
         """Give the condition fields their choices and initial values; return the names of those to show.
@@ -222,19 +204,13 @@ class ResidentSelectionForm(forms.Form):
 
         # Extra conditions are saved again only if "keep" is ticked. If they cannot be run, the box is not offered, so
         # saving the form drops them.
-        extra_description = self._describe_extra_conditions()
-        can_be_run = extra_description is not None
-        if self.extra_conditions and can_be_run:
-            self.fields["keep"].label = _("保留条件：%(words)s") % {"words": extra_description}
-            self.initial["keep"] = True
-            shown_fields.add("keep")
+        if self.extra_conditions:
+            with catch_refusal():
+                words = Selection(tuple(self.extra_conditions)).run(opened.viewer, opened.now).describe()
+                self.fields["keep"].label = _("保留条件：%(words)s") % {"words": words}
+                self.initial["keep"] = True
+                shown_fields.add("keep")
         return shown_fields
-
-    def _describe_extra_conditions(self) -> str | None:
-        """Return `extra_conditions` in words, or None if selecting residents by them is refused."""
-        with catch_refusal():
-            return Selection(tuple(self.extra_conditions)).run(self.opened.viewer, self.opened.now).describe()
-        return None
 
     def _prefill_condition(self, condition: Condition, choices: dict[str, Sequence[tuple[str, Any]]]) -> bool:
         """Set initial field values from a condition; return False if the fields cannot express it."""
@@ -262,7 +238,10 @@ class ResidentSelectionForm(forms.Form):
         The one box "any_mark" applies to all ticked tags. So the form can say "a and b", or "a or b", but not
         "(a or b) and c". Of two conditions that cannot be combined, the earlier one gets the checkboxes.
         """
-        marks = _list_marks_in_condition(condition)
+        # Both "mark.a=yes" and "mark=a" ask for the tag a. Only the latter can name several, and then means any one.
+        marks = [condition.key] if condition.values[0] == "yes" else []
+        if condition.key == "mark":
+            marks = [f"mark.{code}" for code in condition.values]
         if not marks or not known_marks.issuperset(marks):
             return False
 
@@ -310,12 +289,6 @@ class ResidentSelectionForm(forms.Form):
         return Selection(tuple(conditions)).to_query().urlencode()
 
     @property
-    def has_new_conditions(self) -> bool:
-        """Return whether the worker has changed whom the form is about."""
-        has_condition_fields = "age_from" in self.fields
-        return bool(CONDITION_FIELDS & set(self.changed_data)) and has_condition_fields
-
-    @property
     def answers(self) -> dict[str, str]:
         """Return whether a form for one person is now to be filled for everybody selected."""
         if "for_each" not in self.fields:
@@ -332,7 +305,8 @@ class ResidentSelectionForm(forms.Form):
         if self.cleaned_data[name]:
             return True
         was_just_unticked = name in self.changed_data  # the box is empty now, so a change means that it was ticked
-        return self.has_new_conditions and not was_just_unticked
+        has_new_conditions = not CONDITION_FIELDS.isdisjoint(self.changed_data)
+        return has_new_conditions and not was_just_unticked
 
     def _choose_selection(self) -> str | None:
         """Return the query that selects the residents ("" for everybody), or None to keep the sheet's own people."""

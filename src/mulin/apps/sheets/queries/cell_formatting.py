@@ -66,13 +66,10 @@ class CellFormatter:
         answer = self._find_door_answer(subject, slot)
         if answer is not None:
             return self._format_door_answer(slot, answer)
-        return self._format_from_source(subject, slot, notes_gaps=True)
+        return self.format_from_source(subject, slot, notes_gaps=True)
 
-    def format_for_comparison(self, subject: RowSubject, slot: Slot) -> WrittenValue:
-        """Return the value with which a filled cell is compared; it comes from the roll alone, and nothing is noted."""
-        return self._format_from_source(subject, slot, notes_gaps=False)
-
-    def _format_from_source(self, subject: RowSubject, slot: Slot, *, notes_gaps: bool) -> WrittenValue:
+    def format_from_source(self, subject: RowSubject, slot: Slot, *, notes_gaps: bool = False) -> WrittenValue:
+        """Return the value from the roll or the record alone, with which a filled cell can be compared."""
         assignment = self.opened.setup.get(slot)
         if slot.key in self.withheld_slot_keys:  # the viewer may not read its fact, or a public list may not show it
             return None
@@ -81,12 +78,7 @@ class CellFormatter:
         has_row_value = assignment.source in subject.values  # also true of the household's serial number
         if not (reads_roll or has_row_value):
             return self.get_constant_value(slot)
-        return self._format_roll_value(subject, slot, assignment, notes_gaps=notes_gaps)
 
-    def _format_roll_value(
-        self, subject: RowSubject, slot: Slot, assignment: SlotAssignment, *, notes_gaps: bool
-    ) -> WrittenValue:
-        """Format a value from the residents' roll, or from another kind of record."""
         value = self._read_value(subject, slot)
 
         # None means that a value is unknown. `NotRecorded` means that there is none, such as the grade of disability
@@ -99,7 +91,6 @@ class CellFormatter:
         if assignment.fact == "birth_date" and value and is_date_part:
             return _extract_date_part(value, slot.heading)
 
-        value = self._convert_record_text_to_word(value, slot)
         formatted = self._spell_for_slot(value, slot, assignment)
         if notes_gaps:
             self._note_code_or_gap(subject, slot, value, formatted)
@@ -117,19 +108,12 @@ class CellFormatter:
             value = get_mask(self.opened, assignment.fact)(value)
         if assignment.source == FACT + "age" and isinstance(value, int) and slot.choices:
             value = find_age_band(value, slot.choices) or value
+        # A record's text is matched with the slot's choices. A private text stays plain, because the page on which a
+        # worker confirms such matches shows them unmasked.
+        if self.opened.record_type and isinstance(value, str) and slot.choices:
+            return value if is_private_record_column(self.opened, assignment.fact) else Word(value)
 
         return value
-
-    def _convert_record_text_to_word(self, value: Value, slot: Slot) -> Value:
-        """Make a text of another app's record a `Word`, so that it is matched with the slot's choices.
-
-        A private text stays plain, because the page on which a worker confirms such matches shows them unmasked.
-        """
-        if not (self.opened.record_type and isinstance(value, str) and slot.choices):
-            return value
-
-        is_private = is_private_record_column(self.opened, self.opened.setup.get(slot).fact)
-        return value if is_private else Word(value)
 
     def _spell_for_slot(self, value: Value, slot: Slot, assignment: SlotAssignment) -> FormattedValue:
         """Spell a value as the form does: as one of the slot's choices or codes, or as the form's notes quote it."""
@@ -180,18 +164,12 @@ class CellFormatter:
 
     def _format_door_answer(self, slot: Slot, answer: str | bool) -> WrittenValue:  # noqa: FBT001 - a value
         """Format an answer from a door-to-door round: a bool, a text, or "" if the resident declined to answer."""
-        if not isinstance(answer, str):
-            return self._format_yes_or_no(slot, is_yes=answer is True)
-
-        is_tick_column = slot.column and slot.column.tick
-        if answer and is_tick_column:
-            return self._format_yes_or_no(slot, is_yes=answer in value_formats.YES)
+        if isinstance(answer, bool) or (answer and slot.column and slot.column.tick):
+            is_yes = answer is True or answer in value_formats.YES
+            return value_formats.format_value_for_form_field(is_yes, slot, self.opened.setup.get(slot)).value
         if answer in slot.choices:
             return answer
         return value_formats.parse_typed_cell_value(answer)  # "3" becomes a number, and "" an empty cell
-
-    def _format_yes_or_no(self, slot: Slot, *, is_yes: bool) -> WrittenValue:
-        return value_formats.format_value_for_form_field(is_yes, slot, self.opened.setup.get(slot)).value
 
 
 def _find_alternative_slot_keys(opened: OpenForm) -> set[str]:

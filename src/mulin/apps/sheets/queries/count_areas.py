@@ -5,7 +5,6 @@ A grid is a part of a community. A `Measure` holds the conditions on the residen
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from datetime import date
 from typing import NamedTuple
 
@@ -17,8 +16,6 @@ from mulin.core.places.models import Grid, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import list_communities
 
-AREAS = ("community", "grid")
-
 
 class AreaRow(NamedTuple):
     """A community or grid as a row of a count table; a community's row has no `grid_name`."""
@@ -28,13 +25,6 @@ class AreaRow(NamedTuple):
     grid_name: str = ""
 
 
-def list_community_and_grid_conditions(measure: Measure | None) -> list[Condition]:
-    """Return those conditions of a table label that restrict residents to a community or grid."""
-    if not measure:
-        return []
-    return [condition for condition in measure.conditions if condition.key in AREAS]
-
-
 class Areas:
     """All grids, and the communities from a form's first day on, as seen from the place that it is filled for."""
 
@@ -42,6 +32,11 @@ class Areas:
         self.place = place
         self.communities: list[Place] = list(list_communities(ended=True).exclude(ended_on__lte=first_day))
         self.grids: list[Grid] = grids.sort_grids(Grid.objects.all())
+
+    def list_own_values(self, area: Condition) -> list[str]:
+        """Return those of a condition's communities or grids that lie in the place that the form is filled for."""
+        grid_paths = {str(grid.uuid): grid.place_path for grid in self.grids}
+        return [value for value in area.values if grid_paths.get(value, value).startswith(self.place.path)]
 
     def parse_label(self, text: str, place_path: str) -> Condition | None:
         """Return the condition for the community that a text names, or else for the one grid that it names."""
@@ -56,43 +51,19 @@ class Areas:
 
     def _list_grids_named(self, text: str, place_path: str) -> list[Grid]:
         """Return the grids of a place that a text names, with or without their community's name in front."""
-        name_key_by_path = {
-            community.path: community.name_key
-            for community in self.communities
-            if community.path.startswith(place_path)
-        }
+        name_keys = {community.path: community.name_key for community in self.communities}
         matching_grids = []
         for grid in self.grids:
             may_name_grid = "网格" in text or text == grid.name
-            if may_name_grid and grid.place_path in name_key_by_path:
-                without_community = build_name_key(text).removeprefix(name_key_by_path[grid.place_path])
+            if may_name_grid and grid.place_path in name_keys and grid.place_path.startswith(place_path):
+                without_community = build_name_key(text).removeprefix(name_keys[grid.place_path])
                 if grid.name_key == grids.normalize_grid_name(without_community):
                     matching_grids.append(grid)
         return matching_grids
 
-    def _is_within_place(self, key: str, value: str) -> bool:
-        """Return whether a community or grid lies in the place that the form is filled for."""
-        if key == "community":
-            path = value
-        else:
-            path = next((grid.place_path for grid in self.grids if str(grid.uuid) == value), "")
-        return path.startswith(self.place.path)
-
-    def is_elsewhere(self, measure: Measure | None) -> bool:
+    def is_elsewhere(self, measure: Measure) -> bool:
         """Return whether a label names a community or grid outside the place that the form is filled for."""
-        areas = list_community_and_grid_conditions(measure)
-        return any(not self._is_within_place(area.key, value) for area in areas for value in area.values)
-
-    def build_total_measure(self, areas: Sequence[Condition]) -> Measure | None:
-        """Return one measure for those areas that lie in the form's place; None if none does, or if kinds are mixed."""
-        own_areas: list[str] = []
-        for area in areas:
-            own_areas += [value for value in area.values if self._is_within_place(area.key, value)]
-
-        has_one_kind_of_area = len({area.key for area in areas}) == 1
-        if not has_one_kind_of_area or not own_areas:
-            return None
-        return Measure((Condition(areas[0].key, tuple(dict.fromkeys(own_areas))),))
+        return any(self.list_own_values(area) != list(area.values) for area in measure.areas)
 
     def list_area_rows(self, *, by_grid: bool) -> list[AreaRow]:
         """Return a row for each community or grid, for a table without row labels."""

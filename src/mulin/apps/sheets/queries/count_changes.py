@@ -29,16 +29,15 @@ _ENDS = (Term.OPENING, Term.CLOSING)
 
 def _list_change_labels(opened: OpenForm, slots: list[Slot]) -> list[Measure]:
     """Return the form's headings that name a figure of change, as measures."""
-    vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
     heads = dict.fromkeys(head for slot in slots for head in slot.heads)
-    measures = (labels.parse_count_table_label(head, vocabulary, changes=True) for head in heads)
+    measures = (labels.parse_count_table_label(head, opened.vocabulary, changes=True) for head in heads)
     settled_measures = (measure.settle_period() for measure in measures if measure)
     return [measure for measure in settled_measures if measure.figure]
 
 
 def asks_for_changes(opened: OpenForm) -> bool:
     """Return whether a form names nobody, and its table asks for several figures of population change."""
-    slots = [slot for slot in opened.slots if not (slot.blank and opened.layout)]
+    slots = opened.main_slots
     has_names = any(slot.column and "姓名" in slot.label for slot in slots)
     return not has_names and len({measure.figure for measure in _list_change_labels(opened, slots)}) > 1
 

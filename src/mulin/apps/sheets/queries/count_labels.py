@@ -14,7 +14,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from functools import cached_property
 
-from mulin.apps.sheets.queries.count_areas import Areas, list_community_and_grid_conditions
+from mulin.apps.sheets.queries.count_areas import Areas
 from mulin.apps.sheets.queries.count_changes import find_first_counted_day
 from mulin.apps.sheets.queries.count_titles import EVERYBODY, GRAND_TOTAL
 from mulin.apps.sheets.queries.form_loading import OpenForm
@@ -33,14 +33,13 @@ LIVING_HERE = Condition("hukou", ("living",))
 _GRADES = re.compile("(?:[一二三四]、?){1,4}级")  # 二级, 一、二级
 _AREA_NAME = re.compile(".+(?:社区|村|居委会|村委会|网格)|网格.+")
 _NARROWING_HINT = re.compile("[仅只指限岁级]|不含|不包括|除外")
-_UNIT_HINT = re.compile(r"[(（]?(?:单位[:：])?(?P<unit>.{1,2}?)[)）]?")  # such as （户） or 单位：人
+_UNIT_HINT = re.compile(r"(?!.*必填)[(（]?(?:单位[:：])?(?P<unit>\D{1,2}?)[)）]?")  # such as （户） or 单位：人
 _COUNTS_HOUSEHOLDS_BY_UNIT = {"": None, "人": False, "名": False, "户": True}  # None leaves it to the label's words
 
 
 def build_form_vocabulary(opened: OpenForm, text: str) -> dict[str, Condition]:
     """Return the words by which a text of a form may name residents, with those for several kinds of registration."""
-    vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
-    vocabulary |= dict.fromkeys(("本地户籍", "本地户口", "户籍"), REGISTERED_HERE)
+    vocabulary = opened.vocabulary | dict.fromkeys(("本地户籍", "本地户口", "户籍"), REGISTERED_HERE)
     vocabulary["人户分离"] = Condition("hukou", ("separated", "away"))
 
     # Without anybody who is only registered here, 常住人口 is everybody, which also counts deleted records.
@@ -81,10 +80,15 @@ class LabelReader:
     def _settle_beside_neighbours(self, slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
         measures = labels.trim_overlapping_age_bands(measures)
         measures = self._interpret_exits(slots, measures)
-        areas_by_label = map(list_community_and_grid_conditions, measures)
-        areas = [label_areas[-1] for label_areas in areas_by_label if label_areas]  # each label's innermost area
+        areas = [measure.areas[-1] for measure in measures if measure and measure.areas]  # each label's innermost
         if areas:
-            return self._interpret_area_totals(measures, areas)
+            # In the rows 一网格, 二网格, 合计, the total counts those two grids. With several totals, or with both
+            # communities and grids, it is unclear which areas each one adds up, so none is understood.
+            bare_total = Measure()  # what a label without conditions, such as 合计, parses to
+            own_areas = tuple(dict.fromkeys(value for area in areas for value in self.areas.list_own_values(area)))
+            is_clear = own_areas and measures.count(bare_total) == 1 and len({area.key for area in areas}) == 1
+            total = Measure((Condition(areas[0].key, own_areas),)) if is_clear else None
+            return [total if measure == bare_total else measure for measure in measures]
 
         # If labels look like communities or grids but none is known here, a total is left to count everybody.
         has_unknown_areas = any(_AREA_NAME.fullmatch(slot.heading) for slot in slots)
@@ -105,19 +109,6 @@ class LabelReader:
             replace(measure, figure=DECREASE) if measure and measure.figure == Term.LOST else measure
             for measure in measures
         ]
-
-    def _interpret_area_totals(
-        self, measures: list[Measure | None], areas: Sequence[Condition]
-    ) -> list[Measure | None]:
-        """Return the measures of an axis that lists communities or grids, with its totals settled.
-
-        In the rows 一网格, 二网格, 合计, the total counts those two grids. With several totals, it is unclear
-        which areas each one adds up, so none is understood.
-        """
-        sum_of_areas = self.areas.build_total_measure(areas)
-        bare_total = Measure()  # what a label without conditions, such as 合计, parses to
-        total = sum_of_areas if measures.count(bare_total) == 1 else None
-        return [total if measure == bare_total else measure for measure in measures]
 
     def parse_slot_measure(self, slot: Slot) -> Measure | None:
         """Return the residents that a row or column counts; None if it stays empty or is not understood."""
@@ -141,7 +132,7 @@ class LabelReader:
         if alone is None:
             return None
 
-        conditions = (*list_community_and_grid_conditions(in_group), *alone.conditions)
+        conditions = (*in_group.areas, *alone.conditions)
         return replace(in_group, conditions=conditions, ignores_title=True)
 
     def _parse_likelier_reading(self, slot: Slot) -> Measure | None:
@@ -163,11 +154,12 @@ class LabelReader:
         其中：女性 (of which women) counts the elderly women.
         """
         whole = self.wholes.get(slot.key)
-        unit = _find_unit(slot)
+        unit_hint = _UNIT_HINT.fullmatch(slot.hint)
+        unit = slot.unit or (unit_hint["unit"] if unit_hint else "")
         if not slot.heads or unit not in _COUNTS_HOUSEHOLDS_BY_UNIT:
             return None
 
-        base_measure = self._find_base_measure(whole)
+        base_measure = self._parse_whole(whole) if whole else Measure()
         if base_measure is None:
             return None
 
@@ -189,19 +181,14 @@ class LabelReader:
         ungraded = self._narrow_by_texts(measure, other_texts)
         return ungraded.combine_with(Measure((grades,))) if ungraded else None
 
-    def _find_base_measure(self, whole: Whole | None) -> Measure | None:
-        """Return the residents among whom a label counts, or None if that is unclear."""
-        if whole is None:
-            return Measure()
-
+    def _parse_whole(self, whole: Whole) -> Measure | None:
+        """Return whom a whole counts, so that its parts can narrow it, even if its own cells are not counted."""
         # A whole can also be guessed without 其中. If a table's only 女 (women) column follows 党员 (party members),
         # it may mean the women among them or all women. Nothing is counted on such a guess.
         if not whole.is_certain:
             return None
-        return self._parse_whole(whole.slot)
 
-    def _parse_whole(self, slot: Slot) -> Measure | None:
-        """Return whom a whole counts, so that its parts can narrow it, even if its own cells are not counted."""
+        slot = whole.slot
         source = self.opened.setup.get(slot).source
         if source.startswith(COUNT):  # a worker has chosen whom it counts
             return self.parse_slot_measure(slot)
@@ -264,17 +251,6 @@ def _find_total_measure(other_measures: Sequence[Measure | None]) -> Measure | N
 
     # Beside groups such as 党员 (party members) and 残疾人 (the disabled), it could mean their sum or everybody.
     return None
-
-
-def _find_unit(slot: Slot) -> str:
-    """Return the unit of a label: its own, or else a hint of one or two characters that can be one."""
-    if slot.unit:
-        return slot.unit
-
-    match = _UNIT_HINT.fullmatch(slot.hint)
-    if not match or re.search(r"\d|必填", match["unit"]):
-        return ""
-    return match["unit"]
 
 
 def _list_label_texts(opened: OpenForm, slot: Slot, shared_head_count: int) -> list[str]:

@@ -86,7 +86,7 @@ class _CountPlanner:
             self.plan.counts[key] = count
             count.sentence = self.wording.describe(count)
             count.alternative_label = self._describe_alternative(count)
-            if self.reader.areas.is_elsewhere(count.measure):
+            if count.measure and self.reader.areas.is_elsewhere(count.measure):
                 self.plan.elsewhere_keys.add(key)
 
         add_questions(self.reader, self.wording, own_counts)
@@ -100,7 +100,8 @@ class _CountPlanner:
             return ""
 
         for condition in count.measure.narrow_by_title(count.title).conditions:
-            if condition.values == ("yes",) and self.counter.find_matching_resident_ids(Measure((condition,))) == set():
+            matches = self.counter.get_matching_residents(condition)
+            if condition.values == ("yes",) and matches and not matches.met:
                 return _("档案中无人登记为“%(tag)s”，请核对") % {"tag": self.opened.catalogue[condition.key].label}
         return ""
 

@@ -8,12 +8,12 @@ from datetime import date, timedelta
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
-from mulin.apps.sheets.queries.count_areas import AREAS, Areas, list_community_and_grid_conditions
+from mulin.apps.sheets.queries.count_areas import Areas
 from mulin.apps.sheets.queries.count_changes import ChangeCounter
 from mulin.apps.sheets.queries.count_labels import REGISTERED_HERE
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import PlannedCount
-from mulin.apps.sheets.rules.labels import Measure
+from mulin.apps.sheets.rules.labels import AREAS, Measure
 from mulin.apps.sheets.rules.population_words import DECREASE, INCREASE
 from mulin.core.dates import last_day_of_month
 from mulin.core.i18n.date_formats import format_month, format_short_date, format_year_month
@@ -65,7 +65,7 @@ class CountWording:
 
     def describe_area(self, conditions: Sequence[Condition], crossed: Measure) -> str:
         """Return the names of communities or grids; "" if only the crossing labels say where."""
-        if not conditions and not list_community_and_grid_conditions(crossed):
+        if not conditions and not crossed.areas:
             return _("全街道") if self.opened.place.kind == Kind.STREET else _("全社区")
 
         names = {community.path: community.name for community in self.areas.communities}
@@ -116,7 +116,7 @@ class CountWording:
         if count.measure is None:
             return ""
 
-        areas = list_community_and_grid_conditions(count.measure.narrow_by_title(count.title))
+        areas = count.measure.narrow_by_title(count.title).areas
         parts = (self.describe_area(areas, count.crossed), self.describe_time(count.measure, count.crossed))
         scope = pgettext("count", "%(where)s%(when)s") % {"where": parts[0], "when": parts[1]}
         subject = self.describe_subject(count, count.measure)

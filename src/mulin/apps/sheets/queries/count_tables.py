@@ -6,17 +6,17 @@ The roll is the register of residents.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
+from functools import cache, cached_property
 from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.queries.count_areas import AREAS, Areas, list_community_and_grid_conditions
+from mulin.apps.sheets.queries.count_areas import Areas
 from mulin.apps.sheets.queries.count_changes import ChangeCounter
 from mulin.apps.sheets.queries.form_loading import OpenForm
-from mulin.apps.sheets.rules.labels import Measure
+from mulin.apps.sheets.rules.labels import AREAS, Measure
 from mulin.core import gate
 from mulin.core.people.facts import Condition, SelectionCount
 from mulin.core.people.facts.households import build_household_key
@@ -58,7 +58,8 @@ class ResidentCounter:
         self.opened = opened
         self.areas = areas
         self.changes = ChangeCounter(opened)
-        self._matches_cache: dict[Condition, _Matches | None] = {}
+        self.get_matching_residents = cache(self._load_matching_residents)
+        self._match_communities = cache(self._list_community_residents)
 
     @cached_property
     def _homes(self) -> dict[int, _Home]:
@@ -93,13 +94,12 @@ class ResidentCounter:
         matches_by_condition = {
             condition: matches
             for condition in measure.conditions
-            if (matches := self._get_matching_residents(condition))
+            if (matches := self.get_matching_residents(condition))
         }
         if len(matches_by_condition) < len(measure.conditions):
             return CountCell(blank_reason=_("没有权限，或此项已停用"))
 
-        area_conditions = list_community_and_grid_conditions(measure)
-        area_ids = set(self._homes).intersection(*(matches_by_condition[area].met for area in area_conditions))
+        area_ids = set(self._homes).intersection(*(matches_by_condition[area].met for area in measure.areas))
         if not area_ids:
             return CountCell(blank_reason=_("档案中没有该区域的居民"))
 
@@ -129,12 +129,15 @@ class ResidentCounter:
         Residents who might belong in the cell, but for whom the roll cannot tell, are reported as `uncounted`.
         """
         community_paths = frozenset(self._homes[pk].community for pk in area_ids)
+        community_ids = self._match_communities(community_paths)
         if self._asks_for_unrecorded_data(community_paths, matches_by_condition):
             return CountCell(blank_reason=_("档案中尚未登记此项"))
 
-        definite_ids = _find_definite_ids(area_ids, matches_by_condition.values())
-        community_ids = self._list_community_residents(community_paths)
-        possible_ids = _find_possible_ids(community_ids, matches_by_condition.values())
+        all_matches = matches_by_condition.values()
+        definite_ids = area_ids.intersection(*(matches.met for matches in all_matches))
+        # Those whom no condition rules out are sought in the whole community, because a resident without a recorded
+        # door may live in any of its grids.
+        possible_ids = community_ids.intersection(*(matches.met | matches.unknown for matches in all_matches))
         number = len(definite_ids)
         uncounted = len(possible_ids - definite_ids)
         if measure.households:
@@ -151,7 +154,7 @@ class ResidentCounter:
         self, community_paths: frozenset[str], matches_by_condition: dict[Condition, _Matches]
     ) -> bool:
         """Return whether a condition tests something that these communities do not record, so that 0 would mislead."""
-        community_ids = self._list_community_residents(community_paths)
+        community_ids = self._match_communities(community_paths)
         for condition, matches in matches_by_condition.items():
             if condition.key not in AREAS and community_ids <= matches.unknown:  # unknown for every resident
                 return True
@@ -161,31 +164,13 @@ class ResidentCounter:
         tests_a_mark = any(condition.key.startswith("mark") for condition in matches_by_condition)
         return tests_a_mark and community_paths.isdisjoint(self._communities_with_marks)
 
-    def _list_community_residents(self, community_paths: frozenset[str]) -> set[int]:
-        matches = self._get_matching_residents(Condition("community", tuple(sorted(community_paths))))
-        return matches.met if matches else set()
-
-    def find_matching_resident_ids(self, measure: Measure | None) -> set[int] | None:
-        """Return the ids of the residents who meet a label's conditions; None if it has none or one is forbidden."""
-        if not measure or not measure.conditions:
-            return None
-
-        all_matches = [self._get_matching_residents(condition) for condition in measure.conditions]
-        met_sets = [matches.met for matches in all_matches if matches]
-        if len(met_sets) < len(all_matches):
-            return None
-        return set.intersection(*met_sets)
-
-    def _get_matching_residents(self, condition: Condition) -> _Matches | None:
-        if condition not in self._matches_cache:
-            self._matches_cache[condition] = self._load_matching_residents(condition)
-        return self._matches_cache[condition]
+    def _list_community_residents(self, paths: frozenset[str]) -> set[int]:
+        return {pk for pk, home in self._homes.items() if home.community in paths}
 
     def _load_matching_residents(self, condition: Condition) -> _Matches | None:
         """Return the ids that meet a condition and those with unknown data; None if the viewer may not ask."""
         if condition.key == "community":
-            met_ids = {pk for pk, home in self._homes.items() if home.community in condition.values}
-            return _Matches(met_ids, unknown=set())
+            return _Matches(self._match_communities(frozenset(condition.values)), unknown=set())
         if condition.key == "grid":
             return self._match_grids(condition.values)
 
@@ -211,16 +196,3 @@ class ResidentCounter:
             if home.community in communities and home.grid == grids.NO_GRID and not home.household
         }
         return _Matches(met_ids, unknown_ids)
-
-
-def _find_definite_ids(area_ids: set[int], all_matches: Iterable[_Matches]) -> set[int]:
-    """Return the residents of an area who are known to meet every condition."""
-    return area_ids.intersection(*(matches.met for matches in all_matches))
-
-
-def _find_possible_ids(community_ids: set[int], all_matches: Iterable[_Matches]) -> set[int]:
-    """Return the residents whom no condition rules out.
-
-    They are sought in the whole community, because a resident without a recorded door may live in any of its grids.
-    """
-    return community_ids.intersection(*(matches.met | matches.unknown for matches in all_matches))

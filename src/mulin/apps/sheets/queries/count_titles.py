@@ -9,9 +9,8 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
-from mulin.apps.sheets.queries.count_areas import AREAS
 from mulin.apps.sheets.queries.form_loading import OpenForm
-from mulin.apps.sheets.rules.labels import Measure
+from mulin.apps.sheets.rules.labels import AREAS, Measure
 from mulin.core.people.facts import Selection
 
 # "Total population" and the like: such a label means all residents, whatever the title says.
@@ -31,7 +30,7 @@ def get_title_measure(opened: OpenForm, measures: Sequence[Measure | None]) -> M
     label_measures = [measure for measure in measures if measure is not None]
 
     # In the columns 总人数 | 60岁以上人数 (total | over 60), a title "over 60" describes only the second.
-    has_grand_total = any(map(GRAND_TOTAL.fullmatch, _list_counted_labels(opened)))
+    has_grand_total = any(GRAND_TOTAL.fullmatch(slot.label) for slot in opened.main_slots)
     label_repeats_title = any(measure.conditions == title_conditions for measure in label_measures)
     if has_grand_total and label_repeats_title:
         return Measure()
@@ -69,14 +68,4 @@ def _has_generic_label(measures: Sequence[Measure | None]) -> bool:
 
 
 def _has_label_for_everybody(opened: OpenForm) -> bool:
-    return any(map(EVERYBODY.search, _list_counted_labels(opened)))
-
-
-def _list_counted_labels(opened: OpenForm) -> list[str]:
-    """Return the labels of what is counted.
-
-    In a form with a table (a `layout`), the blanks only hold things such as the sender and the date, so they
-    are left out. In a form without a table, the blanks take the counts.
-    """
-    has_table = opened.layout is not None
-    return [slot.label for slot in opened.slots if not (has_table and slot.blank)]
+    return any(EVERYBODY.search(slot.label) for slot in opened.main_slots)

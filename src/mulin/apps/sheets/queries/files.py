@@ -96,15 +96,6 @@ def _build_layout_with_serial_columns(opened: OpenForm) -> Layout:
     return replace(layout, columns=columns)
 
 
-def _map_values_to_columns(planned_row: PlannedRow, column_numbers: Mapping[str, int]) -> dict[int, Any]:
-    """Return a planned row's values by column number; the plan holds them by slot key."""
-    return {
-        column_numbers[key]: value
-        for key, value in planned_row.cells.items()
-        if value is not None and key in column_numbers
-    }
-
-
 def _list_removed_row_numbers(plan: FillPlan) -> frozenset[int]:
     """Return the rows to take out of a list that is being brought up to date.
 
@@ -120,6 +111,9 @@ def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
     layout = _build_layout_with_serial_columns(opened)
     column_numbers = {slot.key: slot.column.number for slot in opened.slots if slot.column}
 
+    def map_values_to_columns(planned_row: PlannedRow) -> dict[int, Any]:
+        return {number: planned_row.cells[key] for key, number in column_numbers.items() if key in planned_row.cells}
+
     new_rows = [planned_row for planned_row in plan.rows if not planned_row.row_number]
     existing_rows = [planned_row for planned_row in plan.rows if planned_row.row_number]
 
@@ -127,7 +121,7 @@ def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
     values_for_empty_cells: dict[tuple[int, int], Any] = {}
     overwriting_values: dict[tuple[int, int], Any] = {}
     for planned_row in existing_rows:
-        for column_number, value in _map_values_to_columns(planned_row, column_numbers).items():
+        for column_number, value in map_values_to_columns(planned_row).items():
             values_for_empty_cells[planned_row.row_number, column_number] = value
         for key, value in planned_row.changed_cells.items():
             overwriting_values[planned_row.row_number, column_numbers[key]] = value
@@ -137,7 +131,7 @@ def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
     return fill_sheet(
         data,
         layout,
-        rows=[_map_values_to_columns(planned_row, column_numbers) for planned_row in new_rows],
+        rows=[map_values_to_columns(planned_row) for planned_row in new_rows],
         parts=parts_of_new_rows,
         cells=values_for_empty_cells,
         blanks=_map_values_to_blanks(opened, plan.blanks),

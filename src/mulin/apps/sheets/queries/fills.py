@@ -107,14 +107,9 @@ def _compare_with_selection(opened: OpenForm, plan: FillPlan, listed_people: Col
             selected_people = dict.fromkeys(sort_in_roll_order(selection.run(opened.viewer, opened.now).people))
 
             # Somebody whom an unmatched row may mean is not called new.
-            candidates: set[Person] = set()
-            for match in plan.matches:
-                if match.is_open:
-                    candidates.update(match.candidates)
-
-            new_people = [
-                person for person in selected_people if person not in listed_people and person not in candidates
-            ]
+            candidates = {person for match in plan.matches if match.is_open for person in match.candidates}
+            known_people = candidates.union(listed_people)
+            new_people = [person for person in selected_people if person not in known_people]
             removed_people = [person for person in listed_people if person not in selected_people]
             return ListChanges(new_people, removed_people)
     return None

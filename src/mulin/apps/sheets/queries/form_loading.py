@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from decimal import Decimal
 from functools import cached_property
@@ -16,6 +16,7 @@ from typing import Any, cast
 
 from django.utils.translation import gettext_lazy
 
+from mulin.apps.sheets.rules.labels import build_condition_vocabulary
 from mulin.apps.sheets.rules.setup import TABLE, FormSetup, RowMode, Slot, list_fillable_form_fields
 from mulin.core.exports import row_sources
 from mulin.core.exports.form_gaps import TableColumn, get_gap_filler
@@ -203,6 +204,16 @@ class OpenForm:
         return {slot.key: slot for slot in self.slots}
 
     @property
+    def main_slots(self) -> list[Slot]:
+        """Return the table's columns and named rows, or all blanks of a form without a table."""
+        return [slot for slot in self.slots if not (self.layout and slot.blank)]
+
+    @cached_property
+    def vocabulary(self) -> dict[str, Condition]:
+        """Return the words by which a label may name residents."""
+        return build_condition_vocabulary(self.catalogue.values())
+
+    @property
     def layout(self) -> Layout | None:
         """Return the form's table layout, or None for a one-person form."""
         return self.parsed if isinstance(self.parsed, Layout) else None
@@ -222,13 +233,6 @@ class OpenForm:
         """Return whether the sheet arrived with rows that are to be matched and completed."""
         came_with_rows = self.layout is not None and self.layout.kind == "rows"
         return came_with_rows and not self.setup.replace_rows and self.setup.mode not in {RowMode.ONE, RowMode.COUNTS}
-
-    @property
-    def doubts(self) -> tuple[str, ...]:
-        """Return what the parser was unsure of in the form's layout, until a worker has checked it."""
-        if not self.layout or self.setup.checked:
-            return ()
-        return self.layout.doubts
 
     @cached_property
     def table_columns(self) -> dict[str, TableColumn]:
@@ -253,6 +257,10 @@ class OpenForm:
 
         permitted_types = row_sources.list_row_sources(self.viewer)
         return next((record_type for record_type in permitted_types if record_type.name == self.setup.source), None)
+
+    def reread(self, setup: FormSetup) -> OpenForm:
+        """Return the form as it is parsed with another setup's sheet, header rows and examples."""
+        return replace(self, setup=setup, parsed=parse_form_file(self.data, setup, self.viewer))
 
     def select_residents(self, *conditions: Condition) -> Selection:
         """Return the selection of the place's residents who meet the conditions on the reference date."""

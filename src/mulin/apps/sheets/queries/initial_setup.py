@@ -14,7 +14,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import date, datetime
+from datetime import date
 from functools import partial
 from itertools import takewhile
 
@@ -50,10 +50,9 @@ from mulin.apps.sheets.rules.setup import (
     Slot,
     SlotAssignment,
     hash_form_headings,
-    list_fillable_form_fields,
     strip_dates_from_title,
 )
-from mulin.core.dates import add_months, last_day_of_month, shift_month, to_local_date
+from mulin.core.dates import add_months, last_day_of_month, shift_month
 from mulin.core.exports import row_sources
 from mulin.core.people import facts
 from mulin.core.people.facts import Selection
@@ -80,13 +79,9 @@ def is_for_public_posting(opened: OpenForm, title: str) -> bool:
 
 def find_remembered_form(opened: OpenForm, title: str) -> RememberedForm | None:
     """Return the remembered form with the same headings, preferring the same title, else the newest."""
-    headings_key = hash_form_headings(list_fillable_form_fields(opened.parsed))
-    candidates = list(
-        RememberedForm.objects.defer("blank").filter(headings_key=headings_key).order_by("-saved_at", "-pk")
-    )
-    newest_form = candidates[0] if candidates else None
-    same_titled_forms = (candidate for candidate in candidates if candidate.title_key == strip_dates_from_title(title))
-    return next(same_titled_forms, newest_form)
+    forms = RememberedForm.objects.defer("blank").filter(headings_key=hash_form_headings(opened.slots))
+    title_key = strip_dates_from_title(title)
+    return max(forms, key=lambda form: (form.title_key == title_key, form.saved_at, form.pk), default=None)
 
 
 def list_completed_form_fills(remembered: RememberedForm | None, place: Place) -> QuerySet[Fill]:
@@ -111,21 +106,14 @@ def propose_reference_date(named: date | None, last: tuple[date, date] | None, t
 
     # A last fill that referred to the day on which it was made meant "as of today", and so does this one. A month's
     # last day is instead treated as a date that recurs, even if the form was filled in on that very day.
-    was_as_of_today = last_reference_day == last_done_on and not _is_month_end(last_reference_day)
+    was_as_of_today = last_reference_day == last_done_on and last_done_on != last_day_of_month(last_done_on)
     if was_as_of_today:
         return today
 
     # Otherwise the date moves on by as many months as have passed since the last fill was made. For example, if a fill
     # made on 5 July referred to 30 June, one made on 5 August refers to 31 July.
     months_elapsed = max(0, round((today - last_done_on).days / MONTH_DAYS))
-    moved_day = add_months(last_reference_day, months_elapsed)
-    return last_day_of_month(moved_day) if _is_month_end(last_reference_day) else moved_day
-
-
-def propose_next_reference_date(named: date | None, last: Fill | None, now: datetime) -> date:
-    """Propose the date that a form's data should refer to, given the last time the form was filled in."""
-    last_days = (last.day, to_local_date(last.done_at)) if last and last.done_at else None
-    return propose_reference_date(named, last_days, to_local_date(now))
+    return _move_by_months(last_reference_day, months_elapsed)
 
 
 def propose_title(printed: str, day: date, last: Fill | None, *, is_update: bool) -> str:
@@ -138,35 +126,18 @@ def propose_title(printed: str, day: date, last: Fill | None, *, is_update: bool
     if printed_month is None:
         return ""
 
-    month = _propose_title_month(printed_month, day, last)
+    this_month = day.replace(day=1)
+    month = max(printed_month, this_month)
+    if last and (last_title_month := titles.find_title_month(last.title, last.day)):
+        # The title keeps its distance from the reference date. For example, if the last fill was titled June and
+        # referred to 31 May, one that refers to 30 June is titled July.
+        month = shift_month(last_title_month, titles.count_months_between(last.day, day))
     if is_update:
-        month = max(month, _get_earliest_month_of_update(printed_month, day))
+        # The file already is the list of its printed month. If that is over, the update names at least the next one.
+        month = max(month, shift_month(printed_month, 1) if printed_month < this_month else printed_month)
 
     title = titles.move_title_to_month(printed, month)
     return "" if title == printed else title
-
-
-def _propose_title_month(printed_month: date, day: date, last: Fill | None) -> date:
-    """Return the first day of the month that the title should name for the reference date `day`."""
-    last_title_month = titles.find_title_month(last.title, last.day) if last else None
-    if last and last_title_month:
-        # The title keeps its distance from the reference date. For example, if the last fill was titled June and
-        # referred to 31 May, one that refers to 30 June is titled July.
-        return shift_month(last_title_month, titles.count_months_between(last.day, day))
-
-    # With no earlier title to follow, it names the month of the reference date, unless a later one is printed.
-    return max(printed_month, day.replace(day=1))
-
-
-def _get_earliest_month_of_update(printed_month: date, day: date) -> date:
-    """Return the earliest month that an updated list may be titled with.
-
-    The file already is the list of its printed month, so the update never names an earlier one. If that month is over
-    on the reference date `day`, the update names at least the next one: a June list updated on 31 July is titled July
-    or later.
-    """
-    is_printed_month_over = printed_month < day.replace(day=1)
-    return shift_month(printed_month, 1) if is_printed_month_over else printed_month
 
 
 def propose_update_date(day: date, printed: date | None, today: date) -> date:
@@ -178,13 +149,12 @@ def propose_update_date(day: date, printed: date | None, today: date) -> date:
     """
     if day != printed or day >= today:
         return day
-
-    moved_day = add_months(day, max(1, titles.count_months_between(day, today)))
-    return last_day_of_month(moved_day) if _is_month_end(day) else moved_day
+    return _move_by_months(day, max(1, titles.count_months_between(day, today)))
 
 
-def _is_month_end(day: date) -> bool:
-    return day == last_day_of_month(day)
+def _move_by_months(day: date, months: int) -> date:
+    moved_day = add_months(day, months)
+    return last_day_of_month(moved_day) if day == last_day_of_month(day) else moved_day
 
 
 def propose_resident_query(opened: OpenForm, *candidates: str, counting: bool = False) -> str | None:
@@ -211,17 +181,9 @@ def _find_fact_key(opened: OpenForm, heading: str) -> str:
     return fact.key if fact else ""
 
 
-def _list_slots_to_assign(opened: OpenForm, slots: Sequence[Slot]) -> list[Slot]:
-    """Return the columns and named rows of a form's table, or the blanks of a form that has no table."""
-    if opened.layout:
-        return [slot for slot in slots if not slot.blank]
-    return [slot for slot in slots if slot.blank]
-
-
 def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormSetup:
     """Return the setup that a form's headings suggest; `mode` says what a row stands for, and is inferred if empty."""
-    all_slots = list_fillable_form_fields(opened.parsed)
-    slots = _list_slots_to_assign(opened, all_slots)
+    slots = opened.main_slots
     find_fact_key = partial(_find_fact_key, opened)
 
     # The first proposal reads each heading as a fact about a resident. Its result helps to infer the mode.
@@ -240,8 +202,7 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     elif mode == RowMode.COUNTS:
         proposed_sources = _propose_sources_for_counts(slots, sources_by_heading)
     else:
-        columns = [slot for slot in all_slots if not slot.blank]
-        proposed_sources = _complete_sources_for_list(opened, columns, sources_by_heading, mode)
+        proposed_sources = _complete_sources_for_list(opened, slots, sources_by_heading, mode)
     assignments = {
         key: _build_assignment(opened, key, source, by_heading[key], mode) for key, source in proposed_sources.items()
     }
@@ -252,14 +213,10 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     if query is None:
         query = propose_resident_query(opened, *list_form_title_candidates(opened, title))
 
-    record_type_name = ""
-    if record_type and mode == RowMode.RECORDS:
-        record_type_name = record_type.name
-
     setup = replace(
         opened.setup,
         mode=mode,
-        source=record_type_name,  # which app's records the rows are; not a slot's source
+        source=record_type.name if record_type and mode == RowMode.RECORDS else "",  # not a slot's source
         slots=assignments,
         query=query,
         wall=opened.setup.wall or is_for_public_posting(opened, title),
@@ -299,22 +256,18 @@ def _propose_sources_for_counts(slots: Sequence[Slot], by_heading: dict[str, str
     Most slots get `AS_LABELLED`, which counts whomever the slot's label describes, such as 60岁以上. The exceptions are
     the columns that say which area a row is about, and the blanks that date or sign the form.
     """
-    date_or_signature_keys = {slot.key for slot in slots if _is_date_or_signature_blank(slot)}
-    reporting_unit_keys = {slot.key for slot in slots if _REPORTING_UNIT_LABEL.fullmatch(slot.label)}
     # If the form does not name its rows, Mulin must number each row and say which area it is about.
     must_name_rows = not any(slot.row_number for slot in slots)
     row_naming_sources = {SERIAL, FACT + "community", FACT + "grid", FACT + "street"}
 
-    proposed = {}
-    for key, heading_source in by_heading.items():
-        if key in date_or_signature_keys:
-            proposed[key] = EMPTY
-        elif must_name_rows and key in reporting_unit_keys:
-            proposed[key] = FACT + "community"
-        elif must_name_rows and heading_source in row_naming_sources:
-            proposed[key] = heading_source
-        else:
-            proposed[key] = AS_LABELLED
+    proposed = dict.fromkeys(by_heading, AS_LABELLED)
+    for slot in slots:
+        if slot.blank and (slot.blank.kind == "date" or slot.label.endswith("日期") or is_about_third_party(slot)):
+            proposed[slot.key] = EMPTY
+        elif must_name_rows and _REPORTING_UNIT_LABEL.fullmatch(slot.label):
+            proposed[slot.key] = FACT + "community"
+        elif must_name_rows and by_heading[slot.key] in row_naming_sources:
+            proposed[slot.key] = by_heading[slot.key]
     return proposed
 
 
@@ -333,22 +286,13 @@ def _names_movement(slot: Slot) -> bool:
     return bool(measure and measure.settle_period().figure)
 
 
-def _is_date_or_signature_blank(slot: Slot) -> bool:
-    """Return whether a slot is a blank for a date, or for a person's details such as those of whoever fills it in."""
-    if not slot.blank:
-        return False
-    is_date = slot.blank.kind == "date" or slot.label.endswith("日期")
-    return is_date or is_about_third_party(slot)
-
-
 def _complete_sources_for_list(
     opened: OpenForm, columns: Sequence[Slot], by_heading: dict[str, str], mode: str
 ) -> dict[str, str]:
     proposed = dict(by_heading)
     if mode != RowMode.HOUSEHOLDS:  # beside a household, 60岁以上 asks how many members are that old
         proposed |= _propose_data_for_tick_columns(opened, [slot for slot in columns if not proposed[slot.key]])
-
-    if mode == RowMode.HOUSEHOLDS:
+    else:
         proposed = drop_ambiguous_household_columns(columns, proposed)
     # If the sheet came with people already listed, a drop-down column that no fact fills is left to the worker, who
     # chooses its value for each row (`BY_ROW`).
@@ -364,17 +308,21 @@ def _infer_form_row_meaning(
     """Infer what one row of a form stands for; `has_source` says that its columns fit another app's records."""
     if has_source:
         return RowMode.RECORDS
-    if asks_for_changes(opened) and IDENTIFYING_SOURCES.isdisjoint(proposed.values()):
+    names_people = not IDENTIFYING_SOURCES.isdisjoint(proposed.values())
+    if asks_for_changes(opened) and not names_people:
         return RowMode.COUNTS
-    if opened.layout is None:  # without a table, the form either asks for figures or is about one person
-        return RowMode.COUNTS if _asks_for_counts(opened, slots, proposed) else RowMode.ONE
+
+    countable_slots = [
+        slot for slot in slots if slot.heads and labels.parse_count_table_label(slot.heading, opened.vocabulary)
+    ]
+    if opened.layout is None:  # without a table, the form either asks for several figures or is about one person
+        figure_slots = [slot for slot in countable_slots if slot.unit or re.search("数|人口|其中", slot.label)]
+        # A blank such as 家庭人口 (household size) shows that the form is about one household.
+        is_about_one = names_people or any(_HOUSEHOLD_SIZE.match(slot.label) for slot in slots)
+        return RowMode.COUNTS if len(figure_slots) > 1 and not is_about_one else RowMode.ONE
 
     is_summary = _SUMMARY_WORD.search(opened.parsed.title + opened.parsed.sheet) is not None
-    vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
-    count_like_slots = [slot for slot in slots if slot.heads and (is_summary or _COUNTING_WORD.search(slot.label))]
-    has_count_label = any(labels.parse_count_table_label(slot.heads[-1], vocabulary) for slot in count_like_slots)
-
-    names_people = any(source in IDENTIFYING_SOURCES for source in proposed.values())
+    has_count_label = any(is_summary or _COUNTING_WORD.search(slot.label) for slot in countable_slots)
     names_people |= any(slot.heads[-1:] == ("姓名",) and not is_about_third_party(slot) for slot in slots)
     if opened.layout.kind == "counts" or (has_count_label and not names_people):
         return RowMode.COUNTS
@@ -384,18 +332,6 @@ def _infer_form_row_meaning(
     if _FAMILY_WORD.search(opened.parsed.title):
         texts += "".join(slot.label for slot in slots)
     return infer_person_or_household_rows(proposed.values(), texts)
-
-
-def _asks_for_counts(opened: OpenForm, blanks: Sequence[Slot], proposed: dict[str, str]) -> bool:
-    """Return whether a form of labels and blanks names nobody, and asks for several numbers of residents."""
-    if any(source in IDENTIFYING_SOURCES for source in proposed.values()):
-        return False
-
-    vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
-    count_like_slots = [slot for slot in blanks if slot.unit or re.search("数|人口|其中", slot.label)]
-    count_slots = [slot for slot in count_like_slots if labels.parse_count_table_label(slot.heads[-1], vocabulary)]
-    # A blank such as 家庭人口 (household size) shows that the form is about one household, whose members are counted.
-    return len(count_slots) > 1 and not any(_HOUSEHOLD_SIZE.match(slot.label) for slot in blanks)
 
 
 def find_printed_record_key(opened: OpenForm, record_type: row_sources.RowSource) -> str:
@@ -450,12 +386,11 @@ def _list_tickable_slots(opened: OpenForm, slots: Sequence[Slot]) -> list[Slot]:
 
 def _propose_data_for_tick_columns(opened: OpenForm, unassigned_slots: Sequence[Slot]) -> dict[str, str]:
     """Propose the data for tick columns such as "male" or "aged 80-89", and for a drop-down of age bands."""
-    vocabulary = labels.build_condition_vocabulary(opened.catalogue.values())
     tickable_slots = _list_tickable_slots(opened, unassigned_slots)
 
     # A measure is a parsed label: its `conditions` say whom it describes. It is None if the label is not understood.
     measures = labels.trim_overlapping_age_bands(
-        [labels.parse_count_table_label("".join(slot.heads), vocabulary) for slot in tickable_slots]
+        [labels.parse_count_table_label("".join(slot.heads), opened.vocabulary) for slot in tickable_slots]
     )
     proposed_sources = {}
     for slot, measure in zip(tickable_slots, measures, strict=True):

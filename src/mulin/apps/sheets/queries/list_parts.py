@@ -7,11 +7,10 @@ from collections.abc import Sequence
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries.count_labels import LabelReader
-from mulin.apps.sheets.queries.count_tables import ResidentCounter
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.row_subjects import RowSubject
-from mulin.apps.sheets.rules.labels import trim_overlapping_age_bands
+from mulin.apps.sheets.rules.labels import Measure, trim_overlapping_age_bands
 from mulin.apps.sheets.rules.setup import RowMode
 from mulin.core.refusals import require
 
@@ -28,19 +27,15 @@ def assign_rows_to_sections(
         return [(0, subject) for subject in subjects]
 
     reader = LabelReader(opened)
-    counter = ResidentCounter(opened, reader.areas)
     measures = trim_overlapping_age_bands([reader.parse_section_label(part.label) for part in parts])
-    # A part has None instead of ids if its label names no condition, or one that the viewer may not use.
-    ids_by_part = [counter.find_matching_resident_ids(measure) for measure in measures]
-    are_parts_understood = opened.setup.mode == RowMode.PEOPLE and None not in ids_by_part
-    require(are_parts_understood, describe_ambiguous_form_sections(opened))
+    conditions_by_part = [measure.conditions if measure else () for measure in measures]
+    require(opened.setup.mode == RowMode.PEOPLE and all(conditions_by_part), describe_ambiguous_form_sections(opened))
 
     placements: list[tuple[int, RowSubject]] = []
-    for part_index, resident_ids in enumerate(ids_by_part):
-        if resident_ids:
-            placements += [
-                (part_index, subject) for subject in subjects if subject.person and subject.person.pk in resident_ids
-            ]
+    for part_index, conditions in enumerate(conditions_by_part):
+        if not reader.areas.is_elsewhere(Measure(conditions)):
+            residents = set(opened.select_residents(*conditions).run(opened.viewer, opened.now).people)
+            placements += [(part_index, subject) for subject in subjects if subject.person in residents]
 
     placed_ids = {id(subject) for _part_index, subject in placements}
     plan.unplaced_subjects = [subject for subject in subjects if id(subject) not in placed_ids]

@@ -163,7 +163,7 @@ def _update_cells(formatter: CellFormatter, update: PlannedUpdate, layout: Layou
 
         cell_key = (match.row.number, slot.key)
         old_hash = hash_cell(slot, old_value)
-        new_value = formatter.format_for_comparison(planned_row.subject, slot)
+        new_value = formatter.format_from_source(planned_row.subject, slot)
         assignment = opened.setup.get(slot)
         if old_hash in match.written:
             is_outdated = hash_cell(slot, new_value) != old_hash and slot.key not in formatter.withheld_slot_keys
@@ -224,7 +224,7 @@ def hash_written_rows(opened: OpenForm, plan: FillPlan) -> Iterator[tuple[Person
         for slot in slots:
             if planned_row.is_filled(slot) or slot.key in planned_row.changed_cells:
                 # An answer from the door is not the roll's value, and so counts as typed.
-                hashes.add(hash_cell(slot, formatter.format_for_comparison(subject, slot)))
+                hashes.add(hash_cell(slot, formatter.format_from_source(subject, slot)))
             elif match and hash_cell(slot, cells.get(slot.key)) in match.written:
                 hashes.add(hash_cell(slot, cells.get(slot.key)))
         yield subject.person, hashes

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import NamedTuple
 
-from mulin.apps.sheets.queries.form_loading import OpenForm, parse_form_file
+from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.initial_setup import propose_form_setup
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
@@ -39,8 +39,7 @@ def open_other_sheet(first: OpenForm, setup: FormSetup) -> OpenForm | None:
     prefix = build_answer_prefix(setup.sheet)
     answers = {key.removeprefix(prefix): answer for key, answer in first.answers.items() if key.startswith(prefix)}
     with catch_refusal():
-        parsed = parse_form_file(first.data, setup, first.viewer)
-        other_sheet = replace(first, parsed=parsed, setup=setup, answers=answers, is_other_sheet=True)
+        other_sheet = replace(first.reread(setup), answers=answers, is_other_sheet=True)
         return other_sheet if other_sheet.layout else None
     return None  # the sheet was refused
 

@@ -86,7 +86,7 @@ def _compute_resident_list_values(formatter: CellFormatter, reported: Sequence[P
 def _note_difference(formatter: CellFormatter, planned_row: PlannedRow, slot: Slot, sheet_value: object) -> None:
     """Note in the plan a filled cell that says something other than the roll, whether in words or as a code."""
     fact_key = formatter.opened.setup.get(slot).fact
-    roll_value = formatter.format_for_comparison(planned_row.subject, slot)
+    roll_value = formatter.format_from_source(planned_row.subject, slot)
     is_same = value_formats.matches_cell(slot, sheet_value, roll_value, fact_key)
     # A head who has died leaves the roll without one.
     may_be_former_head = fact_key == "head_name" and formatter.plan.update is not None

@@ -72,15 +72,13 @@ def _is_allowed(planned_row: PlannedRow, slot: Slot) -> bool:
 
 def _check_dropdowns(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     """Question each value that a drop-down would refuse; one that Mulin planned is also left out."""
-    for slot in opened.slots:
+    for slot in opened.main_slots:
         if slot.column:
             has_dropdown = slot.column.has_dropdown
         else:
             # A blank's `choices` are either the words beside its tick boxes or the entries of a drop-down.
             has_dropdown = slot.blank is not None and slot.blank.kind != "boxes"
-        # The value of a blank above or below a table, such as the date of filling, is not in `plan.rows`.
-        is_beside_table = slot.blank and opened.layout
-        if not has_dropdown or not slot.choices or is_beside_table:
+        if not has_dropdown or not slot.choices:
             continue
 
         refused_rows = [planned_row for planned_row in plan.rows if not _is_allowed(planned_row, slot)]

@@ -105,21 +105,6 @@ def list_submitted_rows(blank: OpenForm, opened: OpenForm, plan: FillPlan) -> li
     return submitted_rows
 
 
-def _map_keys_to_column_numbers(opened: OpenForm, layout: Layout, *, with_label_columns: bool) -> dict[str, int]:
-    """Return the number of each column in the community's table of counts, by the column's key.
-
-    Normally these are the columns that are slots, which leaves out a column of row labels such as "age group". But if
-    the community wrote its own rows, their labels have to be handed in too. `with_label_columns` therefore includes
-    every column of the table, under the key that a slot would have: its headings joined by "/".
-    """
-    slot_columns = {slot.key: slot.column.number for slot in opened.slots if slot.column}
-    if not with_label_columns:
-        return slot_columns
-
-    all_columns = {"/".join(column.heads): column.number for column in layout.columns}
-    return all_columns | slot_columns
-
-
 def _read_count_cells(
     file_row: Row, planned_row: PlannedRow, column_numbers: dict[str, int]
 ) -> dict[str, WrittenValue]:
@@ -144,7 +129,9 @@ def _list_submitted_counts(blank: OpenForm, opened: OpenForm, layout: Layout, pl
     """
     blank_row_numbers = {slot.key: slot.row_number for slot in blank.slots if slot.row_number}
     writes_own_rows = not blank_row_numbers
-    column_numbers = _map_keys_to_column_numbers(opened, layout, with_label_columns=writes_own_rows)
+    column_numbers = {slot.key: slot.column.number for slot in opened.slots if slot.column}
+    if writes_own_rows:  # their labels are handed in too, under the key that their column has in the blank form
+        column_numbers = {"/".join(column.heads): column.number for column in layout.columns} | column_numbers
 
     # These three have one entry for each row of the table: its slot, what the file holds, and what Mulin has planned.
     row_slots = [slot for slot in opened.slots if slot.row_number]

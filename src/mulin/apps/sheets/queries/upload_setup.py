@@ -39,8 +39,9 @@ from mulin.core.gate import Viewer
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.records.attachments import BadFile
 from mulin.core.refusals import catch_refusal, require
-from mulin.engines.workbook import Document, Layout
+from mulin.engines.workbook import Layout
 
 _MAX_TITLE_LENGTH = 120  # that of the models' `title`
 
@@ -69,8 +70,7 @@ def parse_uploaded_form(data: bytes, head_row: int | None, place: Place, viewer:
         fits_file = not sheet or sheet in opened.layout.sheets
         if overrides_detection and fits_file:
             with catch_refusal():
-                setup = FormSetup(sheet=sheet, head_rows=head_rows or None)
-                retried = replace(opened, parsed=parse_form_file(data, setup, viewer), setup=setup)
+                retried = opened.reread(FormSetup(sheet=sheet, head_rows=head_rows or None))
                 if initial_setup.find_remembered_form(retried, title=""):
                     return retried
     return opened
@@ -101,7 +101,8 @@ def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank:
 
     # Any remembered form with the same headings lends its setup, but it is the same form only if its title matches too.
     form_with_same_headings = initial_setup.find_remembered_form(opened, title)
-    same_form = _keep_if_same_title(form_with_same_headings, title)
+    has_same_title = form_with_same_headings and form_with_same_headings.title_key == strip_dates_from_title(title)
+    same_form = form_with_same_headings if has_same_title else None
 
     # `last_fill` is None if there is no `same_form`, or if this place has never completed it.
     last_fill = initial_setup.list_completed_form_fills(same_form, opened.place).first()
@@ -121,7 +122,8 @@ def propose_uploaded_form(opened: OpenForm, file_title: str, *, is_stored_blank:
         is_own_list = _is_own_list(same_form, last_fill)
 
     named_day = find_named_day(proposed, title)
-    reference_date = initial_setup.propose_next_reference_date(named_day, last_fill, proposed.now)
+    last_days = (last_fill.day, to_local_date(last_fill.done_at)) if last_fill and last_fill.done_at else None
+    reference_date = initial_setup.propose_reference_date(named_day, last_days, to_local_date(proposed.now))
     keeps_title = not is_stored_blank and not (is_own_list and proposed.came_filled and proposed.setup.mode in LISTS)
     if named_day and keeps_title and find_counted_period(proposed, title):
         reference_date = named_day  # however often it was filled, a form that says June counts June
@@ -140,13 +142,6 @@ def _take_period_from_title(opened: OpenForm, title: str) -> OpenForm:
     if period is None or period.first > today:
         return opened
     return replace(opened, day=min(period.last, today), setup=replace(opened.setup, first_day=str(period.first)))
-
-
-def _keep_if_same_title(remembered: RememberedForm | None, title: str) -> RememberedForm | None:
-    """Return the form if it has this title, apart from any dates, and otherwise None."""
-    if remembered and remembered.title_key == strip_dates_from_title(title):
-        return remembered
-    return None
 
 
 def _apply_setup_from_headings(opened: OpenForm, title: str) -> OpenForm:
@@ -215,20 +210,6 @@ def _keep_only_columns(setup: FormSetup) -> FormSetup:
     return replace(setup, slots=slots, query=None, wall=False, recipient="", purpose="", replace_rows=False)
 
 
-def _complete_setup_from_file(setup: FormSetup, opened: OpenForm, title: str, *, is_other_form: bool) -> FormSetup:
-    """Propose from the file what a remembered setup leaves open: the selection, public posting and further sheets."""
-    titles = initial_setup.list_form_title_candidates(opened, title)
-    query = setup.query if setup.query is not None else initial_setup.propose_resident_query(opened, *titles)
-    is_posted_publicly = setup.wall or initial_setup.is_for_public_posting(opened, title)
-    other_setups = other_sheets.propose_other_setups(opened) if is_other_form else setup.others
-    # A form is recognised by its columns, so it may have gained rows or figures.
-    rows = {slot.key: SlotAssignment(AS_LABELLED, guessed=True) for slot in opened.slots if slot.row_number}
-    new_counts = {} if setup.mode == RowMode.RECORDS else rows | initial_setup.propose_counted_blanks(opened)
-    return replace(
-        setup, slots={**new_counts, **setup.slots}, query=query, wall=is_posted_publicly, others=other_setups
-    )
-
-
 def _apply_remembered_setup(
     opened: OpenForm, remembered: RememberedForm, title: str, last_fill: Fill | None
 ) -> OpenForm:
@@ -247,34 +228,29 @@ def _apply_remembered_setup(
     if is_form_for_one != was_form_for_one and not fits_either_kind:
         return replace(opened, setup=initial_setup.propose_form_setup(opened, title))
 
-    setup = _adapt_setup_to_file(stored_setup, opened)
-    is_other_form = remembered.title_key != strip_dates_from_title(title)
-    if is_other_form:
-        setup = _keep_only_columns(setup)
-    setup = _complete_setup_from_file(setup, opened, title, is_other_form=is_other_form)
-    opened = replace(opened, setup=setup, parsed=parse_form_file(opened.data, setup, opened.viewer))
+    setup = replace(_forget_last_month(stored_setup), sheet=opened.setup.sheet, head_rows=opened.setup.head_rows)
+    if opened.layout:
+        setup = _reset_review_of_examples(setup, opened.layout)
+    # A setup's `sheet` is the name that was asked for, or "" to let the parser choose. `parsed.sheet` was read.
+    if stored_setup.sheet not in {"", opened.parsed.sheet}:
+        setup = replace(setup, query=None)  # another sheet with the same headings lists other people
+    if remembered.title_key != strip_dates_from_title(title):
+        # Nobody has checked this title yet.
+        setup = replace(_keep_only_columns(setup), checked=False, others=other_sheets.propose_other_setups(opened))
+
+    # The file says what the setup leaves open. A form is known by its columns, so it may have gained rows or figures.
+    opened = opened.reread(setup)
+    own_setup = initial_setup.propose_form_setup(opened, title, mode=setup.mode)
+    setup = replace(own_setup, slots={**own_setup.slots, **setup.slots}, source=setup.source)
     if last_fill or fits_either_kind:
-        return opened
+        return replace(opened, setup=setup)
 
     # What another community has chosen is only a proposal here, unless the heading says the same.
-    own_slots = initial_setup.propose_form_setup(opened, title, mode=setup.mode).slots
     slots = dict(setup.slots)
-    for key, own in own_slots.items():
-        lent = slots.get(key, own)
+    for key, own in own_setup.slots.items():
+        lent = slots[key]
         slots[key] = replace(lent, guessed=own.guessed or own.source != lent.source)
     return replace(opened, setup=recall_columns(replace(opened, setup=replace(setup, slots=slots))))
-
-
-def _adapt_setup_to_file(stored_setup: FormSetup, opened: OpenForm) -> FormSetup:
-    """Return a stored setup with this file's sheet and header rows, and without what held for the earlier file."""
-    setup = replace(_forget_last_month(stored_setup), sheet=opened.setup.sheet, head_rows=opened.setup.head_rows)
-
-    # A setup's `sheet` is the name that was asked for, or "" to let the parser choose. `parsed.sheet` was read.
-    is_another_sheet = stored_setup.sheet and stored_setup.sheet != opened.parsed.sheet
-    if is_another_sheet:
-        setup = replace(setup, query=None)  # another sheet with the same headings lists other people
-
-    return _reset_review_of_examples(setup, opened.layout) if opened.layout else setup
 
 
 def _reset_review_of_examples(setup: FormSetup, layout: Layout) -> FormSetup:
@@ -318,7 +294,7 @@ def propose_completed_form(
     setup = replace(setup, slots={**row_defaults, **setup.slots})
 
     # The parser leaves example rows out of the table, so the file is parsed again now that they are known.
-    opened = replace(first_reading, setup=setup, parsed=parse_form_file(data, setup, viewer))
+    opened = first_reading.reread(setup)
 
     require(opened.layout and opened.layout.rows, _("该文件尚未填写内容。如无内容可报，请点击“开始填报”后直接报送。"))
     return Proposal(opened, collection.title, collection.form)
@@ -332,17 +308,14 @@ def _open_completed_copy(data: bytes, blank: OpenForm, place: Place) -> OpenForm
     """
     kind = "counts" if blank.setup.mode == RowMode.COUNTS else "rows"
     setup = replace(blank.setup, kind=kind, example_rows=None, is_submission=True, replace_rows=False)
-    opened = replace(blank, data=data, parsed=_parse_completed_sheet(data, blank, setup), place=place)
+    copy = replace(blank, data=data, place=place)
+    try:
+        opened = copy.reread(replace(setup, sheet=blank.parsed.sheet))
+    except BadFile:  # the sheet has been renamed, so the first with a table is read
+        opened = copy.reread(replace(setup, sheet=""))
 
     doubts_examples = opened.layout and "example" in opened.layout.doubts
     return replace(opened, setup=replace(setup, sheet=opened.parsed.sheet, checked=not doubts_examples))
-
-
-def _parse_completed_sheet(data: bytes, blank: OpenForm, setup: FormSetup) -> Layout | Document:
-    """Parse the sheet that has the blank form's name or, if it has been renamed, the first with a table."""
-    with catch_refusal():
-        return parse_form_file(data, replace(setup, sheet=blank.parsed.sheet), blank.viewer)
-    return parse_form_file(data, replace(setup, sheet=""), blank.viewer)
 
 
 def _find_untouched_examples(blank: OpenForm, opened: OpenForm) -> list[int]:

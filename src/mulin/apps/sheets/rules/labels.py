@@ -16,6 +16,7 @@ from mulin.core.people.facts import Condition, Fact, FactType, Selection
 from mulin.core.people.facts.criteria import parse_number_range
 from mulin.core.people.rules.population import Term
 
+AREAS = ("community", "grid")
 _YEARS = "(?:周岁|岁)"
 _INCLUDED = r"(?:\(含\d*(?:周岁|岁)?\))?"
 _EXCLUDED = r"\(不含\d*(?:周岁|岁)?\)"
@@ -102,6 +103,11 @@ class Measure:
     unit: str = ""
     is_previous: bool = False
     ignores_title: bool = False  # it counts among everybody, whichever group the form is about
+
+    @property
+    def areas(self) -> tuple[Condition, ...]:
+        """The conditions that restrict residents to a community or grid."""
+        return tuple(condition for condition in self.conditions if condition.key in AREAS)
 
     def combine_with(self, other: Measure) -> Measure:
         """Combine two labels' counting criteria; where both say the same kind of thing, `other` decides."""
@@ -372,12 +378,8 @@ def find_age_band(age: int, choices: Sequence[str]) -> str | None:
 def trim_overlapping_age_bands(measures: Sequence[Measure | None]) -> list[Measure | None]:
     """Read 60-70岁 as 60 to 69 when another band starts at 70, so that nobody is counted twice."""
     # An age condition's only value is a range written as "60..70", in which either end may be missing.
-    starts = set()
-    for measure in filter(None, measures):
-        for condition in measure.conditions:
-            if condition.key == "age":
-                low, _dots, _high = condition.values[0].partition("..")
-                starts.add(low)
+    conditions = [condition for measure in filter(None, measures) for condition in measure.conditions]
+    starts = {condition.values[0].partition("..")[0] for condition in conditions if condition.key == "age"}
 
     def trim_overlapping_band(condition: Condition) -> Condition:
         low, _dots, high = condition.values[0].partition("..")
