@@ -45,6 +45,22 @@ def test_the_word_record_is_the_draft_and_then_the_posted_minutes(small_site: In
     assert "列　　席|物业经理\n主要内容|一、车棚\n插座装在东墙。" in paper
 
 
+def test_a_decision_is_ticked_beside_weightier_results_and_is_news_on_the_home_page(small_site: Installation) -> None:
+    council, _record = hold_council(small_site)
+    for day in (1, 2, 3):
+        form = small_site.open("/desk/worklog/new/", WORKER)
+        form.submit(category="talk", title=f"{day}幢恳谈会", day=f"2026-11-0{day}", headcount=40, agreed="修路")
+
+    summary = small_site.open("/desk/worklog/summary/?from=2026-11-01&to=2026-11-30&save=docx", SECRETARY)
+    paper = read_word_text(summary.content)
+    assert (paper.count("议定：修路"), paper.count("车棚加两排插座")) == (3, 1)
+
+    home = small_site.open("/community/GH/", PASSER_BY)
+    (link,) = home.main.xpath(".//section[@aria-labelledby='news']//a")
+    assert "议定：车棚加两排插座" in link.text_content()
+    assert link.get("href") == council.url.removeprefix("/desk")
+
+
 def test_a_thin_month_offers_a_notice_and_prints_a_photo_only_with_consent(small_site: Installation) -> None:
     hold_council(small_site)
     proof = finish_job(small_site.open("/desk/newspaper/new/", SECRETARY).submit())

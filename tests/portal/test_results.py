@@ -6,6 +6,7 @@ it rated on the 8th.
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date, timedelta
 
 import pytest
@@ -14,11 +15,13 @@ from django.test.utils import CaptureQueriesContext
 
 from mulin.apps.reports.queries.month import get_month_figures
 from mulin.apps.voice.actions import intake, unit_actions
-from mulin.apps.voice.models import Commitment
+from mulin.apps.voice.models import Commitment, Voice
 from mulin.apps.voice.rules.month import Month
+from mulin.core.places.models import Place
 from mulin.core.publications import news, results, work_summary
 from mulin.core.takedowns.actions import take_down
 from mulin.core.takedowns.models import Ground
+from mulin.portal.home_outcomes import select_solved_examples
 from tests.apps.reports.briefs import create_matter, create_two_matters
 from tests.browsers import signed_in
 from tests.new_street import NOW, NewStreet, street
@@ -90,7 +93,41 @@ def test_a_matter_whose_title_was_taken_down_is_in_no_paper(world: World) -> Non
     take_down(number=number, ground=Ground.ABUSE, words=["楼道灯"], by=office, now=later(days=7))
 
     assert list_lines("matter", *MARCH) == []
+    assert not select_solved_examples("BG/", now=later(days=8))
     assert list_stories(f"matter:{number}", news.NewsPeriod("BG/", NOON, later(days=8))) == []
+
+
+def test_a_matter_in_the_reporters_home_is_counted_but_not_named(world: World) -> None:
+    create_two_matters(world)
+    assert select_solved_examples("BG/", now=later(days=8))
+
+    door = Place.objects.filter(kind="door").earliest("pk")
+    Voice.objects.update(place=door, spot=door)
+
+    assert not select_solved_examples("BG/", now=later(days=8))
+    assert "楼道灯" not in "".join(list_lines("", *MARCH))
+    assert list_lines("late", *MARCH) == ["截至3月31日，1件事项逾期未办结。"]
+    assert [story.key for story in list_stories("", news.NewsPeriod("BG/", NOON, later(days=29)))] == ["late"]
+
+
+def test_the_table_of_commitments_names_no_resident(world: World) -> None:
+    promise = {"what": "先换王桂芳家门口的", "due": date(2026, 3, 6)}
+    unit_actions.make_commitment(number=open_lamp(world), **promise, by=world.unit, now=later(hours=2))
+
+    (story,) = list_stories("promises", news.NewsPeriod("BG/", NOON, later(days=1)))
+
+    assert story.table.rows[0][2] == "先换某居民家门口的"
+
+
+def test_a_period_is_compared_only_with_one_that_was_recorded_from_its_start(world: World) -> None:
+    open_lamp(world)
+
+    def compare_with(first_day: date) -> str:
+        scope = replace(build_scope(*MARCH), earlier=(first_day, MARCH[1], "上期"))
+        return next(result.sentences[0] for result in results.list_results(scope) if result.key == "reports")
+
+    assert compare_with(date(2026, 2, 15)) == "本期共收到居民诉求1件，与上期持平。"
+    assert compare_with(date(2026, 1, 1)) == "本期共收到居民诉求1件。"
 
 
 def test_more_records_cost_no_more_queries(world: World) -> None:
@@ -112,7 +149,7 @@ def test_what_was_written_up_is_told_once_without_names_and_only_to_staff(street
     street.write_up(title="十一月的恳谈会", day="2026-11-30", headcount=9, agreed="修路")
 
     assert list_lines("", *DECEMBER) == [
-        "辖区现有居民11户、11人，其中60岁及以上老人11人。",
+        "百果街道现有居民11户、11人，其中60岁及以上老人11人。",
         "召开恳谈议事会1场，23人参加。",
         "召开工作会议1场，4人参加。",
         "举办社区活动1场，46人参加。",
@@ -124,6 +161,16 @@ def test_what_was_written_up_is_told_once_without_names_and_only_to_staff(street
     assert {page.status for page in pages.values()} == {200}
     assert "共 1 场，23 人次" in pages["events:talk"].text
     assert list_stories("", news.NewsPeriod("BG/", NOW - timedelta(days=60), NOW)) == []
+
+
+def test_what_a_party_meeting_settled_stays_out_of_the_material(street: NewStreet) -> None:
+    form = street.open_branch().follow("补记")
+    typed = {"title": "十二月支委会", "day": "2026-12-15", "headcount": 3, "agreed": "给予警告处分"}
+    form.submit(category="party_meeting", **typed, **form.choose("支委会"))
+
+    (line,) = (result for result in results.list_results(build_scope(*DECEMBER)) if "处分" in result.text)
+
+    assert line.material_text == "12月15日，召开“十二月支委会”，3人参加。"
 
 
 def test_the_material_has_no_small_care_figure(street: NewStreet) -> None:

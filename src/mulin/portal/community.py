@@ -6,7 +6,7 @@ It lives in the portal because it draws on every app.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta
+from datetime import date, datetime
 from itertools import groupby
 from typing import Any, NamedTuple
 from urllib.parse import urlencode
@@ -53,30 +53,16 @@ from mulin.core.places.queries import (
 from mulin.core.places.walking_network import has_walking_network
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.fragment_cache import get_cached_fragment
-from mulin.core.records.models import Thread
 from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.calendar import list_upcoming_events
+from mulin.portal.home_news import render_latest_news
 from mulin.portal.home_outcomes import count_recent_matter_ratings, list_success_stories
 from mulin.portal.page_cache import cache_public_page, get_cached_rows
-from mulin.portal.public_pages import describe_thread_kind, get_thread_link
 
 MAX_SECTION_ROWS = 5
 MAX_RUNNING_MATTERS = 3
-MAX_NEWS_AGE = timedelta(days=120)
 CONTACT_GROUP_KINDS = (GroupKind.COMMITTEE, GroupKind.PROPERTY, GroupKind.BRANCH, GroupKind.UNIT)
-# kinds of threads that are news by themselves
-NEWS_THREAD_KINDS = (
-    "resolution",
-    "survey",
-    "brief",
-    "siting",
-    "rooms",
-    "method",
-    "election",
-    "statement",
-    "payout",
-)
 
 
 @dataclass(frozen=True)
@@ -158,13 +144,6 @@ def _list_compounds_and_hamlets(path: str) -> QuerySet[Place]:
 def _list_public_matters_in_progress(now: datetime, *, within: str) -> QuerySet[Matter, tuple[object, ...]]:
     matters = list_visible_matters(ANONYMOUS, MatterFilters(state="running", place_path=within), now=now)
     return slice_by_primary_keys(matters, 0, MAX_RUNNING_MATTERS).values_list(*ROW_FIELDS)
-
-
-def _list_recent_public_news_threads(since: datetime, *, within: str) -> QuerySet[Thread]:
-    threads = Thread.objects.filter(
-        public=True, kind__in=NEWS_THREAD_KINDS, place_path__below=within, changed_at__gte=since
-    )
-    return threads.order_by("-changed_at")[:MAX_SECTION_ROWS]
 
 
 def list_latest_articles(now: datetime, *, within: str) -> QuerySet[Article]:
@@ -297,10 +276,6 @@ def show_community_home(request: Request, code: str) -> HttpResponse:
     context = build_home_context(request, place, own_page=True) | {
         "estates": get_cached_rows(f"estates.{place.path}", lambda: list(_list_compounds_and_hamlets(place.path))),
         "holders": list_elected_officers(place.path, to_local_date(now)),
-        "news": [
-            (thread, get_thread_link(thread), describe_thread_kind(thread))
-            for thread in _list_recent_public_news_threads(now - MAX_NEWS_AGE, within=place.path)
-            if get_thread_link(thread)
-        ],
+        "news": get_cached_fragment(f"news.{place.path}", lambda: render_latest_news(place.path, now)),
     }
     return render(request, "portal/community.html", context)

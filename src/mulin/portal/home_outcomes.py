@@ -8,17 +8,16 @@ from datetime import datetime, timedelta
 from django.db.models import Count, Exists, OuterRef, Q, QuerySet
 from django.db.models.functions import Coalesce
 
-from mulin.apps.voice.models import Evaluation, Matter, Voice
+from mulin.apps.voice.models import Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.act_days import match_done_after
 from mulin.apps.voice.queries.past_places import match_matters_of_place
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
-from mulin.apps.voice.results import map_matter_stories
+from mulin.apps.voice.results import IN_OWN_HOME, map_matter_stories
 from mulin.apps.voice.rules.matter import Outcome, Phase
-from mulin.apps.voice.rules.news_text import MatterStory
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS
 from mulin.core.publications.news import NewsPeriod
-from mulin.core.publications.results import build_public_scope
+from mulin.core.publications.results import TAKEN_DOWN, build_public_scope, map_printable_texts
 from mulin.core.records.models import Attachment, Entry
 
 STORIES = 3
@@ -31,7 +30,8 @@ class SuccessStory:
     """A matter that its reporters rated as solved; it has a quote and photos only if one agreed to be quoted."""
 
     matter: Matter
-    told: MatterStory
+    days: int
+    work: str
     quote: str
     before: Attachment | None
     after: Attachment | None
@@ -45,7 +45,9 @@ def _list_public_photos() -> QuerySet[Attachment]:
     return gate.filter_visible(Attachment.objects.filter(content_type="image/jpeg"), ANONYMOUS, "read")
 
 
-def _build_solved_matter_story(matter: Matter, told: MatterStory, quote: str, photos: list[Attachment]) -> SuccessStory:
+def _build_solved_matter_story(
+    matter: Matter, days: int, work: str, quote: str, photos: list[Attachment]
+) -> SuccessStory:
     """Build a solved matter's story with its first "before" and last "after" photo; never "before" alone."""
     own_photos = [photo for photo in photos if photo.thread_id == matter.thread_id] if quote else []
     after_photos = [photo for photo in own_photos if photo.role == "after"]
@@ -56,14 +58,17 @@ def _build_solved_matter_story(matter: Matter, told: MatterStory, quote: str, ph
         after = after_photos[-1]
         before = before_photos[0] if before_photos else None
 
-    return SuccessStory(matter, told, quote, before, after)
+    return SuccessStory(matter, days, work, quote, before, after)
 
 
-def list_success_stories(within: str, *, now: datetime) -> list[SuccessStory]:
-    """List a place's latest solved matters, preferring those with a quote and before-and-after photos."""
+def select_solved_examples(within: str, *, now: datetime) -> QuerySet[Matter]:
+    """Return a place's latest solved matters, preferring those with a quote and before-and-after photos."""
     solved_matters = Matter.objects.filter(
         match_matters_of_place(within), phase=Phase.CLOSED, outcome=Outcome.SOLVED, closed_at__gte=now - MAX_STORY_AGE
     )
+    is_in_a_home = Exists(VoiceLink.objects.filter(IN_OWN_HOME, matter=OuterRef("pk"), undone_at=None))
+    solved_matters = solved_matters.exclude(is_in_a_home).exclude(title__contains=TAKEN_DOWN)
+
     has_quote = Exists(
         _list_voices_with_public_text().filter(links__matter=OuterRef("pk"), links__undone_at__isnull=True)
     )
@@ -71,18 +76,24 @@ def list_success_stories(within: str, *, now: datetime) -> list[SuccessStory]:
     ranked_matters = gate.filter_visible(solved_matters, ANONYMOUS, "list").alias(
         quoted=has_quote, paired=has_before_photo
     )
-    matters = list(
-        ranked_matters.select_related("thread", "holder").order_by("-quoted", "-paired", "-closed_at", "-pk")[:STORIES]
-    )
+    return ranked_matters.select_related("thread", "holder").order_by("-quoted", "-paired", "-closed_at", "-pk")[
+        :STORIES
+    ]
 
+
+def list_success_stories(within: str, *, now: datetime) -> list[SuccessStory]:
+    """List a place's solved examples with what was done."""
+    matters = list(select_solved_examples(within, now=now))
     voices = _list_voices_with_public_text().filter(links__matter__in=matters, links__undone_at__isnull=True)
     # The earliest voice comes last, so its text wins.
     public_words = Coalesce("shortened_words__text", "words__text")
     quotes = dict(voices.order_by("-pk").values_list("links__matter", public_words))
     photos = list(_list_public_photos().filter(thread__in=[matter.thread_id for matter in matters]).order_by("pk"))
     stories = map_matter_stories(matters, build_public_scope(NewsPeriod(within, now - MAX_STORY_AGE, now)))
+    printable = map_printable_texts(story.work for story in stories.values())
     return [
-        _build_solved_matter_story(matter, stories[matter], quotes.get(matter.pk, ""), photos) for matter in matters
+        _build_solved_matter_story(matter, story.days, printable[story.work], quotes.get(matter.pk, ""), photos)
+        for matter, story in stories.items()
     ]
 
 

@@ -121,7 +121,7 @@ def test_a_month_gives_the_record_the_archive_and_the_summary(street: NewStreet)
     summary = worklog_page.follow("生成工作总结").open("?period=month&save=docx")
     assert read_word_text(summary.content).splitlines() == [
         "桂花社区2026年12月工作总结",
-        "辖区现有居民11户、11人，其中60岁及以上老人11人。现将2026年12月1日至28日工作情况报告如下。",
+        "桂花社区现有居民11户、11人，其中60岁及以上老人11人。现将2026年12月1日至28日工作情况报告如下。",
         "主要工作",
         (
             "（一）基层党建。开展主题党日活动1场，讲党课1次，共5人次参加。"

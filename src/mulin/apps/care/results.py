@@ -51,7 +51,9 @@ def _describe_visits(scope: ResultScope) -> tuple[int, str]:
     visit_count = totals["visits"] + count_erased(erased_visits.VISITS)
     resident_count = totals["residents"] + count_erased(erased_visits.RESIDENTS)
     helper_count = totals["helpers"] + count_erased(erased_visits.HELPERS)
-    opening = "登记" if scope.own_work else ""
+    opening = "先后有" if helper_count > 1 else ""  # they may be more than are still paired
+    if scope.own_work:
+        opening = "登记"
     caveat = f"，其中{totals['unconfirmed']}次尚待核实" if scope.public and totals["unconfirmed"] else ""
     return (
         resident_count,

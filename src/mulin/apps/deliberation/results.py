@@ -15,7 +15,12 @@ from mulin.core.dates import to_local_date
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.publications import news, results
-from mulin.core.publications.result_text import describe_item_result, extract_headline, join_recorded_texts
+from mulin.core.publications.result_text import (
+    describe_item_result,
+    extract_headline,
+    join_recorded_texts,
+    write_decision_headline,
+)
 from mulin.core.publications.results import (
     PEOPLE_PER_WEIGHT,
     Heading,
@@ -31,15 +36,9 @@ from mulin.core.worklog.models import Category
 from mulin.core.worklog.results import describe_opinions, describe_writeup, file_as_logged, map_logged_events
 from mulin.core.worklog.sources import Event
 
-_SHORTEST_DECISION = 5  # 同意 or 照此办理 does not say what
-
 
 def _write_headline(words: str, title: str) -> str:
-    """Return a headline that gives a meeting's result, and does not read as if it had been carried out."""
-    verdict, _colon, motion = words.partition("：")
-    label, words = ("议定", motion) if verdict == "通过" else ("商议结果", words)
-    gist = extract_headline(words, shortest=_SHORTEST_DECISION)
-    return f"{label}：{gist}" if gist else f"{title}有了商议结果"
+    return write_decision_headline(words) or f"{title}有了商议结果"
 
 
 def _select_held_meetings(scope: ResultScope) -> QuerySet[Meeting]:
@@ -66,8 +65,7 @@ def _list_settled_items(meeting: Meeting, items: Sequence[AgendaItem], scope: Re
     for resolution in resolutions:
         if resolution.state != Resolution.State.REVOKED and resolution.thread.number not in scope.told:
             words = join_recorded_texts([resolution.text])
-            gist = extract_headline(words, shortest=_SHORTEST_DECISION)
-            headline = f"议定：{gist}" if gist else f"{titles[resolution.motion.order]}形成决议"
+            headline = write_decision_headline(f"通过：{words}") or f"{titles[resolution.motion.order]}形成决议"
             yes_count = sum(count.yes for count in resolution.motion.counts.all())
             duties = "".join(_describe_duty(duty, scope) for duty in resolution.duties.all())
             yield headline, f"会议以{yes_count}票赞成通过：{words}{duties}"
@@ -78,6 +76,23 @@ def _list_settled_items(meeting: Meeting, items: Sequence[AgendaItem], scope: Re
             headline = _write_headline(item.disposition, titles[item.order])
             subject = "会议" if item.title == meeting.title else titles[item.order]
             yield headline, subject + describe_item_result(item.disposition)
+
+
+def _describe_adopted_opinions(meeting: Meeting, event: Event | None) -> list[str]:
+    """Say what the opinions changed, as a hearing's own result may be no more than 照意见修改."""
+    reasons = [opinion.reason for opinion in meeting.opinions.all() if opinion.answer == "adopted"]
+    if event:
+        reasons += [opinion.reason for opinion in event.proceedings.opinions if opinion.answer == "adopted"]
+    answers = join_recorded_texts(reasons)
+    return [f"对所采纳意见的答复：{answers}"] if answers else []
+
+
+def _has_decided(meeting: Meeting, event: Event | None) -> bool:
+    """Return whether a meeting heard opinions or voted, also if that was only written up afterwards."""
+    if event and (event.proceedings.votes or event.proceedings.opinions):
+        return True
+    resolution_states = {resolution.state for resolution in meeting.resolutions.all()}
+    return meeting.kind == Meeting.Kind.HEARING or bool(resolution_states - {Resolution.State.REVOKED})
 
 
 def _build_meeting_result(meeting: Meeting, headcount: int, event: Event | None, scope: ResultScope) -> Result | None:
@@ -91,13 +106,14 @@ def _build_meeting_result(meeting: Meeting, headcount: int, event: Event | None,
     outcomes = [sentence for _headline, sentence in settled_items]
     if event:
         outcomes += [text for text in describe_writeup(event) if text.removeprefix("议定：") not in "".join(outcomes)]
-    is_routine = event is None or event.category in (Category.WORK, Category.PARTY_MEETING)
+    category = event.category if event else None
+    is_routine = category in (None, Category.WORK, Category.PARTY_MEETING)
     if not outcomes and (is_covered or is_routine):
         return None
 
     day = to_local_date(meeting.starts_at or scope.now)
     attendance = f"，{headcount}人参加" if headcount else ""
-    if event and event.category == Category.PARTY_DAY:
+    if category == Category.PARTY_DAY:
         occasion = f"开展主题党日活动{quote_title(meeting.title)}"
     else:
         kind = meeting.get_kind_display() if meeting.thread.public else "会议"
@@ -105,10 +121,13 @@ def _build_meeting_result(meeting: Meeting, headcount: int, event: Event | None,
 
     opinions = describe_opinions([opinion.answer for opinion in meeting.opinions.all()])
     sentences = [f"{scope.format_day(day)}，{occasion}{attendance}。", *opinions, *outcomes]
+    sentences += _describe_adopted_opinions(meeting, event)
     result = replace(
         results.build_record_result(meeting.thread, Heading.SERVICES, sentences, "会议", "deliberation:meeting"),
         day=day,
-        weight=1 + headcount // PEOPLE_PER_WEIGHT if outcomes else 0,
+        weight=1 + headcount // PEOPLE_PER_WEIGHT if outcomes and category != Category.WORK else 0,
+        material=sentences[0] if category == Category.PARTY_MEETING else None,  # it may concern one member
+        is_decision=_has_decided(meeting, event),
         headline=settled_items[0][0] if settled_items else "",
         deck=meeting.title,
         section=news.TALKS,
@@ -117,14 +136,18 @@ def _build_meeting_result(meeting: Meeting, headcount: int, event: Event | None,
     return file_as_logged(result, event)
 
 
-def _count_decisions(meetings: Sequence[Meeting]) -> Result:
+def _count_decisions(meetings: Sequence[Meeting], scope: ResultScope) -> Result:
     states = Counter(resolution.state for meeting in meetings for resolution in meeting.resolutions.all())
     sentences = join_counted_clauses(
         (states.total() - states[Resolution.State.REVOKED], "通过决议{}项"),
         (states[Resolution.State.DELIVERED] + states[Resolution.State.EVALUATED], "{}项决议的交办任务已完成"),
     )
-    answers = [opinion.answer for meeting in meetings for opinion in meeting.opinions.all()]
-    sentences += [f"听证会共{sentence}" for sentence in describe_opinions(answers)]
+
+    # An only hearing gives its figures in its own line, unless its matter tells of it.
+    hearings = [meeting for meeting in meetings if meeting.opinions.all()]
+    if len(hearings) > 1 or any(hearing.thread.number in scope.told for hearing in hearings):
+        answers = [opinion.answer for hearing in hearings for opinion in hearing.opinions.all()]
+        sentences += [f"听证会共{sentence}" for sentence in describe_opinions(answers)]
     return build_total("decisions", Heading.SERVICES, sentences, "会议", reverse("deliberation:meetings"))
 
 
@@ -163,6 +186,7 @@ def _list_duties(scope: ResultScope) -> Iterator[Result]:
             kind=ResultKind.RESULT if duty.done_at else ResultKind.NEXT_STEP,
             day=to_local_date(duty.done_at) if duty.done_at else duty.due_on,
             weight=1,
+            is_decision=True,
             public=thread.public and duty.done_at is not None,
             headline=f"已完成：{extract_headline(duty.what) or '一项决议交办的事'}",
             section=news.TALKS,
@@ -179,6 +203,9 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
         )
         .order_by("starts_at", "pk")
     )
+    if not scope.public:
+        yield _count_decisions(meetings, scope)
+
     photos = results.map_public_photos(meeting.thread for meeting in meetings)
     for meeting in meetings:
         headcount = meeting.seat_count + meeting.unnamed
@@ -186,7 +213,6 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
             yield replace(result, photos=photos[meeting.thread_id])
 
     if not scope.public:
-        yield _count_decisions(meetings)
         yield from _list_undecided_items(meetings)
     if not scope.own_work:
         yield from _list_duties(scope)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 from typing import Any
 from urllib.parse import urlencode
 
@@ -17,6 +17,7 @@ from mulin.apps.reports.queries.month import FIGURE_TYPES
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.as_of import rewind_overdue_matters_in_memory
 from mulin.apps.voice.queries.categories import get_category_name
+from mulin.apps.voice.results import select_tellable_matters
 from mulin.apps.voice.rules.matter import LIVE, Outcome
 from mulin.apps.voice.rules.month import Month
 from mulin.core.dates import end_of_day, start_of_day, to_deadline_day, to_local_date
@@ -37,6 +38,8 @@ from mulin.core.publications.work_summary import join_counted_clauses
 MIN_RECURRENCES = 3
 _OVERDUE_WEIGHT = 1000  # no other problem pushes it out of a draft
 MAX_LISTED_MATTERS = 8
+_FIRST_MONTH = timedelta(days=30)
+_YEAR = timedelta(days=365)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -79,8 +82,13 @@ def _describe_change(scope: ResultScope, total: int) -> str:
         return ""
 
     first_day, last_day, name = scope.earlier
+    # Where Mulin came into use later than the first month of that period, its total is not the period's.
+    first_month_end = min(first_day + _FIRST_MONTH, last_day)
+    if not _select_reports(replace(scope, first_day=first_day - _YEAR, last_day=first_month_end)).exists():
+        return ""
+
     earlier_total = _select_reports(replace(scope, first_day=first_day, last_day=last_day)).count()
-    if not earlier_total:  # Mulin may not have been in use then
+    if not earlier_total:
         return ""
     if earlier_total == total:
         return f"，与{name}持平"
@@ -118,12 +126,16 @@ def _list_overdue_problem(scope: ResultScope) -> Iterator[Result]:
     if scope.end <= scope.now:
         matters = rewind_overdue_matters_in_memory(matters, scope.end)
 
+    tellable = select_tellable_matters(scope).filter(pk__in=[matter.pk for matter in matters])
+    tellable_numbers = set(tellable.values_list("thread__number", flat=True))
     untold_matters = [matter for matter in matters if matter.thread.number not in scope.told]
-    named_matters = untold_matters[:MAX_LISTED_MATTERS] if scope.public else matters[:1]
-    if named_matters:
-        first_delay, *other_delays = (_describe_delay(matter, scope) for matter in named_matters)
+    delays = [_describe_delay(matter, scope) for matter in untold_matters if matter.thread.number in tellable_numbers]
+    if delays and len(matters) > 1:
+        delays[0] = f"其中{delays[0]}"
+
+    if untold_matters or (matters and not scope.public):
         opening = f"截至{scope.format_day(scope.last_day)}，{len(matters)}件事项逾期未办结。"
-        sentences = [opening, f"其中{first_delay}" if len(matters) > 1 else first_delay, *other_delays]
+        sentences = [opening, *delays[: MAX_LISTED_MATTERS if scope.public else 1]]
         total = build_total("late", Heading.SERVICES, sentences, "事项", _link_matters(state="late", place=scope.path))
         headline = f"{len(matters)}件事项逾期未办好"
         yield replace(

@@ -30,7 +30,7 @@ PERIOD_WORDS = {
     QUARTER: ("本季度", "上季度"),
     YEAR: ("全年", "上年"),
 }
-PROPOSED_RESULTS = 3  # under each heading
+PROPOSED_RESULTS = 3  # under each heading, and as many decisions
 _STANDING_PAIRS = compute_key("pairs")  # a total that every period has
 _CLOSING_TITLES = {ResultKind.PROBLEM: PROBLEMS, ResultKind.NEXT_STEP: NEXT_STEPS}
 
@@ -120,7 +120,7 @@ def _build_lines(
     rows_by_key = {row.key: row for row in rows}
     untouched_row = SummaryLine()
     follow_title = cache(outline.follow_title)
-    ranks: Counter[tuple[str, ResultKind]] = Counter()
+    ranks: Counter[tuple[str, ResultKind, bool]] = Counter()
 
     lines = []
     for result in results:
@@ -129,8 +129,9 @@ def _build_lines(
         taught_title = outline.categories.get(compute_key(result.category), result.heading.value)
         usual_title = follow_title(_CLOSING_TITLES.get(result.kind, taught_title))
 
-        ranks[usual_title, result.kind] += 1
-        is_proposed = result.kind == ResultKind.COUNT or ranks[usual_title, result.kind] <= PROPOSED_RESULTS
+        group = (usual_title, result.kind, result.is_decision)
+        ranks[group] += 1
+        is_proposed = result.kind == ResultKind.COUNT or ranks[group] <= PROPOSED_RESULTS
         wording = word_for_subject(result.text, result, subject)
         lines.append(DraftLine(key, row, follow_title(row.heading or usual_title), result, wording, is_proposed))
 

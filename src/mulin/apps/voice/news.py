@@ -14,7 +14,7 @@ from django.urls import reverse
 from mulin.apps.voice.models import Commitment
 from mulin.apps.voice.queries.past_places import select_commitment_place, select_due_commitment_place
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
-from mulin.apps.voice.results import is_overdue
+from mulin.apps.voice.results import is_overdue, select_tellable_matters
 from mulin.apps.voice.rules import news_text
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core.dates import to_local_date
@@ -89,10 +89,12 @@ def _list_commitment_table(scope: ResultScope) -> Iterator[Result]:
 
     commitments = list(_list_commitments_in_period(scope))
     statuses = list(_compute_commitment_statuses(commitments, scope))
+    matters = select_tellable_matters(scope).filter(pk__in=[commitment.matter_id for commitment in commitments])
+    untold_numbers = set(matters.values_list("thread__number", flat=True)) - scope.told
     rows = [
         _CommitmentRow(commitment, status)
         for commitment, status in zip(commitments, statuses, strict=True)
-        if commitment.matter.thread.number not in scope.told
+        if commitment.matter.thread.number in untold_numbers
     ]
     if not rows:
         return

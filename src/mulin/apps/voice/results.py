@@ -21,9 +21,10 @@ from mulin.apps.voice.rules.news_text import MatterStory, Stage, list_lines_to_r
 from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.meetings.queries import HELD_STATES
+from mulin.core.places.models import Kind
 from mulin.core.publications import results
 from mulin.core.publications.news import ensure_full_stop
-from mulin.core.publications.result_text import describe_item_result, join_recorded_texts
+from mulin.core.publications.result_text import describe_item_result, join_recorded_texts, write_decision_headline
 from mulin.core.publications.results import (
     Heading,
     Result,
@@ -35,6 +36,7 @@ from mulin.core.records.models import Attachment, Entry
 from mulin.core.records.writing import group_entries_by_thread, parse_entry_rows
 
 MAX_STORIES = 40
+IN_OWN_HOME = Q(voice__spot__kind=Kind.DOOR, voice__spot=F("voice__place"))  # of a `VoiceLink`
 _RESOLVED = 2
 _NEWSWORTHY_VERBS = ("promised", "milestone", "met", "discussed", "delivered", "explained", "reopened", "settled")
 _UNTOLD_VERBS = ("judged", "linked", "slip_issued", "dispatch_text_saved", "late_told")
@@ -57,11 +59,18 @@ class _Decision(NamedTuple):
     sentence: str
     numbers: tuple[str, ...]  # of the meeting and its resolutions
     rank: int  # a resolution counts most; a talk only prepares a decision, and an appraisal follows it
+    day: date
+    is_hearing: bool
+    headline: str  # only while it is news
 
 
-def _select_matters(scope: ResultScope) -> QuerySet[Matter]:
-    """Return the public matters with a report that was not withdrawn; a worker's own are those that she recorded."""
+def select_tellable_matters(scope: ResultScope) -> QuerySet[Matter]:
+    """Return the matters that a paper may name: with a report that is neither withdrawn nor about the reporter's home.
+
+    A worker's own are those that she recorded.
+    """
     links = VoiceLink.objects.filter(undone_at=None).exclude(voice__state__in=Voice.GONE)
+    links = links.exclude(IN_OWN_HOME)
     if scope.own_work:
         links = links.filter(voice__recorded_by=scope.viewer.ref)
 
@@ -126,10 +135,16 @@ def _map_decisions(matters: Sequence[Matter], scope: ResultScope) -> dict[str, l
             continue
 
         words = f"通过：{join_recorded_texts(in_force.values())}" if in_force else item.disposition
-        day = scope.format_day(to_local_date(meeting.starts_at or scope.now))
-        sentence = f"{day}，{meeting.get_kind_display()}{describe_item_result(words)}"
-        rank = _RESOLVED if in_force else int(meeting.kind not in (Meeting.Kind.TALK, Meeting.Kind.APPRAISAL))
-        decisions[item.about].append(_Decision(sentence, (meeting.thread.number, *in_force), rank))
+        day = to_local_date(meeting.starts_at or scope.now)
+        decision = _Decision(
+            sentence=f"{scope.format_day(day)}，{meeting.get_kind_display()}{describe_item_result(words)}",
+            numbers=(meeting.thread.number, *in_force),
+            rank=_RESOLVED if in_force else int(meeting.kind not in (Meeting.Kind.TALK, Meeting.Kind.APPRAISAL)),
+            day=day,
+            is_hearing=meeting.kind == Meeting.Kind.HEARING,
+            headline=write_decision_headline(words) if scope.has_day(day) else "",
+        )
+        decisions[item.about].append(decision)
     return decisions
 
 
@@ -161,7 +176,7 @@ def _build_matter_result(
     sentences = [
         story.describe_report(matter.speaker_count),
         ensure_full_stop(matter.details) if scope.public else "",
-        *(decision.sentence for decision in main_decisions),
+        *(decision.sentence for decision in decisions if decision.is_hearing or decision in main_decisions),
         *story.describe_work(),
         story.describe_verdict(),
     ]
@@ -180,11 +195,14 @@ def _build_matter_result(
 
     standing_digests = {digest for line in story.lines for digest in line.payload.get("photos", ())}
     photos = [photo for photo in photos if photo.sha256 in standing_digests]
-    headline, deck = story.write_headline(state)
+    decided = main_decisions[0].headline if main_decisions and kind == ResultKind.RESULT else ""
+    headline, deck = story.write_headline(state, decided)
     base_weight = 6 if story.stage == Stage.SOLVED or kind == ResultKind.PROBLEM else 4
     return replace(
         _build_line(matter, "matter", kind, sentences),
         source="事项、会议" if decisions else "事项",
+        day=main_decisions[0].day if headline == decided else None,
+        is_decision=any(decision.is_hearing or decision.rank == _RESOLVED for decision in told_decisions),
         number=matter.thread.number,
         covers=[number for decision in told_decisions for number in decision.numbers],
         public=True,
@@ -216,11 +234,12 @@ def _map_next_steps(running: Sequence[Matter], scope: ResultScope) -> dict[int, 
 
 def _list_results(scope: ResultScope) -> Iterator[Result]:
     latest_news = _map_latest_news(scope)
-    running_matters = _select_matters(scope).filter(place_path__below=scope.path, phase__in=[*LIVE])
+    running_matters = select_tellable_matters(scope).filter(place_path__below=scope.path, phase__in=[*LIVE])
     running = [] if scope.past else list(running_matters.order_by("due_at", "pk"))
     next_steps = _map_next_steps(running, scope)
 
-    matters = list(_select_matters(scope).filter(thread__in=list(latest_news)).order_by("-speaker_count", "-pk"))
+    thread_ids = sorted(latest_news, key=lambda thread_id: latest_news[thread_id], reverse=True)[: scope.latest]
+    matters = list(select_tellable_matters(scope).filter(thread__in=thread_ids).order_by("-speaker_count", "-pk"))
     longest_overdue = next((matter for matter in running if is_overdue(matter, scope)), None) if scope.public else None
     if longest_overdue:
         matters.insert(0, longest_overdue)
@@ -241,12 +260,13 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
         result = _build_matter_result(matter, story, decisions[matter.thread.number], photos[matter.thread_id], scope)
         day, path = latest_news.get(matter.thread_id, (scope.last_day, matter.place_path))
         promises = join_recorded_texts(next_steps[matter.pk]) if scope.public and story.stage != Stage.PLANNED else ""
-        yield replace(result, day=day, place_path=path, sentences=[*result.sentences, promises])
+        yield replace(result, day=result.day or day, place_path=path, sentences=[*result.sentences, promises])
 
     for matter in running:
         if clauses := next_steps[matter.pk]:
             sentence = f"跟进{quote_title(matter.title)}，{join_recorded_texts(clauses)}"
-            yield _build_line(matter, "owed", ResultKind.NEXT_STEP, [sentence])
+            is_resolved = any(decision.rank == _RESOLVED for decision in decisions[matter.thread.number])
+            yield replace(_build_line(matter, "owed", ResultKind.NEXT_STEP, [sentence]), is_decision=is_resolved)
 
 
 def register_results() -> None:

@@ -10,6 +10,7 @@ from mulin.core.publications.news import ensure_full_stop
 _REFERENCE = re.compile(r"（[A-Z0-9]+-\d{4}-\d{6}-\d）")
 _LONGEST_HEADLINE = 22
 _SHORTEST_HEADLINE = 8  # fewer characters, such as 已处理完毕, do not say what was done
+_SHORTEST_DECISION = 5  # 同意 or 照此办理 does not say what
 
 
 def join_recorded_texts(texts: Iterable[str]) -> str:
@@ -32,6 +33,18 @@ def extract_headline(text: str, *, shortest: int = _SHORTEST_HEADLINE) -> str:
     sentence = text.partition("。")[0]
     is_whole = sentence.count("“") == sentence.count("”")
     return sentence if is_whole and shortest <= len(sentence) <= _LONGEST_HEADLINE else ""
+
+
+def write_decision_headline(disposition: str) -> str:
+    """Return a headline that gives a meeting's result and does not read as if it had been carried out, or "".
+
+    >>> write_decision_headline("通过：东门加装路灯。"), write_decision_headline("同意")
+    ('议定：东门加装路灯', '')
+    """
+    verdict, _colon, motion = disposition.partition("：")
+    label, words = ("议定", motion) if verdict in ("通过", "定了") else ("商议结果", disposition)
+    gist = extract_headline(join_recorded_texts([words]), shortest=_SHORTEST_DECISION)
+    return f"{label}：{gist}" if gist else ""
 
 
 def describe_item_result(disposition: str) -> str:

@@ -8,7 +8,7 @@ records. This module is private; outside apps use `news.register` and `work_summ
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime, timedelta
 from enum import Enum
@@ -32,7 +32,7 @@ from mulin.core.registry import Registry
 
 MIN_CARE_FIGURE = 5  # fewer people in care could be recognised
 PEOPLE_PER_WEIGHT = 10
-_TAKEN_DOWN = "〔已隐去"
+TAKEN_DOWN = "〔已隐去"
 
 
 class ResultKind(Enum):
@@ -66,6 +66,7 @@ class ResultScope(SummaryScope):
     end: datetime
     public: bool = False
     past: bool = False
+    latest: int | None = None  # a source with many records need tell only so many of the latest
     told: set[str] = field(default_factory=set)  # the numbers of the records that earlier sources have told of
     loaded: dict[str, Any] = field(default_factory=dict)  # rows that several sources need
 
@@ -102,6 +103,7 @@ class Result:
     place_path: str = ""
     community: str = ""  # the name, which `list_results` fills in; "" for the street and for totals
     weight: int = 0  # how many residents raised it; an event has one for every ten who came
+    is_decision: bool = False  # of a vote or a hearing, which concerns more residents than raised it
     material: str | None = None  # the text that may leave Mulin, where that is less than all
     number: str = ""
     covers: Sequence[str] = ()  # the numbers of other records that it tells of
@@ -180,38 +182,72 @@ def map_public_photos(threads: Iterable[Thread]) -> defaultdict[int, list[Attach
     return photos_by_thread
 
 
-def _map_printable_texts(texts: Sequence[str]) -> dict[str, str]:
+def map_printable_texts(texts: Iterable[str]) -> dict[str, str]:
     """Return each text without residents' names, doors and telephones; nothing is left of one that was taken down."""
+    distinct_texts = list(dict.fromkeys(texts))
     return {
-        text: "" if _TAKEN_DOWN in text else remove_details(text, details)
-        for text, details in zip(texts, find_details_of_texts(texts), strict=True)
+        text: "" if TAKEN_DOWN in text else remove_details(text, details)
+        for text, details in zip(distinct_texts, find_details_of_texts(distinct_texts), strict=True)
     }
+
+
+def _list_texts(result: Result) -> list[str]:
+    rows = result.table.rows if result.table else ()
+    return [result.headline, result.deck, *result.sentences, *(cell for row in rows for cell in row)]
 
 
 def _remove_unprintable_words(results: Sequence[Result]) -> Iterator[Result]:
     """Yield the results as they may be printed. The first sentence names the subject, so none stands without it."""
-    texts = [text for result in results for text in (result.headline, result.deck, *result.sentences)]
-    printable = _map_printable_texts(list(dict.fromkeys(texts)))
+    printable = map_printable_texts(text for result in results for text in _list_texts(result))
     for result in results:
-        if printable[result.sentences[0]]:
-            sentences = [printable[text] for text in result.sentences if printable[text]]
-            headline = printable[result.headline] or printable[result.deck]
-            deck = printable[result.deck] if printable[result.headline] else ""
-            yield replace(result, sentences=sentences, headline=headline, deck=deck)
+        if not printable[result.sentences[0]]:
+            continue
+
+        table = result.table
+        if table:
+            table = replace(table, rows=tuple(tuple(printable[cell] or "—" for cell in row) for row in table.rows))
+        yield replace(
+            result,
+            sentences=[printable[text] for text in result.sentences if printable[text]],
+            headline=printable[result.headline] or printable[result.deck],
+            deck=printable[result.deck] if printable[result.headline] else "",
+            details=[text for text in result.details if TAKEN_DOWN not in text],  # their names may be printed
+            table=table,
+        )
 
 
-def _collect_results(scope: ResultScope) -> list[Result]:
-    """Return every app's results: totals first, then the weightiest."""
+def _ask_sources(scope: ResultScope, keys: Iterable[tuple[bool, str]]) -> list[Result]:
     results = []
     with translation.override("zh-hans"):
-        for key in sorted(_sources):
+        for key in sorted(keys):
             for result in _sources[key](scope):
                 if result.sentences and (result.public or not scope.public):
                     results.append(result)
                     scope.told.update(filter(None, (result.number, *result.covers)))
+    return results
 
-    results.sort(key=lambda result: (list(ResultKind).index(result.kind), -result.weight))
+
+def _collect_results(scope: ResultScope) -> list[Result]:
+    """Return every app's results: totals first, then the weightiest."""
+    results = _ask_sources(scope, _sources)
+    results.sort(key=lambda result: (list(ResultKind).index(result.kind), -result.weight, not result.is_decision))
     return list(_remove_unprintable_words(results))
+
+
+def list_latest_headlines(scope: ResultScope, source_names: Collection[str], count: int) -> list[Result]:
+    """Return some sources' latest results, cut down to their headlines, without the records in `scope.told`."""
+    shown_numbers = set(scope.told)
+    results = [
+        replace(result, sentences=[result.deck or result.headline])
+        for result in _ask_sources(scope, [(last, name) for last, name in _sources if name in source_names])
+        if result.kind == ResultKind.RESULT and result.number not in shown_numbers
+    ]
+    results.sort(key=lambda result: result.day or scope.last_day, reverse=True)
+
+    # Everyday repairs would push a decision off the list within days.
+    decisions = [result for result in results if result.is_decision][: count // 2]
+    others = [result for result in results if result not in decisions]
+    return list(_remove_unprintable_words([*decisions, *others][:count]))
 
 
 def _list_outside_results(scope: SummaryScope) -> Iterator[Result]:

@@ -202,8 +202,8 @@ class MatterStory:
             return f"{asked_count}位反映人中{solved_count}位确认解决。"
         return f"{solved_count}位反映人均确认解决。" if solved_count > 1 else "反映人确认解决。"
 
-    def write_headline(self, state: str) -> tuple[str, str]:
-        """Return the headline and the line below it: what was done, if that is said in few words, and the state."""
+    def write_headline(self, state: str, decided: str) -> tuple[str, str]:
+        """Return the headline and the line below it: what was done or decided, if in few words, and the state."""
         status = f"{quote_title(self.title)}{state}"
-        headline = extract_headline(self.work) if self.stage in FINISHED_STAGES else ""
+        headline = extract_headline(self.work) if self.stage in FINISHED_STAGES else decided
         return (headline, status) if headline else (status, "")

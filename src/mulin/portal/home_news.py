@@ -1,0 +1,57 @@
+"""最新动态 on a community's home page: its latest results, and what is on display without one yet."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from datetime import date, datetime, timedelta
+from typing import NamedTuple
+
+from django.template.loader import render_to_string
+from django.utils.safestring import SafeString
+
+from mulin.core.dates import to_local_date
+from mulin.core.publications.news import NewsPeriod
+from mulin.core.publications.results import Result, build_public_scope, list_latest_headlines
+from mulin.core.records.models import Thread
+from mulin.portal.home_outcomes import select_solved_examples
+from mulin.portal.public_pages import describe_thread_kind, get_thread_link
+
+_MAX_AGE = timedelta(days=120)
+_MAX_RESULTS = 6
+_MAX_DISPLAYED = 3
+_MATTERS_READ = 12  # many have only been promised
+_SOURCES = ("voice", "deliberation", "election")
+_DISPLAYED_KINDS = ("survey", "brief", "siting", "rooms", "method", "election", "statement", "payout")
+
+
+class _NewsLine(NamedTuple):
+    result: Result | None
+    title: str
+    link: str
+    kind: str
+    day: date
+
+
+def _build_line(thread: Thread, result: Result | None = None) -> _NewsLine:
+    day = result.day if result and result.day else to_local_date(thread.changed_at)
+    return _NewsLine(result, thread.title, get_thread_link(thread), describe_thread_kind(thread), day)
+
+
+def render_latest_news(path: str, now: datetime) -> SafeString:
+    """Render the list, or nothing. The solved examples stand further up on the page, and are not told again."""
+    example_numbers = set(select_solved_examples(path, now=now).values_list("thread__number", flat=True))
+    scope = build_public_scope(NewsPeriod(path, now - _MAX_AGE, now, past=True))
+    scope = replace(scope, latest=_MATTERS_READ, told=example_numbers)
+
+    results = list_latest_headlines(scope, _SOURCES, _MAX_RESULTS)
+    threads = Thread.objects.in_bulk([result.number for result in results], field_name="number")
+    lines = [_build_line(threads[result.number], result) for result in results]
+
+    displayed = Thread.objects.filter(
+        public=True, kind__in=_DISPLAYED_KINDS, place_path__below=path, changed_at__gte=scope.start
+    )
+    displayed = displayed.exclude(number__in=scope.told).order_by("-changed_at")
+    lines += [_build_line(thread) for thread in displayed[:_MAX_DISPLAYED]]
+
+    lines = sorted((line for line in lines if line.link), key=lambda line: line.day, reverse=True)
+    return render_to_string("portal/home_news.html", {"lines": lines}) if lines else SafeString()
