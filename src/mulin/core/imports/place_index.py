@@ -124,6 +124,18 @@ class PlaceIndex:
             raise Wrong(field, _("未找到社区（村）“%(text)s”。") % {"text": text[:40]})
         return place
 
+    def get_row_community(self, text: str, default: Place | None) -> Place:
+        """Return the community that a row names, or else that of its list, or raise `Wrong`."""
+        community = self.get_community(text, "community") if text else default
+        if community is None:
+            raise Wrong("community", _("请填写所属社区（村）。"))
+        return community
+
+    def find_only_street(self) -> Place | None:
+        """Return the sub-district, unless there is none or several."""
+        streets = [place for place in self.by_path.values() if place.kind == Kind.STREET]
+        return streets[0] if len(streets) == 1 else None
+
     @property
     def has_doors_without_entrance(self) -> bool:
         """Return whether any door is registered without an entrance; only then does `note_entrance` matter."""

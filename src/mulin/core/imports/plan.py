@@ -13,7 +13,7 @@ An importer takes part like this:
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
 from typing import Any, TypeVar
@@ -22,7 +22,8 @@ from django.utils.translation import gettext as _
 
 from mulin.core.imports.questions import ImportQuestion
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
-from mulin.core.refusals import Refusal
+from mulin.core.places.normalization import build_name_key, collapse_whitespace
+from mulin.core.refusals import Refusal, require_max_length
 from mulin.core.spreadsheet import REPLACEMENT_CHARACTER, Sheet, SheetRow
 from mulin.core.spreadsheet.fields import Mapped
 from mulin.core.spreadsheet.import_field import ImportField
@@ -100,6 +101,23 @@ class ImportRow:
             return value
 
         return otherwise
+
+    def parse_optional(self, code: str, otherwise: T, parse: Callable[..., T], *more: object) -> T:
+        """Parse a field's text with a function that also gets `more`; an empty or refused cell gives the fallback."""
+        return self.parse_field(code, otherwise, parse, self.text(code), *more) if self.text(code) else otherwise
+
+    def parse_text(self, code: str, longest: int) -> str:
+        """Return a field's text on one line; one that is too long is an error."""
+        return self.parse_field(code, "", require_max_length, collapse_whitespace(self.text(code)), longest)
+
+    def parse_word(self, code: str, meanings: Mapping[str, T], advice: object) -> T | None:
+        """Return what a field's word means, by its name key; any other word is an error with this advice."""
+        key = build_name_key(self.text(code))
+        if key in meanings:
+            self.values[code] = meanings[key]
+        elif self.text(code):
+            self.faults.setdefault(code, str(advice))
+        return meanings.get(key)
 
 
 @dataclass(slots=True)

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 import re
 from abc import ABC, abstractmethod
-from collections.abc import Callable, Mapping
-from datetime import date, datetime
+from collections.abc import Mapping
+from datetime import datetime
 from types import MappingProxyType
-from typing import Any, NamedTuple
+from typing import Any
 
 from django.utils import translation
 from django.utils.translation import gettext as _
@@ -124,9 +124,6 @@ class _CareImport(ABC):
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
-        self._rows = []
-        self._taken = set()
-        self._ending = []
         self._residents = ResidentIndex(self._reader.scan_whole_list(sheet, mapped))
         return validate_import_rows(sheet, self.fields, mapped, self._plan_care_row_import, progress)
 
@@ -199,17 +196,11 @@ class _CareImport(ABC):
         self._rows.append((person, parsed_input))
         self._taken.add(person.pk)
 
-    def _parse_single_choice(self, row: ImportRow, name: str, text: str, *, fallback: Any) -> Any:
-        return row.parse_field(name, fallback, self._choice_parsers[name].parse_choice, text)
+    def _parse_single_choice(self, row: ImportRow, name: str, *, fallback: Any) -> Any:
+        return row.parse_optional(name, fallback, self._choice_parsers[name].parse_choice)
 
     def _parse_choice_cell(self, row: ImportRow, name: str) -> list[Any]:
         return row.parse_field(name, [], self._choice_parsers[name].parse_choices, row.text(name))
-
-    def _parse_date_cell(self, row: ImportRow, name: str, *, fallback: date) -> date:
-        return row.parse_field(name, fallback, parsing.parse_typed_date, row.text(name))
-
-    def _add_fault_if_refused(self, row: ImportRow, name: str, validate: Callable[[], object]) -> None:
-        row.parse_field(name, None, validate)
 
     def _list_affected_person_ids(self) -> list[int]:
         return [person.pk for person in self._ending] + [person.pk for person, _input in self._rows]
@@ -256,22 +247,18 @@ class HelpersImport(_CareImport):
 
     def _validate_and_queue_row(self, row: ImportRow) -> str:
         person = self._find_person_or_add_fault(row)
-        kind = self._parse_single_choice(row, "kind", row.text("kind") or "volunteer", fallback="")
-        capacity = self._parse_single_choice(row, "capacity", row.text("capacity") or "1", fallback=1)
+        kind = self._parse_single_choice(row, "kind", fallback="volunteer")
+        capacity = self._parse_single_choice(row, "capacity", fallback=1)
         skills, slots, dialects = (self._parse_choice_cell(row, name) for name in ("skills", "slots", "dialects"))
-        sex = ""
-        if row.text("sex"):
-            sex = self._parse_single_choice(row, "sex", row.text("sex"), fallback="")
+        sex = self._parse_single_choice(row, "sex", fallback="")
         trained_until = None
         if row.text("trained_until") != "不详":
-            trained_until = self._parse_date_cell(row, "trained_until", fallback=self._today)
+            trained_until = row.parse_optional("trained_until", self._today, parsing.parse_typed_date)
         if row.faults or person is None:
             return ""
 
         offer = HelperOffer(kind, trained_until, capacity, skills, dialects, slots, sex)
-        self._add_fault_if_refused(
-            row, "trained_until", lambda: assessments.validate_helper_offer(person, offer, self._today)
-        )
+        row.parse_field("trained_until", None, assessments.validate_helper_offer, person, offer, self._today)
         existing_helper = self._helpers.get(person.pk)
         if existing_helper and _is_helper_unchanged(existing_helper, offer):
             return "same"
@@ -304,18 +291,7 @@ def _is_helper_unchanged(helper: Helper, offer: HelperOffer) -> bool:
     )
 
 
-class _StoredAssessment(NamedTuple):
-    """The columns of a current assessment that an import sets; `every` is the number of days between visits."""
-
-    needs: str
-    risk: int
-    every: int
-    tips: str
-    slots: str
-    expires_on: date | None
-
-
-def _has_same_answers(stored: _StoredAssessment, assessment_input: AssessmentInput) -> bool:
+def _has_same_answers(stored: Assessment, assessment_input: AssessmentInput) -> bool:
     return (
         stored.needs == join_codes(assessment_input.needs, NEEDS)
         and stored.risk == assessment_input.risk
@@ -334,8 +310,7 @@ class CareNeedsImport(_CareImport):
 
     def __init__(self, *, by: Viewer, now: datetime, community: Place | None = None) -> None:
         super().__init__(by=by, now=now, community=community)
-        rows = Assessment.objects.filter(ended_at=None).values_list("person", *_StoredAssessment._fields)
-        self._stored_by_person = {person_id: _StoredAssessment(*values) for person_id, *values in rows}
+        self._stored_by_person = {stored.person_id: stored for stored in Assessment.objects.filter(ended_at=None)}
 
     def _has_active_record(self, person: Person) -> bool:
         return person.pk in self._stored_by_person
@@ -355,14 +330,11 @@ class CareNeedsImport(_CareImport):
             return "same"
 
         person = self._find_person_or_add_fault(row)
-        risk = self._parse_single_choice(row, "risk", row.text("risk"), fallback=1)
-        every = self._parse_single_choice(row, "every", row.text("every"), fallback=7)
+        risk = self._parse_single_choice(row, "risk", fallback=1)
+        every = self._parse_single_choice(row, "every", fallback=7)
         needs, tips, slots = (self._parse_choice_cell(row, name) for name in ("needs", "tips", "slots"))
-        expires_on = self._today + HALF_YEAR
-        if row.text("expires_on"):
-            expires_on = self._parse_date_cell(row, "expires_on", fallback=expires_on)
-
-        self._add_fault_if_refused(row, "agreed", lambda: _require_signed_consent(row.text("agreed")))
+        expires_on = row.parse_optional("expires_on", self._today + HALF_YEAR, parsing.parse_typed_date)
+        row.parse_field("agreed", None, _require_signed_consent, row.text("agreed"))
         if row.faults or person is None:
             return ""
 
@@ -373,9 +345,7 @@ class CareNeedsImport(_CareImport):
             if keeps_expiry:
                 return "same"
 
-        self._add_fault_if_refused(
-            row, "expires_on", lambda: assessments.validate_assessment(person, assessment_input, self._today)
-        )
+        row.parse_field("expires_on", None, assessments.validate_assessment, person, assessment_input, self._today)
         self._queue_row(person, assessment_input)
         return "changed" if stored else "new"
 

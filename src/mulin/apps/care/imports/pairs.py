@@ -131,12 +131,12 @@ class PairsImport:
         self._by = by
         self._now = now
         self._within = community.path if community else ""
-        self._choices = {code: ChoiceParser(code, labels) for code, labels in CHOICES.items()}
+        self._parsers: dict[str, Callable[[str], Any]] = {"since": parse_rough_date}
+        self._parsers |= {code: ChoiceParser(code, labels).parse_choice for code, labels in CHOICES.items()}
         self._pairs: list[existing_pairs.ExistingPair] = []
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
-        self._pairs = []
         self._outsiders = OutsideHelpers(by=self._by, now=self._now)
         rows = list(read_import_rows(sheet, FIELDS, mapped))
         self._helpers = self._resolve_column(rows, "helper", "helper_door", with_guests=True)
@@ -185,13 +185,6 @@ class PairsImport:
             return None
         return row.parse_field("helper", None, self._find_outsider, row, recipient)
 
-    def _parse_optional(self, row: ImportRow, code: str, parse: Callable[[str], Any]) -> dict[str, Any]:
-        """Return `{code: value}` for a filled cell and `{}` for an empty one, so that the pair's default applies."""
-        text = row.text(code)
-        if not text:
-            return {}
-        return {code: row.parse_field(code, otherwise=None, clean=partial(parse, text))}
-
     def _plan_row(self, row: ImportRow) -> str:
         """Plan a row's pair; return "new", "same" if there is nothing to do, or "" for a row with faults."""
         if row.text(ENDED):
@@ -199,9 +192,10 @@ class PairsImport:
 
         person = self._parse_person(row, "name", self._recipients)
         helper = self._parse_helper(row, person)
-        details = self._parse_optional(row, "since", parse_rough_date)
-        for code, parser in self._choices.items():
-            details |= self._parse_optional(row, code, parser.parse_choice)
+        # An empty cell is left out, so that the pair's default applies.
+        details: dict[str, Any] = {
+            code: row.parse_optional(code, None, parse) for code, parse in self._parsers.items() if row.text(code)
+        }
         if row.faults or helper is None or person is None:
             return ""
 

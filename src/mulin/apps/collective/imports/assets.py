@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.collective import board_text
 from mulin.apps.collective.actions import assets
 from mulin.apps.collective.imports import terms
-from mulin.apps.collective.imports.books import CollectiveImport, OwnerResolver, clean_cell_text, parse_optional_cell
+from mulin.apps.collective.imports.books import CollectiveImport, OwnerResolver
 from mulin.apps.collective.imports.columns import ASSETS
 from mulin.apps.collective.models import Asset, Books
 from mulin.core import parsing
@@ -425,38 +425,24 @@ def _build_new_asset_key(row: AssetRow, row_numbers: set[str]) -> tuple[str, str
     return code_key, build_name_key(f"{row.name}@{row.where}")
 
 
-def _parse_text_cell(row: ImportRow, code: str, max_length: int) -> str:
-    return row.parse_field(code, otherwise="", clean=lambda: clean_cell_text(row.text(code), max_length))
-
-
 def _parse_asset_cells(row: ImportRow) -> dict[str, Any]:
     """Return an asset's fields from a row; an empty or invalid cell gives "" for a text and None for a number."""
-    values: dict[str, Any] = {}
-    for code, max_length in (("code", 40), ("name", 80), ("where", 80), ("keeper", 40)):
-        values[code] = _parse_text_cell(row, code, max_length)
-    values["kind"] = parse_optional_cell(
-        row, "kind", otherwise="", read=lambda text: terms.parse_asset_kind(text, row.text("name"))
-    )
-    values["state"] = parse_optional_cell(row, "state", otherwise="", read=terms.parse_asset_state)
+    return {
+        "code": row.parse_text("code", 40),
+        "name": row.parse_text("name", 80),
+        "where": row.parse_text("where", 80),
+        "keeper": row.parse_text("keeper", 40),
+        "kind": row.parse_optional("kind", "", terms.parse_asset_kind, row.text("name")),
+        "state": row.parse_optional("state", "", terms.parse_asset_state),
+        "area": _parse_hundredths(row, "area", parsing.parse_area),
+        "fen": _parse_hundredths(row, "fen", parsing.parse_money),
+    }
 
+
+def _parse_hundredths(row: ImportRow, code: str, parse: Callable[[str, str], parsing.Quantity]) -> int | None:
     # Beside a figure, the row stores the unit in which to read it if it has none of its own, such as 亩 or 万元.
-    area_unit = row.text(format_measurement_unit_key("area"))
-    values["area"] = parse_optional_cell(
-        row, "area", otherwise=None, read=lambda text: _parse_area_hundredths(text, area_unit)
-    )
-    money_unit = row.text(format_measurement_unit_key("fen"))
-    values["fen"] = parse_optional_cell(
-        row, "fen", otherwise=None, read=lambda text: _parse_amount_in_fen(text, money_unit)
-    )
-    return values
-
-
-def _parse_area_hundredths(text: str, unit: str) -> int:
-    return parsing.parse_area(text, unit).hundredths
-
-
-def _parse_amount_in_fen(text: str, unit: str) -> int:
-    return parsing.parse_money(text, unit).hundredths
+    unit = row.text(format_measurement_unit_key(code))
+    return row.parse_optional(code, None, lambda text: parse(text, unit).hundredths)
 
 
 def _build_updated_asset(row: ImportRow, stored_asset: Asset, filled_values: dict[str, Any]) -> Asset:

@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from datetime import datetime
 from functools import cache
-from typing import Any
 
 from django.utils.translation import gettext as _
 
@@ -19,23 +17,9 @@ from mulin.core.imports.place_index import PlaceIndex
 from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
-from mulin.core.refusals import require_max_length
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped
 from mulin.core.spreadsheet.import_field import ImportField
-
-
-def clean_cell_text(text: str, most: int) -> str:
-    """Collapse a text's whitespace and require it to be at most `most` characters long."""
-    return require_max_length(collapse_whitespace(text), most)
-
-
-def parse_optional_cell(row: ImportRow, code: str, otherwise: Any, read: Callable[..., Any], *more: object) -> Any:
-    """Parse a cell with `read`, which also gets `more`; return `otherwise` if the cell is empty or invalid."""
-    text = row.text(code)
-    if not text:
-        return otherwise
-    return row.parse_field(code, otherwise, read, text, *more)
 
 
 class OwnerResolver:

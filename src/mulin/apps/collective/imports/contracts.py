@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.collective import board_text
 from mulin.apps.collective.actions import assets, contracts
 from mulin.apps.collective.imports import terms
-from mulin.apps.collective.imports.books import CollectiveImport, clean_cell_text, parse_optional_cell
+from mulin.apps.collective.imports.books import CollectiveImport
 from mulin.apps.collective.imports.columns import CONTRACTS
 from mulin.apps.collective.models import Asset, Books, Contract
 from mulin.apps.collective.rules import measures, rent
@@ -98,8 +98,8 @@ class ContractsImport(CollectiveImport):
                 faulty_code = code if code in self.headings else "term"
                 row.faults.setdefault(faulty_code, _("不能为空。"))
 
-        starts_on = parse_optional_cell(row, "starts_on", otherwise=date.min, read=self.day)
-        ends_on = parse_optional_cell(row, "ends_on", otherwise=date.min, read=self.day)
+        starts_on = row.parse_optional("starts_on", date.min, self.day)
+        ends_on = row.parse_optional("ends_on", date.min, self.day)
         return starts_on, ends_on
 
     def _read_dates_from_term(self, row: ImportRow) -> tuple[date, date]:
@@ -111,7 +111,7 @@ class ContractsImport(CollectiveImport):
 
         row.values["term"] = board_text.format_date_range(first, last)
         for code, day in (("starts_on", first), ("ends_on", last)):
-            own_cell_day = parse_optional_cell(row, code, otherwise=day, read=self.day)
+            own_cell_day = row.parse_optional(code, day, self.day)
             if own_cell_day != day:
                 row.faults[code] = _("与“租期”中的日期不一致。")
         return first, last
@@ -132,60 +132,29 @@ class ContractsImport(CollectiveImport):
             contract.state = Contract.State.DROPPED
             row.values["ends_on"] = _("已结束，不再收租")
 
-    def _read_rent_increase(self, row: ImportRow) -> measures.RentIncrease:
-        heading = self.headings.get("rise", "")
-        increase: measures.RentIncrease = parse_optional_cell(
-            row, "rise", otherwise=_NO_RISE, read=lambda text: _parse_rent_increase(text, heading)
-        )
-        return increase
-
-    def _read_yearly_rent(self, row: ImportRow) -> int:
-        heading = self.headings.get("yearly", "")
-        unit = row.text(format_measurement_unit_key("yearly"))  # the unit of a bare figure, such as 万元
-        fen: int = parse_optional_cell(
-            row, "yearly", otherwise=0, read=lambda text: measures.parse_yearly_rent(text, heading, unit)
-        )
-        return fen
-
-    def _read_arrears(self, row: ImportRow) -> int:
-        unit = row.text(format_measurement_unit_key("arrears"))
-        fen: int = parse_optional_cell(
-            row, "arrears", otherwise=0, read=lambda text: measures.parse_amount_in_fen(text, unit)
-        )
-        return fen
-
-    def _read_leased_assets(self, row: ImportRow, inventory: assets.AssetIndex) -> list[Asset]:
-        """Return the assets that the row names. The cell is required, so an empty one already has a fault."""
-        codes, names = row.text("assets"), row.text("asset_names")
-        return row.parse_field("assets", otherwise=[], clean=lambda: _find_contract_assets(codes, names, inventory))
-
-    def _read_text(self, row: ImportRow, code: str, max_length: int) -> str:
-        return row.parse_field(code, otherwise="", clean=lambda: clean_cell_text(row.text(code), max_length))
-
     def _build_contract(self, row: ImportRow) -> Contract:
         """Return an unsaved contract with the row's terms."""
-        is_household_contract = parse_optional_cell(
-            row, "ground", otherwise=False, read=terms.is_household_land_contract
-        )
+        is_household_contract = row.parse_optional("ground", None, terms.is_household_land_contract)
         if row.text("ground"):
             row.values["ground"] = Contract.Ground.HOUSEHOLDS if is_household_contract else _("租赁")
 
-        increase = self._read_rent_increase(row)
+        increase = row.parse_optional("rise", _NO_RISE, _parse_rent_increase, self.headings.get("rise"))
+        unit = row.text(format_measurement_unit_key("yearly"))  # of a bare figure, such as 万元
         starts_on, ends_on = self._read_contract_dates(row)
         if not (is_household_contract or row.text("yearly")):
             row.faults.setdefault("yearly", _("不能为空。"))
 
         return Contract(
             ground=Contract.Ground.HOUSEHOLDS if is_household_contract else Contract.Ground.BEFORE,
-            code=self._read_text(row, "code", _MAX_CODE_LENGTH),
-            tenant=self._read_text(row, "tenant", _MAX_TENANT_LENGTH),
+            code=row.parse_text("code", _MAX_CODE_LENGTH),
+            tenant=row.parse_text("tenant", _MAX_TENANT_LENGTH),
             starts_on=starts_on,
             ends_on=ends_on,
-            signed_on=parse_optional_cell(row, "signed_on", otherwise=None, read=self.day),
-            yearly=self._read_yearly_rent(row),
-            months=parse_optional_cell(row, "months", otherwise=12, read=terms.parse_payment_interval),
+            signed_on=row.parse_optional("signed_on", None, self.day),
+            yearly=row.parse_optional("yearly", 0, measures.parse_yearly_rent, self.headings.get("yearly"), unit),
+            months=row.parse_optional("months", 12, terms.parse_payment_interval),
             # `found` is how the tenant was selected, such as by tender.
-            found=parse_optional_cell(row, "found", otherwise="", read=terms.parse_tenant_selection),
+            found=row.parse_optional("found", "", terms.parse_tenant_selection),
             rise=increase.percent_hundredths,
             rise_years=increase.years,
             rise_fen=increase.fen,  # a fixed increase, instead of a percentage
@@ -223,10 +192,12 @@ class ContractsImport(CollectiveImport):
             self.lookups[books] = assets.AssetIndex(books), contracts.ContractValidator(books, self.today)
 
         inventory, validator = self.lookups[books]
-        leased_assets = self._read_leased_assets(row, inventory)
+        names = row.text("asset_names")
+        leased_assets: list[Asset] = row.parse_optional("assets", [], _find_contract_assets, names, inventory)
         contract = self._build_contract(row)
-        paid_through = parse_optional_cell(row, "paid_through", otherwise=None, read=self.day)
-        arrears = self._read_arrears(row)
+        paid_through = row.parse_optional("paid_through", None, self.day)
+        arrears_unit = row.text(format_measurement_unit_key("arrears"))
+        arrears = row.parse_optional("arrears", 0, measures.parse_amount_in_fen, arrears_unit)
         if row.faults:
             return ""
 

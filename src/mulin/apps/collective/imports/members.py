@@ -7,13 +7,12 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from datetime import date
-from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.collective import households
 from mulin.apps.collective.actions import members
-from mulin.apps.collective.imports.books import CollectiveImport, clean_cell_text, parse_optional_cell
+from mulin.apps.collective.imports.books import CollectiveImport
 from mulin.apps.collective.imports.columns import STAKES
 from mulin.apps.collective.models import Books, Stake
 from mulin.apps.collective.rules import measures
@@ -133,67 +132,27 @@ def assign_row_households(draft: ImportDraft) -> None:
     rows = [row for row in draft.sheet.lines if not _COLLECTIVE_STAKE_NAME.fullmatch(draft.get_row_text(row, "name"))]
     blank_joins_above = _ask_about_blank_households(draft, column, rows)
 
-    if column == "household":
-        _assign_households_by_number(draft, rows, blank_joins_above=blank_joins_above)
-    else:
-        _assign_households_by_head(draft, rows, column, blank_joins_above=blank_joins_above)
-
-
-def _get_name_if_head(draft: ImportDraft, row: SheetRow) -> str:
-    return draft.get_row_text(row, "name") if _is_household_head(draft, row) else ""
-
-
-def _assign_households_by_number(draft: ImportDraft, rows: Sequence[SheetRow], *, blank_joins_above: bool) -> None:
-    """Name each row's household after its team and number; a head's own name stands in for a missing number."""
     team = ""  # the villagers' group (村民小组), which may be named only in its first row
-    household = ""  # carried over to the rows that join the one above
+    head_counts = Counter[str]()  # two heads may have the same name
+    household = head_above = ""  # carried over to the rows that join the one above
+
     for row in rows:
         team = draft.get_row_text(row, "team") or team
-        number = draft.get_row_text(row, "household") or _get_name_if_head(draft, row)
-        if number:
-            household = f"{team}-{number}" if team else number  # numbering restarts in each team
-        elif not (blank_joins_above or draft.get_row_text(row, "relation")):
-            household = ""
+        number_or_head = "" if column == "relation" else draft.get_row_text(row, column)
+        if not number_or_head and _is_household_head(draft, row):
+            number_or_head = draft.get_row_text(row, "name")
 
-        draft.set_text(row.number, "household", household)
-
-
-class _Household(NamedTuple):
-    head: str  # the head's name, such as "王明"
-    label: str  # what is stored as the household: "王明", or "王明2" for a second head of that name
-
-
-_NO_HOUSEHOLD = _Household(head="", label="")
-
-
-def _read_head_name(draft: ImportDraft, row: SheetRow, column: str) -> str:
-    """Return the head that a row names: its "head" cell, or the member's own name if the member is a head, or ""."""
-    head_cell = draft.get_row_text(row, "head") if column == "head" else ""
-    return head_cell or _get_name_if_head(draft, row)
-
-
-def _assign_households_by_head(
-    draft: ImportDraft, rows: Sequence[SheetRow], column: str, *, blank_joins_above: bool
-) -> None:
-    """Name each row's household after its head, who is known from the `column` "head" or "relation"."""
-    head_counts = Counter[str]()  # two heads may have the same name
-    household_above = _NO_HOUSEHOLD
-    for row in rows:
-        head = _read_head_name(draft, row, column)
-        if not head:
+        if not number_or_head:
             # A member who states a relation, such as "son", is related to the head above.
-            joins_above = blank_joins_above or draft.get_row_text(row, "relation")
-            household = household_above if joins_above else _NO_HOUSEHOLD
-        elif column == "head" and head == household_above.head:
-            # A "head" column repeats the head's name for each member of the household.
-            household = household_above
-        else:
-            head_counts[head] += 1
-            label = head if head_counts[head] == 1 else f"{head}{head_counts[head]}"
-            household = _Household(head=head, label=label)
-
-        draft.set_text(row.number, "household", household.label)
-        household_above = household
+            if not (blank_joins_above or draft.get_row_text(row, "relation")):
+                household = head_above = ""
+        elif column == "household":
+            household = f"{team}-{number_or_head}" if team else number_or_head  # numbering restarts in each team
+        elif column == "relation" or number_or_head != head_above:  # a "head" column repeats the name for each member
+            head_above = number_or_head
+            head_counts[head_above] += 1
+            household = head_above if head_counts[head_above] == 1 else f"{head_above}{head_counts[head_above]}"
+        draft.set_text(row.number, "household", household)
 
 
 def _choose_payee(draft: ImportDraft, rows: Sequence[SheetRow]) -> None:
@@ -348,17 +307,13 @@ class StakesImport(CollectiveImport):
             person=person,
             name=name,
             kind=kind,
-            household=parse_optional_cell(row, "household", "", clean_cell_text, _MAX_HOUSEHOLD_LENGTH),
+            household=row.parse_text("household", _MAX_HOUSEHOLD_LENGTH),
             payee=bool(row.text(PAYEE_KEY)),
-            birth_year=None if person else parse_optional_cell(row, "birth_year", None, _parse_birth_year),
+            birth_year=None if person else row.parse_optional("birth_year", None, _parse_birth_year),
             shares=row.parse_field("shares", 0, measures.parse_shares, shares_text),
-            starts_on=parse_optional_cell(row, "starts_on", books.opened_on, self.day),
-            why=row.parse_field("why", "", clean_cell_text, row.text("why"), _MAX_TEXT_LENGTH) or "成员名册",
-            account=(
-                ""
-                if needs_no_account
-                else row.parse_field("account", "", members.parse_bank_account, row.text("account"))
-            ),
+            starts_on=row.parse_optional("starts_on", books.opened_on, self.day),
+            why=row.parse_text("why", _MAX_TEXT_LENGTH) or "成员名册",
+            account="" if needs_no_account else row.parse_optional("account", "", members.parse_bank_account),
         )
 
     def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:

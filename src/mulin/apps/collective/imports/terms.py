@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
-from typing import TypeVar
+from typing import Any, TypeVar
 
 from django.utils.translation import gettext as _
 
@@ -60,12 +60,14 @@ _FOUND = {
 }
 
 
-def _match_text_to_choice_code(text: str, patterns: Mapping[Code, str], choices: Iterable[tuple[Code, object]]) -> Code:
+def _match_text_to_choice_code(text: str, patterns: Mapping[Any, str], choices: Iterable[tuple[Code, object]]) -> Code:
     """Return the first choice whose label, code or pattern is the whole text, or refuse with the list of labels."""
     text_key = build_name_key(text)
     choice_list = list(choices)
     for code, label in choice_list:
-        if text_key in {build_name_key(str(label)), code} or re.fullmatch(patterns[code], text_key):
+        if text_key in {build_name_key(str(label)), code} or (
+            code in patterns and re.fullmatch(patterns[code], text_key)
+        ):
             return code
 
     offered_labels = _("；").join(str(label) for _code, label in choice_list)
@@ -88,18 +90,14 @@ def parse_asset_kind(text: str, name: str) -> str:
         if re.search(pattern, kind_words):
             return kind.value
 
-    # Last, the cell may hold a kind's own label or code; otherwise it is refused. The keywords have failed already, and
-    # are passed only because `_match_text_to_choice_code` needs a pattern for each choice.
-    patterns = {kind.value: pattern for kind, pattern in _KIND_KEYWORDS.items()}
-    return _match_text_to_choice_code(text, patterns, Kind.choices)
+    # Last, the cell may hold a kind's own label or code; otherwise it is refused.
+    return _match_text_to_choice_code(text, {}, Kind.choices)
 
 
 @lru_cache(maxsize=64)
 def parse_asset_state(text: str) -> str:
     """Parse an asset's state of use: idle, let or self-used."""
-    patterns = {state.value: pattern for state, pattern in USES.items()}
-    patterns[State.GONE.value] = "(?!)"  # never matches, so only the choice's own label or code selects it
-    return _match_text_to_choice_code(text, patterns, State.choices)
+    return _match_text_to_choice_code(text, USES, State.choices)
 
 
 @lru_cache(maxsize=64)  # a column repeats a few words
@@ -111,7 +109,7 @@ def parse_payment_interval(text: str) -> int:
 @lru_cache(maxsize=64)
 def parse_tenant_selection(text: str) -> str:
     """Parse how the tenant was selected: trading platform, tender, renewal or negotiation."""
-    return _match_text_to_choice_code(text, {code.value: pattern for code, pattern in _FOUND.items()}, Found.choices)
+    return _match_text_to_choice_code(text, _FOUND, Found.choices)
 
 
 def is_household_land_contract(text: str) -> bool:

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from dataclasses import replace
 from datetime import datetime, timedelta
 from functools import cached_property
-from typing import NamedTuple
 
 from django.db import transaction
 from django.utils.translation import gettext as _
@@ -72,18 +70,6 @@ _NEED_SYNONYMS = {
 }  # what lists call the usual needs
 
 
-class _ParsedCells(NamedTuple):
-    """The cells of a row that can be faulty, parsed."""
-
-    name: str
-    need: str  # the code of the facility's category
-    community_path: str
-    point: tuple[int, int] | None
-    hours: OpeningHours | None
-    phone: str
-    step_free: str
-
-
 def _map_names_to_need_codes(needs: list[Need]) -> dict[str, str]:
     """Map every name by which a sheet may call a category of facility (a `Need`) to that category's code."""
     codes: dict[str, str] = {}
@@ -133,10 +119,6 @@ class FacilitiesImport:
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
-        self._new = []
-        self._changed = []
-        self._closing = []
-        self._keys_in_sheet = set()
         return validate_import_rows(sheet, FACILITIES, mapped, self._plan_facility_row, progress)
 
     def _parse_facility_category(self, text: str) -> str:
@@ -160,32 +142,43 @@ class FacilitiesImport:
 
         return path
 
-    def _parse_cells(self, row: ImportRow) -> _ParsedCells:
-        """Parse a row's cells; a faulty one is recorded in `row.faults`."""
-        # `parse_field` takes the field, the value to return if the cell is faulty, the parser and its arguments.
-        community = collapse_whitespace(row.text("community"))
-        return _ParsedCells(
-            name=row.parse_field("name", "", clean_place_name, row.text("name")),
-            need=row.parse_field("need", "", self._parse_facility_category, row.text("need")),
-            community_path=row.parse_field("community", "", self._resolve_community_path, community),
-            point=row.parse_field("lat", None, parse_coordinates, row.text("lat"), row.text("lon"), self._coordinates),
-            hours=row.parse_field("hours", None, parse_opening_hours, row.text("hours")),
-            phone=row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), self._stored_phones),
-            step_free=row.parse_field("step_free", "", _parse_wheelchair_access, row.text("step_free")),
+    def _read_details(self, row: ImportRow, name: str, earlier: Facility) -> FacilityDetails:
+        """Return a row's details, with the earlier values for its empty cells and for what has no column."""
+        point = row.parse_field("lat", None, parse_coordinates, row.text("lat"), row.text("lon"), self._coordinates)
+        lon, lat = point or (earlier.lon_e7, earlier.lat_e7)
+        hours = row.parse_field("hours", None, parse_opening_hours, row.text("hours"))
+        step_free = row.parse_word("step_free", _STEP_FREE_WORDS, _("轮椅能否进入，请填写“是”或“否”。"))
+        return FacilityDetails(
+            need=earlier.need,
+            name=name,
+            place_path=earlier.place_path,
+            lat_e7=lat,
+            lon_e7=lon,
+            source=collapse_whitespace(row.text("source"))[:_MAX_SOURCE_LENGTH] or earlier.source,
+            name_en=collapse_whitespace(row.text("name_en"))[:_MAX_NAME_LENGTH] or earlier.name_en,
+            phone=row.parse_optional("phone", "", phones.clean_phone_number, self._stored_phones) or earlier.phone,
+            hours=_merge_opening_hours(hours, earlier.hours),
+            capacity=earlier.capacity,
+            step_free=str(step_free or earlier.step_free),
+            checked_on=earlier.checked_on,
         )
 
     def _plan_facility_row(self, row: ImportRow) -> str:
         """Plan what a row will write; return "new", "changed" or "same", or "" for a row with faults."""
-        cells = self._parse_cells(row)
+        # `parse_field` takes the field, the value to return if the cell is faulty, the parser and its arguments.
+        name = row.parse_field("name", "", clean_place_name, row.text("name"))
+        need = row.parse_field("need", "", self._parse_facility_category, row.text("need"))
+        path = row.parse_field("community", "", self._resolve_community_path, row.text("community"))
+        facility_key = path, need, build_name_key(name)
+        stored = self._open_by_key.get(facility_key)
+        details = self._read_details(row, name, stored or Facility(need=need, place_path=path, source=SOURCE))
         if row.faults:
             return ""
 
-        facility_key = cells.community_path, cells.need, build_name_key(cells.name)
         if facility_key in self._keys_in_sheet:
             raise Wrong("name", _("与前面的行重复。"))
         self._keys_in_sheet.add(facility_key)
 
-        stored = self._open_by_key.get(facility_key)
         is_listed_as_closed = bool(row.text(ENDED))
         if is_listed_as_closed and stored:
             row.note_change(stored.name, _("开放时间"), stored.hours, _("已关停"))
@@ -195,12 +188,10 @@ class FacilitiesImport:
         if is_listed_as_closed and facility_key in self._closed_keys:
             return "same"
 
-        details = _build_facility_details(row, cells, stored)
         if stored is None:
             self._plan_new_facility(details, is_closed=is_listed_as_closed)
             return "new"
 
-        details = _fill_in_from_stored(details, cells.hours, stored)
         if all(getattr(stored, field) == value for field, value in vars(details).items()):
             return "same"
 
@@ -252,47 +243,6 @@ class FacilitiesImport:
                 update_facility(facility=facility, said=details, by=self._by, now=self._now)
 
 
-def _build_facility_details(row: ImportRow, cells: _ParsedCells, stored: Facility | None) -> FacilityDetails:
-    """Return the details that a row gives; without coordinates, a stored facility keeps its point."""
-    point = cells.point
-    if not point and stored:
-        point = stored.point
-    lon, lat = point or (None, None)
-
-    source = collapse_whitespace(row.text("source"))[:_MAX_SOURCE_LENGTH]
-    if not source and stored is None:
-        source = SOURCE
-
-    return FacilityDetails(
-        need=cells.need,
-        name=cells.name,
-        place_path=cells.community_path,
-        lat_e7=lat,
-        lon_e7=lon,
-        source=source,
-        name_en=collapse_whitespace(row.text("name_en"))[:_MAX_NAME_LENGTH],
-        phone=cells.phone,
-        hours=cells.hours.text if cells.hours is not None else "",
-        capacity=None,
-        step_free=cells.step_free,
-        checked_on=None,
-    )
-
-
-def _fill_in_from_stored(details: FacilityDetails, hours: OpeningHours | None, stored: Facility) -> FacilityDetails:
-    """Return a row's details with the stored values for its empty cells and for what has no column."""
-    return replace(
-        details,
-        source=details.source or stored.source,
-        name_en=details.name_en or stored.name_en,
-        phone=details.phone or stored.phone,
-        hours=_merge_opening_hours(hours, stored.hours),
-        capacity=stored.capacity,
-        step_free=details.step_free or stored.step_free,
-        checked_on=stored.checked_on,
-    )
-
-
 def _merge_opening_hours(imported: OpeningHours | None, stored: str) -> str:
     """Return the imported opening hours, or the stored text if none are given or both mean the same."""
     if imported is None:
@@ -300,12 +250,3 @@ def _merge_opening_hours(imported: OpeningHours | None, stored: str) -> str:
     if stored and describe_opening_hours(parse_opening_hours(stored)) == describe_opening_hours(imported):
         return stored
     return imported.text
-
-
-def _parse_wheelchair_access(text: str) -> str:
-    answer = build_name_key(text)
-    if not answer:
-        return ""
-    if answer not in _STEP_FREE_WORDS:
-        raise Wrong("step_free", _("轮椅能否进入，请填写“是”或“否”。"))
-    return _STEP_FREE_WORDS[answer].value

@@ -3,14 +3,19 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import fields
 from datetime import datetime
 
-from mulin.apps.nearby.actions.facilities import FacilityDetails, close_facility, reopen_facility, update_facility
+from mulin.apps.nearby.actions.facilities import (
+    EDITABLE_FIELDS,
+    FacilityDetails,
+    close_facility,
+    reopen_facility,
+    update_facility,
+)
 from mulin.core.gate import Viewer
 from mulin.core.imports.journal import Values
 from mulin.core.imports.undo import handlers
-from mulin.core.imports.undo.handlers import UndoHandler
+from mulin.core.imports.undo.handlers import UndoHandler, pick_old_values
 from mulin.core.places.models import Facility
 
 
@@ -23,7 +28,7 @@ def _close_imported_facilities(rows: Sequence[Facility], by: Viewer, now: dateti
 
 def _revert_facility(facility: Facility, old: Values, by: Viewer, now: datetime) -> None:
     """Write back the values that the import changed, which are all that `old` holds."""
-    old_details = {field.name: old.get(field.name, getattr(facility, field.name)) for field in fields(FacilityDetails)}
+    old_details = pick_old_values(facility, old, *EDITABLE_FIELDS)
     update_facility(facility=facility, said=FacilityDetails(**old_details), by=by, now=now)
     if "ends_on" in old:  # the import closed it
         reopen_facility(facility=facility, by=by, now=now)

@@ -30,11 +30,9 @@ from mulin.core.imports.row_numbers import compare_names_by_number, find_row_num
 from mulin.core.imports.steps.states import ENDED, ENDED_WORDS
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
-from mulin.core.refusals import require_max_length
 from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.fields import Mapped
 
-ENDED_STATES = (Copy.State.LOST, Copy.State.WITHDRAWN, Copy.State.BROKEN)
 _PARTIAL_COUNT = re.compile(r"[\d一两二三四五六七八九十]\s*[本册]|部分|其中")  # 丢失1本
 
 
@@ -80,7 +78,7 @@ class BooksImport:
         self._catalogued_keys: set[_StockKey] = set()
         # How many catalogued copies, in any state, no row has matched yet.
         self._unmatched = Counter[_StockKey]()
-        # For each of `ENDED_STATES`, how many catalogued copies in that state no ended row has matched yet.
+        # For each state, how many catalogued copies in that state no ended row has matched yet.
         self._unmatched_by_state: defaultdict[str, Counter[_StockKey]] = defaultdict(Counter)
         self._row_numbers: set[str] = set()  # values of the barcode column that are no barcodes
 
@@ -90,22 +88,15 @@ class BooksImport:
         barcodes = copies.values_list("home", "barcode", "item__title")
         self._catalogued_titles = {(station_id, barcode): title for station_id, barcode, title in barcodes}
 
-        self._unmatched = Counter()
-        for station_id, item_key, count in copies.values_list("home", "item__key").annotate(Count("pk")):
-            self._unmatched[_StockKey(station_id, item_key)] = count
-        self._catalogued_keys = set(self._unmatched)
-
-        ended_copies = copies.filter(state__in=ENDED_STATES)
-        ended_counts = ended_copies.values_list("home", "item__key", "state").annotate(Count("pk"))
-        self._unmatched_by_state = defaultdict(Counter)
-        for station_id, item_key, state, count in ended_counts:
+        for station_id, item_key, state, count in copies.values_list("home", "item__key", "state").annotate(
+            Count("pk")
+        ):
+            self._unmatched[_StockKey(station_id, item_key)] += count
             self._unmatched_by_state[state][_StockKey(station_id, item_key)] = count
+        self._catalogued_keys = set(self._unmatched)
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found; keep the changes for `write`."""
-        self._new_copies = []
-        self._state_changes = []
-        self._lines_seen = {}
         self._load_catalogue()
         self._row_numbers = self._find_row_numbers_in_barcodes(sheet, mapped)
 
@@ -284,21 +275,13 @@ def _require_one_state_for_all_copies(row: ImportRow, count: int) -> None:
 def _parse_item_details(row: ImportRow) -> ItemDetails:
     # `parse_field` takes the field, the value to return after an error, the parser and the parser's arguments.
     return ItemDetails(
-        title=row.parse_field("title", "", _parse_book_title, row.text("title")),
-        author=row.parse_field("author", "", _clean_text_with_max_length, row.text("author"), _LONGEST_NAME),
-        publisher=row.parse_field("publisher", "", _clean_text_with_max_length, row.text("publisher"), _LONGEST_NAME),
+        title=row.parse_field("title", "", codes.normalize_book_title, row.parse_text("title", _LONGEST_TITLE)),
+        author=row.parse_text("author", _LONGEST_NAME),
+        publisher=row.parse_text("publisher", _LONGEST_NAME),
         year=row.parse_field("year", None, codes.parse_publication_year, row.text("year")),
         isbn=row.parse_field("isbn", "", codes.require_valid_isbn, row.text("isbn")),
         call_number=row.parse_field("call_number", "", call_numbers.parse_call_number, row.text("call_number")),
     )
-
-
-def _clean_text_with_max_length(text: str, max_length: int) -> str:
-    return require_max_length(collapse_whitespace(text), max_length)
-
-
-def _parse_book_title(text: str) -> str:
-    return codes.normalize_book_title(_clean_text_with_max_length(text, _LONGEST_TITLE))
 
 
 def _parse_copy_count(text: str) -> int:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Sequence
 from datetime import datetime, time
 
 from mulin.apps.voice.hotline_headings import PASSED_ON
@@ -19,19 +20,18 @@ _TIME_SPAN = re.compile(r"(\d{1,3})\s*个?(工作日|自然日|小时|天|日)�
 _ALLOWANCE_FIELDS = {"工作日": "working_days", "小时": "hours"}  # the other units are calendar days
 
 
-def find_ticket_handover_time_column(head: tuple[str, ...]) -> int | None:
-    """Return the index of the column of hotline tickets' hand-over times, which may also be the call times."""
+def find_column_by_headings(head: Sequence[str], headings: Sequence[str]) -> int | None:
+    """Return the column with the first of some headings that a list has."""
     keys = [normalize_heading(heading) for heading in head]
-    for heading in _HANDOVER_HEADINGS:
-        if heading in keys:
-            return keys.index(heading)
-    return None
+    return next((keys.index(heading) for heading in headings if heading in keys), None)
 
 
-def mark_handover_column_read(draft: ImportDraft) -> None:
-    """Keep the column of hotline tickets' hand-over times out of the preview's list of unread columns."""
-    if (column := find_ticket_handover_time_column(draft.sheet.head)) is not None:
+def read_handover_times(draft: ImportDraft) -> None:
+    """Give each row its ticket's hand-over time, whose column may also be that of the call times."""
+    if (column := find_column_by_headings(draft.sheet.head, _HANDOVER_HEADINGS)) is not None:
         draft.mark_columns_read(column)
+        for line in draft.sheet.lines:
+            draft.set_text(line.number, "handed_at", line.cells[column].text)
 
 
 def parse_handover_time(text: str) -> datetime | None:

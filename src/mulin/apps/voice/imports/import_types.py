@@ -5,7 +5,7 @@ from __future__ import annotations
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.imports import columns
-from mulin.apps.voice.imports.hotline_times import mark_handover_column_read
+from mulin.apps.voice.imports.hotline_times import read_handover_times
 from mulin.apps.voice.imports.undo import register_undo_handlers
 from mulin.apps.voice.imports.voices import (
     VoicesImport,
@@ -34,7 +34,7 @@ VOICES = ImportType(
     longest=MOST_BYTES,  # of a cell
     remarks=list_ticket_warnings,
     steps=(ask_about_confidential_callers, ask_about_short_ticket_numbers),
-    last_steps=(read_ticket_replies, mark_handover_column_read, read_locations_of_their_day),
+    last_steps=(read_ticket_replies, read_handover_times, read_locations_of_their_day),
     note=gettext_lazy("每行生成一条诉求，自动编号并计时。"),
     undo_note=gettext_lazy("诉求保留编号，记为“录入有误”。"),
 )

@@ -35,7 +35,7 @@ from mulin.apps.voice.imports.deduplication import (
     normalize_ticket_number,
 )
 from mulin.apps.voice.imports.hotline_times import (
-    find_ticket_handover_time_column,
+    find_column_by_headings,
     parse_handover_time,
     parse_ticket_deadline,
 )
@@ -47,7 +47,14 @@ from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.imports.departed_names import list_notes_on_departed
 from mulin.core.imports.journal import ImportJournal
-from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.core.imports.plan import (
+    ImportPlan,
+    ImportRow,
+    ProgressCallback,
+    Wrong,
+    read_import_rows,
+    validate_import_rows,
+)
 from mulin.core.imports.questions import (
     AnswerOrigin,
     ColumnUse,
@@ -200,12 +207,10 @@ def ask_about_confidential_callers(draft: ImportDraft) -> None:
 
 def read_ticket_replies(draft: ImportDraft) -> None:
     """Attach the reply column's text to the rows of tickets imported as answered."""
-    keys = [normalize_heading(head) for head in draft.sheet.head]
-    reply_headings = [name for name in _REPLY_HEADINGS if name in keys]
-    if not reply_headings:
+    column = find_column_by_headings(draft.sheet.head, _REPLY_HEADINGS)
+    if column is None:
         return
 
-    column = keys.index(reply_headings[0])
     for line in draft.sheet.lines:
         if draft.get_row_text(line, ENDED) == Voice.State.ANSWERED:
             draft.mark_columns_read(column)
@@ -286,13 +291,12 @@ class VoicesImport:
         self._now = now
         self._location_resolver = LocationResolver(by=by, community=community)
         self._messages: list[ImportedMessage] = []
-        self._known_by_key: dict[str, list[KnownMessage]] = {}
+        self._known_by_key: dict[str, list[KnownMessage]] = defaultdict(list)
         self._times_by_row_key: dict[tuple[str, ...], list[str]] = {}
         self._whole_sheet: Sheet | None = None
         self._rounded_lines: Collection[int] = ()
         self._waiting_lines: list[int] = []  # still waiting here, although the list calls them closed
         self._is_24_hour_clock = False
-        self._handover_texts: dict[int, str] = {}
         self._bad_deadline_lines: list[int] = []  # their deadline cannot be read
         self._changed_lines: list[int] = []  # they came in before, with another deadline or without secrecy
 
@@ -307,22 +311,10 @@ class VoicesImport:
         if self._whole_sheet is None:
             self.scan_whole_list(sheet, mapped)
 
-        self._messages = []
-        self._known_by_key = defaultdict(list)
         self._times_by_row_key = _collect_earlier_identical_rows(self._whole_sheet or sheet, sheet, mapped)
-        self._waiting_lines = []
-        self._bad_deadline_lines = []
-        self._changed_lines = []
-
-        column = find_ticket_handover_time_column(sheet.head)
-        self._handover_texts = {} if column is None else {line.number: line.cells[column].text for line in sheet.lines}
-        plan = validate_import_rows(
-            _clear_rounded_ticket_numbers(sheet, mapped, self._rounded_lines),
-            VOICES,
-            mapped,
-            self._plan_message_row,
-            progress,
-        )
+        if self._rounded_lines:  # those messages are matched by time, caller and text
+            sheet = sheet.replace_cells(mapped["id"], dict.fromkeys(self._rounded_lines, SheetCell("")))
+        plan = validate_import_rows(sheet, VOICES, mapped, self._plan_message_row, progress)
 
         if self._waiting_lines:
             note = _("%(lines)s此前已导入，目前仍待受理。本次导入不会改动这些诉求，请到“诉求受理”中答复。")
@@ -343,7 +335,7 @@ class VoicesImport:
         return NamedText(message.name, message.place.path, called_on, message.phone)
 
     def _add_ticket_details(self, message: ImportedMessage, row: ImportRow) -> ImportedMessage:
-        handed_at = parse_handover_time(self._handover_texts.get(row.line, ""))
+        handed_at = parse_handover_time(row.text("handed_at"))
         # For a caller who asked for confidentiality, the worker has chosen either _OMIT_CALLER or KEEP (store the
         # caller, but as confidential). For any other caller the field is empty.
         secrecy_answer = row.text(SECRET)
@@ -529,15 +521,10 @@ def _collect_earlier_identical_rows(full_sheet: Sheet, part: Sheet, mapped: Mapp
     first_line = part.lines[0].number if part.lines else 0
     batch_texts = {line.cells[column].text for line in part.lines}
 
-    for line in takewhile(lambda line: line.number < first_line, full_sheet.lines):
-        if line.cells[column].text in batch_texts:
-            texts = {
-                field.code: field.normalize_cell(line.cells[mapped[field.code]]).text
-                for field in VOICES
-                if field.code in mapped
-            }
-            written_time = texts.get("time") or texts.get("day", "")
-            times_by_key[_build_duplicate_row_key(texts)].append(written_time)
+    earlier_lines = takewhile(lambda line: line.number < first_line, full_sheet.lines)
+    like_lines = tuple(line for line in earlier_lines if line.cells[column].text in batch_texts)
+    for row in read_import_rows(replace(full_sheet, lines=like_lines), VOICES, mapped):
+        times_by_key[_build_duplicate_row_key(row.texts)].append(row.text("time") or row.text("day"))
     return times_by_key
 
 
@@ -580,19 +567,6 @@ def _is_visibly_rounded(cell: SheetCell) -> bool:
         return False
     # The reader misses "2.02511e+13" and "2.02511030000123E17". A short "1E5" is left alone.
     return is_marked_by_reader or "e+" in cell.text or len(cell.text) > SPREADSHEET_PRECISION
-
-
-def _clear_rounded_ticket_numbers(sheet: Sheet, mapped: Mapped, lines: Collection[int]) -> Sheet:
-    """Return the sheet without rounded ticket numbers; those messages are matched by time, caller and text."""
-    column = mapped.get("id")
-    if column is None or not lines:
-        return sheet
-    rows = tuple(_blank_cell(line, column) if line.number in lines else line for line in sheet.lines)
-    return replace(sheet, lines=rows)
-
-
-def _blank_cell(line: SheetRow, column: int) -> SheetRow:
-    return SheetRow(line.number, (*line.cells[:column], SheetCell(""), *line.cells[column + 1 :]))
 
 
 def ask_about_short_ticket_numbers(draft: ImportDraft) -> None:

@@ -26,8 +26,7 @@ def read_homes_of_departed(draft: ImportDraft) -> None:
 
         last_day = parsing.parse_typed_date(draft.get_row_text(line, ENDED_ON)) - timedelta(days=1)
         row = ImportRow({code: draft.get_row_text(line, code) for code in ADDRESS_FIELDS})
-        name = row.text("community")
-        community = get_place_index().get_community(name, "community") if name else draft.community
-        return DatedAddress(community, [join_address_cells(row)], last_day) if community else None
+        community = get_place_index().get_row_community(row.text("community"), draft.community)
+        return DatedAddress(community, [join_address_cells(row)], last_day)
 
     read_addresses_of_their_day(draft, read_row)

@@ -20,16 +20,12 @@ from mulin.core.imports.roll.columns import OWNER, PEOPLE
 from mulin.core.imports.roll.corrections import NewerCorrections
 from mulin.core.imports.roll.departures import Departure, read_departure
 from mulin.core.imports.roll.dwelling_columns import NO_RESIDENT
-from mulin.core.imports.roll.dwellings import DwellingChanges
 from mulin.core.imports.roll.guest_rows import GUEST, ListedGuest
 from mulin.core.imports.roll.household_heads import HouseholdRehearsal, SecondHead
-from mulin.core.imports.roll.households import HouseholdAssignments
 from mulin.core.imports.roll.identity_number_matching import match_resident_by_identity_number
 from mulin.core.imports.roll.own_columns import list_missing_kinds
-from mulin.core.imports.roll.party_members import BranchMemberships
 from mulin.core.imports.roll.pending_resident import PendingResident
 from mulin.core.imports.roll.person_columns import ImportedPerson, PersonRowParser, build_row_name_key
-from mulin.core.imports.roll.record_changes import RecordChanges
 from mulin.core.imports.roll.resident_changes import ResidentChanges
 from mulin.core.imports.roll.resident_details import StoredDetails
 from mulin.core.imports.roll.resident_index import ResidentIndex
@@ -58,7 +54,6 @@ class PeopleImport:
         self._now = now
         self._parser = PersonRowParser(by=by, now=now, community=community, verb="people.edit")
         self._list_index: ImportedListIndex | None = None
-        self._branches = BranchMemberships(by)
 
     def scan_whole_list(self, sheet: Sheet, mapped: Mapped) -> None:
         """Scan the whole list before its batches are validated, in order to tell namesakes apart."""
@@ -75,7 +70,7 @@ class PeopleImport:
         refused_heads: dict[int, SecondHead] = {}
         # Only all rows together show who heads a household. Those that name a second head are refused in another pass.
         while True:
-            planner = _RowPlanner(sheet, mapped, self._parser, list_index, self._branches, by=self._by, now=self._now)
+            planner = _RowPlanner(sheet, mapped, self._parser, list_index, by=self._by, now=self._now)
             plan = validate_import_rows(sheet, PEOPLE, mapped, partial(planner.plan_row, refused_heads), progress)
             second_heads = planner.list_second_heads()
             listed_heads = {head.line: head for head in second_heads if head.line in planner.lines_of_heads}
@@ -84,7 +79,7 @@ class PeopleImport:
             refused_heads |= listed_heads
 
         self._changes = planner.changes
-        planner.log_sensitive_access()
+        planner.stored_details.log_sensitive_access()
         plan.notes += planner.list_notes()
         if second_heads:
             message = _("%(n)s 位原户主并入已有户主的家庭，其与户主关系将改为不详：%(names)s。")
@@ -109,7 +104,6 @@ class _RowPlanner:
         mapped: Mapped,
         parser: PersonRowParser,
         list_index: ImportedListIndex,
-        branches: BranchMemberships,
         *,
         by: Viewer,
         now: datetime,
@@ -126,23 +120,18 @@ class _RowPlanner:
 
         new_kinds = list_missing_kinds(sheet)
         # Details are loaded only for the residents whom the list may mean, by identity number or by name.
-        self._stored_details = StoredDetails(sheet, new_kinds, by=by, now=now)
-        id_number_holders = {pk for person_ids in self._stored_details.holders.values() for pk in person_ids}
+        self.stored_details = StoredDetails(sheet, new_kinds, by=by, now=now)
+        id_number_holders = {pk for person_ids in self.stored_details.holders.values() for pk in person_ids}
         self._index = ResidentIndex(list_index)
         names = {build_row_name_key(sheet, mapped, line) for line in sheet.lines}
         candidate_ids = id_number_holders.union(self._index.find_ids_by_name(names))
-        self._stored_details.load_people(candidate_ids)
+        self.stored_details.load_people(candidate_ids)
 
         self._corrections = NewerCorrections(sheet, candidate_ids)
-        dwellings = DwellingChanges(self._corrections)
-        households = HouseholdAssignments(self._corrections, candidate_ids)
-        records = RecordChanges(parser, by=by, now=now)
-        self.changes = ResidentChanges(parser.place_index, dwellings, households, branches, records, by=by, now=now)
+        self.changes = ResidentChanges(parser, self._corrections, candidate_ids, by=by, now=now)
         self.changes.kinds = new_kinds
         self.changes.arrivals.load_people(sheet, candidate_ids)
-        self._updates = ResidentUpdatePlanner(
-            parser, self._index, self._stored_details, self._corrections, self.changes
-        )
+        self._updates = ResidentUpdatePlanner(parser, self._index, self.stored_details, self._corrections, self.changes)
 
         # A list may number its people in a column of its own (编号). Such a number is not used for matching if the
         # names suggest that the stored residents were numbered by another list.
@@ -168,9 +157,6 @@ class _RowPlanner:
         rehearsal = HouseholdRehearsal(changes.residents, changes.departures, changes.households, self._lines)
         return list(rehearsal.list_second_heads())
 
-    def log_sensitive_access(self) -> None:
-        self._stored_details.log_sensitive_access()
-
     def list_notes(self) -> list[str]:
         """List what the user is told about the rows that have been planned."""
         notes = [*self._corrections.list_notes(), *self.changes.arrivals.list_notes()]
@@ -179,7 +165,7 @@ class _RowPlanner:
             notes.append(message % {"n": self._undated_count})
 
         message = _("标签“%(name)s”为其他社区自设，未启用该标签的社区不导入此项。")
-        notes += [message % {"name": name} for name in self._stored_details.foreign_kinds]
+        notes += [message % {"name": name} for name in self.stored_details.foreign_kinds]
         return notes
 
     def _plan_empty_flat(self, row: ImportRow) -> str:
@@ -252,9 +238,9 @@ class _RowPlanner:
         if departure and departure.day_unknown:
             self._undated_count += 1
 
-        self._stored_details.require_unique_number(row)
+        self.stored_details.require_unique_number(row)
         match = match_resident_by_identity_number(
-            self._index, self._stored_details, row, normalized, has_left=departure is not None
+            self._index, self.stored_details, row, normalized, has_left=departure is not None
         )
         matched = self._settle_match(match, listed.name)
         if matched is None:
@@ -308,7 +294,7 @@ class _RowPlanner:
 
         # New people get negative keys, so that later rows of the same list can be matched against them.
         temporary_id = -1 - len(self._listed_ids)
-        detail_changes = self._stored_details.compute_detail_changes(
+        detail_changes = self.stored_details.compute_detail_changes(
             row, temporary_id, listed.name, home.path, self._corrections
         )
         exported_arrival = parse_arrival(row, listed.birth_year, self._now)

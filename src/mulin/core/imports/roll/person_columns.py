@@ -12,16 +12,17 @@ import json
 import re
 from collections import Counter, defaultdict
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime
 from functools import lru_cache
 
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from mulin.core import parsing
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.imports.place_index import PlaceIndex, ResolvedHome
-from mulin.core.imports.plan import ImportRow, Wrong
+from mulin.core.imports.plan import ImportRow, Wrong, read_import_rows
 from mulin.core.imports.roll.columns import ADDRESS_FIELDS, PEOPLE
 from mulin.core.imports.roll.personal_details import NUMBER
 from mulin.core.imports.steps.past_addresses import PAST_HOME, find_past_home
@@ -57,8 +58,9 @@ _FOOTER_TEXT = re.compile(r"[:：]|\d\s*(?:[人户名](?![\u4e00-\u9fff])|年\s*
 _SECTION_HEADING = re.compile(r"第?[一二三四五六七八九十\d]+(?:组|幢|栋|号楼|单元)")
 _CONTROL_CHARACTER = re.compile(r"[\x01-\x08\x0e-\x1b\x7f]")
 _MASKED_NAME = re.compile(r"[\u4e00-\u9fff][*＊×]+(?:[\u4e00-\u9fff]|$)")  # 王*芳
-_YES = {"是", "是同一位", "同一位", "同一人", "yes"}
-_NO = {"不是", "否", "不", "另一位", "不是同一位", "no"}
+_SAME_PERSON_ADVICE = gettext_lazy("只能填“是”或“不是”。")
+_IS_SAME_PERSON = dict.fromkeys(("是", "是同一位", "同一位", "同一人", "yes"), True)
+_IS_SAME_PERSON |= dict.fromkeys(("不是", "否", "不", "另一位", "不是同一位", "no"), False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -118,11 +120,11 @@ class PersonRowParser:
         list_index = ImportedListIndex(names, has_only_names=has_only_names)
 
         name_counts = Counter(names)
-        for name, line in zip(names, sheet.lines, strict=True):
-            if name_counts[name] > 1 and "name" in mapped:
-                person = self.parse_person(_build_row_for_scan(sheet, mapped, line))
-                if person is not None:
-                    list_index.add(person.normalized)
+        lines = tuple(line for name, line in zip(names, sheet.lines, strict=True) if name_counts[name] > 1)
+        for row in read_import_rows(replace(sheet, lines=lines), PEOPLE, mapped) if "name" in mapped else ():
+            row.faults.clear()  # a row that goes back still tells its namesakes apart
+            if person := self.parse_person(row):
+                list_index.add(person.normalized)
 
         return list_index
 
@@ -182,8 +184,8 @@ class PersonRowParser:
         # may have found in the 编号 column instead.
         identity_number = row.text("id_card") or row.text(NUMBER)
         year = row.parse_field("id_card", None, _derive_birth_year_from_id, identity_number, stated_year, self._now)
-        record_number = row.parse_field("source_key", "", _parse_external_record_number, row.text("source_key"))
-        is_same_person = row.parse_field("same", None, _parse_same_person_flag, row.text("same"))
+        record_number = row.parse_text("source_key", longest=80)
+        is_same_person = row.parse_word("same", _IS_SAME_PERSON, _SAME_PERSON_ADVICE)
         home = self.parse_home(row)
         if row.faults or home is None:
             return None
@@ -211,11 +213,7 @@ class PersonRowParser:
 
     def get_row_community(self, row: ImportRow) -> Place:
         """Return the community that a row names, or else that of the list."""
-        community_name = row.text("community")
-        community = self.place_index.get_community(community_name, "community") if community_name else self._community
-        if community is None:
-            raise Wrong("community", _("请填写所属社区（村）。"))
-        return community
+        return self.place_index.get_row_community(row.text("community"), self._community)
 
     def _resolve_row_home(self, row: ImportRow) -> ResolvedHome:
         door = join_address_cells(row)
@@ -252,19 +250,6 @@ def build_row_name_key(sheet: Sheet, mapped: Mapped, line: SheetRow) -> str:
         return ""
     step_texts = sheet.texts.get(line.number, {})
     return build_name_key(step_texts.get("name", line.cells[mapped["name"]].text))
-
-
-def _build_row_for_scan(sheet: Sheet, mapped: Mapped, line: SheetRow) -> ImportRow:
-    """Build a row from a line's cells and from the name, telephone and address that the import's steps gave it."""
-    cell_texts = {
-        field.code: field.normalize_cell(line.cells[mapped[field.code]]).text
-        for field in PEOPLE
-        if field.code in mapped
-    }
-    step_texts = sheet.texts.get(line.number, {})
-    identifying_codes = {"name", "phone", *ADDRESS_FIELDS, PLANNED, PAST_HOME}
-    identifying_texts = {code: text for code, text in step_texts.items() if code in identifying_codes}
-    return ImportRow(cell_texts | identifying_texts)
 
 
 def _get_birth_date(row: ImportRow) -> date | None:
@@ -317,21 +302,6 @@ def _derive_birth_year_from_id(text: str, year: int | None, now: datetime) -> in
     if year and birth_year != year:
         raise Wrong("birth_year", _("出生年份与身份证号不一致。"))
     return birth_year
-
-
-def _parse_external_record_number(text: str) -> str:
-    number = collapse_whitespace(text)
-    if len(number) > 80:
-        raise Wrong("source_key", _("编号不能超过 80 个字。"))
-    return number
-
-
-def _parse_same_person_flag(text: str) -> bool | None:
-    if not text:
-        return None
-    if build_name_key(text) not in _YES | _NO:
-        raise Wrong("same", _("只能填“是”或“不是”。"))
-    return build_name_key(text) in _YES
 
 
 def join_address_cells(row: ImportRow) -> str:

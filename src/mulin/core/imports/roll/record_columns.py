@@ -71,9 +71,9 @@ def _find_door_path(draft: ImportDraft, place_index: PlaceIndex, line: SheetRow,
     """Return the path of a registered door that the user may edit, or ""."""
     name = draft.get_row_text(line, "community")
     with suppress(Wrong):
-        community = place_index.get_community(name, "community") if name else draft.community
-        home = place_index.resolve_address(community, address, "door") if community else None
-        if home and home.place.kind == Kind.DOOR:
+        community = place_index.get_row_community(name, draft.community)
+        home = place_index.resolve_address(community, address, "door")
+        if home.place.kind == Kind.DOOR:
             may_edit = draft.by.ref == SYSTEM.ref or draft.by.can("people.edit", home.path)
             return home.path if may_edit else ""
     return ""

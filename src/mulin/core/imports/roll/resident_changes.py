@@ -8,8 +8,9 @@ from datetime import date, datetime
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.imports.journal import ImportJournal
-from mulin.core.imports.place_index import PlaceIndex, ResolvedHome
+from mulin.core.imports.place_index import ResolvedHome
 from mulin.core.imports.roll.arrival_days import ArrivalDays
+from mulin.core.imports.roll.corrections import NewerCorrections
 from mulin.core.imports.roll.departures import Departure
 from mulin.core.imports.roll.dwellings import DwellingChanges
 from mulin.core.imports.roll.grids import GridAssignments
@@ -19,6 +20,7 @@ from mulin.core.imports.roll.households import HouseholdAssignments
 from mulin.core.imports.roll.own_columns import write_kinds
 from mulin.core.imports.roll.party_members import BranchMemberships
 from mulin.core.imports.roll.pending_resident import PendingResident
+from mulin.core.imports.roll.person_columns import PersonRowParser
 from mulin.core.imports.roll.record_changes import RecordChanges
 from mulin.core.imports.roll.resident_details import attach_identity_numbers_and_marks
 from mulin.core.people.actions import ImportedPerson as PersonToRegister
@@ -38,27 +40,19 @@ class ResidentChanges:
     """Everything that the import of a list of residents will write."""
 
     def __init__(
-        self,
-        place_index: PlaceIndex,
-        dwellings: DwellingChanges,
-        households: HouseholdAssignments,
-        branches: BranchMemberships,
-        records: RecordChanges,
-        *,
-        by: Viewer,
-        now: datetime,
+        self, parser: PersonRowParser, corrections: NewerCorrections, person_ids: set[int], *, by: Viewer, now: datetime
     ) -> None:
         self.residents: list[PendingResident] = []
         self.departures: dict[int, Departure] = {}  # of registered residents, by primary key
         self.arrivals = ArrivalDays()
-        self.dwellings = dwellings
-        self.households = households
-        self.branches = branches
+        self.dwellings = DwellingChanges(corrections)
+        self.households = HouseholdAssignments(corrections, person_ids)
+        self.branches = BranchMemberships(by)
         self.grids = GridAssignments()
         self.kinds: list[MarkKind] = []  # the community's own columns to add
         self.guests = GuestChanges()
-        self.records = records
-        self._place_index = place_index
+        self.records = RecordChanges(parser, by=by, now=now)
+        self._place_index = parser.place_index
         self._by = by
         self._now = now
 

@@ -194,36 +194,27 @@ class StoredDetails:
 
         # An identity number encodes a birth date and a sex. A person's first number supplies those that the row leaves
         # out. Once a number is stored, the record may deliberately differ from it, so it supplies nothing.
-        if not self._get_stored_number(person):
+        stored_number = self._numbers.get(person.pk, "") if person else ""
+        if not stored_number:
             listed_values = _extract_details_from_number(row.text(NUMBER)) | listed_values
+        # A row without a number may not contradict the stored one. About its own, the user has been asked already.
+        encoded_values = {} if row.text(NUMBER) else _extract_details_from_number(stored_number)
 
-        encoded_values = self._read_values_fixed_by_stored_number(row, person)
         for name, value in listed_values.items():
+            fact = self._facts[name]
             old_value = getattr(person, name, None) or None
             if value == old_value:
                 continue
-            if person and self._is_outdated_detail(person, person_name, name, value, corrections):
+            if person and corrections.keeps_stored_value(person.pk, name, value, person_name, fact.label):
                 continue
 
             self._validate_detail(row, name, value, encoded_values)
             if person:
-                fact = self._facts[name]
-                self._note_detail_change(row, person, person_name, fact, old_value=old_value, new_value=value)
+                old_text = fact.describe(old_value) if old_value else None
+                row.note_change(person_name, fact.label, old_text, fact.describe(value))
+                if old_value and fact.sensitive:  # the preview shows the stored value, which must be logged
+                    self._shown[fact.logged_as].append(person)
             yield name, value
-
-    def _get_stored_number(self, person: Person | None) -> str:
-        return self._numbers.get(person.pk, "") if person else ""
-
-    def _read_values_fixed_by_stored_number(self, row: ImportRow, person: Person | None) -> dict[str, str | date]:
-        """Return the birth date and sex in the stored number, which a row without a number may not contradict."""
-        if row.text(NUMBER):  # the user was asked about conflicts with the row's own number when the list was read
-            return {}
-        return _extract_details_from_number(self._get_stored_number(person))
-
-    def _is_outdated_detail(
-        self, person: Person, person_name: str, name: str, value: str | date, corrections: NewerCorrections
-    ) -> bool:
-        return corrections.keeps_stored_value(person.pk, name, value, person_name, self._facts[name].label)
 
     def _validate_detail(
         self, row: ImportRow, name: str, value: str | date, encoded_values: dict[str, str | date]
@@ -234,22 +225,6 @@ class StoredDetails:
             raise Wrong("birth_year", _("出生日期或性别与已登记的身份证号不一致，请核对。"))
         if name == "birth_date" and isinstance(value, date):
             self._check_birth_date(row, value)
-
-    def _note_detail_change(
-        self,
-        row: ImportRow,
-        person: Person,
-        person_name: str,
-        fact: facts.Fact,
-        *,
-        old_value: str | date | None,
-        new_value: str | date,
-    ) -> None:
-        """Note a change for the preview, and remember the person for the access log if it shows a sensitive value."""
-        old_text = fact.describe(old_value) if old_value else None
-        row.note_change(person_name, fact.label, old_text, fact.describe(new_value))
-        if old_value and fact.sensitive:
-            self._shown[fact.logged_as].append(person)
 
     def _check_birth_date(self, row: ImportRow, day: date) -> None:
         try:

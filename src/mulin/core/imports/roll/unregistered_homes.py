@@ -13,6 +13,7 @@ from mulin.core.imports.place_index import PlaceIndex
 from mulin.core.imports.plan import ImportRow, Wrong
 from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.roll.columns import ADDRESS_FIELDS
+from mulin.core.imports.roll.fact_columns import read_address_texts
 from mulin.core.imports.roll.person_columns import join_address_cells
 from mulin.core.imports.steps.past_addresses import PAST_HOME
 from mulin.core.places import address
@@ -53,7 +54,7 @@ def collect_unregistered_homes(draft: ImportDraft, place_index: PlaceIndex) -> d
         if draft.get_row_text(line, PAST_HOME):
             continue
 
-        cells = tuple(draft.get_row_text(line, code) for code in ADDRESS_FIELDS)
+        cells = read_address_texts(draft, line)
         if unregistered := parse_address_cells(cells):
             homes_by_community[unregistered.community][line.number] = unregistered.home
 
@@ -64,9 +65,8 @@ def _parse_unregistered_address(
     draft: ImportDraft, place_index: PlaceIndex, row: ImportRow
 ) -> _UnregisteredHome | None:
     """Return a row's community and home, or None if its building is registered or cannot be planned."""
-    community_name = row.text("community")
-    community = place_index.get_community(community_name, "community") if community_name else draft.community
-    if community is None or community.kind not in COMMUNITIES or not _may_create_places(draft, community):
+    community = place_index.get_row_community(row.text("community"), draft.community)
+    if community.kind not in COMMUNITIES or not _may_create_places(draft, community):
         return None
 
     _add_word_to_bare_building_number(draft, row)

@@ -67,7 +67,7 @@ def get_role_labels() -> dict[str, str]:
 
 @cache
 def _build_role_lookup() -> dict[str, str]:
-    codes_by_word = {word: code for code, synonyms in _ROLE_SYNONYMS.items() for word in synonyms}
+    codes_by_word = {build_name_key(word): code for code, synonyms in _ROLE_SYNONYMS.items() for word in synonyms}
     for language, _name in settings.LANGUAGES:
         with translation.override(language):
             for code, label in get_role_labels().items():
@@ -120,16 +120,13 @@ class LoginsImport:
         self._community = community
         self._atlas = PlaceIndex(doors=False)
         self._groups = list(Group.objects.filter(ended_on=None).select_related("place"))
-        self._accounts_by_username: dict[str, _Account] = {}
+        self._accounts_by_username = self._load_stored_accounts()
         # What `check` plans and `write` carries out: (account, its new roles, their workplace), and logins by pk.
         self._planned_accounts: list[tuple[_Account, list[str], Place | Group]] = []
         self._logins_to_disable: dict[int, Login] = {}
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row, and add a note about roles that cover the whole sub-district."""
-        self._accounts_by_username = self._load_stored_accounts()
-        self._planned_accounts = []
-        self._logins_to_disable = {}
         plan = validate_import_rows(sheet, LOGINS, mapped, self._plan_account_row, progress)
 
         street_wide_counts = Counter[str]()
@@ -170,9 +167,7 @@ class LoginsImport:
         """
         name = row.parse_field("name", otherwise="", clean=lambda: clean_place_name(row.text("name"), _MAX_NAME_LENGTH))
         roles: list[str] = row.parse_field("role", otherwise=[], clean=lambda: _parse_roles(row.text("role")))
-        username = ""
-        if row.text("username"):
-            username = row.parse_field("username", otherwise="", clean=lambda: clean_username(row.text("username")))
+        username = row.parse_optional("username", "", clean_username)
         resolve_workplace = self._resolve_unit if UNIT in roles else self._resolve_workplace
         workplace = row.parse_field("community", otherwise=None, clean=lambda: resolve_workplace(row, roles))
         if row.faults or workplace is None:
@@ -293,8 +288,7 @@ class LoginsImport:
         such as its residents' committee.
         """
         text = row.text("community") or row.text("group")
-        streets = [place for place in self._atlas.by_path.values() if place.kind == Kind.STREET]
-        only_street = streets[0] if len(streets) == 1 else None
+        only_street = self._atlas.find_only_street()
         if not text:
             return self._choose_default_workplace(roles, only_street)
         if only_street and build_name_key(text) in _STREET:

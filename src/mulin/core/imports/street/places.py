@@ -45,14 +45,6 @@ _MAX_ENGLISH_NAME_LENGTH = 120
 _MAX_QUOTE_LENGTH = 40  # of a cell that an error message repeats
 
 
-def _parse_place_kind(text: str) -> Kind | None:
-    kind = _KINDS.get(build_name_key(text))
-    if kind is None:
-        labels = _("、").join(str(other_kind.label) for other_kind in Kind)
-        raise Wrong("kind", _("类别只能填写：%(kinds)s。") % {"kinds": labels})
-    return kind
-
-
 def _is_place_code_match_accidental(stored_place: Place, name: str) -> bool:
     """Return whether a row shares a known place's code only because two lists both number their rows from 1.
 
@@ -100,15 +92,13 @@ class PlacesImport:
         self._community = community
         self._coordinates = coordinates
         self._atlas = PlaceIndex()
+        self._kind_advice = _("类别只能填写：%(kinds)s。") % {"kinds": _("、").join(map(str, Kind.labels))}
         self._new: list[Place] = []
         self._changed: list[tuple[Place, Place]] = []  # the stored place, and the row's version of it
         self._seen_paths: set[str] = set()
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
-        self._new = []
-        self._changed = []
-        self._seen_paths = set()
         return validate_import_rows(sheet, PLACES, mapped, self._plan_place_row_import, progress)
 
     def _find_place_by_path_or_name(self, text: str) -> Place | None:
@@ -133,11 +123,7 @@ class PlacesImport:
 
         if kind == Kind.STREET:
             return None
-        if kind in COMMUNITIES:
-            streets = [candidate for candidate in self._atlas.by_path.values() if candidate.kind == Kind.STREET]
-            return streets[0] if len(streets) == 1 else None
-
-        return self._community
+        return self._atlas.find_only_street() if kind in COMMUNITIES else self._community
 
     def _resolve_valid_parent(self, kind: Kind, text: str) -> Place | None:
         parent = self._find_parent_place(kind, text)
@@ -152,7 +138,7 @@ class PlacesImport:
         """
         name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
         point = row.parse_field("lat", None, parse_coordinates, row.text("lat"), row.text("lon"), self._coordinates)
-        kind = row.parse_field("kind", None, _parse_place_kind, row.text("kind"))
+        kind = row.parse_word("kind", _KINDS, self._kind_advice)
         code = ""
         parent = None
         if kind is not None:
@@ -187,24 +173,16 @@ class PlacesImport:
         if parent and kind == Kind.DOOR and not keeps_stored_name:
             name = derive_door_name(name, code, parent.name, parent.number)
 
-        typed_name_en = collapse_whitespace(row.text("name_en"))[:_MAX_ENGLISH_NAME_LENGTH]
-        if stored_place:  # an empty cell keeps what is stored
-            name_en = typed_name_en or stored_place.name_en
-            phone = typed_phone or stored_place.phone
-            lon, lat = point or (stored_place.lon_e7, stored_place.lat_e7)
-        else:
-            name_en = typed_name_en
-            phone = typed_phone
-            lon, lat = point or (None, None)
-
+        earlier = stored_place or Place()  # an empty cell keeps what is stored
+        lon, lat = point or (earlier.lon_e7, earlier.lat_e7)
         place = Place(
             kind=kind,
             code=code,
             path=path,
             name=name,
             name_key=build_name_key(name, LONGEST_NAME),
-            name_en=name_en,
-            phone=phone,
+            name_en=collapse_whitespace(row.text("name_en"))[:_MAX_ENGLISH_NAME_LENGTH] or earlier.name_en,
+            phone=typed_phone or earlier.phone,
             lat_e7=lat,
             lon_e7=lon,
         )

@@ -20,7 +20,7 @@ from mulin.core.groups.models import Group
 from mulin.core.groups.undoing import delete_unused_groups, reopen_group
 from mulin.core.imports.journal import Values
 from mulin.core.imports.undo import handlers
-from mulin.core.imports.undo.handlers import IMPORT_MODELS, UndoHandler, build_row_by_row_undo
+from mulin.core.imports.undo.handlers import IMPORT_MODELS, UndoHandler, build_row_by_row_undo, pick_old_values
 from mulin.core.places.actions import rename_place, set_place_location
 from mulin.core.places.models import Place
 from mulin.core.places.removal import delete_unused_places
@@ -31,21 +31,9 @@ def _remove_imported_places(rows: Sequence[Place], by: Viewer, now: datetime) ->
 
 
 def _revert_place(row: Place, old: Values, by: Viewer, now: datetime) -> None:
-    old_values = {
-        name: old.get(name, getattr(row, name)) for name in ("name", "name_en", "phone", "lat_e7", "lon_e7", "shape")
-    }
-    rename_place(
-        place=row, name=old_values["name"], name_en=old_values["name_en"], phone=old_values["phone"], by=by, now=now
-    )
+    rename_place(place=row, by=by, now=now, **pick_old_values(row, old, "name", "name_en", "phone"))
     if {"lat_e7", "lon_e7", "shape"} & old.keys():
-        set_place_location(
-            place=row,
-            lat_e7=old_values["lat_e7"],
-            lon_e7=old_values["lon_e7"],
-            shape=old_values["shape"],
-            by=by,
-            now=now,
-        )
+        set_place_location(place=row, by=by, now=now, **pick_old_values(row, old, "lat_e7", "lon_e7", "shape"))
 
 
 def _remove_imported_groups(rows: Sequence[Group], by: Viewer, now: datetime) -> dict[int, str]:
@@ -53,7 +41,7 @@ def _remove_imported_groups(rows: Sequence[Group], by: Viewer, now: datetime) ->
 
 
 def _revert_group(row: Group, old: Values, by: Viewer, now: datetime) -> None:
-    old_values = {name: old.get(name, getattr(row, name)) for name in ("name", "name_en", "phone", "hours", "answers")}
+    old_values = pick_old_values(row, old, "name", "name_en", "phone", "hours", "answers")
     update_group(group=row, by=by, now=now, **old_values)
     if "ended_on" in old:
         reopen_group(group=row, by=by, now=now)

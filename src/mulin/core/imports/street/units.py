@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 from datetime import datetime
+from typing import Any
 
 from django.db import transaction
 from django.utils.translation import gettext as _
@@ -49,20 +50,16 @@ _KINDS = {build_name_key(text): kind for kind in GroupKind for text in (kind.val
 _KINDS |= {build_name_key(text): kind for text, kind in _KIND_SYNONYMS.items()}
 _MAX_HOURS_LENGTH = 80
 _MAX_QUOTE_LENGTH = 40  # of a cell that an error message repeats
-_YES = {"是", "y", "yes", "1", "true", "承接"}
-_NO = {"否", "n", "no", "0", "false", "不承接"}
+_ANSWERS = dict.fromkeys(("是", "y", "yes", "1", "true", "承接"), True)
+_ANSWERS |= dict.fromkeys(("否", "n", "no", "0", "false", "不承接"), False)
 
 
 @dataclass(frozen=True)
 class _PendingUnit:
     key: str
     kind: GroupKind
-    name: str
-    name_en: str
     place: Place
-    phone: str
-    hours: str
-    answers: bool  # whether the unit handles matters (承接事项)
+    details: dict[str, Any]  # what a list can change, by the names of the model's fields
     stored_unit: Group | None  # the one that the row updates
     ended: bool = False
 
@@ -91,10 +88,6 @@ class UnitsImport:
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
-        self._pending_units = []
-        self._units_to_dissolve = []
-        self._seen_keys = set()
-
         listed_names = _read_names_by_key(sheet, mapped)
         self._row_numbers = find_row_numbers(listed_names)
         self._misleading_row_numbers = self._find_misleading_row_numbers(listed_names)
@@ -117,13 +110,10 @@ class UnitsImport:
             if named_place is None or named_place.kind in {PlaceKind.BUILDING, PlaceKind.DOOR}:
                 raise Wrong("community", _("未找到社区、小区或街道“%(text)s”。") % {"text": text[:_MAX_QUOTE_LENGTH]})
             return named_place
-        if self._community is not None:
-            return self._community
-
-        streets = [candidate for candidate in self._place_index.by_path.values() if candidate.kind == PlaceKind.STREET]
-        if len(streets) != 1:
+        place = self._community or self._place_index.find_only_street()
+        if place is None:
             raise Wrong("community", _("请填写所属社区。"))
-        return streets[0]
+        return place
 
     def _require_edit_permission(self, place: Place) -> None:
         """Require permission to edit a place; called only for changes, so an export may list others' units."""
@@ -149,14 +139,15 @@ class UnitsImport:
 
     def _read_unit_row(self, row: ImportRow) -> _PendingUnit | None:
         """Return the unit that a row describes, or None if it has faults. An empty cell keeps what is stored."""
+        advice = _("类别只能填写：%(kinds)s。") % {"kinds": _("、").join(map(str, GroupKind.labels))}
+        kind = row.parse_word("kind", _KINDS, advice)
         # The second argument of `parse_field` is its result if the cell is refused.
-        kind = row.parse_field("kind", None, _parse_unit_kind, row.text("kind"))
         name = row.parse_field("name", "", clean_place_name, row.text("name"), LONGEST_NAME)
         # A number that a unit already has is accepted as it is, even if it would not pass as a new one.
         phone = row.parse_field("phone", "", phones.clean_phone_number, row.text("phone"), self._phones)
         place = row.parse_field("community", None, self._resolve_unit_place, collapse_whitespace(row.text("community")))
-        typed_key = row.parse_field("key", "", _parse_unit_key, row.text("key"))
-        answers = row.parse_field("answers", None, _parse_handles_matters_flag, row.text("answers"))
+        typed_key = row.parse_text("key", LONGEST_KEY)
+        answers = row.parse_word("answers", _ANSWERS, _("“承接事项”请填“是”或“否”。"))
         if row.faults or kind is None or place is None:
             return None
 
@@ -170,16 +161,15 @@ class UnitsImport:
 
         stored_unit = self._find_existing_unit(typed_key, name, kind, place)
         key = self._claim_unit_key(typed_key, name, place, stored_unit)
-        if answers is None:
-            answers = stored_unit.answers if stored_unit else kind in RESPONSIBLE_KINDS
-
-        hours = collapse_whitespace(row.text("hours"))[:_MAX_HOURS_LENGTH]
-        name_en = collapse_whitespace(row.text("name_en"))[:LONGEST_ENGLISH]
-        if stored_unit:
-            hours = hours or stored_unit.hours
-            name_en = name_en or stored_unit.name_en
-            phone = phone or stored_unit.phone
-        return _PendingUnit(key, kind, name, name_en, place, phone, hours, answers, stored_unit)
+        earlier = stored_unit or Group(answers=kind in RESPONSIBLE_KINDS)
+        details = {
+            "name": name,
+            "name_en": collapse_whitespace(row.text("name_en"))[:LONGEST_ENGLISH] or earlier.name_en,
+            "phone": phone or earlier.phone,
+            "hours": collapse_whitespace(row.text("hours"))[:_MAX_HOURS_LENGTH] or earlier.hours,
+            "answers": earlier.answers if answers is None else answers,  # whether it handles matters (承接事项)
+        }
+        return _PendingUnit(key, kind, place, details, stored_unit)
 
     def _plan_unit_row_import(self, row: ImportRow) -> str:
         """Plan what a row asks for and return "new", "changed" or "same"; or "" if the row has faults."""
@@ -195,7 +185,7 @@ class UnitsImport:
             return "new"
         if is_dissolved:
             return self._plan_unit_dissolution(row, pending.stored_unit, pending.place)
-        if _get_editable_values(pending) == _get_editable_values(pending.stored_unit):
+        if all(getattr(pending.stored_unit, name) == value for name, value in pending.details.items()):
             return "same"
 
         self._queue_unit(pending)
@@ -241,30 +231,11 @@ class UnitsImport:
                 dissolve_group(group=unit, by=self._by, now=self._now)
 
             for pending in self._pending_units:
+                arguments = {**pending.details, "by": self._by, "now": self._now}
                 if pending.stored_unit is not None:
-                    update_group(
-                        group=pending.stored_unit,
-                        name=pending.name,
-                        name_en=pending.name_en,
-                        phone=pending.phone,
-                        hours=pending.hours,
-                        answers=pending.answers,
-                        by=self._by,
-                        now=self._now,
-                    )
+                    update_group(group=pending.stored_unit, **arguments)
                 else:
-                    new_unit = create_group(
-                        key=pending.key,
-                        kind=pending.kind,
-                        name=pending.name,
-                        name_en=pending.name_en,
-                        place=pending.place,
-                        phone=pending.phone,
-                        hours=pending.hours,
-                        answers=pending.answers,
-                        by=self._by,
-                        now=self._now,
-                    )
+                    new_unit = create_group(key=pending.key, kind=pending.kind, place=pending.place, **arguments)
                     if pending.ended:
                         new_unit = dissolve_group(group=new_unit, by=self._by, now=self._now)
                     journal.track_created([new_unit])
@@ -280,37 +251,9 @@ def _read_names_by_key(sheet: Sheet, mapped: Mapped) -> dict[str, str]:
     return names_by_key
 
 
-def _get_editable_values(unit: _PendingUnit | Group) -> tuple[str, str, str, str, bool]:
-    return unit.name, unit.name_en, unit.phone, unit.hours, unit.answers
-
-
 def _require_same_unit(stored_unit: Group, name_key: str, phone: str) -> None:
     """Refuse a row that has a stored unit's key but neither its name nor, as after a renaming, its phone number."""
     has_same_phone = bool(phone) and phone == stored_unit.phone
     if stored_unit.name_key != name_key and not has_same_phone:
         message = _("代号 %(key)s 已被%(name)s使用。如已更名，请在“单位与组织”中修改；如为另一单位，请将代号留空。")
         raise Wrong("key", message % {"key": stored_unit.key, "name": stored_unit.title})
-
-
-def _parse_unit_kind(text: str) -> GroupKind | None:
-    kind = _KINDS.get(build_name_key(text))
-    if kind is None:
-        labels = _("、").join(str(other_kind.label) for other_kind in GroupKind)
-        raise Wrong("kind", _("类别只能填写：%(kinds)s。") % {"kinds": labels})
-    return kind
-
-
-def _parse_unit_key(text: str) -> str:
-    key = collapse_whitespace(text)
-    if len(key) > LONGEST_KEY:
-        raise Wrong("key", _("代号不能超过 %(most)s 个字。") % {"most": LONGEST_KEY})
-    return key
-
-
-def _parse_handles_matters_flag(text: str) -> bool | None:
-    answer = build_name_key(text)
-    if not answer:
-        return None
-    if answer not in _YES | _NO:
-        raise Wrong("answers", _("“承接事项”请填“是”或“否”。"))
-    return answer in _YES

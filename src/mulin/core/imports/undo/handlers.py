@@ -67,6 +67,11 @@ def describe_row_in_use(user: str) -> str:
     return user
 
 
+def pick_old_values(row: object, old: Values, *names: str) -> Values:
+    """Return what some fields of a row held before an import; `old` has only those that it changed."""
+    return {name: old.get(name, getattr(row, name)) for name in names}
+
+
 def build_row_by_row_undo(act: Callable[..., object]) -> Callable[..., dict[int, str]]:
     """Wrap a one-row action as a function that undoes imported rows; rows that the action refuses stay."""
 
