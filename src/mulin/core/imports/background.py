@@ -59,7 +59,7 @@ def run_import_job(work: JobRun) -> None:
 
         kind = with_coordinate_system(kind, staged_upload.coordinates)
         sheet = rejected_rows.read_staged_list(staged_upload, kind.longest)
-        community = _find_default_community(work)
+        community = Place.objects.filter(path=work.facts["whose"]).first()  # of the rows that name none
         columns = work.facts.get("columns")  # of a job that an earlier version queued
         draft = prepare_import_draft(kind, sheet, columns, by=by, community=community, given=staged_upload.answers)
         if draft.open_questions:
@@ -76,12 +76,6 @@ def run_import_job(work: JobRun) -> None:
     _finish_import_record(work)
     if not staging.load_upload_problems(upload_uuid):
         staging.delete_staged_upload(upload_uuid)
-
-
-def _find_default_community(work: JobRun) -> Place | None:
-    """Return the community that the user chose for the rows that name none."""
-    community_path = work.facts["whose"]
-    return Place.objects.filter(path=community_path).first() if community_path else None
 
 
 def _get_requesting_viewer(work: JobRun, kind: ImportType) -> Viewer:

@@ -13,6 +13,7 @@ An importer takes part like this:
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
@@ -120,35 +121,14 @@ class ImportRow:
         return meanings.get(key)
 
 
-@dataclass(slots=True)
-class ValueRange:
-    """The minimum and maximum of a field's numbers or dates, each with its line, and the numbers' total."""
-
-    least: Any
-    least_line: int
-    greatest: Any
-    greatest_line: int
-    total: int = 0
-
-    def add_value(self, value: int | date, line: int) -> None:
-        """Extend the range and its total with another value."""
-        if value < self.least:
-            self.least = value
-            self.least_line = line
-        elif value > self.greatest:
-            self.greatest = value
-            self.greatest_line = line
-        if isinstance(value, int):
-            self.total += value
-
-
 @dataclass
 class ImportPlan:
     """The result of validating a whole list: its problems, and what its valid rows would do.
 
     `changes` are the first twenty changed values, and `change_count` is their total number. `notes` are
     messages about the list as a whole. `questions` are unanswered ones that prevented validation.
-    `first_rows` are the first twenty rows as parsed; `ranges` cover all valid rows, by field.
+    `first_rows` are the first twenty rows as parsed; `first_lines` has, by field, the line on which each
+    number or date of the valid rows first occurs, and `totals` the sum of the numbers.
     """
 
     rows: int = 0
@@ -161,7 +141,8 @@ class ImportPlan:
     notes: list[str] = field(default_factory=list)
     questions: list[ImportQuestion] = field(default_factory=list)
     first_rows: list[ImportRow] = field(default_factory=list)
-    ranges: dict[str, ValueRange] = field(default_factory=dict)
+    first_lines: dict[str, dict[Any, int]] = field(default_factory=dict)
+    totals: Counter[str] = field(default_factory=Counter)
 
     @property
     def good(self) -> int:
@@ -176,11 +157,9 @@ class ImportPlan:
         """Add a valid row's numbers and dates to the per-field ranges."""
         for code, value in row.values.items():
             if isinstance(value, int | date):
-                if code not in self.ranges:
-                    self.ranges[code] = ValueRange(
-                        least=value, least_line=row.line, greatest=value, greatest_line=row.line
-                    )
-                self.ranges[code].add_value(value, row.line)
+                self.first_lines.setdefault(code, {}).setdefault(value, row.line)
+            if isinstance(value, int):
+                self.totals[code] += value
 
     def add_changes(self, changes: list[ValueChange]) -> None:
         """Count a row's changes, keeping only the first twenty of the list for the preview."""

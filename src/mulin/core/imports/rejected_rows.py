@@ -22,8 +22,8 @@ from datetime import datetime
 from itertools import groupby
 from typing import Any, NamedTuple
 
-from django.utils import translation
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from mulin.core.exports.spreadsheets import escape_formula
 from mulin.core.imports.plan import RowProblem
@@ -32,10 +32,11 @@ from mulin.core.imports.staging import StagedUpload
 from mulin.core.imports.steps import commas, totals
 from mulin.core.imports.steps.merged_cells import find_merged_row_groups
 from mulin.core.places.coordinates import CoordinateSystem
-from mulin.core.places.normalization import build_name_key
 from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow, cells, read_spreadsheet
+from mulin.core.spreadsheet.import_field import ImportField
+from mulin.core.spreadsheet.vocabulary import normalize_heading
 
-REASONS_HEADING = "哪里不对"
+_REASONS = ImportField("reasons", gettext_lazy("哪里不对"), ())  # known by its label in every language
 CHOICES_PREFIX = "上次导入时的选择（请不要改）："
 # Two keys of the line of choices; see `collect_choices_for_rejects_file`.
 DIVIDED = "divided"
@@ -56,12 +57,6 @@ class RejectedRowsFile(NamedTuple):
     ending: str
 
 
-def _get_rejection_reason_headings() -> set[str]:
-    with translation.override("en"):
-        english = _("哪里不对")
-    return {build_name_key(REASONS_HEADING), build_name_key(english)}
-
-
 def read_staged_list(upload: StagedUpload, longest: int) -> Sheet:
     """Read the chosen sheet of an upload, which may be a corrected file of rejected rows."""
     sheet = read_spreadsheet(upload.data, sheet=upload.sheet, longest=longest, heading_line=upload.heading_line)
@@ -70,9 +65,8 @@ def read_staged_list(upload: StagedUpload, longest: int) -> Sheet:
 
 def strip_error_column(sheet: Sheet) -> Sheet:
     """Return a sheet without the reasons column of an earlier rejection."""
-    reason_headings = _get_rejection_reason_headings()
     sheet = _extract_embedded_import_choices(sheet)
-    kept_columns = [index for index, name in enumerate(sheet.head) if build_name_key(name) not in reason_headings]
+    kept_columns = [index for index, name in enumerate(sheet.head) if normalize_heading(name) not in _REASONS.keys]
     if len(kept_columns) == len(sheet.head):
         return sheet
 

@@ -106,27 +106,14 @@ class _ValueFormatter:
         return _format_value_by_type(value)
 
 
-def _find_first_filled_code(row: ImportRow, codes: tuple[str, ...], default: str) -> str:
-    for code in codes:
-        if row.text(code):
-            return code
-    return default
-
-
 def _move_place_to_most_precise_column(row: ImportRow, values: dict[str, Any]) -> None:
     """Move the place that was parsed under "community" to the most precise of the cells that gave it."""
     place = values.get("community")
-
-    # An import of residents resolves the cells for community, compound, building and door to one `ResolvedHome`.
-    if isinstance(place, ResolvedHome):
-        place_code = _find_first_filled_code(row, ("door", "building", "compound"), default="community")
-        values[place_code] = values.pop("community")
-
-    # An import of residents' reports resolves its cells to a pair: a `Place`, and a text that describes the spot.
-    elif isinstance(place, tuple):
-        place_code = _find_first_filled_code(row, ("where", "door"), default="community")
-        report_place, *_description = values.pop("community")
-        values[place_code] = report_place
+    # An import of residents gives a `ResolvedHome`; one of reports a `Place` and a text that describes the spot.
+    if isinstance(place, ResolvedHome | tuple):
+        del values["community"]
+        code = next(filter(row.text, ("where", "door", "building", "compound")), "community")
+        values[code] = place[0] if isinstance(place, tuple) else place
 
 
 def _spread_point_over_columns(values: dict[str, Any], *, has_lon_column: bool) -> None:
@@ -220,21 +207,21 @@ def _summarize_columns(
     plan: ImportPlan, fields: list[ImportField], formatter: _ValueFormatter
 ) -> Iterator[ColumnSummary]:
     for field in fields:
-        value_range = plan.ranges.get(field.code)
-        if not value_range:
+        lines = plan.first_lines.get(field.code)
+        if not lines:
             continue
 
         is_quantity = field.code in formatter.quantities
-        is_year_or_date = field.code in YEARS or isinstance(value_range.least, date)
+        is_year_or_date = field.code in YEARS or isinstance(min(lines), date)
         if is_quantity or is_year_or_date:
-            total = formatter.format_value(field.code, value_range.total) if is_quantity else ""
+            total = formatter.format_value(field.code, plan.totals[field.code]) if is_quantity else ""
             yield ColumnSummary(
                 label=str(field.label),
                 total=total or "",
-                least=formatter.format_value(field.code, value_range.least) or "",
-                least_line=value_range.least_line,
-                greatest=formatter.format_value(field.code, value_range.greatest) or "",
-                greatest_line=value_range.greatest_line,
+                least=formatter.format_value(field.code, min(lines)) or "",
+                least_line=lines[min(lines)],
+                greatest=formatter.format_value(field.code, max(lines)) or "",
+                greatest_line=lines[max(lines)],
             )
 
 

@@ -11,7 +11,7 @@ import posixpath
 import zipfile
 from collections.abc import Iterator
 from datetime import datetime
-from functools import lru_cache, partial
+from functools import cached_property, lru_cache, partial
 from typing import Any
 
 from django.utils.translation import gettext as _
@@ -47,7 +47,6 @@ class XlsxReader:
 
         self._most_cells = most_unpacked * _CELLS_PER_MEGABYTE // 2**20
         self._epoch: datetime = WINDOWS_EPOCH  # `list_worksheets` reads the workbook's own
-        self._shared_strings: list[SheetCell] | None = None
         self._formats: list[str] = []  # the number format of each style
         self._struck_styles: set[str] = set()  # the numbers of the struck-through styles, as cells name them
         self._build_text_cell = lru_cache(_CELL_CACHE_SIZE)(cells.build_text_cell)
@@ -95,12 +94,11 @@ class XlsxReader:
 
         return sources
 
-    def _load_shared_strings(self) -> list[SheetCell]:
-        if self._shared_strings is None:
-            has_shared_strings = "xl/sharedstrings.xml" in self._member_names
-            elements = self._stream_elements("xl/sharedStrings.xml", "si") if has_shared_strings else ()
-            self._shared_strings = [cells.build_text_cell(_extract_rich_text(element)) for element in elements]
-        return self._shared_strings
+    @cached_property
+    def _shared_strings(self) -> list[SheetCell]:
+        has_shared_strings = "xl/sharedstrings.xml" in self._member_names
+        elements = self._stream_elements("xl/sharedStrings.xml", "si") if has_shared_strings else ()
+        return [cells.build_text_cell(_extract_rich_text(element)) for element in elements]
 
     def _load_styles(self) -> None:
         """Fill `_formats` and `_struck_styles` from the workbook's styles, unless that is done."""
@@ -128,7 +126,7 @@ class XlsxReader:
     def _read_sheet_grid(self, path: str, max_rows: int) -> RawGrid:
         grid = RawGrid()
         row_number = 0
-        texts = self._load_shared_strings()
+        texts = self._shared_strings
         self._load_styles()
         formats = self._formats
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
@@ -12,13 +11,7 @@ from mulin.apps.care.actions.import_undo import delete_imported_rows, restore_im
 from mulin.core.gate import Viewer
 from mulin.core.imports.journal import Values
 from mulin.core.imports.undo import handlers
-from mulin.core.imports.undo.handlers import IMPORT_MODELS, UndoHandler
-
-
-def _remove_imported_care_rows(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
-    """Delete the rows that nothing refers to, and return `{pk: label of the referring model}` for those that stay."""
-    # IMPORT_MODELS are the import's own records. `but` means that a reference from one of them does not keep a row.
-    return delete_imported_rows(rows=rows, by=by, now=now, but=IMPORT_MODELS)
+from mulin.core.imports.undo.handlers import IMPORT_MODELS, UndoHandler, build_batch_undo
 
 
 def _revert_care_row(row: Any, old: Values, by: Viewer, now: datetime) -> None:
@@ -27,8 +20,9 @@ def _revert_care_row(row: Any, old: Values, by: Viewer, now: datetime) -> None:
 
 def register_undo_handlers() -> None:
     """Register how imported helpers, assessments and their consents are taken back."""
+    remove_care_rows = build_batch_undo(delete_imported_rows, "rows", but=IMPORT_MODELS)
     for model in ("care.Pair", "care.Helper", "care.Assessment", "people.Consent"):
-        handlers.register(model, UndoHandler(_remove_imported_care_rows, _revert_care_row))
+        handlers.register(model, UndoHandler(remove_care_rows, _revert_care_row))
 
     handlers.register_in_use_reason("care.Assessment", _("已登记帮扶需求"))
     handlers.register_in_use_reason("care.Helper", _("已登记为帮扶人"))

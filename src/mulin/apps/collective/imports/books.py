@@ -30,19 +30,7 @@ class OwnerResolver:
         self._community = community
         self._atlas = atlas
         self._all_books = list(Books.objects.select_related("group", "thread").order_by("pk"))
-        self._books_by_text: dict[str, Books] = {}
-
-    def get_owner_books(self, text: str) -> Books:
-        """Return the collective's accounts that the text in a row's owner column refers to.
-
-        Raises
-        ------
-        Wrong
-            There are none, or several, or the user may not keep them.
-        """
-        if text not in self._books_by_text:
-            self._books_by_text[text] = self._find_owning_collectives_accounts(collapse_whitespace(text))
-        return self._books_by_text[text]
+        self.get_owner_books = cache(self._find_owning_collectives_accounts)
 
     def _list_candidate_books(self, text: str) -> list[Books]:
         """Return the accounts of that name, else those of the named or chosen village, else those the user keeps."""
@@ -59,7 +47,8 @@ class OwnerResolver:
         return [books for books in self._all_books if books.place_path.startswith(place.path)]
 
     def _find_owning_collectives_accounts(self, text: str) -> Books:
-        candidates = self._list_candidate_books(text)
+        """Return the accounts that a row's owner column means; raise `Wrong` for none, several or another's."""
+        candidates = self._list_candidate_books(collapse_whitespace(text))
         if not candidates:
             raise Wrong("owner", _("该组织尚未建账。请先在“集体资产”中建账，并确保名称一致。"))
         if len(candidates) > 1:

@@ -10,11 +10,7 @@ from mulin.apps.sharing.actions import cataloguing
 from mulin.core.gate import Viewer
 from mulin.core.imports.journal import Values
 from mulin.core.imports.undo import handlers
-from mulin.core.imports.undo.handlers import UndoHandler
-
-
-def _remove_imported_book_copies(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
-    return cataloguing.delete_imported_copies(copies=rows, by=by, now=now)
+from mulin.core.imports.undo.handlers import UndoHandler, build_batch_undo
 
 
 def _revert_book_copy_state(copy: Any, old: Values, by: Viewer, now: datetime) -> None:
@@ -29,5 +25,6 @@ def _remove_imported_catalogue_items(rows: Sequence[Any], _by: Viewer, _now: dat
 
 def register_undo_handlers() -> None:
     """Register how imported titles and copies are taken back."""
-    handlers.register("sharing.Copy", UndoHandler(_remove_imported_book_copies, _revert_book_copy_state))
+    remove_book_copies = build_batch_undo(cataloguing.delete_imported_copies, "copies")
+    handlers.register("sharing.Copy", UndoHandler(remove_book_copies, _revert_book_copy_state))
     handlers.register("sharing.Item", UndoHandler(_remove_imported_catalogue_items))

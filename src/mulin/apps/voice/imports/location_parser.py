@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from datetime import date, timedelta
+from functools import cache
 
 from django.utils.translation import gettext as _
 
@@ -28,7 +29,7 @@ class LocationResolver:
     def __init__(self, *, by: Viewer, community: Place | None) -> None:
         self._by = by
         self._fallback_place = community
-        self._doors: dict[tuple[str, str], Place | None] = {}
+        self._find_door = cache(self._find_address_place)
         self._atlas = PlaceIndex(doors=False)
         places = self._atlas.by_path.values()
         self._street = next((place for place in places if place.kind == Kind.STREET), None)
@@ -76,13 +77,6 @@ class LocationResolver:
 
     def _get_community(self, named: str, address: str) -> Place:
         return self._get_community_by_name(named) if named else self._infer_community_from_address(address)
-
-    def _find_door(self, community: Place, address: str) -> Place | None:
-        """Return the building or door of an address, looking each address up only once."""
-        cache_key = (community.path, address)
-        if cache_key not in self._doors:
-            self._doors[cache_key] = self._find_address_place(community, address)
-        return self._doors[cache_key]
 
     def _get_community_by_name(self, name: str) -> Place:
         """Return the community of a name, which may begin with the sub-district's name.

@@ -129,6 +129,7 @@ def _build_import_context(source: Import, request: Request) -> dict[str, Any]:
         "workbook": workbook,
         "next_steps": [link for link in next_step_links if link],
         "days": undo_values.get_undo_period_days(now),
+        "stay_columns": [_("涉及记录"), _("原因")],
         "stays": unreverted_rows,
     }
 

@@ -330,6 +330,7 @@ def _build_preview_context(
 
     return {
         "rows": len(sheet.lines),
+        "change_columns": [_("涉及记录"), _("项目"), _("原内容"), _("更新为"), _("行号")],
         "tree_columns": [_("楼栋或组"), _("单元"), _("门牌数"), _("名单行数")],
         "told": [*sheet.told, *kind.remarks(sheet, mapped)],  # notes on how the list was read
         "key": secrets.token_hex(16),

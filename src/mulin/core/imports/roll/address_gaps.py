@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.core.imports.plan import ImportRow, Wrong
 from mulin.core.imports.questions import NONE, ImportDraft, ImportQuestion, format_line_numbers
 from mulin.core.imports.roll.columns import ADDRESS_FIELDS
-from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups
+from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups, read_address_texts
 from mulin.core.imports.roll.guest_rows import GUEST
 from mulin.core.imports.roll.person_columns import join_address_cells
 from mulin.core.imports.steps.dropped_values import ask_to_return_rows
@@ -112,7 +112,7 @@ def _list_rows_without_entrance(draft: ImportDraft) -> list[SheetRow]:
     """Return the rows with a door and no entrance, in a building for which other rows name one."""
     rows_by_cells: dict[tuple[str, ...], list[SheetRow]] = defaultdict(list)
     for line in draft.sheet.lines:
-        rows_by_cells[tuple(draft.get_row_text(line, code) for code in ADDRESS_FIELDS)].append(line)
+        rows_by_cells[read_address_texts(draft, line)].append(line)
 
     buildings_with_entrances = set()
     entranceless_rows_by_building: dict[tuple[str, ...], list[SheetRow]] = defaultdict(list)

@@ -81,9 +81,8 @@ def _parse_owner(text: str) -> tuple[str, str]:
 
 def read_dwelling_columns(draft: ImportDraft) -> None:
     """Give each row the use and the owner of its flat."""
-    use_columns = draft.list_columns(DOOR_USE.key)
-    if use_columns:
-        _read_use_column(draft, use_columns[0])
+    for column in draft.list_columns(DOOR_USE.key):
+        _read_use_column(draft, column)
 
     if OWNER not in draft.mapped:
         draft.mapped.pop(OWNER_PHONE, None)

@@ -25,15 +25,16 @@ _KEYS = ("标签", "内容", "起", "止", "核实")
 _PAST = "已结束"
 
 
-class MarkRecord(NamedTuple):
-    """One tag as it was stored; its days are in ISO form or empty, and `is_past` says that it had ended by then."""
+class ImportedMark(NamedTuple):
+    """A resident's imported status tag; its kind goes by name, as two communities may each define it."""
 
     name: str
-    value: str
-    starts_on: str
-    ends_on: str
-    is_past: bool
-    checked_on: str
+    applies: bool  # false if the row says that the tag does not apply, or no longer does
+    value: str = ""
+    starts_on: str = ""
+    ends_on: str = ""
+    is_past: bool = False  # an earlier period from this column, which leaves the current tag alone
+    checked_on: str = ""  # from this column too; without it the import counts as a review
 
 
 def format_mark_cells(marks: Sequence[tuple[MarkKind, Mark]], today: date) -> dict[str, str]:
@@ -56,7 +57,7 @@ def format_mark_cells(marks: Sequence[tuple[MarkKind, Mark]], today: date) -> di
     return cells
 
 
-def _parse_record(fields: dict[str, str]) -> MarkRecord:
+def _parse_record(fields: dict[str, str]) -> ImportedMark:
     name, value, *day_texts = (str(fields.get(key, "")) for key in _KEYS)
     starts_on, ends_on, checked_on = (date.fromisoformat(text).isoformat() if text else "" for text in day_texts)
     is_past = _PAST in fields
@@ -64,10 +65,13 @@ def _parse_record(fields: dict[str, str]) -> MarkRecord:
         raise ValueError(fields)
 
     require_no_forbidden_topic(value)
-    return MarkRecord(name, clean_unencrypted_text(value, LONGEST_VALUE), starts_on, ends_on, is_past, checked_on)
+    value = clean_unencrypted_text(value, LONGEST_VALUE)
+    return ImportedMark(
+        name, applies=True, value=value, starts_on=starts_on, ends_on=ends_on, is_past=is_past, checked_on=checked_on
+    )
 
 
-def parse_mark_records(text: str) -> list[MarkRecord]:
+def parse_mark_records(text: str) -> list[ImportedMark]:
     """Parse a cell of the column, or raise `Refusal`."""
     try:
         return [_parse_record(fields) for fields in json.loads(text)]
@@ -75,6 +79,6 @@ def parse_mark_records(text: str) -> list[MarkRecord]:
         raise Refusal(text) from error
 
 
-def is_cell_unedited(record: MarkRecord, cell: str) -> bool:
+def is_cell_unedited(record: ImportedMark, cell: str) -> bool:
     """Return whether the cell in a tag's own column still says what the export wrote there."""
     return collapse_whitespace(cell) in {"", YES, record.value}

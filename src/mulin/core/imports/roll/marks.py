@@ -21,7 +21,6 @@ from contextlib import suppress
 from datetime import date
 from functools import partial
 from itertools import chain
-from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
@@ -33,6 +32,7 @@ from mulin.core.imports.roll.fact_columns import (
     list_distinct_values,
     parse_column,
 )
+from mulin.core.imports.roll.mark_records import ImportedMark
 from mulin.core.imports.roll.own_columns import list_planned_kinds, plan_own_column
 from mulin.core.imports.steps.values import choose_values
 from mulin.core.people import facts
@@ -69,18 +69,6 @@ _UNTIL_DAY = re.compile(
     r"(?:有效期)?(?:至|到|截至|截止到?)(?P<after_word>.+)|(?P<before_word>.+?)(?:为?止|到期|取消|退出|停发|结束)"
 )
 _SINCE_DAY = re.compile(r"[自从]?(?P<day>.+?)(?:起|开始|纳入)")  # such as 自2025-01-01起
-
-
-class ImportedMark(NamedTuple):
-    """A resident's imported status tag; its kind goes by name, as two communities may each define it."""
-
-    name: str
-    applies: bool  # false if the row says that the tag does not apply, or no longer does
-    value: str = ""
-    starts_on: str = ""
-    ends_on: str = ""
-    is_past: bool = False  # an earlier period from `mark_records`, which leaves the current tag alone
-    checked_on: str = ""  # from `mark_records` too; without it the import counts as a review
 
 
 _MarksByText = dict[str, list[ImportedMark]]  # each distinct cell text of a column, with the marks that it states
@@ -361,7 +349,7 @@ def _read_mark_records(draft: ImportDraft) -> dict[int, list[ImportedMark]]:
             if record.name in declined_names:
                 continue
             if record.is_past or mark_records.is_cell_unedited(record, cells.get(record.name, "")):
-                marks_by_line[line.number].append(ImportedMark(applies=True, **record._asdict()))
+                marks_by_line[line.number].append(record)
     return marks_by_line
 
 

@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.core.imports.plan import Wrong
 from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.roll.columns import ADDRESS_FIELDS, OWNER
+from mulin.core.imports.roll.fact_columns import read_address_texts
 from mulin.core.imports.roll.person_columns import parse_person_name
 from mulin.core.people.changes import former_values
 from mulin.core.people.matching.cells import may_hold_joined_name, read_name_cells
@@ -127,8 +128,7 @@ def _find_lines_of_namesakes_at_one_door(draft: ImportDraft, mentions: Mapping[i
     for line in draft.sheet.lines:
         name = mentions[line.number].name if line.number in mentions else draft.get_row_text(line, "name")
         if name in names:
-            address = tuple(draft.get_row_text(line, code) for code in ADDRESS_FIELDS)
-            lines_by_name_and_address[name, address].append(line.number)
+            lines_by_name_and_address[name, read_address_texts(draft, line)].append(line.number)
     return {number for numbers in lines_by_name_and_address.values() if len(numbers) > 1 for number in numbers}
 
 

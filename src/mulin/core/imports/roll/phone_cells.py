@@ -8,7 +8,8 @@ from django.utils.translation import gettext as _
 
 from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups
-from mulin.core.imports.roll.marks import MARKS, ImportedMark, load_imported_resident_marks
+from mulin.core.imports.roll.mark_records import ImportedMark
+from mulin.core.imports.roll.marks import MARKS, load_imported_resident_marks
 from mulin.core.people.models import SENSITIVE
 from mulin.core.people.queries.mark_kinds import BUILTIN_COLUMNS, CONTACT, CONTACT_PHONE
 from mulin.core.people.rules.marks import require_no_forbidden_topic

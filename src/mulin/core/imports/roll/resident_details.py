@@ -22,9 +22,9 @@ from mulin.core.gate import Viewer
 from mulin.core.imports.plan import FIRST_CHANGES, ImportRow, Wrong
 from mulin.core.imports.roll.corrections import NewerCorrections
 from mulin.core.imports.roll.fact_columns import get_viewer_for_resident_lookups
+from mulin.core.imports.roll.mark_records import ImportedMark
 from mulin.core.imports.roll.marks import (
     MARKS,
-    ImportedMark,
     describe_imported_resident_mark,
     load_imported_resident_marks,
 )

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from functools import partial
 
 from django.utils.translation import gettext as _
@@ -24,6 +24,7 @@ from mulin.core.people.matching.rows import PersonInRow, RegisteredPerson, is_me
 from mulin.core.people.rules import phone as phones
 
 
+@dataclass
 class ResidentUpdatePlanner:
     """A planner that queues a row's changes to a registered resident, and returns "changed" or "same".
 
@@ -31,36 +32,28 @@ class ResidentUpdatePlanner:
     the row was recognised by: that record, or a duplicate that was merged into it.
     """
 
-    def __init__(
-        self,
-        parser: PersonRowParser,
-        index: ResidentIndex,
-        stored_details: StoredDetails,
-        corrections: NewerCorrections,
-        changes: ResidentChanges,
-    ) -> None:
-        self._parser = parser
-        self._index = index
-        self._stored_details = stored_details
-        self._corrections = corrections
-        self._changes = changes
+    parser: PersonRowParser
+    index: ResidentIndex
+    stored_details: StoredDetails
+    corrections: NewerCorrections
+    changes: ResidentChanges
 
     def plan_departure(self, row: ImportRow, matched: RegisteredPerson, name: str, departure: Departure) -> str:
         """Queue a registered resident's departure, changing nothing else in the record."""
-        record = self._index.get_surviving_record(matched)
+        record = self.index.get_surviving_record(matched)
         if record.left:
             return "same"
 
-        self._parser.require_edit_at(record.path)
+        self.parser.require_edit_at(record.path)
         row.note_change(name, _("状态"), _("在住"), departure.describe())
-        self._changes.departures[record.pk] = departure
+        self.changes.departures[record.pk] = departure
         return "changed"
 
     def plan_update(self, row: ImportRow, listed: ImportedPerson, matched: RegisteredPerson) -> str:
         """Queue the changes to the record and the household of a resident who still lives here."""
         up_to_date = self._keep_newer_values(row, listed, matched)
         outcome = self._plan_record_update(row, up_to_date, matched)
-        changes_household = self._changes.households.accept_row(row, up_to_date.name, up_to_date.home.path, matched)
+        changes_household = self.changes.households.accept_row(row, up_to_date.name, up_to_date.home.path, matched)
         return "changed" if changes_household else outcome
 
     def _keep_newer_values(self, row: ImportRow, listed: ImportedPerson, matched: RegisteredPerson) -> ImportedPerson:
@@ -70,11 +63,11 @@ class ResidentUpdatePlanner:
         so those are replaced by the stored ones.
         """
         normalized = listed.normalized
-        keeps_stored = partial(self._corrections.keeps_stored_value, matched.pk, subject=listed.name)
+        keeps_stored = partial(self.corrections.keeps_stored_value, matched.pk, subject=listed.name)
 
         is_other_name = normalized.name != matched.name
         if is_other_name and keeps_stored(former_values.NAME, normalized.name, label=_("姓名")):
-            listed = replace(listed, name=self._index.get_display_name(matched))
+            listed = replace(listed, name=self.index.get_display_name(matched))
 
         is_other_phone = normalized.phone not in {"", matched.phone}
         if is_other_phone and keeps_stored("phone", normalized.phone, label=_("电话")):
@@ -93,13 +86,13 @@ class ResidentUpdatePlanner:
 
     def _plan_record_update(self, row: ImportRow, listed: ImportedPerson, matched: RegisteredPerson) -> str:
         """Queue what a row changes in a registered resident's present record."""
-        record = self._index.get_surviving_record(matched)
+        record = self.index.get_surviving_record(matched)
         future_home = self._choose_future_home(listed.home, matched, record)
 
-        detail_changes = self._stored_details.compute_detail_changes(
-            row, record.pk, listed.name, future_home.path, self._corrections
+        detail_changes = self.stored_details.compute_detail_changes(
+            row, record.pk, listed.name, future_home.path, self.corrections
         )
-        branch = self._changes.branches.find_branch(row, future_home.path, record.pk)
+        branch = self.changes.branches.find_branch(row, future_home.path, record.pk)
         if branch:
             row.note_change(listed.name, _("党支部"), "", branch.title)
 
@@ -112,9 +105,9 @@ class ResidentUpdatePlanner:
             return self._plan_details_and_branch_only(record, detail_changes, branch)
 
         # The caller has checked the permission at the matched door, but the record may be in another community.
-        self._parser.require_edit_at(record.path)
+        self.parser.require_edit_at(record.path)
         self._note_resident_changes(row, listed, future_home, record)
-        self._changes.residents.append(
+        self.changes.residents.append(
             PendingResident(listed, future_home, record, detail_changes=detail_changes, branch=branch)
         )
         return "changed"
@@ -131,7 +124,7 @@ class ResidentUpdatePlanner:
         return self._get_stored_home(record) if is_known_home else listed_home
 
     def _get_stored_home(self, resident: RegisteredPerson) -> ResolvedHome:
-        return ResolvedHome(self._parser.place_index.by_path[resident.path])
+        return ResolvedHome(self.parser.place_index.by_path[resident.path])
 
     def _plan_details_and_branch_only(
         self, record: RegisteredPerson, detail_changes: DetailChanges, branch: Group | None
@@ -140,10 +133,10 @@ class ResidentUpdatePlanner:
         if not detail_changes and not branch:
             return "same"
 
-        self._parser.require_edit_at(record.path)
+        self.parser.require_edit_at(record.path)
         home = self._get_stored_home(record)
         unchanged_person = ImportedPerson(name="", home=home)  # `write` leaves a stored value alone if given none
-        self._changes.residents.append(
+        self.changes.residents.append(
             PendingResident(unchanged_person, home, record, detail_changes=detail_changes, branch=branch)
         )
         return "changed"
@@ -154,12 +147,12 @@ class ResidentUpdatePlanner:
         """Note a resident's changed name, door, phone number and birth year for the preview."""
         labels = {field.code: field.label for field in PEOPLE}
         listed_name = listed.name
-        old_place = self._parser.place_index.by_path[record.path]
+        old_place = self.parser.place_index.by_path[record.path]
         door_code = home.door.code if home.door else ""
         new_door = f"{home.place.title}{door_code}"
 
         if record.name != listed.normalized.name:
-            row.note_change(listed_name, labels["name"], self._index.get_display_name(record), listed_name)
+            row.note_change(listed_name, labels["name"], self.index.get_display_name(record), listed_name)
         if record.path != home.path or record.left:
             old_door = _("已迁出或去世") if record.left else old_place.title
             row.note_change(listed_name, labels["door"], old_door, new_door)

@@ -13,20 +13,16 @@ from mulin.core.gate import Viewer
 from mulin.core.imports.journal import Values
 from mulin.core.imports.models import Import, Made
 from mulin.core.imports.undo import handlers
-from mulin.core.imports.undo.handlers import IMPORT_MODELS, UndoHandler
+from mulin.core.imports.undo.handlers import IMPORT_MODELS, UndoHandler, build_batch_undo
 from mulin.core.people.actions.dwellings import delete_imported_dwelling, undo_dwelling_changes
 from mulin.core.people.actions.imported_facts import delete_imported_id_numbers_and_marks
 from mulin.core.people.actions.journal import correct_arrival, undo_imported_changes
 from mulin.core.people.actions.undoing import delete_unused_people
 from mulin.core.people.changes.households import step_down_as_second_head
 from mulin.core.people.journal import record_edit
-from mulin.core.people.models import Change, DwellingChange, Edit, Person
+from mulin.core.people.models import Change, Edit, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.places.imported_grids import remove_imported_grids, restore_previous_grid_of_place
-
-
-def _remove_imported_people(rows: Sequence[Person], by: Viewer, now: datetime) -> dict[int, str]:
-    return delete_unused_people(people=rows, by=by, now=now, but=IMPORT_MODELS)
 
 
 def _forget_imported_arrival(person: Person, _old: Values, by: Viewer, now: datetime) -> None:
@@ -46,11 +42,6 @@ def _undo_changes_of_records(rows: Sequence[Change], by: Viewer, now: datetime) 
     return undo_imported_changes(changes=rows, newcomer_ids=newcomer_ids, by=by, now=now)
 
 
-def _remove_imported_facts(rows: Sequence[Any], by: Viewer, now: datetime) -> dict[int, str]:
-    delete_imported_id_numbers_and_marks(rows=rows, by=by, now=now)
-    return {}
-
-
 def _remove_imported_management_grids(rows: Sequence[Any], by: Viewer, _now: datetime) -> dict[int, str]:
     return remove_imported_grids(rows=rows, by=by)
 
@@ -65,20 +56,17 @@ def _remove_imported_dwellings(rows: Sequence[Dwelling], by: Viewer, _now: datet
     return {}
 
 
-def _undo_changes_of_dwellings(rows: Sequence[DwellingChange], by: Viewer, now: datetime) -> dict[int, str]:
-    return undo_dwelling_changes(changes=rows, by=by, now=now)
-
-
 def register_undo_handlers() -> None:
     """Register how imported residents, their details and their grids are taken back."""
-    handlers.register(
-        "people.Person", UndoHandler(_remove_imported_people, _forget_imported_arrival, keep=_keep_imported_people)
-    )
+    remove_people = build_batch_undo(delete_unused_people, "people", but=IMPORT_MODELS)
+    remove_facts = build_batch_undo(delete_imported_id_numbers_and_marks, "rows")
+    undo_changes_of_dwellings = build_batch_undo(undo_dwelling_changes, "changes")
+    handlers.register("people.Person", UndoHandler(remove_people, _forget_imported_arrival, keep=_keep_imported_people))
     handlers.register("people.Change", UndoHandler(_undo_changes_of_records, checks_itself=True))
-    handlers.register("people.IdentityNumber", UndoHandler(_remove_imported_facts, checks_itself=True))
-    handlers.register("people.Mark", UndoHandler(_remove_imported_facts))
+    handlers.register("people.IdentityNumber", UndoHandler(remove_facts, checks_itself=True))
+    handlers.register("people.Mark", UndoHandler(remove_facts))
     handlers.register("people.Dwelling", UndoHandler(_remove_imported_dwellings))
-    handlers.register("people.DwellingChange", UndoHandler(_undo_changes_of_dwellings, checks_itself=True))
+    handlers.register("people.DwellingChange", UndoHandler(undo_changes_of_dwellings, checks_itself=True))
     handlers.register("places.Grid", UndoHandler(_remove_imported_management_grids))
     handlers.register(
         "places.GridPlace", UndoHandler(_remove_imported_management_grids, _revert_management_grid_assignment)

@@ -70,6 +70,13 @@ class UnitEvidence:
     is_in_heading: bool = False
     is_contradicted: bool = False
 
+    def get_row_unit(self, line: int, answer: str) -> str:
+        """Return the unit of a row's bare figure that follows from the answer; "" if none does."""
+        if answer != BY_ROW:
+            return "" if answer == SEND_BACK else answer
+        column_unit = next(iter(self.column_statements)) if len(self.column_statements) == 1 else ""
+        return self.units_by_line.get(line, column_unit)
+
 
 def _normalize_measurement_unit(word: str, measure: Measure) -> str:
     """Return the standard name of the unit of measurement that a word means, or "" if it is unsupported."""
@@ -193,12 +200,6 @@ def _describe_cell(head: str, text: str) -> str:
     return _("“%(column)s”列的内容为“%(text)s”。") % {"column": head, "text": text}
 
 
-def _describe_row_unit_source(unit: str, unit_column: int | None, heads: Sequence[str]) -> str:
-    if unit_column is None:
-        return _("按单元格的数字格式，数值单位为%(unit)s。") % {"unit": unit}
-    return _describe_cell(heads[unit_column], unit)
-
-
 def _collect_row_measurement_units(
     draft: ImportDraft, column: int, measure: Measure, bare_lines: Sequence[SheetRow], evidence: UnitEvidence
 ) -> None:
@@ -210,29 +211,26 @@ def _collect_row_measurement_units(
         if normalize_heading(name) in _UNIT_HEADS or unit_column == draft.mapped.get("unit")
     ]
     for line in bare_lines:
-        columns_by_unit: dict[str, int | None] = {}  # the column that states each unit, or None for the number format
+        statements = {}  # by unit
         number_format = line.cells[column].format
         format_unit = _infer_unit_from_number_format(number_format, measure.name) if number_format else ""
         if format_unit:
-            columns_by_unit[format_unit] = None
+            statements[format_unit] = _("按单元格的数字格式，数值单位为%(unit)s。") % {"unit": format_unit}
 
         for unit_column in unit_columns:
             text = line.cells[unit_column].text.removeprefix("人民币").removesuffix("/年")
             unit = _normalize_measurement_unit(text, measure) if _UNIT_WORD[measure.name].fullmatch(text) else ""
             if unit:
-                columns_by_unit[unit] = unit_column
+                statements[unit] = _describe_cell(heads[unit_column], unit)
+                draft.mark_columns_read(unit_column)
             elif measure is MONEY and not evidence.hints and _UNIT_WORD[measure.name].match(text):
                 # A cell such as 美元 or 元/亩 is only a hint. One hint is enough; otherwise every row would add one.
                 evidence.hints.append(_describe_cell(heads[unit_column], text[:_MAX_QUOTED_LENGTH]))
 
-        evidence.is_contradicted |= len(columns_by_unit) > 1
-        for unit, source in columns_by_unit.items():
+        evidence.is_contradicted |= len(statements) > 1
+        for unit, statement in statements.items():
             evidence.units_by_line[line.number] = unit
-            if source is not None:
-                draft.mark_columns_read(source)
-
-            if unit not in evidence.row_statements:
-                evidence.row_statements[unit] = _describe_row_unit_source(unit, source, heads)
+            evidence.row_statements.setdefault(unit, statement)
 
 
 def _collect_measurement_unit_remarks(
@@ -428,28 +426,5 @@ def ask_about_measurement_units(draft: ImportDraft) -> None:
 
         evidence = _gather_measurement_unit_clues(draft, code, measure, bare_lines)
         answer = draft.ask_question(_build_measurement_unit_question(draft, column, measure, bare_lines, evidence))
-        _set_row_measurement_units(draft, code, measure, bare_lines, evidence, answer=answer)
-
-
-def _set_row_measurement_units(
-    draft: ImportDraft,
-    code: str,
-    measure: Measure,
-    bare_lines: Sequence[SheetRow],
-    evidence: UnitEvidence,
-    *,
-    answer: str,
-) -> None:
-    """Give the rows with bare figures, and the total rows, the unit that follows from the answer; "" if none does."""
-    units_by_line: dict[int, str] = {}
-    column_unit = ""
-    if answer == BY_ROW:
-        units_by_line = evidence.units_by_line
-        if len(evidence.column_statements) == 1:
-            [column_unit] = evidence.column_statements
-    elif answer in measure.units:
-        column_unit = answer
-
-    for line in (*bare_lines, *draft.sheet.totals):
-        unit = units_by_line.get(line.number) or column_unit
-        draft.set_text(line.number, format_measurement_unit_key(code), unit)
+        for line in (*bare_lines, *draft.sheet.totals):
+            draft.set_text(line.number, format_measurement_unit_key(code), evidence.get_row_unit(line.number, answer))

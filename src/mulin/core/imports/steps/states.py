@@ -6,6 +6,7 @@ Each import type declares a `StatusVocabulary` in its `columns.py`, and `status_
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
 from typing import NamedTuple
@@ -127,17 +128,22 @@ class StatusVocabulary:
             return self._summarize_remark(remark)
         return self._find_own_ending(remark)
 
-    def _find_own_ending(self, remark: str) -> StatusWord | None:
-        """Return the first status word that is not about something else, denied or only planned."""
-        subject = ""  # a short clause may be the subject of the next one: 老伴，2020年去世
-        for clause in _split_into_clauses(remark):
+    def _list_status_clauses(self, remark: str) -> Iterator[tuple[str, re.Match[str]]]:
+        """Yield the status word of each clause, after its subject: a short clause before it (老伴，2020年去世)."""
+        subject = ""
+        for clause in filter(None, map(str.strip, _CLAUSE_SEPARATOR.split(remark))):
             match = self._ending_pattern.search(clause)
             if match:
-                before = clause[: match.start()]
-                is_about_other = re.search(self.others_before, subject + before) or re.search(self.others, clause)
-                if not is_about_other and not _NEGATED_OR_HYPOTHETICAL.search(before):
-                    return StatusWord(match[0], self._get_matched_status(match))
-            subject = clause if len(clause) <= LONGEST_SUBJECT else ""
+                yield subject, match
+            subject = clause if not match and len(clause) <= LONGEST_SUBJECT else ""
+
+    def _find_own_ending(self, remark: str) -> StatusWord | None:
+        """Return the first status word that is not about something else, denied or only planned."""
+        for subject, match in self._list_status_clauses(remark):
+            before = match.string[: match.start()]
+            is_about_other = re.search(self.others_before, subject + before) or re.search(self.others, match.string)
+            if not is_about_other and not _NEGATED_OR_HYPOTHETICAL.search(before):
+                return StatusWord(match[0], self._get_matched_status(match))
         return None
 
     def _summarize_remark(self, remark: str) -> StatusWord | None:
@@ -146,30 +152,18 @@ class StatusVocabulary:
         That is the clauses with a status word, each as `_summarize_clause` shortens it. A short clause without such a
         word is taken as the subject of the next one, so 老伴，2020年去世 gives 老伴去世.
         """
-        clauses = []
-        matches = []
-        subject = ""
-        for clause in _split_into_clauses(remark):
-            match = self._ending_pattern.search(clause)
-            if match:
-                clauses.append(_summarize_clause(clause, match, subject=subject))
-                matches.append(match)
-            may_be_subject = not match and len(clause) <= LONGEST_SUBJECT
-            subject = clause if may_be_subject else ""
-
-        if not matches:
+        clauses = list(self._list_status_clauses(remark))
+        if not clauses:
             return None
-        return StatusWord("，".join(clauses), self._get_matched_status(matches[0]))
+
+        summary = "，".join(_summarize_clause(match.string, match, subject=subject) for subject, match in clauses)
+        _subject, first_match = clauses[0]
+        return StatusWord(summary, self._get_matched_status(first_match))
 
     def _get_matched_status(self, match: re.Match[str]) -> EndedStatus:
         # The groups of `_ending_pattern` are named e0, e1 and so on, after the index of their ending.
         index = int(str(match.lastgroup).removeprefix("e"))
         return self.endings[index]
-
-
-def _split_into_clauses(remark: str) -> list[str]:
-    clauses = (clause.strip() for clause in _CLAUSE_SEPARATOR.split(remark))
-    return [clause for clause in clauses if clause]
 
 
 def _summarize_clause(clause: str, status_match: re.Match[str], *, subject: str) -> str:

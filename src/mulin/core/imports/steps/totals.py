@@ -58,13 +58,11 @@ class CandidateSums:
         # Both by the line number of a total row: the sum of all rows above it, and of those since the previous total.
         self._sums_above: dict[int, int] = {}
         self._section_sums: dict[int, int] = {}
-        for total in totals:
-            rows_above = bisect_left(line_numbers, total.number)
-            self._sums_above[total.number] = running_sums[rows_above]
-
         previous_sum = 0
-        for line_number, sum_above in self._sums_above.items():
-            self._section_sums[line_number] = sum_above - previous_sum
+        for total in totals:
+            sum_above = running_sums[bisect_left(line_numbers, total.number)]
+            self._sums_above[total.number] = sum_above
+            self._section_sums[total.number] = sum_above - previous_sum
             previous_sum = sum_above
 
         self._boundaries = [0, *self._sums_above.values(), self.grand_total]

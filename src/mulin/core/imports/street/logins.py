@@ -7,6 +7,7 @@ from collections import Counter
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cache
+from typing import Any
 
 from django.conf import settings
 from django.utils import translation
@@ -353,14 +354,10 @@ class LoginsImport:
         journal.track_created(grants)
 
     def _create_account(self, account: _Account, workplace: Place | Group) -> Login:
-        name = account.name
-        by = self._by
-        now = self._now
+        names: dict[str, Any] = {"username": account.username, "display_name": account.name}
         if isinstance(workplace, Group):
-            return actions.create_unit_login(
-                username=account.username, display_name=name, group=workplace, by=by, now=now
-            )
-        return actions.create_staff_login(username=account.username, display_name=name, place=workplace, by=by, now=now)
+            return actions.create_unit_login(**names, group=workplace, by=self._by, now=self._now)
+        return actions.create_staff_login(**names, place=workplace, by=self._by, now=self._now)
 
 
 def _get_place_path(workplace: Place | Group) -> str:

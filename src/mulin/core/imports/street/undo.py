@@ -6,7 +6,6 @@ the fields that the import changed.
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
@@ -20,24 +19,22 @@ from mulin.core.groups.models import Group
 from mulin.core.groups.undoing import delete_unused_groups, reopen_group
 from mulin.core.imports.journal import Values
 from mulin.core.imports.undo import handlers
-from mulin.core.imports.undo.handlers import IMPORT_MODELS, UndoHandler, build_row_by_row_undo, pick_old_values
+from mulin.core.imports.undo.handlers import (
+    IMPORT_MODELS,
+    UndoHandler,
+    build_batch_undo,
+    build_row_by_row_undo,
+    pick_old_values,
+)
 from mulin.core.places.actions import rename_place, set_place_location
 from mulin.core.places.models import Place
 from mulin.core.places.removal import delete_unused_places
-
-
-def _remove_imported_places(rows: Sequence[Place], by: Viewer, now: datetime) -> dict[int, str]:
-    return delete_unused_places(places=rows, by=by, now=now, but=IMPORT_MODELS)
 
 
 def _revert_place(row: Place, old: Values, by: Viewer, now: datetime) -> None:
     rename_place(place=row, by=by, now=now, **pick_old_values(row, old, "name", "name_en", "phone"))
     if {"lat_e7", "lon_e7", "shape"} & old.keys():
         set_place_location(place=row, by=by, now=now, **pick_old_values(row, old, "lat_e7", "lon_e7", "shape"))
-
-
-def _remove_imported_groups(rows: Sequence[Group], by: Viewer, now: datetime) -> dict[int, str]:
-    return delete_unused_groups(groups=rows, by=by, now=now)
 
 
 def _revert_group(row: Group, old: Values, by: Viewer, now: datetime) -> None:
@@ -55,9 +52,11 @@ def _revert_account_disabling(row: Any, old: Values, by: Viewer, now: datetime) 
 
 def register_undo_handlers() -> None:
     """Register how imported places, units, accounts and roles are taken back."""
+    remove_places = build_batch_undo(delete_unused_places, "places", but=IMPORT_MODELS)
+    remove_groups = build_batch_undo(delete_unused_groups, "groups")
     discard_logins = build_row_by_row_undo(discard_unused_login)
-    handlers.register("places.Place", UndoHandler(_remove_imported_places, _revert_place))
-    handlers.register("groups.Group", UndoHandler(_remove_imported_groups, _revert_group))
+    handlers.register("places.Place", UndoHandler(remove_places, _revert_place))
+    handlers.register("groups.Group", UndoHandler(remove_groups, _revert_group))
     handlers.register("access.Login", UndoHandler(discard_logins, _revert_account_disabling, checks_itself=True))
     handlers.register("access.RoleGrant", UndoHandler(build_row_by_row_undo(revoke_role), checks_itself=True))
 

@@ -22,7 +22,14 @@ from mulin.core.groups.actions import (
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.imports.journal import ImportJournal
 from mulin.core.imports.place_index import PlaceIndex
-from mulin.core.imports.plan import ImportPlan, ImportRow, ProgressCallback, Wrong, validate_import_rows
+from mulin.core.imports.plan import (
+    ImportPlan,
+    ImportRow,
+    ProgressCallback,
+    Wrong,
+    read_import_rows,
+    validate_import_rows,
+)
 from mulin.core.imports.row_numbers import compare_names_by_number, find_row_numbers
 from mulin.core.imports.steps.states import ENDED
 from mulin.core.imports.street.columns import UNITS
@@ -88,7 +95,10 @@ class UnitsImport:
 
     def check(self, sheet: Sheet, mapped: Mapped, progress: ProgressCallback | None = None) -> ImportPlan:
         """Validate every row and return the import plan, with all problems found."""
-        listed_names = _read_names_by_key(sheet, mapped)
+        listed_names: dict[str, str] = {}  # by key; of two rows with one key, the first counts
+        for row in read_import_rows(sheet, UNITS, mapped):
+            listed_names.setdefault(collapse_whitespace(row.text("key")), build_name_key(row.text("name")))
+
         self._row_numbers = find_row_numbers(listed_names)
         self._misleading_row_numbers = self._find_misleading_row_numbers(listed_names)
         return validate_import_rows(sheet, UNITS, mapped, self._plan_unit_row_import, progress)
@@ -239,16 +249,6 @@ class UnitsImport:
                     if pending.ended:
                         new_unit = dissolve_group(group=new_unit, by=self._by, now=self._now)
                     journal.track_created([new_unit])
-
-
-def _read_names_by_key(sheet: Sheet, mapped: Mapped) -> dict[str, str]:
-    """Return the normalised name that a list gives under each key; of two rows with one key, the first counts."""
-    names_by_key: dict[str, str] = {}
-    if "key" in mapped:
-        for line in sheet.lines:
-            key = collapse_whitespace(line.cells[mapped["key"]].text)
-            names_by_key.setdefault(key, build_name_key(line.cells[mapped["name"]].text))
-    return names_by_key
 
 
 def _require_same_unit(stored_unit: Group, name_key: str, phone: str) -> None:

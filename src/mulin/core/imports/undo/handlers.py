@@ -72,6 +72,11 @@ def pick_old_values(row: object, old: Values, *names: str) -> Values:
     return {name: old.get(name, getattr(row, name)) for name in names}
 
 
+def build_batch_undo(act: Callable[..., Any], keyword: str, **options: object) -> Callable[..., dict[int, str]]:
+    """Wrap an action that takes the rows under a keyword, and may return those that stay, as `UndoHandler.remove`."""
+    return lambda rows, by, now: act(by=by, now=now, **{keyword: rows}, **options) or {}
+
+
 def build_row_by_row_undo(act: Callable[..., object]) -> Callable[..., dict[int, str]]:
     """Wrap a one-row action as a function that undoes imported rows; rows that the action refuses stay."""
 
