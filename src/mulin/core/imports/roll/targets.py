@@ -20,7 +20,7 @@ from mulin.core.spreadsheet.column_guessing import SheetHeadings
 from mulin.core.spreadsheet.column_owners import RELATIVES, ColumnOwner, heading_may_mean_other_person, is_contact_role
 from mulin.core.spreadsheet.fields import analyze_headings
 from mulin.core.spreadsheet.import_field import ImportField
-from mulin.core.spreadsheet.recognition import build_name_test, recognize_values
+from mulin.core.spreadsheet.recognition import build_name_test
 
 _CONTACT_RELATIONS = ("关系", "与本人关系", "紧急联系人关系", "与紧急联系人关系")
 _COLUMNS_BESIDE = 2  # how many columns after a person's name may still belong to it
@@ -92,7 +92,8 @@ def _choose_mark_columns(draft: ImportDraft, heads: SheetHeadings) -> None:
     is_tag_name = build_name_test(name for fact in mark_facts if fact.type is FactType.YES_NO for name in fact.headings)
     for column in draft.list_free_columns() if draft.is_shown else ():
         is_own = heads.keys[column] and not heading_may_mean_other_person(heads.names[column])
-        if is_own and recognize_values(draft.list_texts(column), {"mark": is_tag_name}):
+        # One known tag is enough, as a new installation lacks most of those that a community uses.
+        if is_own and any(map(is_tag_name, set(draft.list_texts(column)))):
             draft.propose_use(column, ColumnUse("mark", AnswerOrigin.NONE, _("根据内容推测，请核对。")))
 
 
