@@ -144,9 +144,15 @@ def test_a_filled_return_keeps_her_figure_in_its_month_and_follows_in_the_next(j
     assert read_rows(worker.download()) == ["桂花新村社区 3 2 800"]
 
 
-def test_a_tag_that_nobody_has_is_a_question(worker):
-    page = worker.upload(build_sheet("统计表", "社区 失地农民人数 低保人数", note=JUNE))
+def test_a_list_of_today_under_an_earlier_month_is_a_question(worker):
+    assert "晚于标题中的月份" in worker.upload(build_sheet("2026年5月低保名单", "序号 姓名 性别"))
 
+
+def test_a_count_of_what_was_hardly_entered_is_a_question(worker):
+    Person.objects.exclude(hukou_kind="newcomer").update(hukou_kind="")
+    page = worker.upload(build_sheet("统计表", "社区 失地农民人数 低保人数 户籍人口", note=JUNE))
+
+    assert "户籍人口：8 人无法判断" in worker.read("?do=download")
     assert "无人登记为“失地农民”" in page
     assert "无人登记为“低保”" not in page
 

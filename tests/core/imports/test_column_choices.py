@@ -69,6 +69,14 @@ def test_columns_and_values_are_explained_once(street, monkeypatch, tmp_path, ma
     assert read_marks("蓝远行") == marks
 
 
+def test_one_known_tag_among_unknown_ones_is_proposed(street):
+    text = "姓名,门牌,特殊人群\n甄一心,3-901,独居\n禹二喜,3-902,孤老\n蓝远行,3-903,五保\n"
+
+    finish_import(preview_list(street, text))
+
+    assert read_marks("甄一心") == {"alone": ""}
+
+
 def test_a_fact_moves_to_the_chosen_column_and_a_wrong_memory_can_be_changed(street):
     text = "姓名,门牌,电话,另一个号\n甄一心,3-901,13800000001,13800000002\n"
     page = choose(preview_list(street, text), {"另一个号": "电话"})

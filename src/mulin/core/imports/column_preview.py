@@ -19,6 +19,7 @@ Options = Sequence[tuple[str, Sequence[tuple[str, str]]]]  # groups of (value, l
 MAX_SAMPLES = 3
 _MAX_SAMPLE_LENGTH = 30
 _LONG_NUMBER = re.compile(r"(\d{4})(?:[ -]?\d){7,}[ -]?((?:\d ?){3}[\dXx])")  # of an identity card or a bank account
+_DAY = re.compile(r"(?:19|20)\d\d-?[01]\d-?[0-3]\d")  # has as many digits as a landline
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -70,7 +71,11 @@ def mask_sample(text: str) -> str:
 
     >>> mask_sample("99010119350308012X"), mask_sample("女儿 13800000001")
     ('9901…012X', '女儿 138****0001')
+    >>> mask_sample("2026-06-01"), mask_sample("6512-3456")
+    ('2026-06-01', '****56')
     """
+    if _DAY.fullmatch(text):
+        return text
     return Truncator(mask_phones_in_text(_LONG_NUMBER.sub(r"\1…\2", text))).chars(_MAX_SAMPLE_LENGTH)
 
 

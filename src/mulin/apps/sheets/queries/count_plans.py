@@ -51,6 +51,8 @@ def plan_counts(formatter: CellFormatter) -> None:
         planner.plan_table()
     if blanks and not opened.setup.is_submission:
         planner.plan_blanks(blanks)
+    for count in plan.counts.values():
+        count.question = count.question or planner.ask_about_missing_data(count)
 
     changes = planner.counter.changes
     plan.questions += changes.list_questions()
@@ -90,19 +92,20 @@ class _CountPlanner:
                 self.plan.elsewhere_keys.add(key)
 
         add_questions(self.reader, self.wording, own_counts)
-        for count in own_counts:
-            count.question = count.question or self._ask_about_unused_tag(count)
         return counts
 
-    def _ask_about_unused_tag(self, count: PlannedCount) -> str:
-        """Ask once about a tag that nobody here has: it may never have been entered, and then 0 would be wrong."""
-        if count.measure is None or not self.opened.setup.get(count.slot).guessed:
+    def ask_about_missing_data(self, count: PlannedCount) -> str:
+        """Ask once about a figure that may be far too low, because what it counts was seldom or never entered."""
+        figures = [cell.count for cell in count.cells if cell.count]
+        if count.measure is None or not figures or not self.opened.setup.get(count.slot).guessed:
             return ""
 
         for condition in count.measure.narrow_by_title(count.title).conditions:
             matches = self.counter.get_matching_residents(condition)
             if condition.values == ("yes",) and matches and not matches.met:
                 return _("档案中无人登记为“%(tag)s”，请核对") % {"tag": self.opened.catalogue[condition.key].label}
+        if all(figure.uncounted > figure.number for figure in figures):
+            return _("%(n)s 人无法判断") % {"n": max(figure.uncounted for figure in figures)}
         return ""
 
     def _describe_alternative(self, count: PlannedCount) -> str:

@@ -48,14 +48,18 @@ def limit_day_to_title(title: str, day: date) -> date:
     return min(day, period.last) if period else day
 
 
+def ask_about_day_after_title(opened: OpenForm, plan: FillPlan) -> None:
+    if limit_day_to_title(opened.setup.title or opened.parsed.title, opened.day) < opened.day:
+        question = _("统计日期（%(day)s）晚于标题中的月份，名单会包含此后的变动。")
+        plan.questions.append(question % {"day": opened.day})
+
+
 def start_list_update(opened: OpenForm, plan: FillPlan, download_days: Sequence[date]) -> PlannedUpdate:
     """Begin the update of a list whose rows are matched, before their values are loaded."""
     if passed_matches := pass_rows_to_survivors(opened, plan.matches):
         question = _("%(names)s已迁出或去世，该户仍有其他成员。请核对该行手工填写的内容（如银行账号）是否仍适用。")
         plan.questions.append(question % {"names": _("、").join(match.name for match in passed_matches)})
-    if limit_day_to_title(opened.setup.title or opened.parsed.title, opened.day) < opened.day:
-        question = _("统计日期（%(day)s）晚于标题中的月份，名单会包含此后的变动。")
-        plan.questions.append(question % {"day": opened.day})
+    ask_about_day_after_title(opened, plan)
 
     today = to_local_date(opened.now)
     update = PlannedUpdate(days=dict.fromkeys(download_days, today))

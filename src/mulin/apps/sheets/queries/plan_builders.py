@@ -19,7 +19,7 @@ from mulin.apps.sheets.queries.count_plans import plan_counts
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_writable_columns
 from mulin.apps.sheets.queries.initial_setup import propose_resident_query
 from mulin.apps.sheets.queries.list_parts import assign_rows_to_sections, describe_ambiguous_form_sections
-from mulin.apps.sheets.queries.list_updates import plan_list_update, start_list_update
+from mulin.apps.sheets.queries.list_updates import ask_about_day_after_title, plan_list_update, start_list_update
 from mulin.apps.sheets.queries.plan import CellDifference, FillPlan, PlannedRow
 from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.queries.sense_checks import check_plan_for_sense
@@ -68,6 +68,7 @@ def _compute_resident_list_values(formatter: CellFormatter, reported: Sequence[P
     opened = formatter.opened
     plan = formatter.plan
     people = plan.select_residents(opened)[0] if reported is None else reported
+    ask_about_day_after_title(opened, plan)
 
     # A column reads either one fact or, with the source `MARKS`, all of a resident's tags.
     assignments = (opened.setup.get(slot) for slot in opened.slots)
