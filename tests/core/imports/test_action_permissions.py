@@ -24,7 +24,7 @@ from mulin.core.imports.roll import own_columns
 from mulin.core.imports.undo import undoing
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
-from mulin.operations.import_commands import message_import
+from mulin.operations.import_commands import console, message_import
 from tests.actions.permission_lines import Open, Step
 from tests.actions.scenarios import Scene, who_may
 from tests.apps.sharing.station_setup import create_facility
@@ -34,6 +34,7 @@ from tests.apps.sharing.station_setup import create_facility
 UNCHECKED = {
     history.create_import_record: Open("it only notes that a file was read; `import_list` checks each row"),
     lists.prepare_import_draft: Open("it writes nothing"),
+    console.prepare_answered_draft: Open("it writes nothing"),
     own_columns.write_kinds: Open("it saves only the columns that the import's step has allowed this user"),
     workbooks.find_unfinished_workbook: Open("it writes nothing"),
     workbooks.list_sheet_choices: Open("it writes nothing"),

@@ -20,7 +20,7 @@ from mulin.core.people.rules.phone import extract_phone_digits
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records import retention
 from mulin.core.records.retention import RetentionCategory
-from mulin.core.spreadsheet import BadTable, extract_all_cell_texts
+from mulin.core.spreadsheet import BadTable, read_all_sheets
 from mulin.core.storage import StorageUnavailable
 
 DROP_EARLIER = "imports.drop_earlier"
@@ -37,7 +37,8 @@ def _is_person_in_upload(person: Person, upload: StagedUpload) -> bool:
     name_key = build_name_key(person.name)
     phone_digits = extract_phone_digits(person.phone)
     try:
-        for text in extract_all_cell_texts(upload.data):
+        lines = (line for _name, sheet_lines in read_all_sheets(upload.data) for line in sheet_lines)
+        for text in (cell.text for line in lines for cell in line.cells if cell.text):
             if build_name_key(text) == name_key:
                 return True
             if phone_digits and extract_phone_digits(text) == phone_digits:

@@ -142,24 +142,14 @@ def _assign_values_to_columns(row: ImportRow, columns: Mapping[str, object]) -> 
     return values
 
 
-def _get_imported_text(row: ImportRow, code: str, formatted_value: str | None) -> str:
-    """Return what is imported from a cell, as a text; "" means that nothing is.
-
-    Before a cell is parsed, the import's steps may rewrite or empty it, and `row.text` is what they leave.
-    `formatted_value` is the parsed value as a text, or None if there is none to display.
-    """
-    text_to_parse = row.text(code)
-    if not text_to_parse:
-        return ""
-    return text_to_parse if formatted_value is None else formatted_value
-
-
 def _format_parsed_cell_value(row: ImportRow, code: str, cell_text: str, formatted_value: str | None) -> str:
     """Return the remark beside a cell in the preview; there is none if the cell is imported just as it is written."""
     if code in row.faults:
         return UNREAD
 
-    imported_text = _get_imported_text(row, code, formatted_value)
+    imported_text = row.text(code)  # as the import's steps have left it, which may rewrite or empty a cell
+    if imported_text and formatted_value is not None:
+        imported_text = formatted_value
     if imported_text == cell_text:
         return ""
     return imported_text or _("不予导入")

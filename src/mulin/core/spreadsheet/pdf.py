@@ -131,14 +131,6 @@ def _is_inside(character: dict[str, Any], box: Box) -> bool:
     return bool(left <= centre_x < right and top <= centre_y < bottom)
 
 
-def _find_row_or_column(starts: Sequence[float], coordinate: float) -> int:
-    """Return the number of the row (or column) at a coordinate, given where each one starts.
-
-    For example, if the rows start at [0, 20, 40], then 25 is in row 2. So is 40: a border belongs to the row above it.
-    """
-    return bisect_left(starts, coordinate)
-
-
 def _read_table(boxes: Sequence[Box], characters: Sequence[dict[str, Any]]) -> DocumentTable:
     """Return the table whose cells have these boxes, with rows and columns counted from 1."""
     column_starts = sorted({left for left, _top, _right, _bottom in boxes})
@@ -154,9 +146,9 @@ def _read_table(boxes: Sequence[Box], characters: Sequence[dict[str, Any]]) -> D
     for box in sorted(boxes, key=lambda box: (box[1], box[0])):  # by top, then left
         left, top, right, bottom = box
         first_row = bisect_right(row_starts, top)
-        last_row = _find_row_or_column(row_starts, bottom)
+        last_row = bisect_left(row_starts, bottom)  # a border belongs to the row above it
         first_column = bisect_right(column_starts, left)
-        last_column = _find_row_or_column(column_starts, right)
+        last_column = bisect_left(column_starts, right)
 
         row_characters = (character for row in range(first_row, last_row + 1) for character in characters_by_row[row])
         text = _read_cell_text([character for character in row_characters if _is_inside(character, box)], box)

@@ -147,19 +147,6 @@ def list_importable_sheets(data: bytes, *, most_bytes: int = MOST_BYTES) -> tupl
     return (source.name,)
 
 
-def extract_all_cell_texts(data: bytes, *, most_bytes: int = MOST_BYTES) -> Iterator[str]:
-    """Yield every text in a file, hidden ones included, to find out whether it names a person.
-
-    Raises
-    ------
-    BadTable
-        The file cannot be read.
-    """
-    for _name, lines in read_all_sheets(data, most_bytes=most_bytes):
-        for line in lines:
-            yield from (cell.text for cell in line.cells if cell.text)
-
-
 def read_all_sheets(data: bytes, *, most_bytes: int = MOST_BYTES) -> Iterator[tuple[str, list[SheetRow]]]:
     """Yield the name and the rows of every sheet in a file as they stand, hidden ones included.
 

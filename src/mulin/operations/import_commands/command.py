@@ -177,11 +177,10 @@ def _import_list_file(args: argparse.Namespace) -> int:
     from django.utils import timezone
 
     from mulin.core.gate import SYSTEM
-    from mulin.core.imports import rejected_rows, remembered_choices
     from mulin.core.imports.lists import check_draft, with_coordinate_system
     from mulin.core.imports.registry import IMPORT_TYPES
     from mulin.core.imports.value_descriptions import build_parsed_preview
-    from mulin.core.spreadsheet import ALL_BYTES, ALL_ROWS, convert_to_spreadsheet, read_spreadsheet
+    from mulin.core.spreadsheet import ALL_BYTES, ALL_ROWS, convert_to_spreadsheet
     from mulin.operations.import_commands import console
 
     if not args.file.is_file():
@@ -190,14 +189,7 @@ def _import_list_file(args: argparse.Namespace) -> int:
 
     data = convert_to_spreadsheet(args.file.read_bytes(), most_bytes=ALL_BYTES)
 
-    def read_sheet(line: int) -> Sheet:
-        sheet = read_spreadsheet(data, sheet=args.sheet, most_rows=ALL_ROWS, most_bytes=ALL_BYTES, heading_line=line)
-        return rejected_rows.strip_error_column(sheet)
-
-    original_sheet = read_sheet(0)
-    if not args.afresh:
-        original_sheet = remembered_choices.move_to_remembered_heading(original_sheet, community, read_sheet)
-
+    original_sheet = console.read_list(data, community, afresh=args.afresh, sheet=args.sheet, most_rows=ALL_ROWS)
     kind = IMPORT_TYPES[args.kind]
     now = timezone.now()
     if malformed := [option for option in args.map if "=" not in option]:

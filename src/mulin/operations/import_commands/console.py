@@ -5,6 +5,7 @@ from __future__ import annotations
 import shlex
 import sys
 from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
 
 from mulin.core import parsing
 from mulin.core.gate import Viewer
@@ -12,10 +13,11 @@ from mulin.core.imports.lists import prepare_import_draft
 from mulin.core.imports.plan import list_unmapped_required_fields
 from mulin.core.imports.questions import BY_HEADING, NONE, UNREAD, AnswerOrigin, AskedQuestion, ImportDraft
 from mulin.core.imports.registry import ImportType
-from mulin.core.imports.remembered_choices import RememberedChoices
+from mulin.core.imports.rejected_rows import strip_error_column
+from mulin.core.imports.remembered_choices import RememberedChoices, move_to_remembered_heading
 from mulin.core.imports.value_descriptions import ParsedPreview
 from mulin.core.places.models import Place
-from mulin.core.spreadsheet import BadTable, Sheet
+from mulin.core.spreadsheet import ALL_BYTES, BadTable, Sheet, read_spreadsheet
 
 MAX_CELL_LENGTH = 60  # characters of a cell that are printed
 ORIGIN_NOTES = {
@@ -111,6 +113,15 @@ def _describe_columns(draft: ImportDraft) -> Iterator[str]:
             yield f"沿用上次导入同类表格的设置：{heading} → {label}。如不沿用，请加 --afresh。"
         elif use.origin is AnswerOrigin.DEFAULT and use.code != UNREAD:
             yield f"“{heading}”列按“{label}”导入：{use.note}。"
+
+
+def read_list(data: bytes, community: Place | None, *, afresh: bool, **options: Any) -> Sheet:
+    """Read a list below its remembered heading row; a corrected file of rejects is read without its added parts."""
+
+    def read_sheet(line: int) -> Sheet:
+        return strip_error_column(read_spreadsheet(data, most_bytes=ALL_BYTES, heading_line=line, **options))
+
+    return read_sheet(0) if afresh else move_to_remembered_heading(read_sheet(0), community, read_sheet)
 
 
 def prepare_answered_draft(

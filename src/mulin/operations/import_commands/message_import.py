@@ -10,7 +10,6 @@ import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import datetime
-from functools import partial
 from pathlib import Path
 
 from mulin.core.exports.spreadsheets import build_csv
@@ -22,7 +21,7 @@ from mulin.core.imports.plan import FIRST_ROWS, ImportPlan
 from mulin.core.imports.registry import IMPORT_TYPES
 from mulin.core.imports.value_descriptions import build_parsed_preview
 from mulin.core.places.models import Place
-from mulin.core.spreadsheet import ALL_BYTES, BadTable, Sheet, read_spreadsheet
+from mulin.core.spreadsheet import ALL_BYTES, BadTable, Sheet
 from mulin.operations.import_commands import console
 
 BATCH = 200
@@ -41,17 +40,6 @@ class MessageImportResult:
     notes: list[str] = field(default_factory=list)
     source: Import | None = None
     choices: dict[str, str] = field(default_factory=dict)  # what the rejects take along
-
-
-def _read_messages_table(data: bytes, sheet: str, limit: int, heading_line: int = 0) -> Sheet:
-    """Read a file's first `limit` rows (0: all); a corrected file of rejects is read without its added parts."""
-    table = read_spreadsheet(
-        data, sheet=sheet, most_rows=MAX_ROWS, most_bytes=ALL_BYTES, longest=ALL_BYTES, heading_line=heading_line
-    )
-    if limit:
-        table = table.slice_rows(0, limit)
-    is_file_of_rejects = rejected_rows.CHOICES_PREFIX in table.title
-    return rejected_rows.strip_error_column(table) if is_file_of_rejects else table
 
 
 def import_messages_file(
@@ -83,10 +71,9 @@ def import_messages_file(
         raise BadTable(f"文件不存在：{path}")
 
     data = path.read_bytes()
-    read_table = partial(_read_messages_table, data, sheet, limit)
-    original_table = read_table()
-    if not afresh:
-        original_table = remembered_choices.move_to_remembered_heading(original_table, place, read_table)
+    original_table = console.read_list(data, place, afresh=afresh, sheet=sheet, most_rows=MAX_ROWS, longest=ALL_BYTES)
+    if limit:
+        original_table = original_table.slice_rows(0, limit)
 
     # The draft is the table once its columns are mapped and the import's questions about it are answered.
     kind = IMPORT_TYPES["voices"]

@@ -31,6 +31,7 @@ from mulin.core.imports.roll.fact_columns import (
     get_viewer_for_resident_lookups,
     list_distinct_values,
     parse_column,
+    parse_texts,
 )
 from mulin.core.imports.roll.mark_records import ImportedMark
 from mulin.core.imports.roll.own_columns import list_planned_kinds, plan_own_column
@@ -201,11 +202,8 @@ def _parse_resident_mark_column(draft: ImportDraft, fact: Fact, flags: Sequence[
     parent_flag = next((flag for flag in flags if f"{flag.key}.detail" == fact.key), None)
     words_by_text = {text: _split_cell(fact, text) for text in list_distinct_values(draft, column)}
     readings: dict[str, str | None] = dict.fromkeys(chain.from_iterable(words_by_text.values()))
-    marks_by_word = {}
-    for word in readings:
-        with suppress(Refusal):
-            marks_by_word[word] = _parse_mark_text(fact, flags, parent_flag, word)
-            readings[word] = _describe_resident_marks_in_cell([fact, *flags], marks_by_word, word)
+    marks_by_word = parse_texts(readings, partial(_parse_mark_text, fact, flags, parent_flag))
+    readings |= {word: _describe_resident_marks_in_cell([fact, *flags], marks_by_word, word) for word in marks_by_word}
 
     choices = {}
     if fact.type is FactType.YES_NO:
