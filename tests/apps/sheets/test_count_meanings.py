@@ -14,6 +14,7 @@ import openpyxl
 import pytest
 
 from mulin.apps.sheets.rules.population_words import find_title_period
+from mulin.core.people.actions import add_person
 from mulin.core.people.changes.contacts import replace_contacts
 from mulin.core.people.models import ContactRecord, Mark, Person
 from tests.apps.sheets.form_filling import build_sheet, read_rows, read_text, type_into
@@ -133,6 +134,14 @@ def test_figures_after_their_labels_follow_next_month(june, worker):
 
     sheet = openpyxl.load_workbook(io.BytesIO(worker.download())).active
     assert sheet.cell(sheet.max_row, 1).value.split() == ["上月人数：3", "本月退出：1人", "电话：13800000099"]
+
+
+def test_a_figure_that_contradicts_its_list_is_a_question(world, roll, worker):
+    form = build_sheet("2026年6月居民花名册", "序号 姓名 性别", note="本月人数：")
+    assert "可能与表中名单不符" not in worker.upload(form)
+
+    add_person(name="甄大海", place=roll["lu"].place, by=world.worker, now=TYPED)
+    assert "可能与表中名单不符" in worker.upload(form)
 
 
 def test_a_filled_return_keeps_her_figure_in_its_month_and_follows_in_the_next(june, worker):

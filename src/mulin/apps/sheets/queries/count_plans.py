@@ -32,6 +32,7 @@ from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.setup import FACT, TYPED, RowMode, Slot, list_count_table_rows
 from mulin.core.people.facts import Selection
+from mulin.core.people.rules.population import Term
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.refusals import require
 from mulin.engines.workbook import Layout, Row
@@ -131,6 +132,17 @@ class _CountPlanner:
             is_expected = self.opened.setup.update_rows and cell.count
             if printed not in {None, self.plan.blanks[count.slot.key]} and not is_expected:
                 count.question = _("表中原为 %(n)s，请核对") % {"n": printed}
+            elif self._contradicts_list(count, cell):
+                count.question = _("按档案统计，可能与表中名单不符")
+
+    def _contradicts_list(self, count: PlannedCount, cell: CountCell) -> bool:
+        """Return whether 本月人数 differs from its list, which also has those who were registered late."""
+        if not (count.measure and cell.count and self.plan.count):
+            return False
+
+        measure = count.measure.settle_period()
+        counts_others = measure.conditions or measure.households or measure.is_previous or measure.ignores_title
+        return measure.figure == Term.CLOSING and not counts_others and cell.count.number != self.plan.count.number
 
     def plan_table(self) -> None:
         """Plan a figure for each row and column of a count table."""
