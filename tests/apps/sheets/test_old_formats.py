@@ -125,5 +125,5 @@ def test_a_web_page_under_an_excel_name_is_converted_without_following_its_links
         server.shutdown()
         server.server_close()
 
-    assert "1 吴月娥 女" in worker.read()
+    assert "B 姓名 吴月娥 姓名 C 性别 女" in worker.read()
     assert requests == []
