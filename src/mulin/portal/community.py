@@ -200,7 +200,7 @@ def _render_common_home_page_sections(place: CommunitySummary | None, now: datet
     context = {
         "place": place,
         "filter": urlencode({"place": within}) if within else "",
-        "stories": list_success_stories(within, now=now),
+        "stories": list_success_stories(is_local, now=now),
         "figures": figures,
         "unjudged": count_closed_matters_by_outcome(is_local).get(Outcome.UNJUDGED, 0),
         "recent": count_recent_matter_ratings(within, now=now),

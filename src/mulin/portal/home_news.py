@@ -9,6 +9,7 @@ from typing import NamedTuple
 from django.template.loader import render_to_string
 from django.utils.safestring import SafeString
 
+from mulin.apps.voice.queries.past_places import match_matters_of_place
 from mulin.core.dates import to_local_date
 from mulin.core.publications.news import NewsPeriod
 from mulin.core.publications.results import Result, build_public_scope, list_latest_headlines
@@ -17,8 +18,7 @@ from mulin.portal.home_outcomes import select_solved_examples
 from mulin.portal.public_pages import describe_thread_kind, get_thread_link
 
 _MAX_AGE = timedelta(days=120)
-_MAX_RESULTS = 6
-_MAX_DISPLAYED = 3
+_MAX_RESULTS = 5
 _MATTERS_READ = 12  # many have only been promised
 _SOURCES = ("voice", "deliberation", "election")
 _DISPLAYED_KINDS = ("survey", "brief", "siting", "rooms", "method", "election", "statement", "payout")
@@ -39,7 +39,8 @@ def _build_line(thread: Thread, result: Result | None = None) -> _NewsLine:
 
 def render_latest_news(path: str, now: datetime) -> SafeString:
     """Render the list, or nothing. The solved examples stand further up on the page, and are not told again."""
-    example_numbers = set(select_solved_examples(path, now=now).values_list("thread__number", flat=True))
+    examples = select_solved_examples(match_matters_of_place(path), now=now)
+    example_numbers = set(examples.values_list("thread__number", flat=True))
     scope = build_public_scope(NewsPeriod(path, now - _MAX_AGE, now, past=True))
     scope = replace(scope, latest=_MATTERS_READ, told=example_numbers)
 
@@ -50,8 +51,8 @@ def render_latest_news(path: str, now: datetime) -> SafeString:
     displayed = Thread.objects.filter(
         public=True, kind__in=_DISPLAYED_KINDS, place_path__below=path, changed_at__gte=scope.start
     )
-    displayed = displayed.exclude(number__in=scope.told).order_by("-changed_at")
-    lines += [_build_line(thread) for thread in displayed[:_MAX_DISPLAYED]]
+    latest_by_kind = {thread.kind: thread for thread in displayed.exclude(number__in=scope.told).order_by("changed_at")}
+    lines += [_build_line(thread) for thread in latest_by_kind.values()]
 
     lines = sorted((line for line in lines if line.link), key=lambda line: line.day, reverse=True)
     return render_to_string("portal/home_news.html", {"lines": lines}) if lines else SafeString()

@@ -61,10 +61,10 @@ def _build_solved_matter_story(
     return SuccessStory(matter, days, work, quote, before, after)
 
 
-def select_solved_examples(within: str, *, now: datetime) -> QuerySet[Matter]:
+def select_solved_examples(is_local: Q, *, now: datetime) -> QuerySet[Matter]:
     """Return a place's latest solved matters, preferring those with a quote and before-and-after photos."""
     solved_matters = Matter.objects.filter(
-        match_matters_of_place(within), phase=Phase.CLOSED, outcome=Outcome.SOLVED, closed_at__gte=now - MAX_STORY_AGE
+        is_local, phase=Phase.CLOSED, outcome=Outcome.SOLVED, closed_at__gte=now - MAX_STORY_AGE
     )
     is_in_a_home = Exists(VoiceLink.objects.filter(IN_OWN_HOME, matter=OuterRef("pk"), undone_at=None))
     solved_matters = solved_matters.exclude(is_in_a_home).exclude(title__contains=TAKEN_DOWN)
@@ -81,15 +81,15 @@ def select_solved_examples(within: str, *, now: datetime) -> QuerySet[Matter]:
     ]
 
 
-def list_success_stories(within: str, *, now: datetime) -> list[SuccessStory]:
+def list_success_stories(is_local: Q, *, now: datetime) -> list[SuccessStory]:
     """List a place's solved examples with what was done."""
-    matters = list(select_solved_examples(within, now=now))
+    matters = list(select_solved_examples(is_local, now=now))
     voices = _list_voices_with_public_text().filter(links__matter__in=matters, links__undone_at__isnull=True)
     # The earliest voice comes last, so its text wins.
     public_words = Coalesce("shortened_words__text", "words__text")
     quotes = dict(voices.order_by("-pk").values_list("links__matter", public_words))
     photos = list(_list_public_photos().filter(thread__in=[matter.thread_id for matter in matters]).order_by("pk"))
-    stories = map_matter_stories(matters, build_public_scope(NewsPeriod(within, now - MAX_STORY_AGE, now)))
+    stories = map_matter_stories(matters, build_public_scope(NewsPeriod("", now - MAX_STORY_AGE, now)))
     printable = map_printable_texts(story.work for story in stories.values())
     return [
         _build_solved_matter_story(matter, story.days, printable[story.work], quotes.get(matter.pk, ""), photos)

@@ -59,5 +59,12 @@ def test_an_erasure_and_a_late_visit_show_as_changes(street: NewStreet, time_mac
     assert NOTICE not in street.open(SUMMARY.replace("BG/GH/", "own"), "office").text
     assert NOTICE not in street.open(SUMMARY.replace("12-01", "12-02"), "office").text
 
+    # An earlier release worded its totals differently.
+    street.write_up(headcount=23, day="2026-12-27")
+    SummaryDownload.objects.update(sentences={"议事": ["召开恳谈议事会1场，完成登记表1张。"]})
+    assert NOTICE not in street.open(SUMMARY, "office").text
+    SummaryDownload.objects.update(sentences={"议事": ["召开恳谈议事会2场，完成登记表1张。"]})
+    assert "下载时 召开恳谈议事会2场。 现为 召开恳谈议事会1场。" in street.open(SUMMARY, "office").text
+
     SummaryDownload.objects.update(by="login:colleague")
     assert NOTICE not in street.open(SUMMARY, "office").text

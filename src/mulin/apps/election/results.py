@@ -10,6 +10,7 @@ from mulin.apps.election.queries.election_file import list_visible_elections
 from mulin.apps.election.rules.fold import compute_election_state
 from mulin.apps.election.rules.state import ElectionState
 from mulin.core.dates import to_local_date
+from mulin.core.groups.models import GroupKind
 from mulin.core.publications import news, results
 from mulin.core.publications.result_text import join_recorded_texts
 from mulin.core.publications.results import (
@@ -70,8 +71,10 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
             (len(winners), "{}人当选"),
             opening=f"{scope.format_day(state.day)}，{election.group.name}举行选举，",
         )
+        heading = Heading.PARTY if election.group.kind == GroupKind.BRANCH else Heading.SERVICES
         yield replace(
-            results.build_record_result(election.thread, Heading.PARTY, sentences, "选举", "election:election"),
+            results.build_record_result(election.thread, heading, sentences, "选举", "election:election"),
+            category=f"election:{election.group.kind}",
             day=state.day,
             weight=vote.papers.returned,
             is_decision=True,

@@ -6,6 +6,8 @@ A summary counts what its reader may see, so it is compared only with her own do
 from __future__ import annotations
 
 import re
+from collections import defaultdict
+from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import date, datetime
 
@@ -21,6 +23,7 @@ from mulin.core.publications.summary_titles import blank_titles
 _TOTALS = "totals"
 _DIGESTS = "digests"
 _FIGURES = re.compile(r"(?:[\d.]+\w?)+")
+_NUMBER = re.compile(r"[\d.]+")
 
 
 @dataclass(frozen=True)
@@ -63,8 +66,31 @@ def remember_download(summary: WorkSummary, viewer: Viewer, now: datetime) -> No
     SummaryDownload.objects.create(**_build_lookups(summary, viewer), sentences=sentences, at=now)
 
 
+def _map_clauses(sentences: Iterable[str]) -> dict[str, str]:
+    """Return clauses by their words without the figures. Words that occur twice do not say what they count."""
+    clauses = defaultdict(list)
+    for clause in re.findall(r"[^，。；]+", "".join(sentences)):
+        clauses[_NUMBER.sub("#", clause)].append(f"{clause}。")
+    return {words: texts[0] for words, texts in clauses.items() if len(texts) == 1}
+
+
+def _compare_earlier_wording(summary: WorkSummary, download: SummaryDownload) -> SummaryChanges:
+    """Compare the download of an earlier release in those clauses that are still worded alike."""
+    old_clauses = _map_clauses(text for texts in download.sentences.values() for text in texts)
+    clauses = _map_clauses(_list_totals(summary))
+    changed_words = [words for words, clause in clauses.items() if old_clauses.get(words, clause) != clause]
+    return SummaryChanges(
+        downloaded_on=to_local_date(download.at),
+        was="".join(old_clauses[words] for words in changed_words),
+        now="".join(clauses[words] for words in changed_words),
+    )
+
+
 def _compare_download(summary: WorkSummary, download: SummaryDownload) -> SummaryChanges:
-    old_totals = [text for part, texts in download.sentences.items() if part != _DIGESTS for text in texts]
+    if _TOTALS not in download.sentences:
+        return _compare_earlier_wording(summary, download)
+
+    old_totals = download.sentences[_TOTALS]
     totals = _list_totals(summary)
     new_texts = [text for text in totals if text not in old_totals]
     old_texts = [text for text in old_totals if text not in totals]

@@ -260,6 +260,9 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
         result = _build_matter_result(matter, story, decisions[matter.thread.number], photos[matter.thread_id], scope)
         day, path = latest_news.get(matter.thread_id, (scope.last_day, matter.place_path))
         promises = join_recorded_texts(next_steps[matter.pk]) if scope.public and story.stage != Stage.PLANNED else ""
+        who_and_when, _colon, what = promises.partition("：")
+        if what and result.text.endswith(f"：{what}"):  # the resolution has just said it
+            promises = f"{who_and_when}。"
         yield replace(result, day=result.day or day, place_path=path, sentences=[*result.sentences, promises])
 
     for matter in running:

@@ -245,7 +245,7 @@ def list_latest_headlines(scope: ResultScope, source_names: Collection[str], cou
     results.sort(key=lambda result: result.day or scope.last_day, reverse=True)
 
     # Everyday repairs would push a decision off the list within days.
-    decisions = [result for result in results if result.is_decision][: count // 2]
+    decisions = [result for result in results if result.is_decision][: (count + 1) // 2]
     others = [result for result in results if result not in decisions]
     return list(_remove_unprintable_words([*decisions, *others][:count]))
 

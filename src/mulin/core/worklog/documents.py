@@ -235,7 +235,11 @@ def _add_writeup_rows(table: Table, event: Event, details: EventDetails) -> None
 
 
 def _get_recorder(event: Event, minutes: EventMinutes) -> str:
-    return event.proceedings.recorder or dict(minutes.facts).get("记录") or queries.get_recorder_name(event)
+    if recorder := event.proceedings.recorder or dict(minutes.facts).get("记录"):
+        return recorder
+
+    typist = queries.get_recorder_name(event)
+    return "" if typist in minutes.absentees else typist
 
 
 def _get_chair(event: Event, minutes: EventMinutes) -> str:
