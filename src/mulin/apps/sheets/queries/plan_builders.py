@@ -228,7 +228,7 @@ def _complete_logged_visits(
     for visit in visits:
         visits_by_name[_normalize_record_key(visit.label)].append(visit)
 
-    logged_ids = set()  # two visits may be equal in every value
+    logged_ids: set[int] = set()  # two visits may be equal in every value
     for row in rows:
         day = matching.read_cell_text(row, day_slot)
         name = matching.read_cell_text(row, name_slot)
