@@ -235,10 +235,10 @@ def _add_writeup_rows(table: Table, event: Event, details: EventDetails) -> None
 
 
 def _get_recorder(event: Event, minutes: EventMinutes) -> str:
-    if recorder := event.proceedings.recorder or dict(minutes.facts).get("记录"):
-        return recorder
+    if event.proceedings.recorder:
+        return event.proceedings.recorder
 
-    typist = queries.get_recorder_name(event)
+    typist = dict(minutes.facts).get("记录") or queries.get_recorder_name(event)
     return "" if typist in minutes.absentees else typist
 
 
