@@ -7,6 +7,7 @@ from datetime import date, datetime, timedelta
 from typing import NamedTuple
 
 from django.template.loader import render_to_string
+from django.utils.html import escape
 from django.utils.safestring import SafeString
 
 from mulin.apps.voice.queries.past_places import match_matters_of_place
@@ -55,4 +56,4 @@ def render_latest_news(path: str, now: datetime) -> SafeString:
     lines += [_build_line(thread) for thread in latest_by_kind.values()]
 
     lines = sorted((line for line in lines if line.link), key=lambda line: line.day, reverse=True)
-    return render_to_string("portal/home_news.html", {"lines": lines}) if lines else SafeString()
+    return render_to_string("portal/home_news.html", {"lines": lines}) if lines else escape("")

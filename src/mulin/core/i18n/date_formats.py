@@ -75,6 +75,20 @@ def format_full_chinese_date(day: date) -> str:
     return format_chinese_date(day, _ANOTHER_YEAR)
 
 
+def format_chinese_day_range(first: date, last: date) -> str:
+    """Format two days without repeating a year or month.
+
+    >>> [format_chinese_day_range(date(2026, 12, 1), last) for last in (date(2026, 12, 28), date(2027, 1, 3))]
+    ['2026年12月1日至28日', '2026年12月1日至2027年1月3日']
+    """
+    start = format_full_chinese_date(first)
+    if first == last:
+        return start
+    if (first.year, first.month) == (last.year, last.month):
+        return f"{start}至{last.day}日"
+    return f"{start}至{format_chinese_date(last, seen_from=first)}"
+
+
 def format_year_month(month: date) -> str:
     """Format a month like 2026年11月 or November 2026."""
     return dateformat.format(month, "F Y" if is_english_active() else "Y年n月")

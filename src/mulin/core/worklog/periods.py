@@ -14,6 +14,7 @@ from mulin.core import parsing
 from mulin.core.dates import add_months
 from mulin.core.groups.actions import require_plausible_year
 from mulin.core.i18n.begun_periods import mark_begun_period
+from mulin.core.i18n.date_formats import format_chinese_day_range
 from mulin.core.i18n.language import is_english_active
 from mulin.core.refusals import require
 
@@ -60,7 +61,7 @@ class Period:
             return f"{year}第{QUARTER_NUMERALS[quarter_index]}季度"
         if self.unit == MONTH:
             return f"{year}{self.first.month}月"
-        return year + format_day_range(self.first, self.last)
+        return format_chinese_day_range(self.first, self.last)
 
     @property
     def title(self) -> str:
@@ -82,22 +83,6 @@ class Period:
     def previous(self) -> Period | None:
         """Return the week, month, quarter or year before this one."""
         return get_period_of_day(self.first - timedelta(days=1), self.unit) if self.unit else None
-
-
-def format_day_range(first: date, last: date) -> str:
-    """Format two days in Chinese, without the first year and without repeating a year or month.
-
-    >>> format_day_range(date(2026, 12, 1), date(2026, 12, 28)), format_day_range(date(2026, 12, 1), date(2026, 12, 1))
-    ('12月1日至28日', '12月1日')
-    """
-    start = f"{first.month}月{first.day}日"
-    if first == last:
-        return start
-    if first.year != last.year:
-        return f"{start}至{last.year}年{last.month}月{last.day}日"
-    if first.month != last.month:
-        return f"{start}至{last.month}月{last.day}日"
-    return f"{start}至{last.day}日"
 
 
 def get_period_of_day(day: date, unit: str) -> Period:

@@ -5,6 +5,6 @@ class Migration(migrations.Migration):
     dependencies = [("sheets", "0006_handed_counts")]
 
     operations = [
-        migrations.AddField("listed", "written", models.TextField(blank=True, db_default="", default="")),
-        migrations.AddField("listed", "on_first_sheet", models.BooleanField(db_default=True, default=True)),
+        migrations.AddField(model_name="listed", name="written", field=models.TextField(blank=True, db_default="", default="")),
+        migrations.AddField(model_name="listed", name="on_first_sheet", field=models.BooleanField(db_default=True, default=True)),
     ]
