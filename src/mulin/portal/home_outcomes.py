@@ -76,9 +76,8 @@ def select_solved_examples(is_local: Q, *, now: datetime) -> QuerySet[Matter]:
     ranked_matters = gate.filter_visible(solved_matters, ANONYMOUS, "list").alias(
         quoted=has_quote, paired=has_before_photo
     )
-    return ranked_matters.select_related("thread", "holder").order_by("-quoted", "-paired", "-closed_at", "-pk")[
-        :STORIES
-    ]
+    ranked_matters = ranked_matters.order_by("-quoted", "-paired", "-closed_at", "-pk")
+    return ranked_matters.select_related("thread", "holder")[:STORIES]
 
 
 def list_success_stories(is_local: Q, *, now: datetime) -> list[SuccessStory]:
