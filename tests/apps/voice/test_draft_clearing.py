@@ -194,6 +194,9 @@ CASES: dict[str, Callable[[World], Typing]] = {
     ),
     "article-{number}": type_article_edit,
     "correct-{number}": type_article_correction,
+    "{{ browser_draft }}": lambda world: type_as_secretary(
+        world, "/desk/worklog/summary/?line=0123456789abcdef", text="楼道灯已全部更换。"
+    ),
     "{{ draft }}": lambda _world: Typing(
         Client(), "/gallery/", {"words": "灯", "door": "3-201", "about": "repair", "answer": "yes"}
     ),
