@@ -103,6 +103,12 @@ def test_bank_accounts_are_stored_only_encrypted(world, worker):
     assert read_rows(bytes(RememberedForm.objects.get().blank)) == []
 
 
+def test_a_sentence_with_the_former_number_of_rows_is_a_question(world, worker):
+    page = worker.upload(type_into(fill_in_june(world), A9="注：本月共4人。"))
+
+    assert "表中文字写有“4人”，更新后名单为" in page
+
+
 def test_column_added_by_the_worker_is_kept(world, worker):
     page = worker.upload(type_into(fill_in_june(world), E2="开户行", E4="农商行"))
 
