@@ -94,7 +94,9 @@ STEPS = (
         query="?do=upload",
     ),
     FirstStep(("diary:diary", "diary:due"), _("记录走访情况，需跟进的事项到期自动提醒。"), _("随手记"), "diary:note"),
-    FirstStep(("diary:shared",), _("记录走访情况，需跟进的事项到期自动提醒。"), _("随手记"), "diary:write"),
+    FirstStep(
+        ("diary:shared", "worklog:visits"), _("记录走访情况，需跟进的事项到期自动提醒。"), _("随手记"), "diary:write"
+    ),
     FirstStep(
         ("diary:handover",),
         _("调岗前，请将日记中未办完的事项交接给同事。"),
