@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 
@@ -79,3 +79,10 @@ def catch_refusal() -> Iterator[CaughtRefusal]:
         yield outcome
     except Refusal as refusal:
         outcome.refusal = refusal
+
+
+def find_refusal(guard: Callable[[], object]) -> Refusal | None:
+    """Call an action's guard, and return the refusal that it raises, if any."""
+    with catch_refusal() as caught:
+        guard()
+    return caught.refusal

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import cached_property
 from typing import Any
 
 from django import forms
@@ -15,7 +16,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core.forms.concurrent_edits import bind_edit_form, get_form_snapshot
 from mulin.core.gate import Viewer
-from mulin.core.refusals import Changed
+from mulin.core.refusals import Changed, Refusal, find_refusal
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, update_form_version
 
 Text = str | Promise
@@ -47,12 +48,14 @@ class Action:
     `form` is called like a form class: with nothing to show it, with data and files when it was sent. `run` gets the
     valid form and may raise `Refusal`. It may return the address or the response that comes next; anything else leads
     back to the subject.
+
+    `guard` is the check with which `run` itself begins. While it raises `Refusal`, the action is not offered.
     """
 
     label: Text
     run: Callable[[Any], object]
     form: Callable[..., forms.BaseForm] = forms.Form
-    offered: bool = True  # False: not possible in this state. A form sent all the same is refused by the rules.
+    offered: bool = True  # False hides an action that the rules allow, but that would be of no use here
     note: Text = ""  # what becomes public, who is told, whether it can be taken back
     success: Text = SAVED  # empty where `run` adds its own message
     button: Text = ""  # the label, if empty
@@ -68,6 +71,17 @@ class Action:
     paper: Text = ""  # where it fixes a result: the paper that must be typed in first, which the page asks about
     edits: bool = False  # the form opens with stored values; only the fields that the user changes are applied
     alternatives: str = ""  # a template beside the title, with links to what can be done instead
+    guard: Callable[[], object] | None = None
+
+    @cached_property
+    def refusal(self) -> Refusal | None:
+        """The reason why the guard forbids the action at present, if it does."""
+        return find_refusal(self.guard) if self.guard else None
+
+    @property
+    def is_offered(self) -> bool:
+        """Return whether pages offer the action."""
+        return self.offered and self.refusal is None
 
 
 @dataclass(frozen=True, kw_only=True)

@@ -96,7 +96,7 @@ def _serve_list_action(list_request: ListRequest, name: str, context: Mapping[st
         return _serve_bulk_action(list_request, name, context)
     # An action that is not `offered` is impossible in the present state. Its form may have been opened earlier, so a
     # POST is still served: the action's own rules then refuse it and say why.
-    if not action.offered and list_request.request.method != "POST":
+    if not action.is_offered and list_request.request.method != "POST":
         return redirect(list_request.build_url())
     return serve_action(list_request.request, _build_list_subject(list_request, context, ticked=[]), action, name)
 

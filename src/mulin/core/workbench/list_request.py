@@ -351,7 +351,7 @@ class ListRequest:
         secondary_links = [link for link in listing.links if self.is_link_shown(link.href)]
         primary_links = []
         for name, action in listing.actions.items():
-            if action.offered and action.in_menu:
+            if action.is_offered and action.in_menu:
                 link = Link(action.label, self.build_url(**{PARAMETER: name}), action.icon)
                 if name == listing.primary:
                     primary_links.append(link)

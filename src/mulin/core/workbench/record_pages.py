@@ -80,7 +80,7 @@ def build_action_menu(
     offered = {
         name: Link(action.label, url_prefix + name, action.icon, action.group, action.frequent)
         for name, action in actions.items()
-        if action.offered and action.in_menu
+        if action.is_offered and action.in_menu
     }
     primary = next_step if isinstance(next_step, Link) else offered.get(next_step)
 
@@ -129,7 +129,7 @@ def serve_record(
 
     # A form that was sent is served even if the action is no longer offered: the rules then refuse it.
     action = actions[name]
-    if is_posted or action.offered:
+    if is_posted or action.is_offered:
         return serve_action(request, record, action, name)
 
     messages.warning(request, _("当前无法“%(action)s”，可能已由同事处理，请查看最新状态。") % {"action": action.label})

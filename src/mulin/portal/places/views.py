@@ -130,7 +130,9 @@ def _build_change_actions(place: Place, viewer: Viewer) -> dict[str, Action]:
 
     # The page lists them itself, each with its note.
     return {
-        name: replace(action, offered=action.offered and not place.ended_on, in_menu=False, intro="places/touched.html")
+        name: replace(
+            action, offered=action.is_offered and not place.ended_on, in_menu=False, intro="places/touched.html"
+        )
         for name, action in changes.items()
     }
 
@@ -190,7 +192,7 @@ def show_place_changes(request: Request, uuid: UUID) -> HttpResponse:
         return {
             "place": place,
             "successor": build_successor_link(place, viewer),
-            "choices": [(name, action) for name, action in change_actions.items() if action.offered],
+            "choices": [(name, action) for name, action in change_actions.items() if action.is_offered],
             "changes": [(change, not change.undone_at and _may_undo(change, viewer)) for change in changes],
             "residents_url": residents.url if place.kind == Kind.BUILDING else "",
         }

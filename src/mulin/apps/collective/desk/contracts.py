@@ -177,9 +177,9 @@ def build_contract_change_actions(
 def suggest_next_contract_step(contract: Contract, actions: dict[str, Action]) -> tuple[str, str | Link]:
     """Return a hint for the bookkeeper, which may be empty, and the action or link to offer first."""
     today = timezone.localdate()
-    if actions["sign"].offered:
+    if actions["sign"].is_offered:
         return _("合同已获批准，签订后请登记并上传原件。"), "sign"
-    if actions["refund"].offered:
+    if actions["refund"].is_offered:
         return _("有多交的租金，退还后请登记。"), "refund"
     if contract.next_due is not None and contract.next_due <= today:
         return _("%(day)s到期的租金尚未收齐。") % {"day": format_full_date(contract.next_due)}, "rent"

@@ -146,7 +146,7 @@ def show_contract(request: Request, number: str) -> HttpResponse:
     actions = actions | build_contract_actions(request, contract, paid, lines)
     actions |= build_contract_change_actions(request, contract, pending_amendment, overpaid_fen)
     # An undecided draft goes to a meeting next, unless it is a small contract, which may be signed without one.
-    if undecided_draft and not actions["sign"].offered:
+    if undecided_draft and not actions["sign"].is_offered:
         agenda_items = decision_context["items"]
         hint, next_step = get_next_approval_step(undecided_draft, agenda_items, by)
     else:

@@ -373,7 +373,7 @@ def _suggest_next_activity_step(
         href = reverse("culture:occasion", args=[slot.activity.number, slot.row.order], query={"do": action})
         return Link(label, href, icon)
 
-    if actions["posted"].offered:
+    if actions["posted"].is_offered:
         return _("已抽签，请打印并张贴结果。"), "posted"
 
     if slots_awaiting_roll:

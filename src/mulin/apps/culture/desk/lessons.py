@@ -282,7 +282,7 @@ def manage_lesson(request: Request, number: str) -> HttpResponse:
     lesson = get_lesson_or_404(request, number, "desk")
     upload = Upload.objects.filter(lesson=lesson).first()
     lesson_actions = _build_lesson_actions(lesson, request.viewer, has_pending_upload=upload is not None)
-    may_publish = "publish" in lesson_actions and lesson_actions["publish"].offered
+    may_publish = "publish" in lesson_actions and lesson_actions["publish"].is_offered
     hint, next_step = _suggest_next_lesson_step(lesson, upload, may_publish=may_publish)
 
     context: dict[str, Any] = {

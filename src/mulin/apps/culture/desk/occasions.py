@@ -149,7 +149,7 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
         can_add_helpers=missing_helpers > 0 or accepts_paper_sign_ups,
     )
     hint, next_step = _suggest_next_occasion_step(
-        awaits_roll=actions["roll"].offered and not occasion.rolled_at,
+        awaits_roll=actions["roll"].is_offered and not occasion.rolled_at,
         has_unconfirmed_shifts=bool(unconfirmed_shifts),
         missing_helpers=missing_helpers,
     )

@@ -243,7 +243,7 @@ def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
     for state in ("in", "offered", "waiting"):
         label, _style = STATES[state]
         tabs.append(ListTab(label, f"?state={state}"))
-    paste_links = desk.list_paste_links() if sign_up_action.offered else []
+    paste_links = desk.list_paste_links() if sign_up_action.is_offered else []
 
     listing = Listing(
         title=TITLE,

@@ -279,12 +279,12 @@ def build_meeting_page_additions(request: Request, meeting: Meeting) -> MeetingR
     # Some kinds of meeting vote only on prepared drafts, so entering the vote from paper is suggested, unless a motion
     # is still open in the live meeting room. `first` puts the suggestion before the meeting's own next step.
     decides_drafts = meeting.kind in DRAFT_MEETING_KINDS
-    offers_vote = bool(vote_actions) and vote_actions["vote"].offered
+    offers_vote = bool(vote_actions) and vote_actions["vote"].is_offered
     if decides_drafts and offers_vote and not follow_up.record.room_state.undecided:
         next_step = MeetingNextStep("vote", _("会后按签到表和计票单登记表决结果，也可以进入会场实时记录。"), first=True)
 
     ratings = build_ratings_action(meeting, follow_up.state, request.viewer, follow_up.now)
-    lacks_ratings = ratings.offered and follow_up.is_over and not follow_up.record.room_state.appraisals
+    lacks_ratings = ratings.is_offered and follow_up.is_over and not follow_up.record.room_state.appraisals
     if lacks_ratings and not list_rating_totals(meeting.thread):
         next_step = MeetingNextStep("ratings", _("按评议票登记每人的评议意见。"))
 

@@ -272,7 +272,7 @@ def manage_resolution(request: Request, number: str, what: str = "") -> HttpResp
     if what and request.method != "POST":
         return redirect(f"{url}?do={what}" if what in page_actions else url)
 
-    offered_actions = {name for name, action in page_actions.items() if action.offered}
+    offered_actions = {name for name, action in page_actions.items() if action.is_offered}
     next_step = _find_next_resolution_step(page, offered_actions, links)
     record = Record(
         title=Truncator(resolution.text).chars(40),

@@ -207,7 +207,7 @@ def manage_candidate(request: Request, number: str, order: int) -> HttpResponse:
         "describe": _build_edit_pledges_action(desk, candidate),
         "withdraw": _build_withdraw_action(desk, candidate),
     }
-    can_be_checked = actions["check"].offered
+    can_be_checked = actions["check"].is_offered
 
     def build_context() -> dict[str, Any]:
         return desk.build_context("candidates") | {

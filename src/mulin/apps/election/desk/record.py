@@ -306,7 +306,7 @@ def serve_election_staff_page_section(
             "seats_to_fill": schedule.describe_election_seats(file.state),
             "lines": list_ballot_posts_with_candidates(file),
             "due": build_due_cell(file.state.due_on, timezone.localdate()),
-            "remedies": [(name, action.label) for name, action in contest_actions.items() if action.offered],
+            "remedies": [(name, action.label) for name, action in contest_actions.items() if action.is_offered],
             "waiting": list_result_objections(file).filter(ruling=None),
             **context(seats),
         }

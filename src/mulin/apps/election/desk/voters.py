@@ -207,9 +207,9 @@ def _choose_primary_button_and_links(
     """
     file = desk.file
     primary = ""
-    if actions["ruling"].offered:
+    if actions["ruling"].is_offered:
         primary = "ruling"
-    elif actions["voter"].offered:
+    elif actions["voter"].is_offered:
         primary = "voter"
 
     if file.row.meeting:  # the voters are the representatives on the meeting's roll

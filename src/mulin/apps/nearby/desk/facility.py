@@ -192,9 +192,9 @@ def show_facility_staff_page(request: Request, uuid: UUID) -> HttpResponse:
     edit_link = Link(_("编辑设施"), f"{record.url}?do=edit", "pencil-line")
     links = [edit_link, Link(_("预览公开页面"), reverse("nearby:facility", args=[uuid]), "eye")]
     next_step: str | Link
-    if actions["looked"].offered:
+    if actions["looked"].is_offered:
         next_step = "looked"
-    elif actions["reopen"].offered:
+    elif actions["reopen"].is_offered:
         next_step = "reopen"
     else:
         next_step = edit_link

@@ -178,9 +178,9 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
     next_step: str | Link
     if not is_unused or map_file.state == MapFile.READING:
         next_step = ""
-    elif actions["adopt"].offered:
+    elif actions["adopt"].is_offered:
         next_step = "adopt"
-    elif actions["clip"].offered:
+    elif actions["clip"].is_offered:
         next_step = "clip"
     else:
         next_step = Link(_("重新上传"), f"{list_url}?do=upload", "upload")

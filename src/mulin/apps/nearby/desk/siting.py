@@ -284,7 +284,7 @@ def show_siting_study_staff_page(request: Request, number: str) -> HttpResponse:
     actions = _build_siting_study_actions(viewer, study) if viewer.can_somewhere(siting.PUBLISH_PERMISSION) else {}
     links = [Link(_("打印测算报告"), reverse("nearby:dossier", args=[number]), "printer")] if study.answer else []
     # The next step is the first action on offer, or else printing.
-    possible_steps: list[str | Link] = [name for name, action in actions.items() if action.offered]
+    possible_steps: list[str | Link] = [name for name, action in actions.items() if action.is_offered]
     possible_steps += links
     next_step = possible_steps[0] if possible_steps else ""
     return serve_record(request, _build_siting_study_staff_page(study), actions, next_step=next_step, links=links)

@@ -207,7 +207,7 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
 def _choose_next_action(actions: dict[str, Action]) -> str:
     """Return the name of the first offered action on the way to publication, or ""."""
     for name in ("agree", "send", "publish", "confirm"):
-        if name in actions and actions[name].offered:
+        if name in actions and actions[name].is_offered:
             return name
     return ""
 

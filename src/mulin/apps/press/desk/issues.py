@@ -375,9 +375,9 @@ def show_issue_record(request: Request, uuid: UUID) -> HttpResponse:
         links.append(Link(_("更正日期"), f"?do={CORRECT_DAY}", "calendar-days"))
 
     next_step: str | Link
-    if issue_actions["print"].offered:
+    if issue_actions["print"].is_offered:
         next_step = "print"
-    elif issue_actions["sample"].offered:
+    elif issue_actions["sample"].is_offered:
         next_step = "sample"
     else:
         next_step = public_link or ""

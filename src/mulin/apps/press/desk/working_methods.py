@@ -235,7 +235,7 @@ def show_working_method_record(request: Request, number: str) -> HttpResponse:
 
     # A copied method should say why it was changed before it is published.
     lacks_reason = method.copied and not method.card.why
-    can_publish = "show" in method_actions and method_actions["show"].offered
+    can_publish = "show" in method_actions and method_actions["show"].is_offered
     is_ready_to_publish = can_publish and not lacks_reason
     next_step = "show" if is_ready_to_publish else "edit"
     return serve_record(

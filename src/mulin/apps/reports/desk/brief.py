@@ -220,7 +220,7 @@ def show_staff_brief(request: Request, number: str) -> HttpResponse:
     if brief.state == Brief.State.DRAFT:
         choose_link = Link(_("选择事项"), reverse("reports:brief_choose", args=[number]), "plus")
         links = [choose_link]
-        next_step: str | Link = "publish" if actions["publish"].offered else choose_link
+        next_step: str | Link = "publish" if actions["publish"].is_offered else choose_link
     else:
         links = [
             Link(_("预览公开页面"), reverse("reports:brief", args=[number]), "eye"),

@@ -214,7 +214,7 @@ class RoundPage:
             menu.append(("?changes=1", _("名单变动")))
 
         actions = self.listing.actions
-        offered_names = [name for name, action in actions.items() if action.offered and name != "add"]
+        offered_names = [name for name, action in actions.items() if action.is_offered and name != "add"]
         return menu + [(table.build_url({"do": name}), actions[name].label) for name in offered_names]
 
     def build_context(self) -> dict[str, object]:

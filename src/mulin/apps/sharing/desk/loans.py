@@ -329,7 +329,7 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
     # `serve_record` runs a posted action even if it is no longer offered, as after a double click, and leaves it to
     # the action to refuse. For these three, the page is just reloaded instead.
     posted_name = get_posted_action(request)
-    if posted_name in {"hand", "decline", "look"} and not actions[posted_name].offered:
+    if posted_name in {"hand", "decline", "look"} and not actions[posted_name].is_offered:
         return redirect(request.path)
 
     record = Record(

@@ -151,7 +151,7 @@ def show_survey_sample(request: Request, number: str) -> HttpResponse:
         return {
             "survey": survey,
             "sizes": sample_size,
-            "sealed": actions["draw"].offered,  # the day of the announcement is over, so the sample can be drawn
+            "sealed": actions["draw"].is_offered,  # the day of the announcement is over, so the sample can be drawn
             "whole": sampling_frame.count_eligible_households(survey),
             "known": _build_population_table(survey),
             "people": survey.counting == CountingUnit.PERSON,

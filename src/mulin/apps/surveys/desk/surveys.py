@@ -286,7 +286,7 @@ def _build_survey_links(survey: Survey, *, runs: bool) -> dict[str, Link]:
 
 
 def _choose_next_step_of_draft(survey: Survey, actions: dict[str, Action], links: dict[str, Link]) -> str | Link:
-    if not actions["open"].offered:
+    if not actions["open"].is_offered:
         return "add"
     return "open" if survey.frame_counts else links["sample"]
 
@@ -303,7 +303,7 @@ def _choose_next_step(survey: Survey, actions: dict[str, Action], links: dict[st
         return "close" if survey.closes_on < to_local_date(timezone.now()) else ""
 
     # The survey is closed. Its results can be published once the closing can no longer be undone.
-    if actions["publish"].offered:
+    if actions["publish"].is_offered:
         return Link(_("预览结果"), reverse("surveys:preview", args=[survey.thread.number]), "eye")
 
     return "final"  # the action that makes the closing final at once
@@ -353,7 +353,7 @@ def edit_survey(request: Request, number: str) -> HttpResponse:
         action_name = "extend"
 
     action = build_survey_actions(request, survey)[action_name]
-    if not action.offered:
+    if not action.is_offered:
         return redirect(build_survey_link(survey).href)
     return serve_action(request, _build_survey_staff_page(request, survey), action)
 

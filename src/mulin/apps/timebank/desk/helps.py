@@ -416,7 +416,7 @@ def show_help_record(request: Request, uuid: UUID) -> HttpResponse:
     actions |= _build_help_correction_actions(viewer, help_session, now)
     action_key = "answer" if help_session.objected_at else NEXT_STEPS.get(help_session.state, "")
     if request.method != "POST" and request.GET.get("do") == "next":
-        if action_key and actions[action_key].offered:
+        if action_key and actions[action_key].is_offered:
             return serve_action(request, record, actions[action_key], action_key)
         return redirect(record.url)
 

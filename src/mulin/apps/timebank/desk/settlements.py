@@ -275,7 +275,7 @@ def _serve_settlement(request: Request, uuid: UUID) -> HttpResponse:
         context=build_context,
     )
 
-    offered_steps = [name for name in ("sign", "agree") if name in actions and actions[name].offered]
+    offered_steps = [name for name in ("sign", "agree") if name in actions and actions[name].is_offered]
     next_step = offered_steps[0] if offered_steps else ""
     return serve_record(
         request,

@@ -91,7 +91,7 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
 
 def find_assisting_unit_next_step(matter: Matter, viewer: Viewer, actions: Mapping[str, Action]) -> NextStep | None:
     """Return the next step of a viewer whose unit has a part to do and does not answer for the matter, or None."""
-    if REPORT not in actions or not actions[REPORT].offered or gate.has_permission(viewer, "answer", matter):
+    if REPORT not in actions or not actions[REPORT].is_offered or gate.has_permission(viewer, "answer", matter):
         return None
     if not list_open_assistance().filter(matter=matter, unit__uuid__in=viewer.groups).exists():
         return None

@@ -345,6 +345,6 @@ def build_voice_correction_action(request: Request, voice: Voice, now: datetime)
     if is_active and not voice.confidential:
         links.append(Link(pgettext("field", "反映人"), reverse("voice:who", args=[voice.thread.number])))
     date_correction = build_date_correction_action(voice, viewer)
-    if date_correction is not None and date_correction.offered:
+    if date_correction is not None and date_correction.is_offered:
         links.append(Link(_("日期"), f"?do={CORRECT_DAY}"))
     return _build_correction_action(request, parts, entries, links)

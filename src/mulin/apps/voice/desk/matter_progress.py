@@ -292,7 +292,7 @@ def compute_matter_next_step(
     matter: Matter, viewer: Viewer, actions: Mapping[str, Action], now: datetime, *, rings: bool
 ) -> NextStep:
     """Return who must act next on a matter; `rings` means the viewer may record a follow-up call on it."""
-    offered = {name for name, action in actions.items() if action.offered}
+    offered = {name for name, action in actions.items() if action.is_offered}
     if matter.phase in {Phase.CLOSED, Phase.MERGED}:
         return NextStep(_describe_final_outcome(matter))
 

@@ -209,7 +209,7 @@ def _is_unit_ready_to_finish(matter: Matter, viewer: Viewer, actions: Mapping[st
     A unit may finish a matter without having made a commitment first. So the form is left out only if the unit may
     not finish the matter, or if it made commitments in this round and has delivered them all.
     """
-    if "deliver" not in actions or not actions["deliver"].offered:
+    if "deliver" not in actions or not actions["deliver"].is_offered:
         return False
 
     own_commitments = matter.commitments.filter(round=matter.round, owner__uuid__in=viewer.groups, dropped_at=None)

@@ -148,7 +148,7 @@ def _list_other_triage_actions(actions: dict[str, Action], shown: str) -> list[t
     return [
         (name, action.label)
         for name, action in actions.items()
-        if action.offered and name not in {shown, *NON_TRIAGE_ACTIONS}
+        if action.is_offered and name not in {shown, *NON_TRIAGE_ACTIONS}
     ]
 
 

@@ -374,7 +374,7 @@ def serve_data_request_action(request: Request, uuid: UUID, what: str) -> HttpRe
     action = _build_data_request_actions(data_request, viewer, now).get(what)
     if action is None:
         raise Http404
-    if request.method != "POST" and not action.offered:
+    if request.method != "POST" and not action.is_offered:
         return redirect(record.url)
 
     return serve_action(request, record, action, what)
