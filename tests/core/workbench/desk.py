@@ -11,7 +11,7 @@ from django.urls import path
 from mulin.core import gate
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.people.models import Person
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
@@ -75,8 +75,17 @@ def list_people(request: Request, kind: str) -> HttpResponse:
 @declare_page_access(verb="people.read", post=True)
 def show_person(request: Request, uuid: UUID) -> HttpResponse:
     person = gate.get_visible_or_404(Person.objects.all(), request.viewer, "read", uuid=uuid)
+
+    def require_year() -> None:
+        require(person.birth_year, "还没有登记年份。")
+
+    def forget_year(_form: forms.Form) -> None:
+        require_year()
+        Person.objects.filter(pk=person.pk).update(birth_year=None)
+
     actions = {
         "year": build_year_action([person], offered=person.birth_year is None),
+        "forget": Action("清除年份", forget_year, guard=require_year),
         "leave": Action("返回名单", lambda _form: "/people/queryset/", group="整理"),
     }
     record = Record(title=person.name, url=request.path, template="workbench/record.html")

@@ -12,6 +12,7 @@ import pytest
 from django.test import Client
 
 from mulin.core.people.models import Person
+from mulin.core.workbench import Action
 
 
 @pytest.fixture
@@ -61,6 +62,29 @@ def test_action_that_is_no_longer_offered_redirects_with_a_message(worker: Clien
     assert response.redirect_chain == [(url, 302)]
     assert "当前无法“改年份”" in response.content.decode()
     assert "?do=year" not in response.content.decode()
+
+
+def test_action_is_offered_only_while_its_guard_passes(worker: Client, url: str) -> None:
+    assert "?do=forget" not in worker.get(url).text
+    assert worker.get(f"{url}?do=forget", follow=True).redirect_chain == [(url, 302)]
+
+    worker.post(url, {"do": "year", "year": "1955"})
+
+    assert "?do=forget" in worker.get(url).text
+    assert worker.get(f"{url}?do=forget").status_code == 200
+
+
+def test_form_sent_against_the_guard_gets_the_actions_refusal(worker: Client, url: str) -> None:
+    assert "还没有登记年份。" in worker.post(url, {"do": "forget"}).text
+
+
+@pytest.mark.parametrize(("offered", "expected_calls"), [(True, ["guard"]), (False, [])])
+def test_guard_runs_once_and_not_for_a_hidden_action(*, offered: bool, expected_calls: list[str]) -> None:
+    calls = []
+    action = Action("检查", lambda _form: None, offered=offered, guard=lambda: calls.append("guard"))
+
+    assert [action.is_offered, action.is_offered] == [offered, offered]
+    assert calls == expected_calls
 
 
 def test_an_unknown_action_is_not_found(worker: Client, url: str) -> None:
