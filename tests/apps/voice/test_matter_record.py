@@ -3,15 +3,20 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from datetime import timedelta
 
 import pytest
-from django.test import Client
+from django.test import Client, RequestFactory
 from django.utils import timezone
 
 from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions, verdicts
 from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.desk.matter_actions import MatterActions
 from mulin.apps.voice.models import Voice
+from mulin.apps.voice.queries.matters import find_matter_by_number
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import Group
 from tests.apps.voice.test_matter_list import deliver_promise, open_matter
 from tests.browsers import signed_in
 from tests.world import NOON, World
@@ -153,3 +158,35 @@ def test_what_the_committee_holds_is_its_workers_own_turn(world: World) -> None:
 
     assert worker.get(desk_url).context["turn"].is_viewers_turn is True
     assert office.get(desk_url).context["turn"].is_viewers_turn is False
+
+
+def test_the_office_is_not_offered_to_decline_a_matter(world: World) -> None:
+    number = open_matter(world, "灯", timezone.now())
+    worker = signed_in("gh-worker", "worker", world.gh)
+
+    def offers_decline(unit: Group) -> bool:
+        matters.assign_matter_to_unit(number=number, unit=unit, by=world.worker, now=timezone.now())
+        return "?do=decline" in worker.get(f"/desk/matter/{number}/").text
+
+    assert [offers_decline(world.property), offers_decline(world.office)] == [True, False]
+
+
+def test_staff_of_a_unit_that_handed_a_matter_over_are_not_offered_its_extension(world: World) -> None:
+    number = open_matter(world, "灯", timezone.now())
+    arguments = {"number": number, "now": timezone.now()}
+    today = timezone.localdate()
+    matters.assign_matter_to_unit(unit=world.committee, by=world.worker, **arguments)
+    unit_actions.accept_matter(by=world.worker, **arguments)
+    unit_actions.propose_matter_handover(unit=world.property, text="归物业", by=world.worker, **arguments)
+    unit_actions.accept_or_refuse_handover(agreed=True, text="", by=world.unit, **arguments)
+    unit_actions.make_commitment(what="换灯", due=today + timedelta(days=1), by=world.unit, **arguments)
+    unit_actions.propose_commitment_date(due=today + timedelta(days=3), text="灯还没到", by=world.unit, **arguments)
+
+    def offers_review(viewer: Viewer) -> bool:
+        request = RequestFactory().get("/")
+        request.viewer = viewer
+        actions = MatterActions(request, find_matter_by_number(number), timezone.now()).build_permitted_actions()
+        return actions["agree"].is_offered
+
+    assert not offers_review(replace(world.worker, groups=frozenset({str(world.committee.uuid)})))
+    assert offers_review(replace(world.worker, groups=frozenset()))

@@ -25,6 +25,7 @@ from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
 from mulin.apps.voice.queries.urgency import DANGER_CLASS
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
+from mulin.apps.voice.rules.guards import require_step_possible
 from mulin.apps.voice.rules.matter import LIVE, UNANSWERED, MatterState, Phase
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.core.dates import end_of_day, to_deadline_day, to_local_date
@@ -136,6 +137,16 @@ def compute_dates_after_pause(state: MatterState, until: date, now: datetime) ->
     return dates
 
 
+def require_matter_pausable(matter: Matter, by: Viewer) -> None:
+    """Refuse to pause a clock that is not running, or that runs for the viewer's own unit."""
+    require_step_possible(matter, "paused")
+
+    open_commitments = matter.commitments.filter(round=matter.round, delivered_at=None, dropped_at=None)
+    owes_work = matter.phase == Phase.PROMISED and open_commitments.filter(owner__uuid__in=by.groups).exists()
+    if owes_work or is_viewer_of_unit(by, matter.holder):
+        raise Refusal(_("承办单位不能自行挂起，请联系社区办理。"))
+
+
 def pause_matter_clock(
     *, number: str, reason: str, until: date, text: str, by: Viewer, now: datetime, on: date | None = None
 ) -> Matter:
@@ -144,9 +155,7 @@ def pause_matter_clock(
         raise Refusal(_("请从列表中选择挂起理由。"))
 
     with matter_transaction(number, "matter.open", by=by, now=now, on=on) as locked:
-        responsible_units = {locked.state.holder, *(commitment.owner for commitment in locked.state.open_commitments)}
-        if by.groups & responsible_units or is_viewer_of_unit(by, locked.matter.holder):
-            raise Refusal(_("承办单位不能自行挂起，请联系社区办理。"))
+        require_matter_pausable(locked.matter, by)
 
         payload: dict[str, Any] = {"reason": reason, "until": clean_due_date(until, locked), "text": text.strip()}
         payload |= compute_dates_after_pause(locked.state, until, locked.acted_at)

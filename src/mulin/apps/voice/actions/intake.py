@@ -22,6 +22,7 @@ from mulin.apps.voice.actions.locking import (
     lock_voice,
     require_active_voice,
     require_speaker_or_worker,
+    require_voice_waiting,
 )
 from mulin.apps.voice.actions.photos import Photo, delete_resident_attachments, store_resident_photos
 from mulin.apps.voice.actions.receipts import Receipt
@@ -463,8 +464,7 @@ def close_waiting_voice(
     on: date | None = None,
 ) -> Voice:
     """Move an already locked, unhandled report (voice) to its final state and write the register entry."""
-    if voice.state != Voice.State.WAITING:
-        raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.get_state_display()})
+    require_voice_waiting(voice)
 
     done_at = act_times.date_step_on_voice(on, heard_at=voice.heard_at, now=writer.now)
 

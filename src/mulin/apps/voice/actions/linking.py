@@ -22,6 +22,7 @@ from mulin.apps.voice.actions.deadlines import (
     get_matter_response_class,
 )
 from mulin.apps.voice.actions.intake import compute_first_response_time, lock_voice
+from mulin.apps.voice.actions.locking import require_voice_waiting
 from mulin.apps.voice.actions.matter_creation import compute_voice_clock_start, create_voice_links
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
@@ -76,11 +77,6 @@ def build_hotline_deadline_payload(end: datetime | None) -> dict[str, str]:
 def is_speaker_unverified(voice: Voice) -> bool:
     """Return whether a voice has no registered speaker or unit and was not recorded by a worker."""
     return voice.speaker is None and voice.speaker_group is None and not voice.recorded_by.startswith("login:")
-
-
-def _require_voice_still_waiting(voice: Voice) -> None:
-    if voice.state != Voice.State.WAITING:
-        raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.get_state_display()})
 
 
 def find_repeat_speakers(locked: MatterTransaction, voices: Sequence[Voice]) -> dict[str, str]:
@@ -144,7 +140,7 @@ def link_voice_to_matter(
         is_other_community = get_community_path(locked_voice.place_path) != get_community_path(locked.matter.place_path)
         if is_other_community and not gate.has_permission(by, "matter.open", locked.matter):
             raise Refusal(_("该事项属于其他社区。请将诉求转给该社区，或请街道办合并。"))
-        _require_voice_still_waiting(locked_voice)
+        require_voice_waiting(locked_voice)
         locked.date_steps(on)
 
         identical_voices = lock_voices_to_link_together(locked_voice, by=by, same=same)
@@ -162,7 +158,7 @@ def lock_voices_to_link_together(
     for number in sorted({*together} - {voice.thread.number}):
         other = lock_voice(number)
         gate.require_permission(by, "matter.open", other)
-        _require_voice_still_waiting(other)
+        require_voice_waiting(other)
         voices_by_pk[other.pk] = other
 
     if same:
@@ -184,7 +180,7 @@ def link_own_voice_to_matter(*, voice: str, matter: str, by: Viewer, now: dateti
         locked = lock_matter(writer, matter)
         locked_voice = lock_voice(voice)
         gate.require_permission(by, "own", locked_voice)
-        _require_voice_still_waiting(locked_voice)
+        require_voice_waiting(locked_voice)
         _require_joinable_matter(locked, locked_voice)
         return attach_voices_to_matter(writer, locked, [locked_voice], SELF_LINK_REASON, herself=True)
 

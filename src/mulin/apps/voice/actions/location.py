@@ -14,7 +14,12 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import attention, notifying
-from mulin.apps.voice.actions.locking import get_represented_speaker, lock_voice, require_active_voice
+from mulin.apps.voice.actions.locking import (
+    get_represented_speaker,
+    lock_voice,
+    require_active_voice,
+    require_voice_waiting,
+)
 from mulin.apps.voice.actions.transition import forbid_publishing_speaker_addresses
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.location import find_place_by_description, find_spot_on_day
@@ -138,8 +143,7 @@ def transfer_voice_to_community(
         voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
         old_community_path = get_community_path(voice.place_path)
-        if voice.state != Voice.State.WAITING:
-            raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.get_state_display()})
+        require_voice_waiting(voice)
         if community.path == old_community_path or community.kind not in COMMUNITIES:
             raise Refusal(_("请选择其他社区或村。"))
 

@@ -20,6 +20,12 @@ def lock_voice(number: str) -> Voice:
     return voice
 
 
+def require_voice_waiting(voice: Voice) -> None:
+    """Refuse a voice that somebody has already dealt with."""
+    if voice.state != Voice.State.WAITING:
+        raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.get_state_display()})
+
+
 def require_active_voice(voice: Voice) -> None:
     """Refuse any action on a voice that was withdrawn or entered by mistake."""
     if voice.state == Voice.State.WITHDRAWN:

@@ -32,12 +32,17 @@ def require_free_lost_number(lost_number: str, voice: Voice | None) -> None:
         raise Refusal(message % {"number": linked_voice.thread.number})
 
 
+def require_receipt_linkable(voice: Voice) -> None:
+    """Refuse to link a lost receipt to a voice that was withdrawn or voided."""
+    require(voice.state not in Voice.GONE, _("该诉求已撤回或撤销，不能关联回执。"))
+
+
 def link_lost_receipt(*, number: str, lost_number: str, secret: str, by: Viewer, now: datetime) -> None:
     """Let a lost receipt open a voice in place of its present one; doing it again corrects number or secret."""
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         gate.require_permission(by, "voice.record", voice)
-        require(voice.state not in Voice.GONE, _("该诉求已撤回或撤销，不能关联回执。"))
+        require_receipt_linkable(voice)
 
         # The lost number has no row to lock, and two workers may enter the same receipt at once.
         Restore.objects.select_for_update().order_by("pk").first()
@@ -56,13 +61,18 @@ def link_lost_receipt(*, number: str, lost_number: str, secret: str, by: Viewer,
         speakers.promote_followers_to_evaluators([voice], writer)  # as when a receipt is handed over in person
 
 
+def require_linked_receipt(lost_number: str) -> None:
+    """Refuse to unlink a lost receipt from a voice that has none."""
+    require(bool(lost_number), _("该诉求没有关联原回执。"))
+
+
 def unlink_lost_receipt(*, number: str, by: Viewer, now: datetime, void: bool = False) -> None:
     """Free a lost receipt to be entered again; with `void`, also mark its voice as entered by mistake."""
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         gate.require_permission(by, "voice.record", voice)
         lost_number = get_lost_number(voice)
-        require(bool(lost_number), _("该诉求没有关联原回执。"))
+        require_linked_receipt(lost_number)
 
         latest_issue = voice.thread.entries.filter(verb__in=(LINKED, "slip_issued")).latest("seq")
         if latest_issue.verb == LINKED:  # a receipt that was printed since stays valid

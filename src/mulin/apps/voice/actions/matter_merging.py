@@ -36,6 +36,7 @@ from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, 
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries import proposals
 from mulin.apps.voice.rules import act_times
+from mulin.apps.voice.rules.guards import require_step_possible
 from mulin.apps.voice.rules.matter import JUDGING, UNANSWERED, Phase
 from mulin.apps.voice.rules.tickets import TICKET_DUE_SET
 from mulin.core import gate
@@ -219,8 +220,7 @@ def unmerge_matter(*, number: str, by: Viewer, now: datetime, reason: str, on: d
         raise Refusal(_("请填写取消合并的原因。"))
 
     with matter_transaction(number, "matter.open", by=by, now=now) as source:
-        if source.state.phase is not Phase.MERGED:
-            raise Refusal(_("该事项未被合并。"))
+        require_step_possible(source.state, "unmerged")
         target = lock_matter(source.writer, source.state.merged_into)
         if target.state.phase is Phase.MERGED:
             raise Refusal(

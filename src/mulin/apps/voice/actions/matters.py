@@ -16,16 +16,17 @@ from mulin.apps.voice.actions.former_places import find_former_path, record_form
 from mulin.apps.voice.actions.intake import lock_voice
 from mulin.apps.voice.actions.linking import attach_voices_to_matter, lock_voices_to_link_together
 from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
-from mulin.apps.voice.actions.locking import require_active_voice
+from mulin.apps.voice.actions.locking import require_active_voice, require_voice_waiting
 from mulin.apps.voice.actions.matter_creation import clean_matter_text, create_matter
 from mulin.apps.voice.actions.projection import save_commitment_dates
 from mulin.apps.voice.actions.released_words import propose_public_words, store_words_review
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
-from mulin.apps.voice.models import CallRequest, Matter, Voice
+from mulin.apps.voice.models import CallRequest, Matter
 from mulin.apps.voice.queries.routes import AssignmentReason
 from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
-from mulin.apps.voice.rules.matter import HANDOVER_PHASES, Phase
+from mulin.apps.voice.rules.guards import require_step_possible
+from mulin.apps.voice.rules.matter import HANDOVER_PHASES, MatterState, Phase
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core import gate
 from mulin.core.access.second_person import require_second_person
@@ -79,8 +80,7 @@ def open_matter(
         gate.require_permission(by, "matter.open", voice)
         if idempotency.claim_form_token(key, now=now) is not None:
             return Matter.objects.select_related("thread", "holder").get(thread__number=number)
-        if voice.state != Voice.State.WAITING:
-            raise Refusal(_("该诉求已处理：%(state)s。") % {"state": voice.get_state_display()})
+        require_voice_waiting(voice)
         if voice.place.kind == PlaceKind.STREET:
             raise Refusal(_("该诉求尚未确定社区，请先转给所在社区或村。"))
 
@@ -165,6 +165,13 @@ def edit_dispatch_texts(*, number: str, contents: Mapping[str, ReleasedContent],
         return locked.matter
 
 
+def require_matter_assignable(matter: Matter) -> None:
+    """Refuse to assign a matter that a unit has already taken on."""
+    if matter.phase in HANDOVER_PHASES:
+        raise Refusal(_("该事项已有单位签收。如需更换承办单位，请使用“转派”。"))
+    require_step_possible(matter, "asked")
+
+
 def assign_matter_to_unit(
     *,
     number: str,
@@ -183,11 +190,16 @@ def assign_matter_to_unit(
         gate.require_permission(by, permission, locked.matter)
         if locked.is_replay:
             return locked.matter
-        if locked.state.phase in HANDOVER_PHASES:
-            raise Refusal(_("该事项已有单位签收。如需更换承办单位，请使用“转派”。"))
+        require_matter_assignable(locked.matter)
         _apply_unit_assignment(locked, unit, message, why)
         locked.store_result(number)
         return locked.save_and_notify()
+
+
+def require_extension_reviewer(state: MatterState, by: Viewer) -> None:
+    """Refuse the review of an extension to the staff of every unit that has worked on the matter."""
+    if by.groups & state.involved_units:
+        raise Refusal(_("单位不能审核自己的延期申请。"))
 
 
 def decide_extension_request(
@@ -208,8 +220,7 @@ def decide_extension_request(
     The unit cannot decide, and the worker who made the request for it cannot approve.
     """
     with matter_transaction(number, "matter.open", by=by, now=now, on=on) as locked:
-        if by.groups & locked.state.involved_units:
-            raise Refusal(_("单位不能审核自己的延期申请。"))
+        require_extension_reviewer(locked.state, by)
         pending = commitments.find_extension_request(locked, commitment)  # the commitment's state; None for a milestone
         if agreed:
             requester = commitments.find_extension_requester(locked, pending)

@@ -16,9 +16,10 @@ from mulin.core.groups.models import GroupKind
 from mulin.core.refusals import require
 
 
-def can_refer_matter_outside(matter: Matter) -> bool:
-    """Return whether the committee holds a matter and has promised nothing yet."""
-    return matter.holder.kind == GroupKind.COMMITTEE and matter.phase in UNANSWERED
+def require_matter_referable(matter: Matter) -> None:
+    """Refuse to refer a matter outside unless it is with the community's committee, and unanswered."""
+    is_with_committee = matter.holder.kind == GroupKind.COMMITTEE
+    require(is_with_committee and matter.phase in UNANSWERED, _("该事项已有单位在办理，不能再转外部门。"))
 
 
 def refer_matter_outside(
@@ -32,7 +33,7 @@ def refer_matter_outside(
         if locked.is_replay:
             return locked.matter
         require(where.strip(), _("请填写转办部门。"))
-        require(can_refer_matter_outside(locked.matter), _("该事项已有单位在办理，不能再转外部门。"))
+        require_matter_referable(locked.matter)
 
         # In these phases the committee holds the matter only because no unit is assigned: none was chosen yet, or the
         # chosen one declined. The committee is recorded as the assigned unit before it makes its commitment.

@@ -55,12 +55,17 @@ def store_words_review(writer: RegisterWriter, voice: Voice, text: str) -> None:
     writer.add_entry(voice.thread, WORDS_REVIEWED, payload, on_behalf_of="")
 
 
+def require_released_words(voice: Voice) -> None:
+    """Refuse to review words whose speaker does not consent to their publication."""
+    require(voice.has_released_words, _("反映人未同意公开原话，或已撤回同意。"))
+
+
 def review_released_words(*, number: str, text: str, by: Viewer, now: datetime) -> Voice:
     """Decide what a passer-by reads of the words that a speaker released: this text, or with "" nothing."""
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
-        require(voice.has_released_words, _("反映人未同意公开原话，或已撤回同意。"))
+        require_released_words(voice)
         store_words_review(writer, voice, text)
     return voice
 

@@ -190,11 +190,16 @@ def correct_hotline_ticket(*, number: str, ticket: HotlineTicket, by: Viewer, no
     return voice
 
 
+def require_hotline_ticket(voice: Voice) -> None:
+    """Refuse a voice that did not come from the hotline, or was entered by mistake."""
+    if not voice.ticket or voice.state == Voice.State.MISTAKE:
+        raise Refusal(_("%(number)s 不是热线工单。") % {"number": voice.thread.number})
+
+
 def _lock_hotline_ticket_voice(number: str, by: Viewer) -> Voice:
     voice = lock_voice(number)
     gate.require_permission(by, "matter.open", voice)
-    if not voice.ticket or voice.state == Voice.State.MISTAKE:
-        raise Refusal(_("%(number)s 不是热线工单。") % {"number": number})
+    require_hotline_ticket(voice)
     return voice
 
 

@@ -25,12 +25,13 @@ from mulin.apps.voice.models import CallRequest, Commitment, Matter
 from mulin.apps.voice.queries.assessment_deadlines import compute_evaluation_window_end
 from mulin.apps.voice.queries.matters import has_only_resolved_commitments
 from mulin.apps.voice.rules import matter as rules
+from mulin.apps.voice.rules.guards import require_step_possible
 from mulin.apps.voice.rules.handovers import ACCEPTANCE_UNDONE
 from mulin.apps.voice.rules.relayed_answers import RelayedAnswer
 from mulin.core import gate
 from mulin.core.dates import to_deadline_day
 from mulin.core.gate import Viewer
-from mulin.core.groups.models import Group
+from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import get_unit_of_last_resort
 from mulin.core.notifications import retracting
 from mulin.core.places.normalization import collapse_whitespace
@@ -94,18 +95,27 @@ def accept_matter(
         return locked.save_and_notify()
 
 
+def require_unit_to_return_to(matter: Matter) -> None:
+    """Refuse to decline a matter that is already with the unit of last resort."""
+    # The holder's kind settles most cases without a query.
+    last_resort_kind = GroupKind.COMMITTEE if is_community_alone() else GroupKind.OFFICE
+    if matter.holder.kind != last_resort_kind or matter.holder != get_unit_of_last_resort(matter.place_path):
+        return
+
+    if is_community_alone():
+        raise Refusal(_("社区不能退单。如无法办理，请使用“转外部门”。"))
+    raise Refusal(_("街道办为兜底单位，不能退单。"))
+
+
 def decline_matter(
     *, number: str, reason: str, by: Viewer, now: datetime, relayed: RelayedAnswer | None = None, on: date | None = None
 ) -> Matter:
     """Decline a matter with a reason; it returns to the unit of last resort at once and its deadline stays."""
     clean_reason = _require_non_blank_text(reason, _("请填写退单理由，并尽量注明应由哪个单位办理。"))
     with _lock_matter_for_unit(number, by, now, relayed=relayed, on=on) as locked:
-        office = get_unit_of_last_resort(locked.matter.place_path)
-        if locked.matter.holder_id == office.pk and is_community_alone():
-            raise Refusal(_("社区不能退单。如无法办理，请使用“转外部门”。"))
-        if locked.matter.holder_id == office.pk:
-            raise Refusal(_("街道办为兜底单位，不能退单。"))
+        require_unit_to_return_to(locked.matter)
 
+        office = get_unit_of_last_resort(locked.matter.place_path)
         locked.apply_entry(
             "declined", {"reason": clean_reason, "back_to": str(office.uuid), "back_to_name": office.name}
         )
@@ -404,18 +414,22 @@ def propose_matter_handover(
         return locked.save_and_notify()
 
 
+def require_not_own_handover(matter: Matter, by: Viewer) -> None:
+    """Refuse the answer to a handover to somebody who belongs only to the unit that proposed it."""
+    is_own_request = str(matter.holder.uuid) in by.groups and matter.handover not in by.groups
+    require(not is_own_request, _("须由接收单位自行签收，转派单位不能代签。"))
+
+
 def accept_or_refuse_handover(
     *, number: str, agreed: bool, text: str, by: Viewer, now: datetime, on: date | None = None
 ) -> Matter:
     """Accept or refuse a proposed handover; a refused matter stays with the unit now responsible."""
     with matter_transaction(number, permission=None, by=by, now=now, on=on) as locked:
-        if not locked.state.handover:
-            raise Refusal(_("该事项没有待处理的转派申请。"))
+        require_step_possible(locked.state, "handover_accepted")
         gate.require_permission(by, "take", locked.matter)
+        require_not_own_handover(locked.matter, by)
 
         if locked.state.handover not in by.groups:
-            if locked.state.holder in by.groups:
-                raise Refusal(_("须由接收单位自行签收，转派单位不能代签。"))
             locked.writer.on_behalf_of = f"unit:{locked.state.handover}"
 
         unit = Group.objects.filter(uuid=locked.state.handover).first()

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from datetime import datetime
+from functools import partial
 from typing import Any
 
 from django import forms
@@ -16,7 +17,8 @@ from mulin.apps.voice.desk.matter_progress import NextStep
 from mulin.apps.voice.forms.corrections import AssistanceReportForm, AssistingUnitForm
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.assistance import list_matter_assistance, list_open_assistance
-from mulin.apps.voice.rules.state import JUDGING, LIVE
+from mulin.apps.voice.rules.assistance import ASSISTANCE_ASKED, ASSISTANCE_ENDED, ASSISTANCE_REPORTED
+from mulin.apps.voice.rules.guards import require_step_possible
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_units_for_place
@@ -29,7 +31,6 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
     """Return the actions for assisting units: a worker has all three, an assisting unit only its report."""
     arguments: dict[str, Any] = {"number": matter.thread.number, "by": viewer, "now": now}
     is_worker = viewer.can("matter.open", matter.place_path)
-    is_running = matter.phase in LIVE | JUDGING
 
     assignments = [
         assignment
@@ -62,7 +63,8 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
             _("反馈协办情况"),
             save_report,
             build_report_form,
-            offered=is_running and bool(assignments),
+            guard=partial(require_step_possible, matter, ASSISTANCE_REPORTED),
+            offered=bool(assignments),
             note=_("文字和照片将公开。事项仍由主办单位办结。"),
             icon="pencil-line",
             group=_("代单位录入") if is_worker else _("办理"),
@@ -72,7 +74,7 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
             _("增加协办单位"),
             lambda form: assistance.add_assisting_unit(**arguments, **form.cleaned_data),
             build_adding_form,
-            offered=matter.phase in LIVE,
+            guard=partial(require_step_possible, matter, ASSISTANCE_ASKED),
             note=_("系统按协办单位的派单方式发消息，未送达的列入待办。主办单位和办理时限不变，可随时取消协办。"),
             icon="users-round",
             group=_("跟进"),
@@ -81,7 +83,8 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
             _("取消协办"),
             lambda form: assistance.remove_assisting_unit(**arguments, **form.cleaned_data),
             build_removal_form,
-            offered=is_running and bool(assignments),
+            guard=partial(require_step_possible, matter, ASSISTANCE_ENDED),
+            offered=bool(assignments),
             note=_("已收到协办通知的单位将收到取消通知。"),
             icon="minus",
             group=_("跟进"),

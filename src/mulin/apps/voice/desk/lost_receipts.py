@@ -11,7 +11,12 @@ from django.db.models import Exists
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions.lost_receipts import link_lost_receipt, unlink_lost_receipt
+from mulin.apps.voice.actions.lost_receipts import (
+    link_lost_receipt,
+    require_linked_receipt,
+    require_receipt_linkable,
+    unlink_lost_receipt,
+)
 from mulin.apps.voice.forms.lost_receipts import LostReceiptForm, UnlinkReceiptForm
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.lost_receipts import find_reentered_voice, get_lost_number
@@ -84,7 +89,7 @@ def build_lost_receipt_actions(viewer: Viewer, voice: Voice, now: datetime) -> d
             _("更正原回执") if lost_number else _("关联原回执"),
             lambda form: link_lost_receipt(number=number, by=viewer, now=now, **form.cleaned_data),
             partial(LostReceiptForm, voice=voice, initial={"lost_number": lost_number}),
-            offered=voice.state not in Voice.GONE,
+            guard=partial(require_receipt_linkable, voice),
             note=_(
                 "用于从备份恢复后补录的诉求。请确认持回执的是反映人本人。保存后凭原回执可查到这条诉求，此前的查询码失效。"
             ),
@@ -96,7 +101,7 @@ def build_lost_receipt_actions(viewer: Viewer, voice: Voice, now: datetime) -> d
             _("取消关联原回执"),
             lambda form: unlink_lost_receipt(number=number, by=viewer, now=now, **form.cleaned_data),
             UnlinkReceiptForm if voice.state == Voice.State.WAITING else forms.Form,
-            offered=bool(lost_number),
+            guard=partial(require_linked_receipt, lost_number),
             note=_("取消后，凭原回执不能再查到这条诉求，原回执可以重新补录。"),
             icon="x",
             group=_("整理"),

@@ -27,14 +27,13 @@ from mulin.apps.voice.forms import build_single_textarea_form, matter_handling
 from mulin.apps.voice.forms.intake import build_public_textarea_form
 from mulin.apps.voice.forms.reminders import EndSupervisionForm, SuperviseForm, UrgeForm
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
 from mulin.apps.voice.queries.matters import find_matter_by_number, has_only_resolved_commitments
-from mulin.apps.voice.rules.handovers import HANDOVER_PHASES
-from mulin.apps.voice.rules.matter import LIVE, Phase
-from mulin.apps.voice.rules.state import ANSWERING
+from mulin.apps.voice.rules.guards import require_matter_unfinished, require_step_possible
+from mulin.apps.voice.rules.matter import LIVE, Phase, compute_matter_state_from_entries
 from mulin.core import gate
 from mulin.core.i18n.date_formats import format_deadline
 from mulin.core.places.queries import is_community_alone
+from mulin.core.records.writing import load_thread_entries
 from mulin.core.web.pages import Request
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import Action
@@ -163,27 +162,32 @@ class MatterActions:
 
         return call_with_fields
 
+    def _build_guard(self, verb: str) -> Callable[[], None]:
+        """Return the check that the rules make before they accept an entry of this type."""
+        return partial(require_step_possible, self.matter, verb)
+
+    def _require_extension_reviewer(self) -> None:
+        """Fold the entries for the action's guard, because the row does not say which units have been involved."""
+        if state := compute_matter_state_from_entries(load_thread_entries(self.matter.thread)):
+            matters.require_extension_reviewer(state, self.viewer)
+
     def _build_supervision_actions(self) -> Actions:
-        is_live = self.matter.phase in LIVE
         is_watched = bool(getattr(self.matter, "watched", False))  # annotated by `find_matter_by_number`
         follow_up = partial(Action, group=_("跟进"))
         supervise = self._run_with_all_fields(reminders.supervise_matter)
+        supervision_action = partial(follow_up, guard=self._build_guard("watched"), icon="eye")
         note = _("督办要求将公开。到检查日期，该事项会列入待办。")
         return {
             "urge": follow_up(
                 _("催办"),
                 self._run_with_all_fields(reminders.remind_responsible_unit),
                 UrgeForm,
-                offered=is_live and self.matter.paused_until is None,
+                guard=self._build_guard("urged"),
                 icon="megaphone",
                 note=_("催办内容将公开，并列入各承办单位的待办，直至单位回复。"),
             ),
-            "watch": follow_up(
-                _("督办"), supervise, SuperviseForm, offered=is_live and not is_watched, icon="eye", note=note
-            ),
-            "look": follow_up(
-                _("继续督办"), supervise, SuperviseForm, offered=is_live and is_watched, icon="eye", note=note
-            ),
+            "watch": supervision_action(_("督办"), supervise, SuperviseForm, offered=not is_watched, note=note),
+            "look": supervision_action(_("继续督办"), supervise, SuperviseForm, offered=is_watched, note=note),
             "unwatch": follow_up(
                 _("结束督办"),
                 self._run_with_all_fields(reminders.end_matter_supervision),
@@ -208,8 +212,7 @@ class MatterActions:
     def _build_matter_dispatch_actions(self) -> Actions:
         matter = self.matter
         follow_up = partial(Action, group=_("跟进"))
-        is_own_matter = is_viewer_of_unit(self.viewer, matter.holder)
-        may_reassign = matter.phase == Phase.RETURNED and gate.has_permission(
+        may_assign = matter.phase != Phase.RETURNED or gate.has_permission(
             self.viewer, reminders.STEER_PERMISSION, matter
         )
 
@@ -222,7 +225,8 @@ class MatterActions:
                 _("重新派单") if matter.phase == Phase.ASKED else _("派单"),
                 self._run_with_all_fields(matters.assign_matter_to_unit),
                 partial(matter_forms.build_unit_assignment_form, matter),
-                offered=matter.phase in {Phase.OPEN, Phase.ASKED} or may_reassign,
+                guard=partial(matters.require_matter_assignable, matter),
+                offered=may_assign,
                 note=_("系统按该单位的派单方式发消息，未送达的列入待办。单位签收后，反映人会收到通知。办理时限不变。"),
                 icon="send",
             ),
@@ -230,7 +234,8 @@ class MatterActions:
                 _("转外部门"),
                 self._run_with_named_fields(referrals.refer_matter_outside, "where", "due", "key"),
                 partial(matter_forms.build_outside_referral_form, matter),
-                offered=is_community_alone() and referrals.can_refer_matter_outside(matter),
+                guard=partial(referrals.require_matter_referable, matter),
+                offered=is_community_alone(),
                 note=_("系统不会通知外部门，请先自行联系。事项仍由社区跟进，有结果后再办结。"),
                 icon="log-out",
             ),
@@ -238,7 +243,8 @@ class MatterActions:
                 _("审核延期"),
                 review_extension,
                 partial(matter_forms.build_extension_review_form, matter),
-                offered=matter.proposal is not None and not self.is_holder,  # `proposal`: the requested later deadline
+                guard=self._require_extension_reviewer,
+                offered=matter.proposal is not None,  # `proposal`: the requested later deadline
                 note=_("审核意见将公开，反映人将收到通知。已有的逾期记录保留。"),
                 intro="voice/extension_request.html",
                 fields="voice/extension_fields.html",
@@ -249,7 +255,7 @@ class MatterActions:
                 _("挂起（暂停计时）"),
                 self._run_with_all_fields(deadlines.pause_matter_clock),
                 matter_handling.PauseForm,
-                offered=matter.phase in ANSWERING and matter.paused_until is None and not is_own_matter,
+                guard=partial(deadlines.require_matter_pausable, matter, self.viewer),
                 note=_("理由和日期将公开，到期自动恢复计时。"),
                 button=_("挂起"),
                 icon="pause",
@@ -257,7 +263,7 @@ class MatterActions:
             "resume": follow_up(
                 _("恢复计时"),
                 self._run_with_all_fields(deadlines.resume_matter_clock),
-                offered=matter.paused_until is not None,
+                guard=self._build_guard("resumed"),
                 note=_("办理时限按实际挂起天数顺延。"),
                 icon="clock",
             ),
@@ -297,7 +303,7 @@ class MatterActions:
                 _("追加承诺") if matter.phase == Phase.PROMISED else _("承诺时限"),
                 save_commitment,
                 partial(matter_forms.build_commitment_form, matter),
-                offered=matter.phase in ANSWERING,
+                guard=self._build_guard("promised"),
                 note=_("承诺内容和日期将公开，反映人将收到通知。"),
                 icon="calendar-days",
             ),
@@ -329,7 +335,7 @@ class MatterActions:
             _("办结"),
             finish_matter,
             partial(matter_forms.build_commitment_delivery_form, self.matter, self.viewer),
-            offered=self.matter.phase in LIVE,
+            guard=partial(require_matter_unfinished, self.matter),
             note=_("照片和结果将公开，是否解决由居民确认。"),
             icon="circle-check",
             group=self.unit_group,
@@ -354,7 +360,7 @@ class MatterActions:
                 _("反馈进展"),
                 lambda form: unit_actions.report_matter_progress(**read_text_and_photos(form)),
                 matter_handling.ProgressForm,
-                offered=matter.phase in {*ANSWERING, Phase.MEETING},
+                guard=self._build_guard("progress"),
                 note=_("文字和照片将公开，照片中的定位和相机信息会自动清除。"),
                 icon="pencil-line",
             ),
@@ -362,7 +368,7 @@ class MatterActions:
                 _("申请延期"),
                 self._run_with_all_fields(unit_actions.propose_commitment_date),
                 partial(matter_forms.build_deadline_extension_form, matter),
-                offered=matter.phase == Phase.PROMISED,
+                guard=self._build_guard("date_proposed"),
                 note=_("原日期和新日期均公开。社区同意前，超过原日期仍算逾期。"),
                 icon="hourglass",
             ),
@@ -373,8 +379,7 @@ class MatterActions:
         unit_action = partial(Action, group=self.unit_group)
         # A unit that has committed itself to a date cannot swap that for a plan, and must ask for an extension. If a
         # meeting's resolution imposed all the open commitments, it may still record milestones towards them.
-        has_no_commitment_yet = matter.phase in ANSWERING - {Phase.PROMISED}
-        may_plan = has_no_commitment_yet or has_only_resolved_commitments(matter)
+        may_plan = matter.phase != Phase.PROMISED or has_only_resolved_commitments(matter)
         return {
             "plan": unit_action(
                 _("列入计划"),
@@ -382,6 +387,7 @@ class MatterActions:
                     unit_actions.set_next_milestone, "text", "due", "later", "key", relayed=True
                 ),
                 partial(matter_forms.build_next_milestone_form, matter),
+                guard=self._build_guard("milestone"),
                 offered=may_plan,
                 note=_("短期内无法办结时，请填写下一步安排和日期。填写的内容将公开，事项仍需继续办理。"),
                 icon="clipboard-list",
@@ -390,7 +396,7 @@ class MatterActions:
                 _("转派"),
                 self._run_with_all_fields(unit_actions.propose_matter_handover),
                 partial(matter_forms.build_handover_form, matter),
-                offered=matter.phase in HANDOVER_PHASES and matter.handover == "",
+                guard=self._build_guard("handover_proposed"),
                 note=_("对方签收前仍由原单位负责，办理时限不变。"),
                 icon="send",
             ),
@@ -402,6 +408,7 @@ class MatterActions:
                     relayed=read_who_answered_and_when(form.cleaned_data),
                 ),
                 build_public_textarea_form(_("退单理由（公开）")),
+                guard=partial(unit_actions.require_unit_to_return_to, matter),
                 offered=matter.phase in {Phase.ASKED, Phase.ACCEPTED},
                 note=_("退单后，事项将退回等待重新派单，办理时限不变。"),
                 icon="undo-2",
@@ -410,7 +417,7 @@ class MatterActions:
                 _("无法办理"),
                 self._run_with_named_fields(unit_actions.explain_why_matter_unsolvable, "text", "ground"),
                 matter_handling.ExplainForm,
-                offered=matter.phase in ANSWERING,
+                guard=self._build_guard("explained"),
                 note=_("原因和依据将公开，社区随后回访反映人。如反映人不接受，事项将提级重办。"),
                 button=_("提交说明"),
                 icon="circle-x",
@@ -424,16 +431,12 @@ class MatterActions:
                 **self._read_arguments(form), agreed=data["agreed"] == "yes", text=data["text"]
             )
 
-        # In a handover, the responsible (current) unit asks another (receiving) unit to take the matter over. Community
-        # workers may answer for the receiving unit, but are not offered that if they belong only to the current one.
-        is_in_current_unit = self.is_holder
-        is_in_receiving_unit = self.matter.handover in self.viewer.groups  # `handover` is that unit's UUID
-        is_own_request = is_in_current_unit and not is_in_receiving_unit
         return Action(
             _("答复转派"),
             save_handover_answer,
             matter_handling.AnswerHandoverForm,
-            offered=gate.has_permission(self.viewer, "take", self.matter) and not is_own_request,
+            guard=partial(unit_actions.require_not_own_handover, self.matter, self.viewer),
+            offered=gate.has_permission(self.viewer, "take", self.matter),
             note=_("签收后由该单位负责，反映人将收到通知，办理时限不变。10 分钟内可撤回。"),
             icon="check",
             group=self.unit_group,

@@ -13,7 +13,8 @@ from mulin.apps.voice.desk import matter_forms
 from mulin.apps.voice.desk.dispatch_text import build_dispatch_text_action
 from mulin.apps.voice.forms import matter_handling
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.rules.matter import LIVE, Phase
+from mulin.apps.voice.rules.guards import require_step_possible
+from mulin.apps.voice.rules.matter import Phase
 from mulin.core.records.numbering import parse_register_number
 from mulin.core.workbench import Action
 
@@ -67,7 +68,7 @@ def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, A
             _("合并"),
             merge_into_other,
             partial(matter_forms.build_matter_merge_form, matter),
-            offered=matter.phase in LIVE,
+            guard=partial(require_step_possible, matter, "merged"),
             note=_("本事项将合并到所选事项一并办理，之后可取消合并。"),
             icon="merge",
         ),
@@ -75,7 +76,7 @@ def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, A
             _("取消合并"),
             run_with_all_fields(matter_merging.unmerge_matter),
             matter_handling.PublicReasonForm,
-            offered=is_merged,
+            guard=partial(require_step_possible, matter, "unmerged"),
             icon="split",
         ),
         "split": edit_action(

@@ -17,6 +17,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.apps.voice.actions import petitions as actions
+from mulin.apps.voice.actions.locking import require_active_voice
 from mulin.apps.voice.desk.act_days import with_act_day
 from mulin.apps.voice.desk.voice_record import build_voice_detail_page, get_staff_voice_or_404
 from mulin.apps.voice.forms.petitions import STEPS, PetitionLimitsForm, RecusalForm
@@ -152,7 +153,7 @@ def register_voice_as_petition(request: Request, number: str) -> HttpResponse:
 
 
 def _build_petition_actions(
-    request: Request, petition: Petition, next_verbs: Sequence[str], staff: dict[str, str]
+    request: Request, petition: Petition, state: rules.PetitionState, staff: dict[str, str]
 ) -> dict[str, Action]:
     arguments: dict[str, Any] = {"number": petition.voice.thread.number, "by": request.viewer, "now": timezone.now()}
 
@@ -161,6 +162,10 @@ def _build_petition_actions(
             actions.record_petition_letter_delivery(**arguments, **form.cleaned_data)
         else:
             actions.issue_petition_letter(verb=verb, **arguments, **form.cleaned_data)
+
+    def require_step_due(verb: str) -> None:
+        require_active_voice(petition.voice)
+        rules.require_next_petition_step(state, verb)
 
     def recuse_staff(form: RecusalForm) -> str:
         actions.recuse_petition_staff(**arguments, **form.cleaned_data)
@@ -174,7 +179,7 @@ def _build_petition_actions(
             getattr(form_class, "title"),  # noqa: B009 - the forms share no class that declares it
             partial(run_petition_step, verb),
             form_class,
-            offered=verb in next_verbs and not petition.withdrawn,
+            guard=partial(require_step_due, verb),
             note="" if is_delivery else letter_note,
             icon="send" if is_delivery else "file-text",
         )
@@ -183,7 +188,7 @@ def _build_petition_actions(
         RecusalForm.title,
         recuse_staff,
         partial(RecusalForm, staff=staff),
-        offered=not petition.withdrawn,
+        guard=partial(require_active_voice, petition.voice),
         icon="eye-off",
     )
     return petition_actions
@@ -259,7 +264,7 @@ def show_petition(request: Request, number: str) -> HttpResponse:
     return serve_record(
         request,
         record,
-        _build_petition_actions(request, petition, next_verbs, recusable_staff),
+        _build_petition_actions(request, petition, state, recusable_staff),
         next_step=next_verbs[0] if next_verbs else "",
         links=links,
     )

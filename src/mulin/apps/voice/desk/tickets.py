@@ -17,6 +17,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, pgettext
 
 from mulin.apps.voice.actions import tickets
+from mulin.apps.voice.actions.locking import require_active_voice
 from mulin.apps.voice.desk.bulk import build_bulk_action
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
@@ -82,7 +83,7 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
             _("回复热线"),
             save_reply,
             build_reply_form,
-            offered=bool(voice.ticket) and voice.state != Voice.State.MISTAKE,
+            guard=partial(tickets.require_hotline_ticket, voice),
             note=_("此内容将填入热线回复表，后续进展会自动追加。是否解决、是否满意以来电人回访结果为准。"),
             button=_("保存"),
             icon="send",
@@ -93,7 +94,7 @@ def build_ticket_actions(viewer: Viewer, voice: Voice, now: datetime) -> dict[st
             _("修改工单信息") if voice.ticket else _("登记工单信息"),
             lambda form: tickets.correct_hotline_ticket(**arguments, ticket=form.read_ticket()),
             partial(TicketForm, initial=build_ticket_initial(voice)),
-            offered=voice.state not in Voice.GONE,
+            guard=partial(require_active_voice, voice),
             note=_("如热线同意延期或退回重办，请在此修改时限。修改将记入公开台账。"),
             button=_("保存"),
             icon="pencil-line",

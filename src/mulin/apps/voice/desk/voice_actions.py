@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from mulin.apps.voice.actions import attention, intake, linking, location, matters
+from mulin.apps.voice.actions.locking import require_active_voice, require_voice_waiting
 from mulin.apps.voice.desk.acceptance import OMIT_WORDS, USE_WORDS, Acceptance
 from mulin.apps.voice.desk.act_days import with_act_day
 from mulin.apps.voice.desk.attention import read_seen_additions
@@ -252,7 +253,11 @@ class VoiceActions:
 
     def _build_triage_actions(self) -> dict[str, Action]:
         triage_action = partial(
-            Action, offered=self.is_waiting, success="", group=_("其他处理方式"), intro="voice/seen_additions.html"
+            Action,
+            guard=partial(require_voice_waiting, self.voice),
+            success="",
+            group=_("其他处理方式"),
+            intro="voice/seen_additions.html",
         )
         referral_help = _("反映人可凭回执查看。内容将记入公开台账，请勿填写反映人的姓名和门牌。")
         answer = triage_action(
@@ -298,7 +303,7 @@ class VoiceActions:
                 self._wrap_triage_action_with_redirect(self._transfer_to_community),
                 partial(TransferVoiceForm, communities=list_communities()),
                 note=_("编号和时限不变，由接收社区继续办理。"),
-                offered=self.is_waiting and not is_community_alone(),
+                offered=not is_community_alone(),
                 icon="send",
             ),
             "refer": with_saved_replies(self.request, refer),
@@ -317,7 +322,7 @@ class VoiceActions:
                     number=self.number, by=self.viewer, now=self.now, **form.cleaned_data
                 ),
                 partial(LocateForm, initial={"text": self.voice.where}),
-                offered=self.voice.state not in Voice.GONE,
+                guard=partial(require_active_voice, self.voice),
                 button=_("保存"),
                 icon="map-pin",
                 group=_("整理"),

@@ -17,7 +17,7 @@ from dataclasses import replace
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.rules.state import JUDGING, LIVE, AssistanceState, MatterState
+from mulin.apps.voice.rules.state import AssistanceState, MatterState
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import require
 
@@ -30,7 +30,6 @@ def apply_assistance_asked(state: MatterState, entry: EntryData) -> MatterState:
     """Add an assisting unit, or give one that has finished a new part; from now on it cannot evaluate."""
     unit = entry.payload["to"]
     earlier = state.assistants.get(unit)
-    require(state.phase in LIVE, _("该事项不在办理中，不能增加协办单位。"))
     require(unit != state.holder, _("该单位已是本事项的承办单位。"))
     require(earlier is None or earlier.done, _("该单位已在协办。"))
 
@@ -47,7 +46,6 @@ def apply_assistance_reported(state: MatterState, entry: EntryData) -> MatterSta
     """Record an assisting unit's report on its part; whoever wrote it may not record an evaluation."""
     unit = entry.payload["to"]
     require(unit in state.assistants, _("该单位不是协办单位。"))
-    require(state.phase in LIVE | JUDGING, _("该事项不在办理中，不能反馈进展。"))
 
     assistance = replace(state.assistants[unit], done=entry.payload["done"], involved=True)
     return replace(
@@ -59,7 +57,6 @@ def apply_assistance_ended(state: MatterState, entry: EntryData) -> MatterState:
     """Take an assisting unit off a matter; the staff of one that never worked on it may evaluate again."""
     unit = entry.payload["to"]
     require(unit in state.assistants, _("该单位不是协办单位。"))
-    require(state.phase in LIVE | JUDGING, _("该事项已结案，不能修改协办单位。"))
 
     responsible = {
         state.holder,

@@ -15,10 +15,9 @@ from datetime import datetime
 
 from django.utils.translation import gettext as _
 
+from mulin.apps.voice.rules.guards import require_matter_unfinished
 from mulin.apps.voice.rules.pausing import NO_PAUSE
 from mulin.apps.voice.rules.state import (
-    ANSWERING,
-    LIVE,
     CommitmentState,
     MatterState,
     Phase,
@@ -54,8 +53,6 @@ def _get_open_commitment(state: MatterState, entry: EntryData) -> CommitmentStat
 
 def apply_commitment_made(state: MatterState, entry: EntryData) -> MatterState:
     """Add a commitment with its due date to a matter's state."""
-    require(state.phase in ANSWERING, _("该事项不在办理中，不能承诺。"))
-
     payload = entry.payload
     commitment = CommitmentState(
         payload["id"],
@@ -87,7 +84,7 @@ def apply_date_brought_forward(state: MatterState, entry: EntryData) -> MatterSt
 
 def apply_extension_requested(state: MatterState, entry: EntryData) -> MatterState:
     """Record a request for a later date; the deadline is unchanged until somebody else approves it."""
-    require(state.phase is Phase.PROMISED and state.open_commitments, _("该事项尚无承诺，无法修改日期。"))
+    require(state.open_commitments, _("该事项尚无承诺，无法修改日期。"))
 
     due = parse_entry_date(entry.payload["due"])
     if "id" not in entry.payload:  # an entry of an earlier version: one date for all commitments
@@ -155,7 +152,7 @@ def apply_commitment_missed(state: MatterState, entry: EntryData) -> MatterState
 
 def _add_unpromised_work(state: MatterState, entry: EntryData) -> MatterState:
     """Add work that a unit finished without promising it; from now on the unit cannot evaluate the matter."""
-    require(state.phase in LIVE, _("该事项已不在办理中，无需办结。"))
+    require_matter_unfinished(state)
     owner = entry.payload["unpromised"]["owner"]
     # Only a unit with no open commitment reports such work, so the open ones belong to other units.
     has_finished_own_part = any(commitment.owner == owner for commitment in state.commitments)

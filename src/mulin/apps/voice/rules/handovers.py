@@ -54,8 +54,6 @@ def apply_acceptance_undone(state: MatterState, _entry: EntryData) -> MatterStat
 
 def apply_handover_proposed(state: MatterState, entry: EntryData) -> MatterState:
     """Record that another unit is asked to take a matter over; the responsible unit is unchanged."""
-    require(state.phase in HANDOVER_PHASES, _("事项只能在签收后、作出承诺前转派。如尚未签收，请使用“退单”。"))
-    require(not state.handover, _("该事项正在等待其他单位签收。"))
     require(entry.payload["to"] != state.holder, _("该单位已是本事项的承办单位。"))
     return replace(state, handover=entry.payload["to"])
 
@@ -63,7 +61,7 @@ def apply_handover_proposed(state: MatterState, entry: EntryData) -> MatterState
 def apply_handover_accepted(state: MatterState, entry: EntryData) -> MatterState:
     """Make the unit that accepted a handover responsible for the matter; the deadline is unchanged."""
     payload = entry.payload
-    require(state.handover and payload["to"] == state.handover, _("该事项没有待处理的转派申请。"))
+    require(payload["to"] == state.handover, _("该事项没有待处理的转派申请。"))
     level = max(state.level, payload["level"])
     owners = state.involved_units | {state.holder, payload["to"]}
     return replace(state, phase=Phase.ACCEPTED, holder=payload["to"], level=level, involved_units=owners, handover="")
@@ -71,5 +69,4 @@ def apply_handover_accepted(state: MatterState, entry: EntryData) -> MatterState
 
 def apply_handover_refused(state: MatterState, entry: EntryData) -> MatterState:
     """Clear a proposed handover; the matter stays with its responsible unit."""
-    require(state.handover, _("该事项没有待处理的转派申请。"))
     return replace(state, handover="")

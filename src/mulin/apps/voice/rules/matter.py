@@ -26,6 +26,7 @@ from mulin.apps.voice.rules import (
     tickets,
     unit_answers,
 )
+from mulin.apps.voice.rules.guards import require_step_possible
 from mulin.apps.voice.rules.handovers import HANDOVER_PHASES
 from mulin.apps.voice.rules.pausing import NO_PAUSE
 from mulin.apps.voice.rules.state import (
@@ -175,10 +176,6 @@ def _apply_title_edited(state: MatterState, entry: EntryData) -> MatterState:
 
 
 def _apply_unit_assigned(state: MatterState, entry: EntryData) -> MatterState:
-    require(
-        state.phase in {Phase.OPEN, Phase.ASKED, Phase.RETURNED, Phase.ACCEPTED, Phase.PLANNED},
-        _("该事项已有单位签收或正在回访，不能再派单。"),
-    )
     payload = entry.payload
     return replace(
         state, phase=Phase.ASKED, holder=payload["to"], level=max(state.level, payload["level"]), milestone=""
@@ -186,7 +183,6 @@ def _apply_unit_assigned(state: MatterState, entry: EntryData) -> MatterState:
 
 
 def _apply_matter_accepted(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase in {Phase.ASKED, Phase.OPEN, Phase.RETURNED}, _("该事项不是待签收状态。"))
     return replace(state, phase=Phase.ACCEPTED, involved_units=state.involved_units | {state.holder})
 
 
@@ -225,7 +221,6 @@ def _apply_milestone_set(state: MatterState, entry: EntryData) -> MatterState:
     The payload's "due" is the date that the unit named. A unit needs approval to plan beyond a certain day. If the
     named date is beyond it, the payload has that day as "until", which is the deadline while approval is awaited.
     """
-    require(state.phase in ANSWERING, _("该事项不在办理中，不能列入计划。"))
     payload = entry.payload
     is_under_resolution = "under_resolution" in payload
     if is_under_resolution:
@@ -245,13 +240,7 @@ def _apply_milestone_set(state: MatterState, entry: EntryData) -> MatterState:
     )
 
 
-def _apply_progress_reported(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase in ANSWERING | {Phase.MEETING}, _("该事项不在办理中，不能反馈进展。"))
-    return state
-
-
 def _apply_matter_declared_unsolvable(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase in ANSWERING, _("该事项不在办理中，不能提交“无法办理”。"))
     return replace(
         state,
         phase=Phase.EXPLAINED,
@@ -347,7 +336,6 @@ def _apply_meeting_held(state: MatterState, entry: EntryData) -> MatterState:
 
 
 def _apply_matter_merged(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase in LIVE, _("已办结的事项不能合并。"))
     require(not state.watched, _("该事项正由街道督办。请将另一事项合并到本事项，或先请街道结束督办。"))
     due = state.unpaused_due or state.due
     return replace(
@@ -361,7 +349,6 @@ def _apply_matter_merged(state: MatterState, entry: EntryData) -> MatterState:
 
 
 def _apply_matter_unmerged(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase is Phase.MERGED, _("该事项未被合并。"))
     payload = entry.payload
     phase = Phase(payload.get("phase", Phase.OPEN))  # older entries store no phase
     due = parse_entry_datetime(payload["due"]) if payload["due"] else None
@@ -370,14 +357,7 @@ def _apply_matter_unmerged(state: MatterState, entry: EntryData) -> MatterState:
     )
 
 
-def _apply_responsible_unit_reminded(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase in LIVE, _("该事项不在办理中，无需催办或督办。"))
-    require(state.paused_until is None, _("事项已挂起，不能催办。请先恢复计时。"))
-    return state
-
-
 def _apply_supervision_started(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.phase in LIVE, _("该事项不在办理中，无需催办或督办。"))
     return replace(state, watched=True)
 
 
@@ -417,7 +397,7 @@ _TRANSITIONS: dict[str, Callable[[Any, EntryData], MatterState]] = {
     "handover_proposed": handovers.apply_handover_proposed,
     "handover_accepted": handovers.apply_handover_accepted,
     "handover_refused": handovers.apply_handover_refused,
-    "progress": _apply_progress_reported,
+    "progress": _keep_state_unchanged,
     "missed": commitments.apply_commitment_missed,
     "released": commitments.apply_commitment_released,
     "delivered": commitments.apply_commitment_delivered,
@@ -431,7 +411,7 @@ _TRANSITIONS: dict[str, Callable[[Any, EntryData], MatterState]] = {
     "met": _apply_meeting_held,
     "merged": _apply_matter_merged,
     "unmerged": _apply_matter_unmerged,
-    "urged": _apply_responsible_unit_reminded,
+    "urged": _keep_state_unchanged,
     "watched": _apply_supervision_started,
     "unwatched": _apply_supervision_ended,
     corrections.MATTER_CORRECTED: corrections.apply_matter_corrected,
@@ -543,6 +523,8 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
     if transition is None:
         return state
     _require_entry_in_order(state, entry)
+    if state is not None:
+        require_step_possible(state, entry.verb)
 
     # These entries amend an earlier step. Their transitions return the complete state, with its clock and rounds.
     if entry.verb in _AMENDING_EVENT_TYPES:

@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.act_times import DONE_AT, get_act_day, get_act_time, require_not_before
-from mulin.apps.voice.rules.state import ANSWERING, LIVE, MatterState, parse_entry_date, parse_entry_datetime
+from mulin.apps.voice.rules.state import LIVE, MatterState, parse_entry_date, parse_entry_datetime
 from mulin.core.dates import end_of_day, to_deadline_day
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
@@ -49,9 +49,8 @@ def apply_clock_paused(state: MatterState, entry: EntryData) -> MatterState:
     - "days" has the extended dates of the open commitments, if there are any; see `_reschedule_matter`.
     """
     due = state.due
-    if state.phase not in ANSWERING or due is None:
+    if due is None:
         raise Refusal(_("该事项当前未在计时。"))
-    require(state.paused_until is None, _("该事项已挂起。"))
 
     paused_at = get_act_time(entry)
     until = parse_entry_date(entry.payload["until"])
@@ -138,8 +137,6 @@ def apply_clock_resumed(state: MatterState, entry: EntryData) -> MatterState:
 
     Pausing extended the deadline by the whole planned pause, so a pause that ends early gives back its unused days.
     """
-    require(state.paused_until, _("该事项未挂起。"))
-
     resumed_at = get_act_time(entry)
     until = state.paused_until or resumed_at.date()  # the fallback is only for the type checker
     if DONE_AT in entry.payload and state.paused_at:

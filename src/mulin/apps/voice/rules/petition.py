@@ -97,6 +97,12 @@ class PetitionState:
         return (SERVED,) if self.unserved else NEXT_STAGES.get(self.stage, ())
 
 
+def require_next_petition_step(state: PetitionState, verb: str) -> None:
+    """Refuse a letter or a delivery that cannot follow the petition's last step."""
+    require(not state.unserved or verb == SERVED, _("上一份文书尚未送达，请先登记送达。"))
+    require(verb in state.next, _("当前不能执行此操作，可能已由同事办理。"))
+
+
 def _apply_petition_letter_delivered(state: PetitionState, entry: EntryData) -> PetitionState:
     day = date.fromisoformat(entry.payload["on"])
     require(state.since <= day <= to_local_date(entry.at), _("送达日期不能早于文书出具日期，也不能晚于今天。"))
@@ -125,8 +131,7 @@ def apply_petition_entry(state: PetitionState, entry: EntryData) -> PetitionStat
     if entry.verb not in {*LETTERS, SERVED}:
         return state
 
-    require(not state.unserved or entry.verb == SERVED, _("上一份文书尚未送达，请先登记送达。"))
-    require(entry.verb in state.next, _("当前不能执行此操作，可能已由同事办理。"))
+    require_next_petition_step(state, entry.verb)
     if entry.verb == SERVED:
         return _apply_petition_letter_delivered(state, entry)
 

@@ -1,0 +1,78 @@
+"""Which step a matter's phase allows, whatever is typed for it.
+
+The fold asks this for every entry, and the matter's page for every action that it offers.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from datetime import date
+from typing import Protocol
+
+from django.utils.functional import Promise
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.voice.rules import assistance
+from mulin.apps.voice.rules.handovers import HANDOVER_PHASES
+from mulin.apps.voice.rules.state import ANSWERING, JUDGING, LIVE, Phase
+from mulin.core.refusals import require
+
+# By type of entry: the phases in which it may be written, and the refusal in any other.
+_PHASES_BY_STEP: dict[str, tuple[Collection[Phase], str | Promise]] = {
+    "asked": (
+        {Phase.OPEN, Phase.ASKED, Phase.RETURNED, Phase.ACCEPTED, Phase.PLANNED},
+        _("该事项已有单位签收或正在回访，不能再派单。"),
+    ),
+    "accepted": ({Phase.ASKED, Phase.OPEN, Phase.RETURNED}, _("该事项不是待签收状态。")),
+    "promised": (ANSWERING, _("该事项不在办理中，不能承诺。")),
+    "date_proposed": ({Phase.PROMISED}, _("该事项尚无承诺，无法修改日期。")),
+    "milestone": (ANSWERING, _("该事项不在办理中，不能列入计划。")),
+    "progress": (ANSWERING | {Phase.MEETING}, _("该事项不在办理中，不能反馈进展。")),
+    "explained": (ANSWERING, _("该事项不在办理中，不能提交“无法办理”。")),
+    "handover_proposed": (HANDOVER_PHASES, _("事项只能在签收后、作出承诺前转派。如尚未签收，请使用“退单”。")),
+    "paused": (ANSWERING, _("该事项当前未在计时。")),
+    "urged": (LIVE, _("该事项不在办理中，无需催办或督办。")),
+    "watched": (LIVE, _("该事项不在办理中，无需催办或督办。")),
+    "merged": (LIVE, _("已办结的事项不能合并。")),
+    "unmerged": ({Phase.MERGED}, _("该事项未被合并。")),
+    assistance.ASSISTANCE_ASKED: (LIVE, _("该事项不在办理中，不能增加协办单位。")),
+    assistance.ASSISTANCE_REPORTED: (LIVE | JUDGING, _("该事项不在办理中，不能反馈进展。")),
+    assistance.ASSISTANCE_ENDED: (LIVE | JUDGING, _("该事项已结案，不能修改协办单位。")),
+}
+
+
+class _MatterStanding(Protocol):
+    """What a matter's row and its folded state have in common, so that a page need not fold the entries."""
+
+    @property
+    def phase(self) -> str: ...
+
+    @property
+    def paused_until(self) -> date | None: ...
+
+    @property
+    def handover(self) -> str: ...
+
+
+def require_step_possible(matter: _MatterStanding, verb: str) -> None:
+    """Refuse a type of entry that a matter's phase, pause or pending handover rules out."""
+    if verb in _PHASES_BY_STEP:
+        phases, why = _PHASES_BY_STEP[verb]
+        require(matter.phase in phases, why)
+
+    match verb:
+        case "urged":
+            require(not matter.paused_until, _("事项已挂起，不能催办。请先恢复计时。"))
+        case "paused":
+            require(not matter.paused_until, _("该事项已挂起。"))
+        case "resumed":
+            require(matter.paused_until, _("该事项未挂起。"))
+        case "handover_proposed":
+            require(not matter.handover, _("该事项正在等待其他单位签收。"))
+        case "handover_accepted" | "handover_refused":
+            require(matter.handover, _("该事项没有待处理的转派申请。"))
+
+
+def require_matter_unfinished(matter: _MatterStanding) -> None:
+    """Refuse to finish a matter on which no unit is working any more."""
+    require(matter.phase in LIVE, _("该事项已不在办理中，无需办结。"))
