@@ -6,6 +6,7 @@ import errno
 import json
 import re
 import sys
+import uuid
 from collections.abc import Callable
 from urllib.parse import urlencode, urlsplit
 
@@ -157,6 +158,22 @@ def render_wrong_date_page(request: Request, question: DateQuestion) -> HttpResp
 
     context |= {"question": question, "is_staff": bool(request.viewer.grants)}
     return _render_error_page_without_database(request, "errors/wrong_date.html", 503, **context)
+
+
+def render_unconfirmed_form_page(request: HttpRequest) -> HttpResponse:
+    """Return the 503 page for a form whose first submission is still being served, or was cut off."""
+    context = _build_resubmit_context_with_files(request)
+    return _render_error_page_without_database(request, "errors/503.html", 503, **context)
+
+
+def render_changed_form_page(request: HttpRequest) -> HttpResponse:
+    """Return the 409 page for a saved form that came again with other content; it offers to save that separately."""
+    context = _build_resubmit_context_with_files(request)
+    fields = context.get("fields")
+    if isinstance(fields, list):
+        context["fields"] = [(name, uuid.uuid4().hex if name == "key" else value) for name, value in fields]
+
+    return _render_error_page_without_database(request, "errors/changed_form.html", 409, **context)
 
 
 def handle_csrf_failure(request: HttpRequest, reason: str = "") -> HttpResponse:

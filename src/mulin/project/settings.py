@@ -169,10 +169,11 @@ MIDDLEWARE = [
     "django.contrib.auth.middleware.AuthenticationMiddleware",
     "mulin.core.access.viewers.ViewerMiddleware",
     "mulin.portal.backdating.BackdatingMiddleware",
+    "django.contrib.messages.middleware.MessageMiddleware",
+    "mulin.portal.repeated_forms.middleware.RepeatedFormMiddleware",  # sees the redirects and cookies of those below
     "mulin.apps.voice.views.receipt_session.ReceiptMiddleware",
     "mulin.portal.handing_over.HandedStepMiddleware",
     "mulin.core.access.export_log.ExportLogMiddleware",
-    "django.contrib.messages.middleware.MessageMiddleware",
 ]
 ROOT_URLCONF = "mulin.project.urls"
 WSGI_APPLICATION = "mulin.project.wsgi.application"

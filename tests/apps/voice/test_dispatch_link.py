@@ -318,7 +318,7 @@ def test_returning_ends_the_link_and_can_be_taken_back_from_it(
     page.press("退回这件事", text="市政管道，请找城管科")
     returned = page.press("退回这件事", text="市政管道，请找城管科")
 
-    assert returned.text.startswith("已退回，谢谢您")
+    assert returned.text.startswith("刚才已提交成功，未重复保存。 已退回，谢谢您")
     assert DISPATCH_TEXT not in returned.text
     assert read_history()[-1][2] == "不在服务范围。市政管道，请找城管科"
     assert not Commitment.objects.filter(dropped_at=None).exists()

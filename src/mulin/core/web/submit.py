@@ -53,6 +53,12 @@ def refusal_as_message(request: HttpRequest, level: int = messages.ERROR) -> Ite
         yield
     if caught.refusal:
         messages.add_message(request, level, caught.why)
+        request.has_refusal_message = True  # type: ignore[attr-defined]
+
+
+def has_refusal_message(request: HttpRequest) -> bool:
+    """Return whether `refusal_as_message` has caught a refusal in this request."""
+    return hasattr(request, "has_refusal_message")
 
 
 def get_form_status_code(request: HttpRequest) -> int:

@@ -1,0 +1,1 @@
+"""Storing a form once, however often it is sent; no view has to do anything for it."""
