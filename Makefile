@@ -13,7 +13,7 @@ ON_POSTGRES := $(BIN)/python tools/with_postgres.py $(BIN)/python -m pytest
 APP_TESTS = $(or $(wildcard $(addsuffix /$(APP),tests/apps tests/core tests/operations tests)),$(error There is no app named $(APP)))
 unexport PYTHONDONTWRITEBYTECODE  # where it is set, every process would compile all it imports again
 .DEFAULT_GOAL := help
-.PHONY: help demo install wheels test test-full full-on-sqlite full-on-postgres postgres format check soak chrome69 bench cluster streets coverage mutation bundle windows lock messages clean
+.PHONY: help demo install wheels test test-full full-on-sqlite full-on-postgres postgres format check soak chrome69 bench cluster streets coverage mutation bundle windows lock messages reference clean
 
 help:  ## Show these lines
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "make %-9s %s\n", $$1, $$2}' Makefile
@@ -41,8 +41,9 @@ postgres: $(VENV)/dev  ## Every data test on PostgreSQL, for a release
 	$(ON_POSTGRES) tests -m "not browser and not once" $(BOTH)
 format: $(VENV)/dev  ## Format Python, templates and style sheets
 	$(BIN)/ruff format . && $(DJHTML) && $(BIN)/python tools/format_css.py
-check: $(VENV)/dev  ## Format, lint, layers, types
+check: $(VENV)/dev  ## Format, lint, layers, types, and the generated pages
 	$(BIN)/ruff format --check . && $(DJHTML) --check && $(BIN)/python tools/format_css.py --check
+	$(BIN)/python -m tools.reference --check
 	$(BIN)/ruff check . && $(BIN)/lint-imports && $(BIN)/mypy src
 soak: $(VENV)/dev  ## Long random runs and hundreds of kills
 	MULIN_SOAK=1 $(BIN)/python -m pytest -m soak
@@ -75,6 +76,8 @@ lock:  ## Rewrite the lock files (maintainers; wants `pip install uv`)
 	uv pip compile --quiet --no-header --python-version 3.11 --generate-hashes --group chrome69 -o requirements/chrome69.lock
 messages: $(VENV)/dev  ## Collect and compile the interface texts (maintainers; wants gettext)
 	cd src/mulin && ../../$(BIN)/python -m django makemessages --settings mulin.project.settings -l en --no-wrap --no-location && ../../$(BIN)/python -m django compilemessages --settings mulin.project.settings -l en
+reference: $(VENV)/dev  ## Rewrite the pages of docs/ that come from the code
+	$(BIN)/python -m tools.reference
 clean:  ## Forget the environment and the demo's data
 	rm -rf $(VENV) .mulin
 

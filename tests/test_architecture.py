@@ -19,24 +19,7 @@ from django.apps import apps
 from django.db.models import Model
 from django.urls import URLResolver, get_resolver
 
-from mulin.apps.care import entry_text as care_entry_text
-from mulin.apps.collective import entry_text as collective_entry_text
-from mulin.apps.culture import associations, lessons
-from mulin.apps.culture import entry_text as culture_entry_text
-from mulin.apps.deliberation import entry_text as deliberation_entry_text
-from mulin.apps.election import entry_text as election_entry_text
-from mulin.apps.governance import entry_text as governance_entry_text
-from mulin.apps.mediation import entry_text as mediation_entry_text
-from mulin.apps.nearby import entry_text as nearby_entry_text
-from mulin.apps.press import entry_text as press_entry_text
-from mulin.apps.press import working_methods as press_working_methods
-from mulin.apps.reports import entry_text as brief_entry_text
-from mulin.apps.sharing import entry_text as sharing_entry_text
-from mulin.apps.surveys import entry_text
-from mulin.apps.voice.queries import timeline
 from mulin.core import gate
-from mulin.core.access import entry_text as access_entry_text
-from mulin.core.meetings import entry_text as meetings_entry_text
 from mulin.core.people import life_events, merging
 from mulin.core.people.life_events import OnDeparture, OnMerge, OnUndo
 from mulin.core.people.models import Person
@@ -465,33 +448,6 @@ def test_decision_records_are_numbered_short_and_have_the_same_headings() -> Non
         assert lines[0].startswith("# "), path.name
         assert len(lines) <= 30, path.name
         assert [line for line in lines if line.startswith("## ")] == ["## Context", "## Decision", "## What it costs"]
-
-
-def test_the_reference_lists_every_verb_of_the_register() -> None:
-    text = (ROOT / "docs" / "register-entries.md").read_text(encoding="utf-8")
-    verbs = {
-        *timeline._DESCRIBERS,
-        *entry_text.ENTRY_TEXTS,
-        *brief_entry_text.ENTRY_DESCRIBERS,
-        *meetings_entry_text._ENTRY_DESCRIBERS,
-        *access_entry_text._SENTENCES,
-        *deliberation_entry_text.DESCRIBERS,
-        *nearby_entry_text.ENTRY_TEXTS,
-        *care_entry_text.SENTENCES,
-        *press_entry_text.ENTRY_TEXTS,
-        *press_working_methods.ENTRY_TEXTS,
-        *sharing_entry_text.ENTRY_TEXTS,
-        *associations.ENTRY_TEXTS,
-        *lessons.ENTRY_TEXTS,
-        *culture_entry_text.ENTRY_TEXTS,
-        *governance_entry_text.ENTRY_SENTENCES,
-        *mediation_entry_text.ENTRY_TITLES,
-        *election_entry_text.ENTRY_SENTENCES,
-        *collective_entry_text.ENTRY_TITLES,
-    }
-
-    assert len(verbs) > 40
-    assert not [verb for verb in sorted(verbs) if f"| `{verb}` |" not in text]
 
 
 def test_every_action_that_is_labelled_as_an_edit_merges_concurrent_ones() -> None:

@@ -1,4 +1,4 @@
-"""Every registry follows the one convention and has its row in docs/registration-points.md."""
+"""Every registry follows the one convention and reaches the generated reference."""
 
 from __future__ import annotations
 
@@ -15,9 +15,9 @@ from mulin.core import events, gate
 from mulin.core.registry import DeprecatedList, Registry
 from mulin.portal.api import endpoints
 from tests.source_code import list_nodes, parse_module
-from tests.test_architecture import ROOT, SOURCE, list_source_files
+from tests.test_architecture import SOURCE, list_source_files
+from tools.reference import points
 
-PAGE = ROOT / "docs" / "registration-points.md"
 OTHERWISE_NAMED = (events.subscribe, endpoints.api_endpoint)  # the usual name for events, and a decorator
 MUTATORS = frozenset(
     ["add", "append", "clear", "discard", "extend", "insert", "pop", "remove", "setdefault", "sort", "update"]
@@ -154,33 +154,9 @@ def find_object(path: str) -> object:
         return None
 
 
-def read_rows() -> list[list[str]]:
-    """Return the cells of each row of the page's table; the first names the function."""
-    lines = PAGE.read_text(encoding="utf-8").splitlines()
-    return [[cell.strip() for cell in line.strip("|").split("|")] for line in lines if line.startswith("| `mulin.")]
-
-
-def list_documented_paths() -> list[str]:
-    return [first_cell.strip("`") for first_cell, *_other_cells in read_rows()]
-
-
-def test_the_page_lists_every_registration_point() -> None:
-    listed_functions = [find_object(path) for path in list_documented_paths()]
-    unlisted_points = sorted(path for path in list_points() if resolve_name(path) not in listed_functions)
-
+def test_the_reference_finds_every_registration_point() -> None:
     assert len(list_points()) > 60
-    assert not unlisted_points, f"add a row to {PAGE.name}"
-
-
-def test_every_row_of_the_page_names_one_registration_point() -> None:
-    points = [resolve_name(path) for path in list_points()]
-    paths = list_documented_paths()
-
-    assert not [path for path in paths if find_object(path) not in points]
-    assert len({find_object(path) for path in paths}) == len(paths), "a point has two rows"
-    for cells in read_rows():
-        assert len(cells) == 4, cells
-        assert all(cells), cells
+    assert set(points.list_points()) == {resolve_name(path) for path in list_points()}
 
 
 def test_every_registry_is_private_and_filled_by_a_register_function() -> None:

@@ -100,8 +100,8 @@ def test_the_page_names_gaps_and_missing_peers(fake: SimpleNamespace, tmp_path: 
     assert exit_code == 2
 
     text = page.read_text(encoding="utf-8")
-    assert "| `post.ratio_orm` | 0.5 | ORM: 2 | 0.25 | ≤ 1 ✓ |  |" in text
-    assert "| `batch.ratio_orm` | 2 s | pgbench: not installed |  | ≤ 1 ✗ | a/b |" in text
+    assert "| Single transfers on PostgreSQL: rate over the ORM's | 0.5 | ORM: 2 | ≤ 1 ✓ |  |" in text
+    assert "| Batches on PostgreSQL: rate over the ORM's | 2 s | pgbench: not installed | ≤ 1 ✗ | a/b |" in text
     assert "**Could not be measured to the end:** no server" in text
     assert "`crash.drift`" in text  # required of "ledger", and not measured
 
@@ -123,7 +123,7 @@ def test_the_page_keeps_the_last_result_of_each_bench(fake: SimpleNamespace, tmp
     assert [line for line in text.splitlines() if line.startswith("## ")] == [
         "## ledger, sqlite", "## pages, postgresql", "## pages, sqlite",
     ]  # fmt: skip
-    assert text.count("`post.ratio_orm` | 0.5") == 2, "only the two runs of pages still have it"
+    assert text.count("| 0.5 | ORM: 2 |") == 2, "only the two runs of pages still have it"
 
 
 def test_narrowly_missed_target_is_not_rounded_away(fake: SimpleNamespace, tmp_path: Path) -> None:
@@ -132,7 +132,39 @@ def test_narrowly_missed_target_is_not_rounded_away(fake: SimpleNamespace, tmp_p
 
     cli.main(["bench", "voice", "--quick", "--markdown", str(page)])
 
-    assert "| `search.precision` | 0.99998 |  |  | ≥ 1 ✗ |  |" in page.read_text(encoding="utf-8")
+    assert "| Search: precision | 0.99998 |  | ≥ 1 ✗ |  |" in page.read_text(encoding="utf-8")
+
+
+@pytest.mark.parametrize(
+    ("value", "shown"), [(49_993, "49,993"), (999.7, "1,000"), (13.094, "13.1"), (0.0000571, "0.0000571"), (0, "0")]
+)
+def test_a_number_is_shown_without_an_exponent(fake: SimpleNamespace, tmp_path: Path, value: float, shown: str) -> None:
+    fake.bench = Fake(bench.Figure("build.cpu_s@1e5", value, "s"), bench.Figure("unheard_of", 1))
+    page = tmp_path / "performance.md"
+
+    cli.main(["bench", "voice", "--quick", "--markdown", str(page)])
+
+    text = page.read_text(encoding="utf-8")
+    assert f"| Generating the requests: CPU time, among 100,000 | {shown} s |" in text
+    assert "| `unheard_of` | 1 |" in text
+
+
+def test_a_page_has_one_row(fake: SimpleNamespace, tmp_path: Path) -> None:
+    fake.bench = Fake(
+        bench.Figure("home.cpu_ms", 70, "ms", peer="bare Django view", peer_value=14),
+        bench.Figure("home.anew_ms", 140, "ms"),
+        bench.Figure("home.ratio_to_list", 5.2, "×", target=4),
+        bench.Figure("home.queries", 25),
+        bench.Figure("home.ratio_to_bare", 5, "×"),
+        bench.Figure("town.matters", 20_000),
+    )
+    page = tmp_path / "performance.md"
+
+    cli.main(["bench", "pages", "--quick", "--markdown", str(page)])
+
+    rows = [line for line in page.read_text(encoding="utf-8").splitlines() if line.startswith("| ")]
+    assert rows[1] == "| Home page | 140 ms | 70 ms | 25 | 5.2 × | ≤ 4 ✗ | 14 ms |"
+    assert rows[3] == "| Matters | 20,000 |  |  |  |"
 
 
 def test_each_part_says_when_and_under_what_load() -> None:

@@ -15,7 +15,7 @@ from typing import Any
 import pytest
 from django.test import Client
 
-from mulin.operations.checking.environment import KNOWN_VARIABLES
+from mulin.operations.checking.variables import KNOWN_VARIABLES
 from mulin.operations.storage_settings import build_storage_settings
 from mulin.project.settings import build_database_settings
 from tools.cluster import config, streets

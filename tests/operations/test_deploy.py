@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from mulin.operations.checking.environment import KNOWN_VARIABLES
+from mulin.operations.checking.variables import KNOWN_VARIABLES
 from mulin.project.cli import parser
 
 DEPLOY = Path(__file__).resolve().parents[2] / "deploy"

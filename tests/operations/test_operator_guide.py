@@ -11,7 +11,7 @@ from django.test import Client
 
 from mulin.core.exports.spreadsheets import build_csv
 from mulin.core.places.models import Place
-from mulin.operations.checking.environment import KNOWN_VARIABLES
+from mulin.operations.checking.variables import KNOWN_VARIABLES
 from mulin.project import cli
 from tests.child_processes import ROOT
 

@@ -117,6 +117,12 @@ def list_engine_signatures() -> Iterator[str]:
                 yield label
 
 
+def list_point_signatures() -> Iterator[str]:
+    """Yield the signatures of the registration points that are public; a new one is private until it has a line."""
+    for path in {line.split()[0] for line in read_released_lines("points")}:
+        yield from _describe_signature(path, pkgutil.resolve_name(path))
+
+
 def list_migration_hashes() -> Iterator[str]:
     for path in PACKAGE.rglob("migrations/0*.py"):
         digest = hashlib.sha256(path.read_text("utf-8").encode()).hexdigest()
@@ -138,6 +144,7 @@ SURFACES = {
     "commands": list_command_options,
     "variables": list_environment_variables,
     "engines": list_engine_signatures,
+    "points": list_point_signatures,
     "migrations": list_migration_hashes,
 }
 

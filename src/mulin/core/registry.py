@@ -1,6 +1,20 @@
-"""The container behind every registration point; docs/registration-points.md lists them.
+"""The container behind every registration point. It imports nothing from Mulin, so that every layer can use it.
 
-This module imports nothing from Mulin, so that every layer can use it.
+Core imports no app. An app hands core its policies, tasks and texts by calling a registration point from
+`AppConfig.ready`. Its `menu.py`, `personal_data.py`, `life_events.py` and `typed_days.py` are imported at start and
+register as they load. A new point is private until an outside app needs it.
+
+Items keep the order of registration, which follows `INSTALLED_APPS`, unless their reader sorts them. An item's key is
+the name, kind or model given, or else the item's own name or the function itself. A key that is registered twice
+keeps its place and gets the later item, so `ready()` may run twice. For that reason pass no lambda where the function
+is the key, nor to `subscribe`.
+
+To add a point, keep a private `Registry` in the module that reads it, behind a function named `register` or
+`register_<thing>`. While only one app needs it, call a function instead. In a test, `Registry.override` adds items
+until its block ends.
+
+`.append(item)` on a former list, such as `tasks.recusals`, still registers the item, with a `DeprecationWarning` that
+names the function to call.
 """
 
 from __future__ import annotations

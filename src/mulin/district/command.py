@@ -27,7 +27,7 @@ def add_district_parser(commands: Any) -> None:
     add_parser = steps.add_parser(
         "add", help="on the district server: add a sub-district, reading its key from standard input"
     )
-    add_parser.add_argument("address", metavar="URL")
+    add_parser.add_argument("address", metavar="URL", help="the address of the sub-district's installation")
     add_parser.add_argument(
         "--wait",
         type=int,

@@ -6,6 +6,15 @@ import argparse
 from pathlib import Path
 from typing import Any
 
+BENCH_INPUTS = {
+    "data": "folder of real data (default: MULIN_DATA); without it most benchmarks generate theirs",
+    "train": "for text: a CSV file of labelled messages to learn from",
+    "test": "for text: a CSV file of labelled messages that are held back",
+    "topics": "for text: a workbook of messages in which to find topics",
+    "pbf": "for reach: an OpenStreetMap extract",
+    "pmed": "for siting: the folder of the OR-Library's p-median files",
+}
+
 
 def add_demo_parser(commands: Any) -> None:
     """Add the `demo` subcommand to the argument parser."""
@@ -13,8 +22,10 @@ def add_demo_parser(commands: Any) -> None:
     parser.add_argument(
         "--port", type=int, default=8000, help="port to listen on; if it is in use, the next free one is used"
     )
-    parser.add_argument("--seed", type=int, default=1)
-    parser.add_argument("--residents", type=int, default=5000, metavar="N")
+    parser.add_argument("--seed", type=int, default=1, help="seed from which the data is invented")
+    parser.add_argument(
+        "--residents", type=int, default=5000, metavar="N", help="number of residents (default: %(default)s)"
+    )
     parser.add_argument("--fresh", action="store_true", help="rebuild the demo data up to today")
     parser.add_argument("--no-serve", action="store_true", help="build the demo without starting the server")
     parser.add_argument(
@@ -33,9 +44,9 @@ def _run_demo(args: argparse.Namespace) -> int:
 def add_bench_parser(commands: Any) -> None:
     """Add the `bench` subcommand to the argument parser."""
     parser = commands.add_parser("bench", help="run benchmarks and compare with similar software")
-    parser.add_argument("name", nargs="?", default="")
-    parser.add_argument("--list", action="store_true")
-    parser.add_argument("--all", action="store_true")
+    parser.add_argument("name", nargs="?", default="", help="the benchmark to run")
+    parser.add_argument("--list", action="store_true", help="name the benchmarks")
+    parser.add_argument("--all", action="store_true", help="run every benchmark, each in a process of its own")
     parser.add_argument(
         "--quick",
         action="store_true",
@@ -46,7 +57,12 @@ def add_bench_parser(commands: Any) -> None:
         action="store_true",
         help="for the voice benchmark: also test twenty years of a city district's data",
     )
-    parser.add_argument("--database", choices=["sqlite", "postgresql"], default="sqlite")
+    parser.add_argument(
+        "--database",
+        choices=["sqlite", "postgresql"],
+        default="sqlite",
+        help="the database to measure (default: %(default)s)",
+    )
     parser.add_argument("--json", type=Path, metavar="FILE", help="write the results as JSON (a list, with --all)")
     parser.add_argument(
         "--markdown",
@@ -54,8 +70,8 @@ def add_bench_parser(commands: Any) -> None:
         metavar="FILE",
         help="write the results into a Markdown page, such as docs/benchmarks.md",
     )
-    for name in ("data", "train", "test", "topics", "pbf", "pmed"):
-        parser.add_argument(f"--{name}", type=Path)
+    for name, meaning in BENCH_INPUTS.items():
+        parser.add_argument(f"--{name}", type=Path, metavar="PATH", help=meaning)
 
     parser.set_defaults(run=_run_bench)
 

@@ -1,23 +1,4 @@
-"""Settings, read once from the environment; the defaults make the demo.
-
-MULIN_HOME        folder of the database and the files (default: .mulin in the working directory)
-MULIN_MODE        demo | production | test
-MULIN_SECRET_KEY  required in production
-MULIN_SECRET_KEY_FALLBACKS  former keys, comma-separated: slips, cards and sessions made under them stay good
-MULIN_HOSTS       host names or addresses as typed in a browser, comma-separated, required in production
-MULIN_HTTPS       1 (default in production) or 0 for a box on a closed local network
-MULIN_SMS, MULIN_EMAIL, MULIN_WECHAT  file | console | package.module:Class; empty (default): that way is not offered
-MULIN_SMS_*, MULIN_WECHAT_*, MULIN_EMAIL_*  the accounts of the gateways aliyun, official and smtp; see docs/gateways.md
-MULIN_ROBOT_URL, MULIN_ROBOT_SECRET  the WeCom, DingTalk or Feishu group robot that hears of urgent tasks and alarms
-MULIN_DESKTOP     1, set by `mulin start` for the server that it runs
-MULIN_ICP, MULIN_POLICE  the filing numbers at the foot of every page
-MULIN_FILMS       the folder from which the proxy serves /films/; empty (default): Mulin serves them
-MULIN_S3_*        an S3-compatible store for the files, in place of MULIN_HOME/files; see docs/storage.md
-MULIN_NIGHT_MINUTE  minutes after their hours at which nightly jobs begin; default: another for each street
-MULIN_DISTRICT    1 for a district's installation, which reads its streets; see docs/district.md
-MULIN_MIGRATE_URL the same database for the role that owns the tables; only `migrate`, `restore` and `move` use it
-DATABASE_URL      postgresql://user:password@host:port/name?schema=...&sslmode=...; default SQLite in MULIN_HOME
-"""
+"""Settings, read once from the environment; the defaults make the demo. docs/settings.md lists the variables."""
 
 from __future__ import annotations
 

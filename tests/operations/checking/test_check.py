@@ -24,6 +24,8 @@ from mulin.operations import migrating
 from mulin.operations.backup import snapshot, status
 from mulin.operations.checking import capacity, command, database, environment, machine
 from mulin.operations.checking.finding import UNSAFE, WARNING, Finding
+from mulin.operations.checking.variables import KNOWN_VARIABLES
+from mulin.operations.storage_settings import S3_VARIABLES
 from mulin.project.cli import main
 from tests import world
 
@@ -114,7 +116,8 @@ def test_every_variable_the_code_reads_is_known() -> None:
     }
 
     assert "MULIN_BACKUP_DIR" in variables
-    assert variables - environment.KNOWN_VARIABLES == set()
+    assert variables - KNOWN_VARIABLES == set()
+    assert set(S3_VARIABLES) <= KNOWN_VARIABLES
 
 
 def raise_operational_error(*_: object) -> None:

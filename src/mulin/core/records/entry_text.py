@@ -1,4 +1,8 @@
-"""The registry of functions that turn register entries into sentences, one for each kind of thread."""
+"""The registry of functions that turn register entries into sentences, one for each kind of thread.
+
+An entry's verb is stored and hashed, and therefore never renamed. Its sentence in the public register may be reworded,
+and can depend on the entry's facts. Events, by which apps react to each other, are another thing and are not stored.
+"""
 
 from __future__ import annotations
 

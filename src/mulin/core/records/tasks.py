@@ -186,7 +186,11 @@ _recusals: Registry[str, Recusal] = Registry()
 
 
 def register(*kinds: TaskType) -> None:
-    """Register task types."""
+    """Register types of task for 待办.
+
+    Only somebody in whose own list a task appears is named as its handler. So `rows` must leave out every row on which
+    the ending action would refuse that viewer, and `url` must lead to the form that ends it, if one does.
+    """
     for kind in kinds:
         _KINDS.add(kind.name, kind)
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from django.utils.translation import gettext as _
 
 from mulin.core.places.queries import NAMES
@@ -18,21 +20,32 @@ def describe_hidden_content(*, has_words: bool, has_photos: bool) -> str:
     return _("部分文字") if has_words else _("照片或文件")
 
 
+def _describe_hiding(facts: dict[str, Any]) -> str:
+    return _("%(office)s隐去了 %(number)s 的%(what)s：%(ground)s") % {
+        "office": NAMES.translate_name(facts["office_name"]),
+        "number": facts["number"],
+        "what": describe_hidden_content(has_words="words" in facts, has_photos=bool(facts["photos"])),
+        "ground": str(Ground(facts["ground"]).label),
+    }
+
+
+def _describe_restoring(facts: dict[str, Any]) -> str:
+    office = NAMES.translate_name(facts["office_name"])
+    return _("%(office)s恢复了 %(number)s 中隐去的内容") % {"office": office, "number": facts["number"]}
+
+
+def _describe_erasure(_facts: dict[str, Any]) -> str:
+    """Say that the hidden words were erased for good, with the speaker's own words."""
+    return _("应本人要求，原话已删除")
+
+
+_DESCRIBERS = {TAKEN_DOWN: _describe_hiding, RESTORED: _describe_restoring, "redacted": _describe_erasure}
+
+
 def describe_takedown_entry(line: EntryData) -> tuple[str, str]:
     """Return the sentence and the detail text of an entry on an office's thread of take-downs; none has a detail."""
-    no_detail = ""
-    # The only other verb is "redacted": the hidden words were erased for good, with the speaker's own words.
-    if line.verb not in {TAKEN_DOWN, RESTORED}:
-        return _("应本人要求，原话已删除"), no_detail
-
-    facts = line.payload
-    message_values = {"office": NAMES.translate_name(facts["office_name"]), "number": facts["number"]}
-    if line.verb == RESTORED:
-        return _("%(office)s恢复了 %(number)s 中隐去的内容") % message_values, no_detail
-
-    message_values["what"] = describe_hidden_content(has_words="words" in facts, has_photos=bool(facts["photos"]))
-    message_values["ground"] = str(Ground(facts["ground"]).label)
-    return _("%(office)s隐去了 %(number)s 的%(what)s：%(ground)s") % message_values, no_detail
+    describe = _DESCRIBERS.get(line.verb, _describe_erasure)
+    return describe(line.payload), ""
 
 
 def register_entry_text() -> None:

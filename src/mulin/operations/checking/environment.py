@@ -6,7 +6,6 @@ import difflib
 import os
 import sys
 from collections.abc import Iterator, Mapping
-from itertools import product
 from pathlib import Path
 
 from django.conf import settings
@@ -15,74 +14,11 @@ from django.core import checks
 from mulin.core.notifications import backends
 from mulin.core.notifications.gateways import group_robot
 from mulin.core.notifications.models import Channel
-from mulin.core.notifications.template_fields import TemplateKind
 from mulin.core.parsing.phones import is_mobile_number
-from mulin.operations import storage_settings
 from mulin.operations.checking.finding import UNSAFE, WARNING, Finding
+from mulin.operations.checking.variables import KNOWN_VARIABLES
 from mulin.operations.upkeep.channels import list_alert_recipients
 
-KNOWN_VARIABLES = frozenset(
-    [
-        "MULIN_ALERT_TO",
-        "MULIN_BACKUP",
-        "MULIN_BACKUP_COPY_DIR",
-        "MULIN_BACKUP_DIR",
-        "MULIN_BACKUP_KEEP",
-        "MULIN_BACKUP_KEYS_DIR",
-        "MULIN_BACKUP_RECIPIENT",
-        "MULIN_BIND",
-        "MULIN_CACHE",
-        "MULIN_DATA",
-        "MULIN_DESKTOP",
-        "MULIN_DISTRICT",
-        "MULIN_EMAIL",
-        "MULIN_EMAIL_FROM",
-        "MULIN_EMAIL_HOST",
-        "MULIN_EMAIL_PASSWORD",
-        "MULIN_EMAIL_PORT",
-        "MULIN_EMAIL_SECURITY",
-        "MULIN_EMAIL_USER",
-        "MULIN_FILMS",
-        "MULIN_HOME",
-        "MULIN_HOSTS",
-        "MULIN_HTTPS",
-        "MULIN_ICP",
-        "MULIN_KERNEL",
-        "MULIN_MIGRATE_URL",
-        "MULIN_MODE",
-        "MULIN_NIGHT_MINUTE",
-        "MULIN_POLICE",
-        "MULIN_ROBOT_SECRET",
-        "MULIN_ROBOT_URL",
-        "MULIN_SECRET_KEY",
-        "MULIN_SECRET_KEY_FALLBACKS",
-        "MULIN_SETTINGS",
-        "MULIN_SHARED",
-        "MULIN_SMS",
-        "MULIN_SMS_ID",
-        "MULIN_SMS_SECRET",
-        "MULIN_SMS_SIGN",
-        "MULIN_SMS_TEMPLATE",
-        "MULIN_SMS_VARIABLES",
-        "MULIN_SOAK",
-        "MULIN_THREADS",
-        "MULIN_TRACEBACK",
-        "MULIN_WECHAT",
-        "MULIN_WECHAT_AES_KEY",
-        "MULIN_WECHAT_ID",
-        "MULIN_WECHAT_SECRET",
-        "MULIN_WECHAT_TEMPLATE",
-        "MULIN_WECHAT_TOKEN",
-        "MULIN_WECHAT_VARIABLES",
-        "MULIN_WORKERS",
-        *storage_settings.S3_VARIABLES,
-        *(
-            f"MULIN_{way}_{name}_{form.name}"
-            for way, name, form in product(("SMS", "WECHAT"), ("TEMPLATE", "VARIABLES"), TemplateKind)
-            if form is not TemplateKind.NEWS
-        ),
-    ]
-)
 MIN_KEY_LENGTH = 50
 MIN_DISTINCT_CHARACTERS = 12
 OLDEST_PYTHON = (3, 11)

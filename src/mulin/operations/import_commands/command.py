@@ -46,7 +46,7 @@ def add_list_import_parsers(commands: Any) -> None:
         parser: argparse.ArgumentParser = commands.add_parser(
             kind, help=f"import {description} from Excel, CSV, Word or PDF"
         )
-        parser.add_argument("file", type=Path)
+        parser.add_argument("file", type=Path, help="the list to read")
         parser.add_argument(
             "--community", default="", metavar="CODE", help="community to use where the list does not give one"
         )

@@ -25,7 +25,7 @@ def add_import_parser(commands: Any) -> None:
 
 def _add_messages_parser(imports: Any) -> None:
     parser = imports.add_parser("messages", help="import residents' messages from XLSX, XLS or CSV")
-    parser.add_argument("file", type=Path)
+    parser.add_argument("file", type=Path, help="the list to read")
     parser.add_argument(
         "--community",
         default="",
@@ -40,9 +40,9 @@ def _add_messages_parser(imports: Any) -> None:
         help="map a field (words, title, day, time, user, phone, where, id ...) to a column",
     )
     sheet_options.add_sheet_options(parser, run_import_messages_command)
-    parser.add_argument("--dry-run", action="store_true")
+    parser.add_argument("--dry-run", action="store_true", help="check the file without importing it")
     parser.add_argument("--rejects", type=Path, help="file to write rejected rows to")
-    parser.add_argument("--limit", type=int, default=0)
+    parser.add_argument("--limit", type=int, default=0, metavar="N", help="read only the first N rows")
     list_imports.add_answer_options(parser)
 
 

@@ -24,7 +24,7 @@ def add_streets_parser(commands: Any) -> None:
     parser: argparse.ArgumentParser = commands.add_parser(
         "streets", help="import roads, shops and buildings from a map (.osm.pbf)"
     )
-    parser.add_argument("file", type=Path)
+    parser.add_argument("file", type=Path, help="the map to read")
     parser.add_argument("--name", default="", help="name of the sub-district, if none is registered yet")
     parser.add_argument("--code", default="JD", help="code of that sub-district, in capital letters")
     parser.add_argument("--dry-run", action="store_true", help="check the file without importing it")

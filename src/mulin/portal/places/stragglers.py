@@ -28,10 +28,12 @@ def _bring_to_successors(uuids: Sequence[str], now: datetime) -> None:
 
 
 def _on_person_stayed(event: PersonStayed) -> None:
+    """Let the person follow a home that was moved or merged meanwhile."""
     _bring_to_successors([event.person], event.at)
 
 
 def _on_people_moved(event: PeopleMoved) -> None:
+    """Let whoever came back to a home that was moved or merged follow it."""
     _bring_to_successors(event.people, event.at)
 
 

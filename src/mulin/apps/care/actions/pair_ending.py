@@ -187,6 +187,7 @@ def end_pairs_of_departed_people(*, now: datetime) -> int:
 
 
 def _on_consent_withdrawn(event: ConsentWithdrawn) -> bool:
+    """End the assessment and pairs of a person who withdrew consent to care."""
     if event.purpose != Purpose.CARE:
         return False
 
@@ -201,6 +202,7 @@ def _on_consent_withdrawn(event: ConsentWithdrawn) -> bool:
 
 
 def _on_person_left(event: PersonLeft) -> None:
+    """End the pairs of a person who moved away or died, and tell the other side if it had agreed."""
     end_pairs_of_departed_people(now=event.at)
 
 

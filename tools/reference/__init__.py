@@ -1,0 +1,1 @@
+"""Writing the reference pages of docs/ from the code."""
