@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Any
 
 from django.utils.translation import gettext as _
@@ -39,7 +40,11 @@ def _describe_erasure(_facts: dict[str, Any]) -> str:
     return _("应本人要求，原话已删除")
 
 
-_DESCRIBERS = {TAKEN_DOWN: _describe_hiding, RESTORED: _describe_restoring, "redacted": _describe_erasure}
+_DESCRIBERS: dict[str, Callable[[dict[str, Any]], str]] = {
+    TAKEN_DOWN: _describe_hiding,
+    RESTORED: _describe_restoring,
+    "redacted": _describe_erasure,
+}
 
 
 def describe_takedown_entry(line: EntryData) -> tuple[str, str]:
