@@ -21,8 +21,8 @@ MEANINGS_BY_SUBJECT = {
         "MULIN_SECRET_KEY_FALLBACKS": "former keys, comma-separated; what was issued under them stays valid",
         "MULIN_HOSTS": "host names or addresses as typed in a browser, comma-separated; required in production",
         "MULIN_HTTPS": "`1` (default in production), or `0` on a closed network without HTTPS",
-        "MULIN_ICP": "the ICP filing number (备案号), shown at the foot of every page",
-        "MULIN_POLICE": "the police filing number, shown beside it",
+        "MULIN_ICP": "the ICP 备案号 as issued, shown at the foot of every page",
+        "MULIN_POLICE": "the police's filing number, shown beside it",
         "MULIN_DISTRICT": "`1` for [a district's installation](district.md)",
     },
     "Serving": {
@@ -59,13 +59,13 @@ MEANINGS_BY_SUBJECT = {
     "Alerts": {
         "MULIN_ALERT_TO": "mobile numbers and email addresses that hear of faults; needs SMS or email",
         "MULIN_ROBOT_URL": "the webhook of a WeCom, DingTalk or Feishu group robot, for faults and urgent tasks",
-        "MULIN_ROBOT_SECRET": "DingTalk's or Feishu's signing secret (加签)",
+        "MULIN_ROBOT_SECRET": "DingTalk's or Feishu's secret for 加签",
     },
     "SMS": {
         "MULIN_SMS": f"[the gateway](gateways.md): `aliyun`, {_OWN_GATEWAY}",
         "MULIN_SMS_ID": "Alibaba Cloud's AccessKey ID",
         "MULIN_SMS_SECRET": "its AccessKey secret",
-        "MULIN_SMS_SIGN": "the approved sender name (签名)",
+        "MULIN_SMS_SIGN": "the approved 签名 that names the sender",
         "MULIN_SMS_TEMPLATE": "the code of the general template; [a form](gateways.md#templates) may have its own",
         "MULIN_SMS_VARIABLES": "comma-separated `template_name:variable`, or one name where both are equal",
     },
@@ -75,7 +75,7 @@ MEANINGS_BY_SUBJECT = {
         "MULIN_WECHAT_SECRET": "its AppSecret",
         "MULIN_WECHAT_TEMPLATE": "the code of the general template, as for SMS",
         "MULIN_WECHAT_VARIABLES": "the template's variables, as for SMS",
-        "MULIN_WECHAT_TOKEN": "the Token of 消息与事件推送, for [receiving](practices/wechat.md#official-account)",
+        "MULIN_WECHAT_TOKEN": "the Token of 消息与事件推送 for [receiving](practices/wechat.md#official-account)",
         "MULIN_WECHAT_AES_KEY": "the EncodingAESKey; with it, unencrypted messages are refused",
     },
     "Email": {
