@@ -29,7 +29,7 @@ from mulin.apps.culture.queries import sign_up_lists
 from mulin.core.access.models import Look
 from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.people import personal_data
-from mulin.core.people.actions import withdraw_consent
+from mulin.core.people.actions import record_departure, withdraw_consent
 from mulin.core.people.actions.merging import unmerge_people
 from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.models import Consent, Merge, Person
@@ -406,6 +406,31 @@ def test_the_exports_have_door_and_telephone_and_are_logged(world, worker):
     withdraw_consent(person=SignUp.objects.get(name="马兰").person, purpose="contact", by=SYSTEM, now=timezone.now())
     _heading, _wang_row, guest_row = export("sign-ups")
     assert guest_row == ["河西村", "", "未核对"]
+
+
+def test_the_export_has_no_telephone_of_somebody_who_died(world, worker):
+    course = Class(world.gh, seats=20)
+    course.sign_up(world.wang)
+    course.sign_up(world.li)
+    record_departure(person=world.wang, died=True, by=SYSTEM, now=timezone.now())
+
+    lines = worker.get(f"/desk/activities/{course.number}/sign-ups/", {"save": "csv"}).text.splitlines()
+
+    assert ["00000001001" in line for line in lines if "王桂芳" in line] == [False]
+    assert ["00000001001" in line for line in lines if "李志强" in line] == [True]
+
+
+def test_the_check_of_a_sign_up_hides_a_withdrawn_number(world, worker):
+    course = Class(world.gh, seats=20)
+    sign_up_cardless(course)
+    url = f"/desk/activities/{course.number}/sign-ups/check/"
+    assert "00000002002" in worker.get(url).text
+
+    withdraw_consent(person=SignUp.objects.get().person, purpose="contact", by=SYSTEM, now=timezone.now())
+
+    page = worker.get(url).text
+    assert "马兰" in page
+    assert "00000002002" not in page
 
 
 def test_consent_is_recorded_and_erasure_takes_door_and_receipt(world):

@@ -6,7 +6,8 @@ from django.utils import timezone
 from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
-from mulin.core.people.queries import get_phone_for_calls, has_withdrawn_consent
+from mulin.core.people.models import Person
+from mulin.core.people.queries import has_withdrawn_consent
 from tests.core.street_setup import NOW, build, later, sign_in_with_role
 
 pytestmark = pytest.mark.django_db
@@ -93,7 +94,7 @@ def test_withdrawal_without_a_recorded_general_consent_stops_calls(town, wang, c
     page = worker.post(f"{url}call/", follow=True).text
     assert "王桂芳已撤回电话联系授权" in page
     assert "tel:138" not in page
-    assert get_phone_for_calls(wang, now=timezone.now()) == ""
+    assert wang.callable_phone == ""
 
     worker.post(f"{url}consent/", {"purpose": "contact", "wording": "可以打电话"})
     assert "tel:13800001234" in worker.post(f"{url}call/").text
@@ -125,3 +126,14 @@ def test_the_record_shows_a_withdrawal_instead_of_the_call_button(town, wang):
 
     assert "已撤回电话授权" in page
     assert f'action="{url}call/"' not in page
+
+
+@pytest.mark.parametrize(("died", "expected"), [(True, ""), (False, "138 0000 1234")])
+def test_somebody_who_died_is_not_rung_but_somebody_who_moved_is(town, wang, died, expected):
+    actions.record_departure(person=wang, died=died, by=SYSTEM, now=later(days=1))
+    wang = Person.objects.get(pk=wang.pk)
+
+    page = sign_in_with_role("worker", town.gh).post(f"/desk/people/{wang.uuid}/call/", follow=True).text
+
+    assert (wang.callable_phone, wang.emergency_phone) == (expected, expected)
+    assert ("tel:138" in page) is not died

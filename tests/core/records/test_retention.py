@@ -24,7 +24,6 @@ from mulin.core.jobs.models import Job
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people import actions as people
 from mulin.core.people.models import Consent, DataRequest, Delegation, Person
-from mulin.core.people.queries import get_phone_for_calls
 from mulin.core.records import appendonly, checks, retention
 from mulin.core.records.days import record_daily_checksum
 from mulin.core.records.models import Chain, Entry, Once, RetentionRule
@@ -121,7 +120,7 @@ def test_a_refusal_of_calls_stays_until_the_resident_agrees_again(town):
     people.record_consent(wording="这次活动可以打电话", subject="GH-1", now=later(days=2), **calls)
 
     retention.delete_expired_batch(get_category("people.consents"), now=later(days=1100))
-    assert get_phone_for_calls(wang, now=later(days=1100)) == ""
+    assert wang.has_refused_calls(now=later(days=1100))
 
     people.record_consent(wording="又可以打电话了", now=later(days=1101), **calls)
     retention.delete_expired_batch(get_category("people.consents"), now=later(days=1102))

@@ -10,7 +10,6 @@ from posixpath import commonpath
 from django.db.models import prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
-from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 from PIL import Image, ImageOps
@@ -24,7 +23,6 @@ from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.i18n.language import is_english_active
 from mulin.core.people.models import Person
-from mulin.core.people.queries import get_phone_for_calls
 from mulin.core.places.models import Place
 from mulin.core.places.queries import (
     HOTLINE,
@@ -135,12 +133,8 @@ def _build_letters_for_pair(pair: Pair, assessment: Assessment | None, today: da
     ]
 
 
-def _format_phone(person: Person) -> str:
-    return get_phone_for_calls(person, now=timezone.now()) or "—"
-
-
 def _get_letter_placeholders(person: Person, needs_text: str) -> dict[str, str]:
-    return {"name": person.name, "what": needs_text, "phone": _format_phone(person)}
+    return {"name": person.name, "what": needs_text, "phone": person.callable_phone or "—"}
 
 
 def render_visit_report_forms(request: HttpRequest, pairs: Sequence[Pair]) -> HttpResponse:
@@ -187,7 +181,7 @@ def render_door_card(
         for contact in contacts
     ]
     for helper in helpers:
-        lines = [_format_phone(helper.person), _("、").join(map(str, helper.when))]
+        lines = [helper.person.callable_phone or "—", _("、").join(map(str, helper.when))]
         faces.append(typeset.Face(helper.person.name, _("您的帮扶人"), lines, _crop_portrait(helper)))
 
     link = to_public_url(request.build_absolute_uri(reverse("care:here", args=[derive_door_code(person)])))

@@ -23,7 +23,6 @@ from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.i18n.language import is_english_active
 from mulin.core.people.changes.departures import annotate_deaths
 from mulin.core.people.models import Person
-from mulin.core.people.queries import get_phone_for_calls
 from mulin.core.places import opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, get_community_title
@@ -51,12 +50,12 @@ def _render_list_pdf(
     return render_pdf_response("list", sheet, file=file, place_path=station.place_path, discloses=discloses)
 
 
-def _describe_borrower_phone(person: Person, now: datetime) -> str:
+def _describe_borrower_phone(person: Person) -> str:
     """Return the number to call, or why there is none."""
     if not person.phone:
         return _("未留电话")
 
-    return get_phone_for_calls(person, now=now) or _("已撤回电话授权")
+    return person.callable_phone or _("已撤回电话授权")
 
 
 def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> HttpResponse:
@@ -75,7 +74,7 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
     table = []
     for person, person_loans in loans_by_person.items():
         borrower = " ".join([person.name, get_community_title(person.place_path), person.departure_label])
-        phone = _describe_borrower_phone(person, now) if shows_phones and not person.died else ""
+        phone = _describe_borrower_phone(person) if shows_phones and not person.died else ""
         titles = " ".join(str(loan.item) for loan in person_loans)[:_LONGEST_TITLES_CELL]
         earliest_due_day = format_short_date(person_loans[0].due_on)
         table.append((borrower, phone, titles, earliest_due_day, ""))  # the last column is filled in by hand

@@ -34,7 +34,6 @@ from mulin.core.notifications.models import (
 from mulin.core.notifications.policies import build_not_withheld_filter, build_worker_scope_filter
 from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.parsing.phones import is_mobile_number
-from mulin.core.people import queries as people
 from mulin.core.people.models import Person, Purpose
 from mulin.core.refusals import Refusal
 
@@ -140,7 +139,7 @@ def _choose_channel_and_frequency(
     # `has_refused` says only that some contact consent was withdrawn. Whether that applies to this message's subject,
     # with no valid consent left, takes more queries, and so is checked only for such people.
     may_have_refused = has_refused and way in REMOTE_CHANNELS
-    if may_have_refused and people.has_withdrawn_consent(draft.person, Purpose.CONTACT, now=now, subject=draft.number):
+    if may_have_refused and draft.person.has_refused_calls(now=now, subject=draft.number):
         way = Channel.VISIT
 
     # Without a phone number on the record, a worker calls the one known from elsewhere, or else visits.

@@ -14,7 +14,6 @@ from mulin.apps.care.models import Pair, Visit
 from mulin.core.access.actions.access_log import write_access_log_rows
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.people.queries import get_phone_for_calls
 from mulin.core.workbench import ActionSubject, Cell, Link
 
 PURPOSE = gettext_noop("安排结对和走访")
@@ -55,9 +54,9 @@ def build_phone_cell(person: Person) -> Cell:
     if not person.phone:
         return Cell(_("未留电话"))
 
-    phone = get_phone_for_calls(person, now=timezone.now())
+    phone = person.callable_phone
     if not phone:
-        return Cell(_("已撤回电话授权"))
+        return Cell(person.departure_label if person.died else _("已撤回电话授权"))
     return Cell(phone, href=f"tel:{phone}")
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from functools import partial
 
 from django.contrib import messages
+from django.db.models import prefetch_related_objects
 from django.http import Http404, HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -38,6 +39,7 @@ def verify_sign_up_identities(request: Request, number: str) -> HttpResponse:
         cardless_review_queries.list_unverified_sign_ups(now).filter(activity=activity), viewer, "list"
     )
     shown_sign_ups = list(unverified_sign_ups.select_related("person__place", "occasion")[:MOST_ROWS])
+    prefetch_related_objects(shown_sign_ups, "person__consents")  # for `callable_phone`
     proposals = cardless_review_queries.match_sign_ups_to_residents(
         shown_sign_ups, get_current_community_path(activity.place_path), viewer
     )

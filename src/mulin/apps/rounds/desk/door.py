@@ -49,7 +49,6 @@ from mulin.core.parsing import parse_uuid
 from mulin.core.people.desk.call_button import may_call_person, reveal_phone
 from mulin.core.people.desk.cells import describe_age
 from mulin.core.people.models import Person
-from mulin.core.people.queries import has_refused_calls
 from mulin.core.people.queries.absences import describe_absences
 from mulin.core.refusals import Refusal, catch_refusal
 from mulin.core.web.pages import Request, declare_page_access
@@ -189,7 +188,7 @@ class DoorPage:
         today = to_local_date(self.now)
         previous = parse_uuid(self.request.GET.get("previous", ""))
         people_with_phones = [person for person in self.people if person.phone and not person.left_on]
-        refusing_calls = [person for person in people_with_phones if has_refused_calls(person, now=self.now)]
+        refusing_calls = [person for person in people_with_phones if person.has_refused_calls(now=self.now)]
         absences = describe_absences(self.people, self.viewer, self.now)
         residents = [person for person in self.people if not person.left_on]
         context = {

@@ -44,7 +44,6 @@ from mulin.core.people import facts
 from mulin.core.people.access_log import log_person_access
 from mulin.core.people.facts import Fact, FactType
 from mulin.core.people.models import Person
-from mulin.core.people.queries import has_refused_calls
 from mulin.core.places.queries import get_community_path
 
 PURPOSE = gettext_noop("填写上级的表格")
@@ -183,7 +182,7 @@ def _add_values(opened: OpenForm, subject: RowSubject, owner: Person | None, val
     """Add a resident's values to a row, noting a telephone number that is withheld rather than missing."""
     subject.values.update(values)
     empty_phones = {source for source, value in values.items() if source.endswith(":phone") and value is None}
-    if empty_phones and owner and owner.phone and has_refused_calls(owner, now=opened.now):
+    if empty_phones and owner and owner.phone and owner.has_refused_calls(now=opened.now):
         subject.refused_sources |= empty_phones
 
 

@@ -333,6 +333,12 @@ def notify_voice_speaker(voice: Voice, entry: EntryData, writer: RegisterWriter)
     )
 
 
+def _get_phone_for_news(voice: Voice) -> str:
+    """Return the number for a voice's messages; the outbox heeds a speaker's refusal, but knows no representative."""
+    representative = voice.representative_to_call
+    return representative.callable_phone if representative else voice.telephone
+
+
 def get_speaker_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
     """Return the name, address and phone number of each voice's speaker, by voice number."""
     voices = Voice.objects.filter(thread__number__in=list(numbers)).select_related("thread", "speaker", "place")
@@ -340,7 +346,7 @@ def get_speaker_contacts(numbers: Iterable[str]) -> dict[str, Contact]:
         voice.thread.number: Contact(
             name=voice.listed_name or _("匿名"),
             door=(voice.speaker or voice).place.title,
-            phone=voice.telephone,
+            phone=_get_phone_for_news(voice),
             subject=voice.speaker.uuid if voice.speaker else voice.uuid,
             wants_sms=voice.wants_sms,
         )

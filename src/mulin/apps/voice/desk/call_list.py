@@ -21,6 +21,7 @@ from mulin.apps.voice.queries.call_list import (
     list_speakers_callable_now,
     list_speakers_to_call,
 )
+from mulin.apps.voice.queries.calling import find_person_refusing_calls, prefetch_people_to_call
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.queries.task_bars import match_voices_barred_to_caller
 from mulin.apps.voice.table import iter_call_list_rows
@@ -72,7 +73,7 @@ def _build_call_list_columns(now: datetime, *, shows_community: bool) -> list[Co
     def build_call_cell(voice: Any) -> Cell:
         if not voice.telephone:
             return Cell(note=_("未留电话"))
-        if voices.find_person_refusing_calls(voice, now=now):
+        if find_person_refusing_calls(voice, now=now):
             return Cell(note=_("已撤回电话授权"))
         # A POST button and no number in the list: each look at a phone number is logged.
         return Cell(_("拨打"), post=reverse("voice:phone", args=[voice.thread.number]))
@@ -111,9 +112,8 @@ def list_follow_up_calls(request: Request) -> HttpResponse:
     listing = Listing(
         title=pgettext("menu", "回访"),
         subtitle=_("单位办结后，向反映人确认是否解决"),
-        rows=speakers.select_related("speaker_group", "spoken_by").prefetch_related(
-            "speaker__consents", "spoken_by__consents"
-        ),
+        rows=speakers.select_related("speaker_group", "spoken_by"),
+        prepare=prefetch_people_to_call,
         columns=_build_call_list_columns(now, shows_community=has_several_communities),
         views=[
             ListTab(_("待回访")),

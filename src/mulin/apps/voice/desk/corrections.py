@@ -18,8 +18,8 @@ from mulin.apps.voice.forms import corrections as forms
 from mulin.apps.voice.group_replies import is_pasted_from_group
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import corrections as queries
+from mulin.apps.voice.queries.calling import find_departed_speaker, find_person_refusing_calls
 from mulin.apps.voice.queries.response_classes import list_response_class_choices
-from mulin.apps.voice.queries.voices import find_person_refusing_calls
 from mulin.apps.voice.rules import corrections as rules
 from mulin.apps.voice.rules.corrections import Corrected, Step
 from mulin.apps.voice.rules.state import LIVE
@@ -282,6 +282,8 @@ def _build_phone_part(voice: Voice, entries: Sequence[EntryData], arguments: dic
         """Return the form; it shows the current and former numbers to whoever may call back, and logs that."""
         form = forms.PhoneCorrectionForm(*form_args, may_edit_roll=may_edit_roll, initial=initial)
         if voice.confidential or not voice.telephone or not gate.has_permission(viewer, "voice.judge", voice):
+            return form
+        if find_departed_speaker(voice):
             return form
         if find_person_refusing_calls(voice, now=arguments["now"]):
             form.fields["phone"].help_text = _("已撤回电话授权")

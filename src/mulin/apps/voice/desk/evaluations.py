@@ -5,7 +5,6 @@ from __future__ import annotations
 from functools import partial
 
 from django.contrib import messages
-from django.db.models import prefetch_related_objects
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
@@ -25,7 +24,12 @@ from mulin.apps.voice.forms.evaluations import CallAttemptForm
 from mulin.apps.voice.models import CallRequest, Evaluation, Matter, Voice
 from mulin.apps.voice.queries import history, voices
 from mulin.apps.voice.queries.call_list import find_voice_from_todays_call_list, list_speakers_callable_now
-from mulin.apps.voice.queries.calling import find_departed_speaker, find_reason_not_to_call
+from mulin.apps.voice.queries.calling import (
+    find_departed_speaker,
+    find_person_refusing_calls,
+    find_reason_not_to_call,
+    prefetch_people_to_call,
+)
 from mulin.apps.voice.queries.conflicts_of_interest import describe_caller, list_voices_for_follow_up
 from mulin.apps.voice.queries.matters import ROWS, list_linked_voices
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
@@ -115,7 +119,7 @@ def record_follow_up_call(request: Request, number: str) -> HttpResponse:
         has_declined = request.POST["rung"] == "declined"
         with refusal_as_form_error(attempt_form):
             record_call_attempt(voice=voice, declined=has_declined, by=viewer, now=now, **attempt_form.cleaned_data)
-            refuses_calls = voices.find_person_refusing_calls(voice, now=now) is not None
+            refuses_calls = find_person_refusing_calls(voice, now=now) is not None
             postponement = _("改日再回访") if refuses_calls else _("未联系上或稍后再打")
             outcome = _("本人不愿评价") if has_declined else postponement
             messages.success(request, _("已保存：%(what)s") % {"what": f"{number} {outcome}"})
@@ -194,7 +198,7 @@ def _build_follow_up_context(
         "takes_earlier_call": takes_earlier_call,
         "work": history.sort_newest_first(history.build_entry_timeline(work_lines)),
         "rings": has_phone_number,
-        "refuses_calls": voices.find_person_refusing_calls(voice, now=timezone.now()) is not None,
+        "refuses_calls": find_person_refusing_calls(voice, now=timezone.now()) is not None,
         "form": form,
         "rung": attempt_form,
         "in_turn": request.POST.get("back") == BACK_TO_NEXT,
@@ -304,7 +308,7 @@ def _build_record_call_outcome_action(request: Request, call: CallRequest) -> Ac
 
 def _list_speakers_to_call(matter: Matter) -> list[Voice]:
     speakers = [voice for voice in list_linked_voices(matter) if voice.state not in Voice.GONE]
-    prefetch_related_objects(speakers, "speaker__consents", "spoken_by__consents")  # for each speaker's call button
+    prefetch_people_to_call(speakers)  # for each speaker's call button
     return speakers
 
 

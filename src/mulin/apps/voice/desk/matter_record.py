@@ -9,7 +9,6 @@ from datetime import datetime
 from typing import Any, NamedTuple
 
 from django.contrib import messages
-from django.db.models import prefetch_related_objects
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
@@ -32,6 +31,7 @@ from mulin.apps.voice.desk.public_texts import READ_WITHHELD, build_withheld_tex
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries import categories, history, response_classes
 from mulin.apps.voice.queries.assistance import list_assisting_units
+from mulin.apps.voice.queries.calling import prefetch_people_to_call
 from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up
 from mulin.apps.voice.queries.dispatch_content import add_estate_to_location, join_dispatch_texts, list_photos_for_unit
 from mulin.apps.voice.queries.handlers import get_matter_handler_name
@@ -172,7 +172,7 @@ def _list_distinct_speakers(voices: Sequence[Voice]) -> list[Voice]:
             first_by_speaker.setdefault(speaker_key, voice)
 
     speakers = list(first_by_speaker.values())
-    prefetch_related_objects(speakers, "speaker__consents", "spoken_by__consents")  # for each speaker's call button
+    prefetch_people_to_call(speakers)  # for each speaker's call button
     return speakers
 
 

@@ -13,6 +13,8 @@ from mulin.apps.voice.rules.text_cleaning import is_recording_placeholder
 from mulin.apps.voice.rules.tickets import hide_confidential_caller, mask_caller_identity
 from mulin.core.danger.words import Danger
 from mulin.core.db.choices import CurrentChoices
+from mulin.core.people.models import Person
+from mulin.core.people.rules.phone import mask_phone
 from mulin.core.records.calendar import get_cached_calendar
 
 
@@ -291,14 +293,26 @@ class Voice(models.Model):
 
     @property
     def telephone(self) -> str:
-        """Return the number to call: the one given with the voice, else the speaker's, else the representative's."""
-        if self.speaker_phone:
+        """Return the number given with the voice, else the speaker's, else that of a living representative.
+
+        Ask `calling.find_reason_not_to_call` before showing it.
+        """
+        if representative := self.representative_to_call:
+            return "" if representative.died else representative.phone
+        return self.speaker_phone or (self.speaker.phone if self.speaker else "")
+
+    @property
+    def representative_to_call(self) -> Person | None:
+        """Return who spoke for a speaker who has no number, and is called instead."""
+        has_own_number = self.speaker_phone or (self.speaker and self.speaker.phone)
+        return None if has_own_number else self.spoken_by
+
+    @property
+    def receipt_phone(self) -> str:
+        """Return the number given with the voice; one from the roll is masked, as anybody may hold the receipt."""
+        if self.speaker_phone and not self.confidential:
             return self.speaker_phone
-        if self.speaker and self.speaker.phone:
-            return self.speaker.phone
-        if self.spoken_by_id and self.spoken_by:
-            return self.spoken_by.phone
-        return ""
+        return mask_phone(self.telephone)
 
     @property
     def by_another_hand(self) -> bool:

@@ -29,7 +29,6 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.people.models import Person
-from mulin.core.people.queries import has_refused_calls
 from mulin.core.people.rules import phone
 from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.models import Kind, list_title_columns
@@ -258,14 +257,6 @@ class SpeakerPage:
     may_say_again: bool
     called_link: VoiceLink | None  # what came of ringing the speaker in this round
     head: str  # of the register when the matter was read
-
-    @property
-    def phone(self) -> str:
-        """Return the number given with the voice; one from the roll is masked, as anybody may hold the receipt."""
-        voice = self.voice
-        if voice.speaker_phone and not voice.confidential:
-            return voice.speaker_phone
-        return phone.mask_phone(voice.telephone)
 
     @property
     def has_photos(self) -> bool:
@@ -536,20 +527,3 @@ def list_unit_voices(unit: Group) -> QuerySet[Voice]:
     """Return the voices that a unit submitted itself, latest first."""
     voices = Voice.objects.filter(speaker_group=unit).exclude(state__in=Voice.GONE)
     return voices.select_related("thread", "words").order_by("-recorded_at", "-pk")
-
-
-def find_person_refusing_calls(voice: Voice, *, now: datetime) -> Person | None:
-    """Return the speaker or representative whose withdrawn consent to calls withholds a voice's number, if any.
-
-    For a list of voices, prefetch `speaker__consents` and `spoken_by__consents`.
-    """
-    number = voice.thread.number
-    if voice.speaker and has_refused_calls(voice.speaker, now=now, subject=number):
-        return voice.speaker
-
-    # A speaker without a number is called through the person who spoke for them.
-    has_own_number = bool(voice.speaker_phone or (voice.speaker and voice.speaker.phone))
-    representative = None if has_own_number else voice.spoken_by
-    if representative and has_refused_calls(representative, now=now, subject=number):
-        return representative
-    return None

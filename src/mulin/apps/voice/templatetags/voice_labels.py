@@ -8,7 +8,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries.voices import find_person_refusing_calls
+from mulin.apps.voice.queries.calling import find_person_refusing_calls
 from mulin.core.i18n.date_formats import format_act_moment
 
 register = template.Library()

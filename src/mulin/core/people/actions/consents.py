@@ -16,7 +16,7 @@ from mulin.core.events import ConsentWithdrawn, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.models import Consent, Person, Purpose
-from mulin.core.people.queries import has_consented, load_person_consent_data
+from mulin.core.people.queries import has_consented
 from mulin.core.people.rules import consent
 from mulin.core.people.rules.presence import require_present
 from mulin.core.places.normalization import collapse_whitespace
@@ -68,7 +68,7 @@ def record_consent(
 
     with transaction.atomic():
         Person.objects.select_for_update(no_key=True).get(pk=person.pk)  # so that a consent is not recorded twice
-        consent_facts = load_person_consent_data(person)
+        consent_facts = person.load_consent_facts()
         given_at = to_act_moment(on, now)
         day = to_local_date(given_at)
         if given_by is not None and not consent.may_act_as_delegate(consent_facts, str(given_by.uuid), purpose, day):

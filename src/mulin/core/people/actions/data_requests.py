@@ -27,7 +27,6 @@ from mulin.core.people.actions.registration import update_person
 from mulin.core.people.changes.erasure import AppErasureResult
 from mulin.core.people.entry_text import KIND
 from mulin.core.people.models import DataRequest, Edit, Person
-from mulin.core.people.queries import load_person_consent_data
 from mulin.core.people.rules import consent
 from mulin.core.people.traces.copying import build_copy_result
 from mulin.core.people.traces.plan import plan_trace_erasure
@@ -88,7 +87,7 @@ def _require_identity_proof(person: Person, proof: str, delegate: Person | None,
         raise Refusal(_("请选择身份核验方式。"))
 
     today = to_local_date(now)
-    consent_facts = load_person_consent_data(person)
+    consent_facts = person.load_consent_facts()
     needs_delegate = proof == Proof.DELEGATE
     has_delegate = delegate is not None
     if needs_delegate != has_delegate:

@@ -11,10 +11,11 @@ from django.utils.translation import gettext_noop
 from mulin.core.gate import Viewer
 from mulin.core.people import queries
 from mulin.core.people.access_log import log_person_access
-from mulin.core.people.models import MarkKind, Person, Purpose
+from mulin.core.people.models import MarkKind, Person
 from mulin.core.people.queries.mark_kinds import SECOND_PHONE, list_mark_kinds_for_places
 from mulin.core.people.queries.marks import read_column_values
-from mulin.core.refusals import require
+from mulin.core.people.rules.presence import describe_departure
+from mulin.core.refusals import Refusal, require
 from mulin.core.workbench import Cell
 
 
@@ -34,14 +35,16 @@ def _read_column_phone(person: Person, code: str, viewer: Viewer, now: datetime)
 def reveal_phone(person: Person, viewer: Viewer, now: datetime, kind: str = "") -> str:
     """Log the access and return a person's number, or that in the telephone column with the code `kind`.
 
-    Refuse if there is none, or if it is the person's own and the person has withdrawn consent to calls.
+    Refuse if there is none, or if it is the person's own and the person has died or refuses calls.
     """
     placeholders = {"name": person.name}
     number = _read_column_phone(person, kind, viewer, now) if kind else person.phone
     require(number, _("%(name)s未登记电话，可联系其家庭成员或上门走访。") % placeholders)
     if kind in {"", SECOND_PHONE}:
+        if person.died:
+            raise Refusal(describe_departure(person))
         require(
-            not queries.has_withdrawn_consent(person, Purpose.CONTACT, now=now),
+            not person.has_refused_calls(now=now),
             _("%(name)s已撤回电话联系授权，号码不再显示。如本人重新同意，请先登记授权。") % placeholders,
         )
 

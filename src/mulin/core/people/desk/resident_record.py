@@ -317,7 +317,7 @@ def render_person_record(request: Request, person: Person, identity_number: str 
         "may_edit": may_edit,
         "version": compute_person_version(person) if may_edit else "",
         "may_call": may_call_person(viewer, person),
-        "refuses_calls": queries.has_refused_calls(person, now=now),
+        "refuses_calls": person.has_refused_calls(now=now),
         "owned_doors": _list_owned_doors(person, viewer),
         "call": call,
     }

@@ -33,8 +33,9 @@ from mulin.core.people.facts.catalogue import ConditionMatch, Criterion, Fact, F
 from mulin.core.people.facts.criteria import build_flag_criterion
 from mulin.core.people.facts.details import build_column_loader, build_detail_fact
 from mulin.core.people.facts.roll import build_on_roll_filter
-from mulin.core.people.models import SENSITIVE, Consent, Departure, IdentityNumber, Person, Purpose
+from mulin.core.people.models import SENSITIVE, Departure, IdentityNumber, Person
 from mulin.core.people.past.roll import build_absence_filter
+from mulin.core.people.queries import find_people_refusing_calls
 from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.people.rules import phone
 from mulin.core.people.rules.choices import ETHNICITIES, OTHER_ETHNICITIES, HukouArea, HukouKind, Relation, Sex
@@ -93,12 +94,8 @@ def _build_choices(labels: type[TextChoices], spellings: Mapping[str, str]) -> t
 
 def _load_phones(context: FactContext) -> dict[int, Value]:
     """Return telephone numbers by person, leaving out those who withdrew their consent to be called."""
-    consents = Consent.objects.filter(context.build_people_filter(), purpose=Purpose.CONTACT, subject="")
-    rows = list(consents.values_list("person", "withdrawn_at"))
-    withdrawn = {pk for pk, withdrawn_at in rows if withdrawn_at}
-    consenting = {pk for pk, withdrawn_at in rows if not withdrawn_at}
-    barred = withdrawn - consenting
-    return {person.pk: person.phone for person in context.people if person.phone and person.pk not in barred}
+    refusing = find_people_refusing_calls(context.build_people_filter(), now=context.now)
+    return {person.pk: person.phone for person in context.people if person.phone and person.pk not in refusing}
 
 
 def _load_identity_numbers(context: FactContext) -> dict[int, Value]:

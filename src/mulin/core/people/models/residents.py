@@ -8,12 +8,14 @@ from datetime import date, datetime
 from typing import Any
 
 from django.db import models
+from django.utils import timezone
 from django.utils.functional import Promise, cached_property
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.dates import to_act_moment
 from mulin.core.db.choices import CurrentChoices
 from mulin.core.people.rules.choices import Arrival, HukouArea, HukouKind, Relation, Sex
+from mulin.core.people.rules.consent import ConsentFacts, DelegationTerms, GivenConsent, is_consent_withdrawn
 from mulin.core.registry import Registry
 
 
@@ -58,6 +60,8 @@ class Person(models.Model):
 
     A `guest` is not a resident and has only a name and a telephone; `place` is the community responsible.
     `objects` leaves guests out, `with_guests` does not.
+
+    Pages, papers and exports show `callable_phone`. The column `phone` is for storing and comparing.
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
@@ -149,6 +153,51 @@ class Person(models.Model):
     def has_stopped_taking_part(self) -> bool:
         """Whether the person has died, or has moved away and does not go on taking part."""
         return self.left_on is not None and not self.takes_part_after_move
+
+    @property
+    def callable_phone(self) -> str:
+        """The number to ring, or "" if the person has died or refuses calls; prefetch `consents` for a list."""
+        number = self.emergency_phone
+        return "" if number and self.has_refused_calls(now=timezone.now()) else number
+
+    @property
+    def emergency_phone(self) -> str:
+        """The number to ring when a life may be at risk, even if the person refuses calls; "" after a death."""
+        return "" if self.died else self.phone
+
+    def has_refused_calls(self, *, now: datetime, subject: str = "") -> bool:
+        """Return whether the person has withdrawn consent to calls, in general or about this subject.
+
+        Prefetch `consents` for a list of people. Then only those who have ever withdrawn it cost further queries.
+        """
+        has_ever_withdrawn = any(
+            given.purpose == Purpose.CONTACT and given.withdrawn_at for given in self.consents.all()
+        )
+        return has_ever_withdrawn and is_consent_withdrawn(self.load_consent_facts(), Purpose.CONTACT, subject, now)
+
+    def load_consent_facts(self) -> ConsentFacts:
+        """Load the person's consents, delegations and birth data for the consent rules."""
+        consents = tuple(
+            GivenConsent(
+                purpose=given.purpose,
+                given_at=given.given_at,
+                subject=given.subject,
+                withdrawn_at=given.withdrawn_at,
+                given_by=str(given.given_by.uuid) if given.given_by else "",
+                was_given=given.was_given,
+            )
+            for given in self.consents.select_related("given_by")
+        )
+        delegations = tuple(
+            DelegationTerms(
+                str(delegation.delegate.uuid),
+                frozenset(delegation.purposes.split(",")),
+                delegation.starts_on,
+                delegation.ends_on,
+            )
+            for delegation in self.delegations_given.select_related("delegate")
+        )
+        return ConsentFacts(self.birth_year, consents, delegations, self.birth_date)
 
 
 class Merge(models.Model):

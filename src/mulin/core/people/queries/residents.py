@@ -14,9 +14,8 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import search as people_search
 from mulin.core.people.matching.reader import read_lines
-from mulin.core.people.models import DataRequest, Merge, Person, Purpose
+from mulin.core.people.models import Consent, DataRequest, Merge, Person, Purpose
 from mulin.core.people.rules import consent, phone
-from mulin.core.people.rules.consent import ConsentFacts, DelegationTerms, GivenConsent
 from mulin.core.people.rules.phone import mask_phone
 from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.places import address
@@ -216,31 +215,6 @@ def list_household_members(person: Person, *, viewer: Viewer) -> list[Person]:
     return list(members.select_related("place").order_by("birth_year", "pk"))
 
 
-def load_person_consent_data(person: Person) -> ConsentFacts:
-    """Load a person's consents, delegations and birth data for the consent rules."""
-    consents = tuple(
-        GivenConsent(
-            purpose=given.purpose,
-            given_at=given.given_at,
-            subject=given.subject,
-            withdrawn_at=given.withdrawn_at,
-            given_by=str(given.given_by.uuid) if given.given_by else "",
-            was_given=given.was_given,
-        )
-        for given in person.consents.select_related("given_by")
-    )
-    delegations = tuple(
-        DelegationTerms(
-            str(delegation.delegate.uuid),
-            frozenset(delegation.purposes.split(",")),
-            delegation.starts_on,
-            delegation.ends_on,
-        )
-        for delegation in person.delegations_given.select_related("delegate")
-    )
-    return ConsentFacts(person.birth_year, consents, delegations, person.birth_date)
-
-
 def list_data_requests(viewer: Viewer) -> QuerySet[DataRequest]:
     """Return the data subject requests a viewer may see: open ones first, earliest deadline on top."""
     data_requests = gate.filter_visible(DataRequest.objects.all(), viewer, "list")
@@ -250,7 +224,7 @@ def list_data_requests(viewer: Viewer) -> QuerySet[DataRequest]:
 
 def has_consented(person: Person, purpose: str, *, now: datetime, subject: str = "") -> bool:
     """Return whether a person's consent to a purpose and subject is valid now."""
-    return consent.has_valid_consent(load_person_consent_data(person), purpose, subject, now)
+    return consent.has_valid_consent(person.load_consent_facts(), purpose, subject, now)
 
 
 def count_standing_consents(person: Person, purpose: str) -> int:
@@ -260,24 +234,14 @@ def count_standing_consents(person: Person, purpose: str) -> int:
 
 def has_withdrawn_consent(person: Person, purpose: str, *, now: datetime, subject: str = "") -> bool:
     """Return whether a person withdrew consent to a purpose and has no valid consent to it left."""
-    return consent.is_consent_withdrawn(load_person_consent_data(person), purpose, subject, now)
+    return consent.is_consent_withdrawn(person.load_consent_facts(), purpose, subject, now)
 
 
-def has_refused_calls(person: Person, *, now: datetime, subject: str = "") -> bool:
-    """Return whether a person has withdrawn consent to calls, in general or about this subject.
-
-    Prefetch `consents` for a list of people. Then only those who have ever withdrawn it cost further queries.
-    """
-    has_ever_withdrawn = any(given.purpose == Purpose.CONTACT and given.withdrawn_at for given in person.consents.all())
-    return has_ever_withdrawn and has_withdrawn_consent(person, Purpose.CONTACT, now=now, subject=subject)
-
-
-def get_phone_for_calls(person: Person, *, now: datetime) -> str:
-    """Return a person's telephone number, or "" if the person has withdrawn consent to calls.
-
-    Prefetch `consents` for a list of people.
-    """
-    return "" if has_refused_calls(person, now=now) else person.phone
+def find_people_refusing_calls(is_of_people: Q, *, now: datetime, subject: str = "") -> set[int]:
+    """Return the keys of those who refuse calls, among the people that a filter on a consent's `person` names."""
+    withdrawals = Consent.objects.filter(is_of_people, purpose=Purpose.CONTACT, withdrawn_at__isnull=False)
+    people = Person.records.filter(pk__in=withdrawals.values("person")).prefetch_related("consents")
+    return {person.pk for person in people if person.has_refused_calls(now=now, subject=subject)}
 
 
 def needs_guardian_consent(person: Person, *, now: datetime) -> bool:
