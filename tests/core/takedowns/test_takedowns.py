@@ -24,7 +24,7 @@ from mulin.apps.press.actions.articles import ArticleContent
 from mulin.apps.press.actions.photos import PhotoDetails
 from mulin.apps.press.models import Photo as ArticlePhoto
 from mulin.apps.press.rules.blocks import Paragraph, Picture
-from mulin.apps.voice.actions import intake, matters, unit_actions
+from mulin.apps.voice.actions import intake, matters, reminders, unit_actions
 from mulin.apps.voice.actions.finishing import finish_matter
 from mulin.apps.voice.models import Matter, Voice
 from mulin.core.meetings import actions as meetings
@@ -435,3 +435,16 @@ def test_verify_finds_a_mask_that_was_changed_or_removed(world: World) -> None:
 
     mask.delete()
     assert f"#{mask.entry.seq}: 第 {mask.entry.seq} 条隐去的文字重新显示，但没有恢复记录" in list_findings()
+
+
+@pytest.mark.both_databases
+def test_the_units_task_quotes_a_reminder_without_the_words_taken_down(world: World) -> None:
+    number = open_named_matter(world, title="麻将声")
+    now = timezone.now()
+    due = timezone.localdate() + timedelta(days=3)
+    reminders.remind_responsible_unit(number=number, text=f"请尽快答复{NAME}", due=due, by=world.clerk, now=now)
+
+    take_down_words(world, number, NAME)
+
+    [text] = [task.text for task in tasks.list_open_tasks(world.unit, now=now) if "请尽快答复" in task.text]
+    assert NAME not in text

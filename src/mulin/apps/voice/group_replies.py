@@ -89,7 +89,7 @@ def build_replies_for_group(thread: Thread, viewer: Viewer, now: datetime) -> It
         nickname = choose_written_name(parse_sign_up_line(voice.speaker_name))
         quote = {
             "when": format_heard_time(voice),
-            "words": Truncator(" ".join(voice.words.text.split())).chars(QUOTED_LENGTH),
+            "words": Truncator(" ".join(voice.shown_words.split())).chars(QUOTED_LENGTH),
         }
         # Under the name "notice" the reply replaces the public post of the report's own thread.
         is_own_receipt = voice.thread == thread and thread.kind == "voice"

@@ -63,7 +63,7 @@ def _list_voice_history(person: Person, viewer: Viewer, limit: int) -> Iterator[
         yield HistoryItem(
             at=voice.heard_at,
             what=gettext_lazy("反映诉求") if voice.speaker_id == person.pk else gettext_lazy("代他人反映"),
-            text=voice.words.text or _("原话已按本人要求删除。"),
+            text=voice.shown_words or _("原话已按本人要求删除。"),
             quoted=True,
             stands=_describe_voice_status(voice),
             url=reverse("voice:voice_desk", args=[number]),

@@ -52,9 +52,7 @@ def _iter_voice_search_texts(keys: Sequence[int] | None) -> Iterator[SearchText]
     for voice_id, text in supplements.values_list("voice_id", "words__text"):
         supplements_by_voice.setdefault(voice_id, []).append(text)
 
-    rows = voices.values_list(
-        "pk", "words__text", "where", "place_path", "confidential", "speaker_name", "speaker_phone"
-    )
+    rows = voices.values_list("pk", "words__text", "where", "place_path", *Voice.MASKING_COLUMNS)
     for pk, text, where, path, is_confidential, name, phone in rows.iterator(chunk_size=2000):
         search_text = join_search_text(text, where, *supplements_by_voice.get(pk, ()))
         # A hit for a name would tell the searcher whom the masked words are about.

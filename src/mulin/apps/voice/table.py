@@ -103,7 +103,7 @@ def iter_waiting_voice_rows(rows: QuerySet[Voice]) -> Iterator[tuple[object, ...
             voice.heard_at,
             community,
             location or voice.place.title,
-            voice.mask_confidential_caller(voice.words.text),
+            voice.exported_words,
             voice.get_channel_display(),
         )
 

@@ -74,7 +74,7 @@ def _build_ticket_row(reply: HotlineReply) -> SourceRow:
         "heard": to_local_date(voice.heard_at),
         "handed": to_optional_local_date(voice.handed_at),
         "due": to_deadline_day(voice.ticket_due_at) if voice.ticket_due_at else None,
-        "words": voice.mask_confidential_caller(voice.words.text) or None,
+        "words": voice.exported_words or None,
         "caller": voice.speaker_label,
         "confidential": voice.confidential,
         "community": get_community_title(voice.place_path),

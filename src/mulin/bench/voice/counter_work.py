@@ -68,7 +68,7 @@ def bench_list_pages(size_label: str, pages: int) -> Figure:
 def bench_similar_voice_search(size_label: str, count: int) -> Iterator[Figure]:
     """Time the daily rebuild of the similarity index, and the search for similar open items while typing."""
     waiting_voices = Voice.objects.filter(state=Voice.State.WAITING).order_by("-pk").select_related("words")[:count]
-    texts = [(voice.words.text[:MAX_TYPED_CHARACTERS], voice.place_path) for voice in waiting_voices]
+    texts = [(voice.shown_words[:MAX_TYPED_CHARACTERS], voice.place_path) for voice in waiting_voices]
     now = timezone.now()
     cpu_start = time.process_time()
     keeper.replace_snapshot(build_full_similarity_index(to_local_date(now)))

@@ -87,7 +87,7 @@ class TableReader:
         self._actor_names: dict[str, str] = {}
 
         confidential_voices = Voice.objects.filter(confidential=True)
-        caller_columns = ("thread", "confidential", "speaker_name", "speaker_phone")
+        caller_columns = ("thread", *Voice.MASKING_COLUMNS)
         self.confidential_voices = {voice.thread_id: voice for voice in confidential_voices.only(*caller_columns)}
         hidden_petitions = Petition.objects.exclude(pk__in=rows.select(Petition))
         self._hidden_petition_threads = set(hidden_petitions.values_list("voice__thread", flat=True))

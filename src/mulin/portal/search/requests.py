@@ -10,7 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice import search as voice_search
 from mulin.apps.voice.models import Correction, Matter, Voice
-from mulin.apps.voice.queries.voices import MASKING_COLUMNS, match_speaker_phone, match_unregistered_speaker
+from mulin.apps.voice.queries.voices import match_speaker_phone, match_unregistered_speaker
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core import gate
 from mulin.core.parsing import normalize_input
@@ -49,7 +49,7 @@ def _build_matter_search_hit(matter: Matter, search: Search) -> SearchHit:
 def _search_voices(search: Search, _most: int) -> QuerySet[Voice]:
     viewer = search.viewer
     words = search.words
-    voices = Voice.objects.select_related("thread", "words", "place").only(*VOICE_FIELDS, *MASKING_COLUMNS)
+    voices = Voice.objects.select_related("thread", "words", "place").only(*VOICE_FIELDS, *Voice.MASKING_COLUMNS)
     voices = voices.prefetch_related(Prefetch("corrections", Correction.objects.select_related("words").order_by("pk")))
 
     phone = phones.parse_phone_search(words)
@@ -80,12 +80,12 @@ def _search_voices(search: Search, _most: int) -> QuerySet[Voice]:
 
 def _build_voice_search_hit(voice: Voice, search: Search) -> SearchHit:
     text = voice_search.join_search_text(
-        voice.words.text, voice.where, *(correction.words.text for correction in voice.corrections.all())
+        voice.shown_words, voice.shown_where, *(correction.shown_words for correction in voice.corrections.all())
     )
     details = (voice.get_state_display(), voice.get_channel_display(), voice.place, day(voice.heard_at))
     url = reverse("voice:voice_desk", args=[voice.thread.number])
     heading = [ExcerptPart(voice.thread.number, found=False)]
-    excerpt = search.highlight(voice.hide_caller_details(text))
+    excerpt = search.highlight(text)
     return SearchHit(url, head=heading, text=excerpt, details=details, icon="inbox")
 
 

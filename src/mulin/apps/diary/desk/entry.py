@@ -242,7 +242,7 @@ def _list_diary_entry_history(related_rows: dict[str, Any]) -> Iterator[Timeline
         number = link.voice.thread.number
         title = _("已转诉求 %(number)s") % {"number": number}
         href = reverse("voice:voice_desk", args=[number])
-        yield TimelineItem(link.at, title, quote=link.voice.words.text, href=href, icon="send")
+        yield TimelineItem(link.at, title, quote=link.voice.shown_words, href=href, icon="send")
 
 
 @declare_page_access(verb="voice.record", post=True)

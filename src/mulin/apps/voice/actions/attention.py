@@ -216,7 +216,7 @@ def _lock_voice_for_worker(number: str, by: Viewer) -> Voice:
 
 def _detect_latest_danger(voice: Voice) -> Danger:
     """Return the danger in the newest of a report's texts that shows one; `STATED` if none does."""
-    texts = [voice.words.text, *voice.corrections.order_by("pk").values_list("words__text", flat=True)]
+    texts = [voice.unmasked_words, *voice.corrections.order_by("pk").values_list("words__text", flat=True)]
     for text in reversed(texts):
         if sign := read_danger(text):
             return sign.kind

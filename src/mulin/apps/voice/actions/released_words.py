@@ -30,13 +30,13 @@ def propose_public_words(voice: Voice) -> str:
     """Return a report's words as a worker last passed them, or else without their personal details."""
     if voice.shortened_words or voice.shows_words:
         return voice.public_words
-    return remove_personal_details(voice.words.text, names=list_speaker_names(voice))
+    return remove_personal_details(voice.shown_words, names=list_speaker_names(voice))
 
 
 def store_words_review(writer: RegisterWriter, voice: Voice, text: str) -> None:
     """Publish a locked report's released words in this wording, or with "" keep them private."""
     text = text.replace("\r\n", "\n").strip()
-    is_faithful = is_shortened_from(text, voice.words.text) or text == voice.public_words
+    is_faithful = is_shortened_from(text, voice.shown_words) or text == voice.public_words
     require(is_faithful, _("公开的原话只能删减，不能改写。姓名可换成“某居民”，门牌可换成“某户”。"))
 
     review = Voice.WordsReview.PASSED if text else Voice.WordsReview.DECLINED
@@ -45,7 +45,7 @@ def store_words_review(writer: RegisterWriter, voice: Voice, text: str) -> None:
         return
 
     payload: dict[str, Any] = {"published": bool(text)}
-    if text.split() == voice.words.text.split():
+    if text.split() == voice.shown_words.split():
         voice.shortened_words = None
     elif not is_same_wording:
         voice.shortened_words, payload["shortened"] = store_sealed_text(text)

@@ -41,7 +41,7 @@ class Acceptance:
         location_path = voice.spot.path if voice.spot else named_path or voice.place_path
         self.units = self._list_units(location_path)
         self.routes = routes.suggest_responsible_units(
-            location_path, categories.get_current_category_names(), units=self.units, day=today, words=voice.words.text
+            location_path, categories.get_current_category_names(), units=self.units, day=today, words=voice.shown_words
         )
 
         self.reservation = self._decide_reservation(choice)
@@ -78,7 +78,7 @@ class Acceptance:
 
     def list_word_parts(self) -> Iterator[tuple[str, bool]]:
         """Yield the report's words in parts, each with whether it was taken out of the text for the unit."""
-        words = self.voice.words.text if self.texts.removed else self.voice.shown_words
+        words = self.voice.shown_words
         position = 0
         for detail in self.texts.removed:
             yield words[position : detail.start], False

@@ -85,11 +85,11 @@ def _compute_voice_received_time(form: IntakeForm, now: datetime) -> datetime:
 
 
 def _find_mistyped_voice_to_replace(viewer: Viewer, number: str) -> Voice | None:
-    """Return the voice with this number if the viewer recorded it and it is no hotline ticket."""
+    """Return the voice with this number if the viewer recorded it, unless it is a hotline ticket or confidential."""
     if not number:
         return None
 
-    own_voices = Voice.objects.filter(recorded_by=viewer.ref, ticket="")
+    own_voices = Voice.objects.filter(recorded_by=viewer.ref, ticket="", confidential=False)
     own_voices = own_voices.select_related("thread", "words", "place", "spot", "speaker", "speaker_group")
     return own_voices.filter(thread__number=number.replace("\x00", "")).first()
 
@@ -124,7 +124,7 @@ def _prefill_form_from_mistyped_voice(voice: Voice) -> dict[str, Any]:
         "door": _format_voice_door_number(voice) or voice.address,
         "name": who_spoke.name if who_spoke else voice.speaker_name,
         "for_whom": spoken_for.name if spoken_for else "",
-        "words": voice.words.text,
+        "words": voice.shown_words,
         "where": voice.where,
         "at_home": voice.spot is not None and voice.spot == voice.place,
         "phone": voice.speaker_phone,
@@ -313,7 +313,7 @@ def _paginate_typed_voices(request: Request, typed_voices: QuerySet[Voice]) -> t
 
 def _find_items_similar_to_voice(voice: Voice, viewer: Viewer, now: datetime) -> list[SimilarItem]:
     return find_similar_items(
-        voice.words.text,
+        voice.shown_words,
         viewer=viewer,
         path=voice.place_path,
         now=now,

@@ -145,7 +145,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
 
 def _build_ticket_columns(replies: dict[int, HotlineReply], now: datetime) -> list[Column]:
     def build_ticket_text_cell(voice: Voice) -> Cell:
-        words = voice.mask_confidential_caller(voice.words.text)
+        words = voice.exported_words
         text = Truncator(words).chars(60) or _("原话已删除")
         tags = ((_("保密"), "plum"),) if voice.confidential else ()
         return Cell(text, href=reverse("voice:voice_desk", args=[voice.thread.number]), tags=tags)

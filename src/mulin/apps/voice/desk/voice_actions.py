@@ -99,11 +99,11 @@ class VoiceActions:
         if not self.offers_suggestions or self.ticked_voices:
             return []
 
-        text = self.voice.words.text
+        text = self.voice.shown_words
         matches = find_similar_items(
             text, viewer=self.viewer, path=self.voice.place_path, now=self.now, without=self.number
         )
-        return [match for match in matches if not (isinstance(match.row, Voice) and match.row.words.text == text)]
+        return [match for match in matches if not (isinstance(match.row, Voice) and match.row.shown_words == text)]
 
     @cached_property
     def identical_count(self) -> int:
@@ -115,7 +115,7 @@ class VoiceActions:
         """Return the categories suggested by the voice's words; an audio recording (`only_aloud`) has none."""
         if not self.offers_suggestions or self.voice.only_aloud:
             return []
-        return categories.suggest_categories(self.voice.words.text)
+        return categories.suggest_categories(self.voice.shown_words)
 
     @cached_property
     def next_voice_number(self) -> str:
@@ -321,7 +321,7 @@ class VoiceActions:
                 lambda form: location.set_voice_location(
                     number=self.number, by=self.viewer, now=self.now, **form.cleaned_data
                 ),
-                partial(LocateForm, initial={"text": self.voice.where}),
+                partial(LocateForm, initial={"text": self.voice.shown_where}),
                 guard=partial(require_active_voice, self.voice),
                 button=_("保存"),
                 icon="map-pin",

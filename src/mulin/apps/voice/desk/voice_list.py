@@ -145,7 +145,7 @@ def _print_voices(request: Request, rows: Sequence[Voice]) -> HttpResponse:
     lines = [
         [
             voice.thread.number,
-            Truncator(voice.mask_confidential_caller(voice.words.text)).chars(_PRINTED_TEXT_LENGTH),
+            Truncator(voice.exported_words).chars(_PRINTED_TEXT_LENGTH),
             format_label_for_viewer(voice.place, request.viewer),
             format_deadline(voice.due_at),
         ]

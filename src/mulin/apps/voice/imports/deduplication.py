@@ -212,7 +212,7 @@ class KnownMessage(NamedTuple):
         # A message without a date is stored as heard at the moment of its recording.
         is_undated = voice.heard_at == voice.recorded_at
         heard = None if is_undated else voice.heard_at.replace(second=0, microsecond=0)
-        words = None if voice.words.shredded_at else normalize_for_comparison(voice.words.text)
+        words = None if voice.words.shredded_at else normalize_for_comparison(voice.unmasked_words)
 
         return cls(
             display_name=voice.thread.number,

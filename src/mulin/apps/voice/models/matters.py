@@ -256,6 +256,11 @@ class Evaluation(models.Model):
     class Meta:
         constraints = [models.UniqueConstraint(fields=["matter", "voice", "round"], name="one_judgement_a_round")]
 
+    @property
+    def shown_comment(self) -> str:
+        """Return the comment, masked as its voice's words are; "" if there is none."""
+        return self.voice.hide_caller_details(self.comment.text) if self.comment else ""
+
 
 class CallRequest(models.Model):
     """A unit's request to reach a speaker; the counter makes the call, so the unit never sees the number."""

@@ -89,6 +89,7 @@ class Voice(models.Model):
         DECLINED = "declined", _("不公开")
 
     GONE = (State.WITHDRAWN, State.MISTAKE)  # nobody works on these any more, and no list shows them
+    MASKING_COLUMNS = ("confidential", "speaker_name", "speaker_phone")  # for an `only()` before `shown_words`
     OPEN_QUESTIONS = (DangerQuestion.ASKED, DangerQuestion.UNANSWERED)
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
@@ -198,8 +199,23 @@ class Voice(models.Model):
 
     @property
     def shown_words(self) -> str:
-        """Return the words for a staff page, without the name of a caller who was marked confidential later."""
-        return self.hide_caller_details(self.words.text)
+        """Return the words without a confidential caller's name and telephone; this is the usual way to read them."""
+        return self.hide_caller_details(self.unmasked_words)
+
+    @property
+    def exported_words(self) -> str:
+        """Return the words for print or export, where a confidential caller's lose every other number too."""
+        return self.mask_confidential_caller(self.unmasked_words)
+
+    @property
+    def unmasked_words(self) -> str:
+        """Return the words as stored, which may name a confidential caller: to compare or classify, never to show."""
+        return self.words.text
+
+    @property
+    def shown_where(self) -> str:
+        """Return the location in the speaker's words, masked as `shown_words` are."""
+        return self.hide_caller_details(self.where)
 
     @property
     def has_released_words(self) -> bool:
@@ -231,7 +247,7 @@ class Voice(models.Model):
     @property
     def only_aloud(self) -> bool:
         """Return whether the voice is only an audio recording, without typed text."""
-        return is_recording_placeholder(self.words.text)
+        return is_recording_placeholder(self.unmasked_words)
 
     def find_recording(self) -> object:
         """Return the uuid of the recording sent with the original voice, or None."""
@@ -348,6 +364,11 @@ class Correction(models.Model):
     by = models.CharField(max_length=60)
     again = models.BooleanField(default=False)
     for_unit = models.BooleanField(default=False)
+
+    @property
+    def shown_words(self) -> str:
+        """Return the supplement, masked as its voice's words are."""
+        return self.voice.hide_caller_details(self.words.text)
 
 
 class Posted(models.Model):

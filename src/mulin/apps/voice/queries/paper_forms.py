@@ -80,7 +80,7 @@ def get_receipt_subject_lines(voices: Sequence[Voice]) -> dict[int, str]:
     subjects = {}
     for voice in voices:
         title = None if voice.confidential else titles.get(voice.pk)
-        if title and not is_text_quoted_from_speaker(title, voice.words.text):
+        if title and not is_text_quoted_from_speaker(title, voice.shown_words):
             subjects[voice.pk] = title
         else:
             subjects[voice.pk] = voice.get_kind_display()

@@ -88,7 +88,7 @@ def find_report_place(voice: Voice) -> PlaceMention | None:
     if voice.confidential:
         return None
     places = load_community_places(voice.place_path)
-    return find_place_mention(voice.where, places) or find_place_mention(voice.words.text, places)
+    return find_place_mention(voice.where, places) or find_place_mention(voice.shown_words, places)
 
 
 def _may_concern_own_people(voice: Voice, category: str, unit: Group | None, today: date) -> bool:
@@ -99,7 +99,7 @@ def _may_concern_own_people(voice: Voice, category: str, unit: Group | None, tod
         return True
     if unit is None:
         return False
-    if unit.name in voice.words.text:
+    if unit.name in voice.shown_words:
         return True
 
     possible_speakers = map_voices_to_people([voice])[voice.pk]
@@ -108,7 +108,7 @@ def _may_concern_own_people(voice: Voice, category: str, unit: Group | None, tod
 
 def find_reservation(voice: Voice, *, category: str, unit: Group | None, today: date) -> Reservation | None:
     """Return why a report's words are not proposed if it goes to this unit, or None if they are."""
-    if voice.words.shredded_at or is_media_placeholder(voice.words.text):
+    if voice.words.shredded_at or is_media_placeholder(voice.shown_words):
         return Reservation.NO_WORDS
     if voice.confidential or hasattr(voice, "petition"):
         return Reservation.PROTECTED
@@ -128,12 +128,12 @@ def list_speaker_names(voice: Voice) -> list[str]:
 
 
 def _find_details_in_words(voice: Voice) -> list[PersonalDetail]:
-    return find_personal_details(voice.words.text, names=list_speaker_names(voice))
+    return find_personal_details(voice.shown_words, names=list_speaker_names(voice))
 
 
 def propose_dispatch_text(voice: Voice) -> str:
     """Return a report's words without personal details; the caller has asked `find_reservation`."""
-    return remove_details(voice.words.text, _find_details_in_words(voice))
+    return remove_details(voice.shown_words, _find_details_in_words(voice))
 
 
 def _propose_location(voice: Voice, mention: PlaceMention | None, *, quotes_words: bool) -> str:
@@ -153,7 +153,7 @@ def propose_texts(voice: Voice, mention: PlaceMention | None, *, category: str, 
         return ProposedTexts(where=where)
 
     details = _find_details_in_words(voice)
-    text = remove_details(voice.words.text, details)
+    text = remove_details(voice.shown_words, details)
     title = find_problem_clause(text)
     is_intimate = is_personal and category in _INTIMATE_CATEGORIES
     if is_intimate and is_letter(text):

@@ -12,7 +12,7 @@ from django.db.models.functions import Cast
 from mulin.apps.voice.queries.act_days import match_done_before
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.matter import UNIT_ANSWER_EVENT_TYPES
-from mulin.core.records.models import Entry
+from mulin.core.records.models import SHOWN_PAYLOAD, Entry
 
 RESPONSE_EVENT_TYPES = UNIT_ANSWER_EVENT_TYPES | {
     *("progress", "replied", "declined", "date_proposed", "brought_forward", "handover_proposed"),
@@ -21,8 +21,8 @@ RESPONSE_EVENT_TYPES = UNIT_ANSWER_EVENT_TYPES | {
 
 
 def select_payload_value(name: str) -> KeyTextTransform:
-    """Return an expression for one value of an entry's JSON payload."""
-    return KeyTextTransform(name, Cast("payload", JSONField()))
+    """Return an expression for one value of an entry's JSON payload, without the words that were taken down."""
+    return KeyTextTransform(name, Cast(SHOWN_PAYLOAD, JSONField()))
 
 
 def _list_unsuperseded_entries(verb: str, ends: Collection[str], until: datetime | None = None) -> QuerySet[Entry]:

@@ -36,7 +36,7 @@ MAX_VOICES_OF_MATTER = 8  # more say little that is new, and each is another cha
 UNCLOSED_PHASES = [*LIVE, *JUDGING]
 _CHUNK = 500
 # The words are indexed as staff see them, because a hit for a confidential caller's name would give the caller away.
-_WORDS_COLUMNS = ("words__text", "confidential", "speaker_name", "speaker_phone")
+_WORDS_COLUMNS = ("words__text", *Voice.MASKING_COLUMNS)
 logger = logging.getLogger(__name__)
 
 

@@ -33,7 +33,8 @@ MAX_VOICES_SHOWN = 50  # voices that a matter's page loads
 MAX_SUPPLEMENTS_SHOWN = 100  # of the latest things that were added to a matter
 FILE_COLUMNS: dict[str, Any] = {"uuid": UUIDField(), "width": IntegerField(), "height": IntegerField()}
 LOCATION_FIELDS = (  # the columns that a voice's location needs
-    *("thread__number", "state", "place", "where", "for_unit", "confidential", "lat_e7", "lon_e7"),
+    *("thread__number", "state", "place", "where", "for_unit", "lat_e7", "lon_e7"),
+    *Voice.MASKING_COLUMNS,
     *list_title_columns("spot"),
 )
 # The files that no unit sees: screenshots of a group chat, and the report's own photos if a worker withheld them.
@@ -111,7 +112,9 @@ def _build_reported_locations(voices: Iterable[Voice]) -> Iterator[ReportedLocat
             at_home = voice.spot.kind == Kind.DOOR and voice.spot_id == voice.place_id
 
         if voice.where or voice.spot or point:
-            yield ReportedLocation(words=voice.where, place=name, at_home=at_home, point=point, nearby_place=beside)
+            yield ReportedLocation(
+                words=voice.shown_where, place=name, at_home=at_home, point=point, nearby_place=beside
+            )
 
 
 def list_locations_for_unit(voices: Iterable[Voice]) -> list[ReportedLocation]:
@@ -281,7 +284,7 @@ def _build_text_supplements(
             supplement = Supplement(
                 at=row.at,
                 what=_describe_supplement_kind(row),
-                text=text or "",
+                text=voices[row.voice].hide_caller_details(text or ""),
                 number=voices[row.voice].thread.number,
                 photos=unclaimed.photos.pop(sent_together, ()),
                 is_unsolved_reason=matter is not None and _supplement_explains_why_unsolved(row, matter),

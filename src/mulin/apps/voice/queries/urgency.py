@@ -51,7 +51,7 @@ def propose_response_class(voice: Voice, codes: Collection[str]) -> str:
         if DANGER_CLASS in codes:
             return DANGER_CLASS
         return next(iter(codes), ORDINARY_CLASS)  # the shortest deadline
-    if UTILITY_CLASS in codes and utilities.is_about_outage(voice.words.text):
+    if UTILITY_CLASS in codes and utilities.is_about_outage(voice.shown_words):
         return UTILITY_CLASS
     return ORDINARY_CLASS
 

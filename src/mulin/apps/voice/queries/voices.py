@@ -46,7 +46,6 @@ _MAX_REPLIES_SHOWN = 3
 _MAX_RECENT_VOICES = 5
 TITLE_COLUMNS = ("thread__number", "thread__title")
 SPLIT_FORM_COLUMNS = ("thread__number", "words__text", *list_title_columns("place"))
-MASKING_COLUMNS = ("confidential", "speaker_name", "speaker_phone")  # read by `Voice.shown_words`
 PROBLEM_PLACE_PATH = Coalesce("spot__path", "place_path")  # where it is, else where the speaker lives
 
 
@@ -120,7 +119,7 @@ def list_identical_voices(voice: Voice, viewer: Viewer) -> QuerySet[Voice]:
         viewer.build_scope_filter("matter.open"),
         state=Voice.State.WAITING,
         place_path__startswith=get_community_path(voice.place_path),
-        words__text=voice.words.text,
+        words__text=voice.unmasked_words,
         words__shredded_at=None,
     )
     return voices.exclude(pk=voice.pk).order_by("pk")
@@ -133,7 +132,7 @@ def list_splittable_voices(matter: Matter) -> list[Voice]:
     off, so only voices whose thread has no matter are returned.
     """
     voices = Voice.objects.filter(links__matter=matter, links__undone_at=None, thread__matter=None)
-    voices = voices.select_related("thread", "words", "place").only(*SPLIT_FORM_COLUMNS, *MASKING_COLUMNS)
+    voices = voices.select_related("thread", "words", "place").only(*SPLIT_FORM_COLUMNS, *Voice.MASKING_COLUMNS)
     return list(voices.order_by("pk")[:_MAX_SPLITTABLE_VOICES])
 
 

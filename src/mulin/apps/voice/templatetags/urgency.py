@@ -52,7 +52,9 @@ def typed_danger_questions(viewer: Viewer) -> list[Voice]:
 def has_reportable_words(voice: Voice) -> bool:
     """Return whether the duty to report may apply to a report or to what was added to it."""
     additions = voice.corrections.values_list("words__text", flat=True)
-    return may_need_mandatory_report("\n".join([voice.words.text, *additions]), voice.danger or voice.possible_danger)
+    return may_need_mandatory_report(
+        "\n".join([voice.unmasked_words, *additions]), voice.danger or voice.possible_danger
+    )
 
 
 @register.filter

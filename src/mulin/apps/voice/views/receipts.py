@@ -87,7 +87,7 @@ def _get_voice_and_secret(request: Request, number: str) -> tuple[Voice, str]:
 
 def _list_similar_items(voice: Voice, number: str, viewer: Viewer) -> Sequence[Any]:
     return find_similar_items(
-        voice.words.text, viewer=viewer, path=voice.place_path, now=timezone.now(), without=number, public=True, most=3
+        voice.shown_words, viewer=viewer, path=voice.place_path, now=timezone.now(), without=number, public=True, most=3
     )
 
 
