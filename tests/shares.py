@@ -23,6 +23,7 @@ SOURCE_SCANS = (
     "tests/test_translation.py",
     "tests/trust/test_forbidden_code.py",
     "tests/trust/test_network_guard.py",
+    "tests/trust/test_raw_personal_values.py",
 )
 # The name of the share for the files whose paths begin like this. Any other file is a share of its own.
 TOGETHER = {
