@@ -105,6 +105,14 @@ def test_a_mother_speaks_for_her_son(world: World) -> None:
     assert "代他人反映" in worker.get(f"/desk/people/{world.wang.uuid}/").content.decode()
 
 
+def test_whom_a_report_is_for_is_recorded_although_nobody_is_named_as_having_come(world: World) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+
+    worker.post("/desk/say/", build_intake_fields(world, name="", for_whom="王桂芳", door="3-201"))
+
+    assert Voice.objects.get().speaker == world.wang
+
+
 def test_each_of_two_names_is_asked_about_and_the_first_answer_stays(world: World) -> None:
     namesake = create_namesake(world)
     worker = signed_in("gh-worker", "worker", world.gh)

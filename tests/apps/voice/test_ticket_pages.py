@@ -81,7 +81,7 @@ def test_a_refused_ticket_comes_back_as_typed(world: World) -> None:
     fields = {"do": "new", "ticket": "DH2603020001", "community": world.gh.path, "words": "另一件事"}
     for posted_fields, message in (
         (fields, "已登记，请按工单号搜索"),
-        (fields | {"due_time": "17:00"}, "请同时填写日期"),
+        (fields | {"due_time": "17:00"}, "请同时填写“热线时限”"),
     ):
         page = worker.post("/desk/tickets/", posted_fields)
         assert page.status_code == 422

@@ -121,6 +121,16 @@ def test_delegate_is_offered_only_while_the_delegation_holds(town, wang, worker)
     assert "王桂芳" in page
 
 
+def test_the_note_on_a_correction_request_is_shown(wang, worker):
+    typed = {"field": "other", "wrong_text": "独居", "right_text": "和女儿同住", "note": "带了户口本原件"}
+    data_request = create_request(worker, wang, kind="correction", **typed)
+
+    page = read_text(worker.get(f"/desk/rights/{data_request.uuid}/"))
+
+    assert "和女儿同住" in page
+    assert "带了户口本原件" in page
+
+
 def test_correction_request_keeps_its_text_when_refused_and_is_applied_when_valid(wang, worker):
     url = f"/desk/people/{wang.uuid}/rights/"
     # The form is invalid because it says that a delegate is asking, but names none.

@@ -17,13 +17,14 @@ from mulin.apps.voice.forms.fields import LocationField, PhotosField, WordsField
 from mulin.apps.voice.models import VoiceKind
 from mulin.core.access.models import Login
 from mulin.core.forms.act_day import ActDayField
+from mulin.core.forms.dependent_fields import DependentFieldsForm, Needs
 from mulin.core.forms.fields import DayField, ManyFilesInput, MomentField, PlannedDayField, TickedKeysField, TokenForm
 from mulin.core.forms.recording_field import CompactRecordingInput, RecordingField
 from mulin.core.places.form_mixins import offer_communities_of_any_day
 from mulin.core.places.models import Place
 
 
-class ResolutionForm(TokenForm):
+class ResolutionForm(TokenForm, DependentFieldsForm):
     """A form for how an issue of a diary entry was resolved, in one of four ways."""
 
     what = forms.CharField(
@@ -33,6 +34,7 @@ class ResolutionForm(TokenForm):
     whom = forms.CharField(label=_("协调或督办对象"), required=False, max_length=120)
     due_on = PlannedDayField(label=_("督办期限"), required=False)
     on = ActDayField(label=_("办结日期"), help_text=_("限期督办的，办好后再登记"))
+    field_conditions = {"due_on": Needs("way", [Way.WATCHED])}
 
 
 class BaseEntryForm(forms.Form):

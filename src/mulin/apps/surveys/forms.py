@@ -14,6 +14,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.surveys.models import CountingUnit
 from mulin.apps.surveys.rules import budget_results
 from mulin.apps.surveys.rules.written_questions import parse_written_questions
+from mulin.core.forms.dependent_fields import DependentFieldsForm, Needs
 from mulin.core.forms.fields import IntegerInput, PlannedDayField, TokenForm, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.parsing import amounts
@@ -118,7 +119,7 @@ def _show_field_for_question_kinds(kinds: str) -> dict[str, str]:
     return {"data-only": kinds}
 
 
-class QuestionForm(forms.Form):
+class QuestionForm(DependentFieldsForm):
     """The form that adds a question to a survey."""
 
     kind = forms.ChoiceField(label=_("题型"), choices=KIND_CHOICES)
@@ -176,6 +177,7 @@ class QuestionForm(forms.Form):
     among = forms.CharField(
         label=_("选择以下选项时显示"), required=False, max_length=60, help_text=_("填写选项序号，可填多个，如 1、3")
     )
+    field_conditions = {"among": Needs("when")}
 
     def __init__(self, *args: Any, earlier_questions: Sequence[Question], **kwargs: Any) -> None:
         """Offer `earlier_questions` as those on whose answer this one may depend."""

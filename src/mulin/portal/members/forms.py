@@ -12,6 +12,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core.access.participants import ParticipantQuestions
 from mulin.core.forms.act_day import ActDayField
+from mulin.core.forms.dependent_fields import DependentFieldsForm, Needs
 from mulin.core.forms.fields import DayField, RoughDayField, read_sent_day
 from mulin.core.gate import Viewer
 from mulin.core.groups.member_actions import MembershipDetails, NewMember, compute_membership_version
@@ -112,7 +113,7 @@ class AddMembersForm(PasteForm):
         ]
 
 
-class MembershipForm(forms.Form):
+class MembershipForm(DependentFieldsForm):
     """The form for one member's dates and, in a branch, subgroup and reason for not coming."""
 
     subgroup = forms.CharField(label=gettext_lazy("党小组"), required=False, max_length=20)
@@ -128,6 +129,7 @@ class MembershipForm(forms.Form):
     starts_on = RoughDayField(label=gettext_lazy("加入日期"))
     ends_on = DayField(label=gettext_lazy("退出或转出日期"), required=False, help_text=gettext_lazy("清空后恢复为成员"))
     based_on = forms.CharField(required=False, max_length=16, widget=forms.HiddenInput)
+    field_conditions = dict.fromkeys(["status_until", "lesson_bringer"], Needs("status", Membership.Status.values))
 
     def __init__(self, *args: Any, membership: Membership) -> None:
         bringer = membership.lesson_bringer

@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.deliberation.actions.paper_votes import PaperVote
 from mulin.apps.deliberation.forms.post_meeting import Choices, set_field_choices
+from mulin.core.forms.dependent_fields import DependentFieldsForm, Needs
 from mulin.core.forms.fields import AreaField, PlannedDayField, TokenForm, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group
@@ -21,7 +22,7 @@ CHOOSE = ("", _("请选择"))
 MOST = 100_000
 
 
-class PaperVoteForm(TokenForm):
+class PaperVoteForm(TokenForm, DependentFieldsForm):
     """The form for a paper vote: attendance, mover and count; absentees may be ticked instead, as most attend."""
 
     item = forms.TypedChoiceField(label=_("表决案"), coerce=int, widget=forms.RadioSelect)
@@ -45,6 +46,7 @@ class PaperVoteForm(TokenForm):
     area_yes = AreaField(label=_("赞成的面积（平方米）"))
     owner = forms.ChoiceField(label=_("通过后的承办单位"), required=False)
     due = PlannedDayField(label=_("办理时限"), required=False)
+    field_conditions = {"due": Needs("owner")}
 
     def __init__(
         self,

@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.deliberation.actions.follow_ups import FollowUpPlan
 from mulin.apps.deliberation.models import Opinion
 from mulin.core.forms.act_day import ActDayField
+from mulin.core.forms.dependent_fields import DependentFieldsForm, Needs
 from mulin.core.forms.fields import AmountField, DayField, MomentField, PlannedDayField, TokenForm
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group
@@ -174,7 +175,7 @@ class AnnotateMinutesForm(TokenForm):
     )
 
 
-class FollowUpMeetingForm(TokenForm):
+class FollowUpMeetingForm(TokenForm, DependentFieldsForm):
     """The form for a follow-up meeting on the same matters."""
 
     procedure = forms.ChoiceField(label=_("会议类别"))
@@ -185,6 +186,7 @@ class FollowUpMeetingForm(TokenForm):
         label=_("沿用应到名单（支部全体党员或上次到会人员）"), required=False, initial=True
     )
     posted_on = DayField(label=_("通知在公开栏的张贴日期"), required=False)
+    field_conditions = {"room": Needs("starts_at")}
 
     def __init__(self, *args: Any, procedures: Sequence[Any], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

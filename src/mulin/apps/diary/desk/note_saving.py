@@ -16,7 +16,7 @@ from mulin.apps.diary.actions.entries import DiaryInput, Resolution
 from mulin.apps.diary.actions.visit_contacts import CONTACTS
 from mulin.apps.diary.desk.note_subjects import list_ticked_people, read_typed_subject, resolve_named_people
 from mulin.apps.diary.forms import NoteForm
-from mulin.apps.diary.models import DiaryEntry
+from mulin.apps.diary.models import DiaryEntry, Way
 from mulin.apps.diary.visit_results import MISSED_RESULTS, infer_visit_result
 from mulin.apps.voice.queries.emergency_phones import describe_unreported_danger, find_current_danger_advice
 from mulin.core.dates import to_act_moment, to_local_date
@@ -47,6 +47,19 @@ def _join_sentences(*sentences: str) -> str:
     return " ".join(filter(None, sentences)).replace("。 ", "。")
 
 
+def _read_text(data: dict[str, Any]) -> str:
+    """Return a note's text, with the fields of a resolution that lacks its way, as the former form allowed.
+
+    They are not refused: such a note comes from a phone's queue, and today's form has no field to complete it in.
+    """
+    lines = [data["text"]]
+    if data["whom"] and not data["way"]:
+        lines.append(f"协调或督办对象：{data['whom']}")
+    if data["due_on"] and data["way"] != Way.WATCHED:
+        lines.append(f"督办期限：{data['due_on']}")
+    return "\n".join(filter(None, lines))
+
+
 def _build_input(form: NoteForm, now: datetime) -> DiaryInput:
     data: dict[str, Any] = form.cleaned_data
     saved_at = data["heard_at"] or now
@@ -57,7 +70,7 @@ def _build_input(form: NoteForm, now: datetime) -> DiaryInput:
     next_day = to_local_date(min(saved_at, now)) + timedelta(days=1)
     return DiaryInput(
         uuid=data["uuid"],
-        text=data["text"],
+        text=_read_text(data),
         community=data["community"],
         door=data["door"],
         heard_at=to_act_moment(data["on"], saved_at) if form["on"].data else saved_at,

@@ -30,6 +30,7 @@ from mulin.apps.election.queries import schedule, voter_register
 from mulin.apps.election.queries.nominees import UncheckedNominee, list_unchecked_nominees
 from mulin.apps.election.rules import ballot_marks, rules_text
 from mulin.core.forms.act_day import ActDayField
+from mulin.core.forms.dependent_fields import DependentFieldsForm, Needs
 from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.i18n.date_formats import format_short_date
@@ -412,7 +413,7 @@ class CandidateStepForm(StepForm):
         return {**super().build_action_arguments(), "order": self.about.order}
 
 
-class CandidateProfileForm(CandidateStepForm, _CandidateForm):
+class CandidateProfileForm(CandidateStepForm, _CandidateForm, DependentFieldsForm):
     """The form for a candidate's statement and pledges."""
 
     speech = PublicTextField(
@@ -456,6 +457,7 @@ class CandidateProfileForm(CandidateStepForm, _CandidateForm):
             )
             field_order += [f"pledge{index}", f"day{index}"]
         self.order_fields(field_order)
+        self.field_conditions = {f"day{index}": Needs(f"pledge{index}") for index in self.pledge_indexes}
 
         for index, pledge in enumerate(pledges):
             self.initial.update({f"pledge{index}": pledge.text, f"day{index}": pledge.due_on})

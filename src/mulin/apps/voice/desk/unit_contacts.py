@@ -13,6 +13,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.voice.actions import unit_contacts
 from mulin.apps.voice.actions.dispatch_sending import TIME_TO_CONFIRM
 from mulin.apps.voice.models import UnitContact
+from mulin.core.forms.dependent_fields import DependentFieldsForm, Excludes
 from mulin.core.forms.fields import PhoneField, refusal_as_validation_error
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
@@ -34,7 +35,7 @@ class MobileField(PhoneField):
             return unit_contacts.clean_mobile(super().read(text))
 
 
-class UnitContactForm(forms.Form):
+class UnitContactForm(DependentFieldsForm):
     """A unit's addresses. The stored robot is never shown: it can only be replaced or removed."""
 
     mobile = MobileField(
@@ -56,6 +57,7 @@ class UnitContactForm(forms.Form):
         help_text=gettext_lazy("仅在钉钉开启加签或飞书开启签名校验时填写"),
     )
     removes_robot = forms.BooleanField(label=gettext_lazy("不再发到该群"), required=False)
+    field_conditions = {"removes_robot": Excludes("robot_url")}
 
     def __init__(self, *args: Any, contact: UnitContact, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -21,6 +21,7 @@ from mulin.apps.voice.forms.intake import LinkVoiceForm
 from mulin.apps.voice.queries.categories import CategorySuggestion, get_current_category_names
 from mulin.apps.voice.queries.routes import UnitSuggestion
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
+from mulin.core.forms.dependent_fields import DependentFieldsForm, Excludes, Needs
 from mulin.core.forms.fields import PlannedDayField, TokenForm
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group
@@ -105,7 +106,7 @@ def build_sends_photos_field() -> forms.BooleanField:
     return forms.BooleanField(label=_("照片一并发给单位"), required=False)
 
 
-class OpenMatterForm(TokenForm):
+class OpenMatterForm(TokenForm, DependentFieldsForm):
     """The form in which a worker opens a matter from a voice.
 
     `ask` is the unit to assign it to, and `routes` the suggested unit by category. `near` are the choices of similar
@@ -144,6 +145,7 @@ class OpenMatterForm(TokenForm):
         "message",
     )
     ROUTED = "routed"
+    field_conditions = {"message": Needs("ask")}
 
     def __init__(
         self,
@@ -431,12 +433,13 @@ class PublicReasonForm(forms.Form):
     reason = PublicTextField(label=_("原因（公开）"), max_length=200)
 
 
-class MergeForm(forms.Form):
+class MergeForm(DependentFieldsForm):
     """A form for choosing the matter to merge into: a similar one, or any other by its number."""
 
     into = forms.ChoiceField(label=_("合并到"), required=False, widget=forms.RadioSelect)
     number = forms.CharField(label=_("编号"), required=False, max_length=40)
     reason = PublicReasonForm.base_fields["reason"]
+    field_conditions = {"number": Excludes("into")}
 
     def __init__(self, *args: Any, near: Sequence[tuple[str, str]], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

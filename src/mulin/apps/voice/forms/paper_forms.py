@@ -9,12 +9,13 @@ from django.utils.text import format_lazy
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import pgettext_lazy
 
-from mulin.apps.voice.actions.speaker_actions import SpeakerAction
+from mulin.apps.voice.actions.speaker_actions import WITH_WORDS, SpeakerAction
 from mulin.apps.voice.forms.evaluations import EvaluationForm
 from mulin.apps.voice.forms.fields import TELL_SPEAKER_FIRST, WordsField
 from mulin.apps.voice.forms.intake import IntakeForm
 from mulin.apps.voice.models import Sheet
 from mulin.core.forms.act_day import ActDayField
+from mulin.core.forms.dependent_fields import DependentFieldsForm, Needs
 from mulin.core.forms.fields import DayField, TokenForm, WholeNumberField
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
@@ -81,7 +82,7 @@ class EvaluationSheetForm(EvaluationForm):
         del self.fields["photos"], self.fields["recording"]
 
 
-class SpeakerActionForm(TokenForm):
+class SpeakerActionForm(TokenForm, DependentFieldsForm):
     """A form for choosing one of a speaker's actions on their own voice."""
 
     what = forms.ChoiceField(label=_("代办项目"), choices=SpeakerAction.choices, widget=forms.RadioSelect)
@@ -92,6 +93,7 @@ class SpeakerActionForm(TokenForm):
         widget=forms.Textarea(attrs={"rows": 3}),
     )
     on = ActDayField(label=_("反映日期"), help_text=_("仅用于“问题又出现了”，其他项目从保存时起生效。"))
+    field_conditions = {"text": Needs("what", WITH_WORDS)}
 
 
 class SpeakerActionSheetForm(SpeakerActionForm):

@@ -13,12 +13,13 @@ from mulin.apps.voice.forms.fields import LocationField, NameField, WordsField
 from mulin.apps.voice.models import Voice
 from mulin.core.dates import ZONE, end_of_day, to_deadline_day
 from mulin.core.forms.act_day import ActDayField
+from mulin.core.forms.dependent_fields import DependentFieldsForm, Needs
 from mulin.core.forms.fields import ClockField, DayField, MomentField, PhoneField, TokenForm
 from mulin.core.places.form_mixins import offer_communities_of_any_day
 from mulin.core.places.models import Place
 
 
-class TicketForm(TokenForm):
+class TicketForm(TokenForm, DependentFieldsForm):
     """A form for a hotline ticket's number, handover time, deadline and confidentiality."""
 
     ticket = forms.CharField(label=_("工单号"), max_length=LONGEST_NUMBER)
@@ -30,13 +31,7 @@ class TicketForm(TokenForm):
         required=False,
         help_text=_("不关联居民档案；姓名和电话仅在拨打时显示。详细位置社区可见，单位看不到。"),
     )
-
-    def clean(self) -> dict[str, Any]:
-        """Reject a deadline time without a date."""
-        data = super().clean() or {}
-        if data.get("due_time") and not data.get("due_on") and "due_on" not in self.errors:
-            self.add_error("due_on", _("填写截止时间时，请同时填写日期。"))
-        return data
+    field_conditions = {"due_time": Needs("due_on")}
 
     def read_ticket(self) -> HotlineTicket:
         """Return the ticket of a valid form."""

@@ -62,15 +62,19 @@ State = DataRequest.State
 
 @dataclass(frozen=True)
 class Correction:
-    """A requested correction: the field, its wrong value and its right value."""
+    """A requested correction: the field, its wrong value, its right value and the worker's note."""
 
     field: str
     wrong: str
     right: str
+    note: str = ""
 
     def to_json(self) -> str:
         """Return the correction as JSON, to be stored as a sealed text."""
-        return json.dumps({"field": self.field, "wrong": self.wrong, "right": self.right}, ensure_ascii=False)
+        values = {"field": self.field, "wrong": self.wrong, "right": self.right}
+        if self.note:
+            values["note"] = self.note
+        return json.dumps(values, ensure_ascii=False)
 
     @classmethod
     def from_request(cls, row: DataRequest) -> Correction | None:
@@ -122,7 +126,7 @@ def create_data_request(
 ) -> DataRequest:
     """Record a data subject request, how identity was proved, and the deadline for the answer.
 
-    `wrong` is the correction that is asked for; the other kinds of request take a `note` instead. The deadline
+    `wrong` is the correction that is asked for; any kind of request may have a `note`. The deadline
     runs from the day `on` which it was made.
     """
     _require_self_or_editor(by, person)
@@ -135,7 +139,7 @@ def create_data_request(
     asked_at = to_act_moment(on, now)
     _require_identity_proof(person, proof, delegate, by, asked_at)
 
-    text = _clean_correction(wrong).to_json() if wrong else collapse_whitespace(note)[:LONGEST]
+    text = _clean_correction(wrong, note).to_json() if wrong else collapse_whitespace(note)[:LONGEST]
     is_self = by.person == str(person.uuid)
     on_behalf_of = "" if is_self else str(person.uuid)
     with write_to_register(by=by, now=now, on_behalf_of=on_behalf_of) as writer:
@@ -188,13 +192,14 @@ def create_data_request(
     return data_request
 
 
-def _clean_correction(correction: Correction) -> Correction:
+def _clean_correction(correction: Correction, note: str) -> Correction:
     if correction.field not in dict(FIELDS) or not collapse_whitespace(correction.right):
         raise Refusal(_("请填写更正项目和正确内容。"))
     return Correction(
         correction.field,
         collapse_whitespace(correction.wrong)[:LONGEST],
         collapse_whitespace(correction.right)[:LONGEST],
+        collapse_whitespace(note or correction.note)[:LONGEST],
     )
 
 

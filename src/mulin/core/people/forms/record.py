@@ -15,6 +15,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core import parsing
 from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.concurrent_edits import UnshownValuesMixin
+from mulin.core.forms.dependent_fields import DependentFieldsForm, Needs
 from mulin.core.forms.fields import DayField, PhoneField, TokenField, refusal_as_validation_error
 from mulin.core.parsing.identity_numbers import extract_birth_date, parse_identity_number
 from mulin.core.people.actions.personal_details import NUMBER, RECORD
@@ -175,7 +176,7 @@ class ResidentForm(forms.Form):
         return [section for section in (Section(questions), *sections) if section.fields]
 
 
-class NewPersonForm(ResidentForm):
+class NewPersonForm(ResidentForm, DependentFieldsForm):
     """The form for a new resident; `person` picks an existing namesake, and `another` rejects them all.
 
     If it is opened from a door, `dwelling` and `households` are what is known there.
@@ -190,6 +191,7 @@ class NewPersonForm(ResidentForm):
     person = forms.CharField(required=False, max_length=disambiguation.LONGEST_ANSWER, widget=forms.HiddenInput)
     another = forms.BooleanField(required=False, widget=forms.HiddenInput)
     key = TokenField(required=False)
+    field_conditions = {"owner_phone": Needs("owner")}
 
     def __init__(
         self, *args: Any, dwelling: Dwelling | None, households: Mapping[Household, Sequence[Person]], **kwargs: Any
@@ -231,8 +233,6 @@ class NewPersonForm(ResidentForm):
         elif arrival == "" and data.get("arrived_on") not in {None, timezone.localdate()}:
             self.add_error("arrival", _("已填写迁入日期，请选择“迁入”。"))
 
-        if data.get("owner_phone") and data.get("owner") == "":
-            self.add_error("owner", _("请同时填写房东姓名。"))
         return data
 
     def _build_sections(self) -> list[Section]:
