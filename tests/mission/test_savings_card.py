@@ -71,6 +71,7 @@ def test_a_list_of_old_balances_comes_in_once_and_is_nobodys_service(small_site:
     tasks_before = describe_tasks()
 
     shown = open_balances_form(small_site).press("读入文件", file=build_csv(*lines))
+    other_tab = open_balances_form(small_site).press("读入文件", file=build_csv(*lines))
     assert "与第 2 行重复" in shown.send(**{"holder-5": "贺敏", "hours-5": "1"}).text
     assert not Application.objects.exists()
 
@@ -81,7 +82,7 @@ def test_a_list_of_old_balances_comes_in_once_and_is_nobodys_service(small_site:
 
     approve_balances(small_site)
     assert len(small_site.sent_forms) == 2
-    assert "4 人此前已录入或余额为 0" in shown.submit().text
+    assert "4 人此前已录入或余额为 0" in other_tab.submit().text
 
     assert list_balances() == [0, 200, 750, 96000]
     assert not select_credited_postings(date(2000, 1, 1), date(2026, 12, 31)).exists()

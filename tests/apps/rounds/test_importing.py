@@ -260,8 +260,9 @@ def test_an_update_is_undone_once_and_later_entries_stay(street: NewStreet) -> N
     assert Stop.objects.filter(outcome=Stop.Outcome.REACHED).count() == 2
 
     undo = page.follow("用 Excel 更新本表").follow("撤销上次更新")
+    other_tab = undo.open(undo.url)
     undo.submit()
-    assert "已被处理" in undo.send().text
+    assert "已被处理" in other_tab.send().text
     assert read_rows() == ["贺敏3幢102|3", "段建军3幢103|9", "高立群3幢101|", "孙国平3幢303|9"]
 
 

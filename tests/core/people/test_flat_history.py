@@ -71,12 +71,13 @@ def test_a_letting_typed_late_is_shown_redated_and_undone_as_a_whole(street):
     assert "原为 2026年11月9日，更正为 2026年10月9日" in page.text
 
     confirmation = page.follow("撤销")
+    other_tab = confirmation.open(confirmation.url)
     add_neighbouring_community(street)
     assert street.open(confirmation.url, "neighbour").status == 404
     assert "已撤销 王芳" in confirmation.submit().text
     assert read_flat() == ("empty", None)
     assert not Person.records.filter(name="沈国良").exists()
-    assert "这次登记已撤销。" in confirmation.submit().text  # pressed twice
+    assert "这次登记已撤销。" in other_tab.submit().text
 
 
 @guarded

@@ -48,11 +48,12 @@ def test_a_move_typed_late_is_shown_redated_and_undone(street):
     assert "变动日期：原为 2026年11月9日，更正为 2026年10月9日" in page.text
 
     confirmation = page.follow("撤销")
+    other_tab = confirmation.open(confirmation.url)
     page = confirmation.submit()
     assert get_person("贺敏").place.name == "3幢102"
     assert read_rows(page)[0][1] == "住址"
     assert "已撤销 王芳" in page.text
-    assert "这次登记已撤销。" in confirmation.submit().text  # pressed twice
+    assert "这次登记已撤销。" in other_tab.submit().text
 
 
 def test_a_move_from_before_the_last_one_says_that_the_record_stays(street):

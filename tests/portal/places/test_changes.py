@@ -239,8 +239,9 @@ def test_a_move_is_refused_onto_a_namesake_twice_or_with_people_left_behind(town
     assert "仍登记有居民（1 人）" in form.send(target="荷塘社区 稻香园").text
 
     record_departure(person=get_person("高立群"), **as_system())
+    other_tab = form.open(form.url)
     form.submit(target="荷塘社区 稻香园")
-    assert "3幢已停用" in form.send(target="荷塘社区 稻香园").text
+    assert "3幢已停用" in other_tab.send(target="荷塘社区 稻香园").text
     assert get_person("贺敏").place.title == "稻香园3幢102"
     assert "请先撤销此后的变更" in undo_last_change_of_kind(town, "BG/GH/3/101/", "拆除或停用").text
     assert "调整归属" not in open_changes(town, "BG/GH/3/", "secretary").main.xpath(".//a//text()")
