@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+
 import lxml.html
 
 
@@ -25,3 +27,8 @@ def read_filled_button(page: str) -> tuple[str, str] | None:
     if not buttons:
         return None
     return buttons[0].text_content().strip(), buttons[0].get("href")
+
+
+def read_offered_actions(page: str) -> set[str]:
+    """Return the names of the actions to which a staff page links."""
+    return set(re.findall(r'href="[^"]*[?&;]do=(\w+)"', page))

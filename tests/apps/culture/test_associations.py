@@ -14,12 +14,14 @@ from typing import Any
 import pytest
 from django.http import Http404
 from django.test import Client
+from django.urls import reverse
 
 from mulin.apps.culture.actions import associations as actions
 from mulin.apps.culture.actions.associations import AssociationProfile
 from mulin.apps.culture.models import Activity, Association, Occasion, Presence, YearAccount
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations
+from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.actions import create_group
 from mulin.core.notifications.models import Notification
@@ -31,6 +33,7 @@ from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
 from tests.browsing import Page
 from tests.open_tasks import list_tasks_starting_with
+from tests.staff_pages import read_offered_actions
 from tests.world import NOON, World, build_world, later
 
 CHOIR = AssociationProfile(name="桂花合唱团", kind="culture", field="leisure", purpose="唱歌", meets="每周二上午")
@@ -320,3 +323,22 @@ def test_a_suspension_and_its_end_are_typed_late_and_stay_in_order(world: World,
     page = page.follow("恢复活动").submit(on="2026-03-20")
 
     assert page.text.count("日补记") == 2
+
+
+def test_filing_is_not_offered_to_an_officer_of_the_association(world: World, choir: Association) -> None:
+    office = signed_in("office-1", "office", world.street)
+    url = reverse("culture:association_keep", args=[choir.number])
+    assert {"file", "register"} <= read_offered_actions(office.get(url).text)
+
+    Login.objects.filter(username="office-1").update(resident=world.li)
+
+    assert {"file", "register"}.isdisjoint(read_offered_actions(office.get(url).text))
+
+
+def test_nobody_leaves_an_association_after_its_end(world: World, choir: Association) -> None:
+    arguments: dict[str, Any] = {"number": choir.number, "by": world.worker, "now": NOON}
+    actions.add_association_members(people=[world.wang], **arguments)
+    actions.suspend_or_close_association(why="没人来", for_good=True, **arguments)
+
+    with pytest.raises(Refusal, match="已解散"):
+        actions.remove_association_member(person=world.wang, **arguments)

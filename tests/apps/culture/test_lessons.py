@@ -29,6 +29,7 @@ from mulin.core.people.actions.consents import withdraw_consent
 from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
+from tests.staff_pages import read_offered_actions
 from tests.world import NOON, World, build_jpeg, build_world, later
 
 MP3 = b"ID3" + bytes(range(256)) * 400
@@ -289,3 +290,15 @@ def test_captions_are_read_as_editors_save_them(encoding: str) -> None:
 
     with pytest.raises(Refusal, match="第 2 行"):
         captions.convert_to_webvtt(subtitles.replace("02,500", "00,500").encode(encoding))
+
+
+@pytest.mark.usefixtures("bare")
+def test_submitting_is_not_offered_during_an_upload(world: World, number: str) -> None:
+    client = signed_in("gh-worker", "worker", world.gh)
+    url = f"/desk/lessons/{number}/"
+    assert "send" in read_offered_actions(client.get(url).text)
+
+    first_piece = SimpleUploadedFile("piece", MP3[:1000])
+    client.post(f"{url}piece/", {"size": len(MP3), "mark": "a", "offset": 0, "piece": first_piece})
+
+    assert "send" not in read_offered_actions(client.get(url).text)

@@ -74,7 +74,8 @@ def lock_association(number: str, by: Viewer, verb: str = KEEP) -> Association:
     return association
 
 
-def _require_not_closed(association: Association) -> None:
+def require_association_not_closed(association: Association) -> None:
+    """Refuse to change an association that has been dissolved."""
     require(association.state != associations.CLOSED, _("%(name)s已解散。") % {"name": association})
 
 
@@ -241,7 +242,7 @@ def update_association(
     """
     with write_to_register(by=by, now=now) as writer:
         association = lock_association(number, by)
-        _require_not_closed(association)
+        require_association_not_closed(association)
         if based_on and based_on != compute_association_version(association):
             raise Changed(_("该组织已被他人修改。您填写的内容已保留，请核对最新内容后重新保存。"))
 
@@ -293,7 +294,7 @@ def change_association_leader(
     """Appoint a new leader of an association; the former leader stays a member."""
     with transaction.atomic():
         association = lock_association(number, by, RUN)
-        _require_not_closed(association)
+        require_association_not_closed(association)
         require_present(leader, on=on or to_local_date(now), by=by)
         _appoint_leader(association, leader, now, on=on)
         _create_memberships(association, [leader], now)
@@ -332,7 +333,7 @@ def add_association_members(
     """Add people to an association and return how many were not members before."""
     with transaction.atomic():
         association = lock_association(number, by, RUN)
-        _require_not_closed(association)
+        require_association_not_closed(association)
         require_present(*people, on=on or to_local_date(now), by=by, as_guest=True)
         return _create_memberships(association, people, now, on=on)
 
@@ -343,6 +344,7 @@ def remove_association_member(
     """Remove a person from an association; its leader must be replaced first."""
     with transaction.atomic():
         association = lock_association(number, by)
+        require_association_not_closed(association)
         leader_offices = _list_leader_offices(association, to_local_date(now)).filter(person=person)
         require(not leader_offices.exists(), _("%(name)s是负责人，请先更换负责人。") % {"name": person.name})
         groups.end_group_membership(group=association.group, person=person, on=on, by=SYSTEM, now=now)
@@ -379,17 +381,28 @@ def request_association_filing(*, number: str, by: Viewer, now: datetime) -> Non
             _apply_association_transition(writer, association, "association_applied")
 
 
+def require_filing_requested(association: Association) -> None:
+    """Refuse to send back a request for filing that is not pending."""
+    require(association.applied_at, _("社团状态已变化，无法执行此操作，请刷新页面。"))
+
+
 def send_back_filing_request(*, number: str, why: str, by: Viewer, now: datetime) -> None:
     """Send back an association's request for official filing, with a reason, and notify its officers."""
     require(why.strip(), _("请填写原因。"))
     with write_to_register(by=by, now=now) as writer:
         association = lock_association(number, by, FILE)
-        require(association.applied_at, _("社团状态已变化，无法执行此操作，请刷新页面。"))
+        require_filing_requested(association)
         association.applied_at = None
         association.why = collapse_whitespace(why)
         _apply_association_transition(writer, association, "association_returned")
         text = _("%(name)s的备案申请已退回：%(why)s") % {"name": association, "why": association.why}
         _notify_officers(association, text, by, now)
+
+
+def require_filing_possible(association: Association, step: str, by: Viewer, today: date) -> None:
+    """Refuse a filing step that the association's state does not allow, or that one of its officers would take."""
+    associations.require_association_step(association.state, f"association_{step}")
+    require(not may_manage_group(by, association.group, today), _("您在该社团任职，请交由其他同事办理。"))
 
 
 def record_association_filing(
@@ -416,7 +429,7 @@ def record_association_filing(
     with write_to_register(by=by, now=now) as writer:
         association = lock_association(number, by, FILE)
         terms = queries.get_filing_requirements(step, day)
-        require(not may_manage_group(by, association.group, today), _("您在该社团任职，请交由其他同事办理。"))
+        require_filing_possible(association, step, by, today)
         member_count = queries.list_current_memberships(association).count()
 
         association.applied_at = None
@@ -445,7 +458,7 @@ def record_association_filing(
             fen=fen,
             terms=requirements,
         )
-        # Checked after the transition, whose refusal of an outdated page comes first; a refusal rolls it all back.
+        # A refusal here rolls the transition back.
         associations.require_filing_requirements_met(terms, members=member_count, fen=fen, papers=papers)
         if day == today:
             _notify_officers_of_new_state(association, by, now)
@@ -457,6 +470,15 @@ def reactivate_association(*, number: str, by: Viewer, now: datetime, on: date |
         association = lock_association(number, by)
         association.why = ""
         _apply_association_transition(writer, association, "association_woke", **build_day_fact(on, now))
+
+
+def require_association_closable(association: Association, by: Viewer) -> None:
+    """Refuse to close an association twice, or a filed one for anybody but the sub-district."""
+    associations.require_association_step(association.state, "association_closed")
+
+    # Only a filed or registered association can become dormant, so a dormant one was filed too.
+    was_filed = association.state != associations.IDEA
+    require(not was_filed or by.can(FILE, association.group.place_path), _("已备案的社团须由街道办解散。"))
 
 
 def suspend_or_close_association(
@@ -479,7 +501,9 @@ def suspend_or_close_association(
             _("该社团还有 %(n)s 场活动未举办。请先取消这些场次，以便通知已报名的居民。") % {"n": upcoming_count},
         )
 
-        # Only a filed or registered association can become dormant, so a dormant one was filed too.
+        if for_good:
+            require_association_closable(association, by)
+
         was_filed = association.state != associations.IDEA
         association.why = collapse_whitespace(why)
         association.applied_at = None
@@ -488,9 +512,6 @@ def suspend_or_close_association(
         if not for_good:
             return
 
-        # This follows the transition so that an association that is already closed gets the transition's refusal,
-        # which asks for the page to be refreshed. A refusal here rolls the transition back.
-        require(not was_filed or by.can(FILE, association.group.place_path), _("已备案的社团须由街道办解散。"))
         _notify_officers_of_new_state(association, by, now)
 
         day = on or to_local_date(now)

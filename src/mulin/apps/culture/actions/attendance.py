@@ -216,6 +216,12 @@ def _refuse_staff_members_card(by: Viewer) -> None:
         require(not work_refs or by.ref in work_refs, _("您有工作账号，请用工作账号登录后为志愿者点名。"))
 
 
+def require_occasion_begun(occasion: Occasion, now: datetime) -> None:
+    """Refuse a roll call for an occasion that is cancelled or still to come."""
+    require(not occasion.cancelled, _("该场次已取消，不能点名或登记服务时长。"))
+    require(occasion.starts_at <= now, _("该场次尚未开始，请在开始后点名。"))
+
+
 def record_attendance(
     *,
     number: str,
@@ -243,8 +249,7 @@ def record_attendance(
         if locked.is_replay:
             return occasion
 
-        require(not occasion.cancelled, _("该场次已取消，不能点名或登记服务时长。"))
-        require(occasion.starts_at <= now, _("该场次尚未开始，请在开始后点名。"))
+        require_occasion_begun(occasion, now)
         require(0 <= guests <= MAX_UNNAMED_ATTENDEES, _("请核对未留名的人数。"))
         if based_on is not None and based_on != attendance.get_attendance_version(occasion):
             raise Changed(_("点名册已被他人修改，请刷新页面，核对后再保存。"))

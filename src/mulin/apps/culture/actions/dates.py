@@ -250,8 +250,7 @@ def _apply_occasion_move(locked: ActivityTransaction, occasion: Occasion, plan: 
     old_slot = get_occasion_time_and_location(occasion)
     old_start = occasion.starts_at
 
-    has_recorded_attendees = bool(occasion.came)
-    require(not has_recorded_attendees, _("该场次已点名，不能再修改时间和地点。"))
+    require_occasion_movable(occasion)
     sign_up_deadline.bring_sign_up_deadline_forward(locked, plan.starts)
     _validate_occasion(activity, plan, now)
     _require_rooms_free(activity, [plan], list(activity.occasions.exclude(pk=occasion.pk).select_related("room")))
@@ -308,6 +307,11 @@ def _require_seats_in_new_room(activity: Activity, occasion: Occasion, plan: Occ
     )
 
 
+def require_occasion_movable(occasion: Occasion) -> None:
+    """Refuse to move an occasion at which attendees have been recorded."""
+    require(not occasion.came, _("该场次已点名，不能再修改时间和地点。"))
+
+
 def reschedule_activity_occasion(
     *, number: str, order: int, to: OccasionPlan, why: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
@@ -320,16 +324,21 @@ def reschedule_activity_occasion(
             _update_activity_state(locked)
 
 
-def _mark_occasion_cancelled(locked: ActivityTransaction, occasion: Occasion, reason: str) -> None:
-    now = locked.writer.now
+def require_occasion_cancellable(activity: Activity, occasion: Occasion) -> None:
+    """Refuse to cancel an occasion at which attendees have been recorded."""
     if occasion.came:
         details = {
-            "title": locked.activity.title,
+            "title": activity.title,
             "day": format_short_date(to_local_date(occasion.starts_at)),
             "n": occasion.came,
         }
         raise Refusal(_("“%(title)s”%(day)s已点名，到场 %(n)s 人，不能取消。如点名有误，请先更正点名册。") % details)
 
+
+def _mark_occasion_cancelled(locked: ActivityTransaction, occasion: Occasion, reason: str) -> None:
+    require_occasion_cancellable(locked.activity, occasion)
+
+    now = locked.writer.now
     occasion.cancelled = True
     occasion.why = clean_required_line(reason, _MAX_REASON_LENGTH, _("请填写原因，该内容将公开。"))
     occasion.changed_at = now

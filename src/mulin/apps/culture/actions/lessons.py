@@ -68,17 +68,28 @@ def lock_lesson(number: str, by: Viewer, verb: str = WRITE) -> Lesson:
     return lesson
 
 
+def require_draft_lesson(lesson: Lesson) -> None:
+    """Refuse to edit a lesson that is not a draft."""
+    require(lesson.state == State.DRAFT, _("该课时已提交审核，如需编辑请先退回修改。"))
+
+
 def lock_draft_for_editing(number: str, by: Viewer) -> Lesson:
     """Lock a draft lesson and add the actor to its writers; the caller saves the row."""
     lesson = lock_lesson(number, by)
-    require(lesson.state == State.DRAFT, _("该课时已提交审核，如需编辑请先退回修改。"))
+    require_draft_lesson(lesson)
     lesson.writers = " ".join(sorted({*lesson.writers.split(), by.ref}))
     return lesson
 
 
-def _apply_lesson_transition(writer: RegisterWriter, lesson: Lesson, verb: str, **facts: Any) -> None:
-    allowed_states, new_state = STEPS[verb]
+def require_lesson_step(lesson: Lesson, verb: str) -> None:
+    """Refuse a type of entry that a lesson's state does not allow."""
+    allowed_states, _new_state = STEPS[verb]
     require(lesson.state in allowed_states, _("课时状态已变化，无法执行此操作，请刷新页面。"))
+
+
+def _apply_lesson_transition(writer: RegisterWriter, lesson: Lesson, verb: str, **facts: Any) -> None:
+    require_lesson_step(lesson, verb)
+    _allowed_states, new_state = STEPS[verb]
     lesson.state = new_state
     lesson.save()
     writer.add_entry(lesson.thread, verb, facts)
@@ -168,12 +179,17 @@ def remove_draft_recordings(*, number: str, by: Viewer) -> None:
         lesson.save()
 
 
+def require_lesson_submittable(lesson: Lesson, *, has_pending_upload: bool) -> None:
+    """Refuse to submit a lesson that is not a draft, or whose recording is not ready."""
+    require_lesson_step(lesson, "lesson_sent")
+    require(not has_pending_upload, _("录像或录音尚未上传或转换完成，请稍候，或将其删除。"))
+
+
 def submit_lesson_for_review(*, number: str, by: Viewer, now: datetime, shown: Sequence[Person] = ()) -> None:
     """Submit a lesson for review, naming the consenting residents who are recognisable in its recording."""
     with write_to_register(by=by, now=now) as writer:
         lesson = lock_lesson(number, by)
-        has_unfinished_upload = Upload.objects.filter(lesson=lesson).exists()
-        require(not has_unfinished_upload, _("录像或录音尚未上传或转换完成，请稍候，或将其删除。"))
+        require_lesson_submittable(lesson, has_pending_upload=Upload.objects.filter(lesson=lesson).exists())
         for person in shown:
             # A child under 14 cannot consent: the guardian's consent must already be on record.
             if needs_guardian_consent(person, now=now):
@@ -202,12 +218,18 @@ def get_lesson_review_permission(lesson: Lesson) -> str:
     return WRITE if is_secretarys else PUBLISH
 
 
+def require_lesson_publishable(lesson: Lesson, by: Viewer) -> None:
+    """Refuse publication by one of a lesson's writers, or of a lesson that is not under review."""
+    require(by.ref not in lesson.writers.split(), _("您参与过该课时的编写，须由他人审核发布。"))
+    require_lesson_step(lesson, "lesson_published")
+
+
 def publish_lesson(*, number: str, by: Viewer, now: datetime) -> None:
     """Publish a reviewed lesson and queue the job that copies its recordings to the proxy."""
     with write_to_register(by=by, now=now) as writer:
         lesson = lock_row_or_404(Lesson, "thread", "place", thread__number=number)
         gate.require_permission(by, get_lesson_review_permission(lesson), lesson)
-        require(by.ref not in lesson.writers.split(), _("您参与过该课时的编写，须由他人审核发布。"))
+        require_lesson_publishable(lesson, by)
         lesson.published_at = lesson.published_at or now
         _apply_lesson_transition(writer, lesson, "lesson_published", content=lesson.digest)
         if recording_storage.get_proxy_recordings_folder() and (lesson.film or lesson.sound):

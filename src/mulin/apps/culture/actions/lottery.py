@@ -162,6 +162,11 @@ def advance_due_lotteries(*, now: datetime) -> None:
             advance_lottery(locked)
 
 
+def require_limited_places(activity: Activity) -> None:
+    """Refuse to change the places of an activity that admits everybody."""
+    require(activity.places, _("该活动不限名额。"))
+
+
 def change_activity_seat_counts(
     *, number: str, places: int, kept: int, by: Viewer, now: datetime, key: str = ""
 ) -> None:
@@ -172,7 +177,7 @@ def change_activity_seat_counts(
 
         activity = locked.activity
         advance_lottery(locked)
-        require(activity.places, _("该活动不限名额。"))
+        require_limited_places(activity)
         require(0 <= kept < places, _("预留名额须少于总名额。"))
         used_count = activity.sign_ups.filter(kept=True, state=State.IN).count()
         require(kept >= used_count, _("已有 %(n)s 人使用预留名额，预留名额不能少于这个人数。") % {"n": used_count})
@@ -193,13 +198,18 @@ def change_activity_seat_counts(
         advance_lottery(locked)
 
 
+def require_lottery_drawn(activity: Activity) -> None:
+    """Refuse to post the result of a draw that has not taken place."""
+    require(activity.stage == Stage.DRAWN, _("尚未抽签。"))
+
+
 def record_lottery_result_posted(
     *, number: str, by: Viewer, now: datetime, on: date | None = None, key: str = ""
 ) -> None:
     """Record that the result of an activity's seat lottery has been posted on the notice board."""
     with activity_transaction(number, by=by, now=now, key=key) as locked:
         activity = locked.activity
-        require(activity.stage == Stage.DRAWN, _("尚未抽签。"))
+        require_lottery_drawn(activity)
         if activity.posted_on is None:
             activity.posted_on = on or to_local_date(now)
             require(activity.posted_on >= (activity.closed_on or date.min), _("张贴日期不能早于报名截止日期。"))

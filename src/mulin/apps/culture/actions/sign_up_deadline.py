@@ -49,6 +49,11 @@ def bring_sign_up_deadline_forward(locked: ActivityTransaction, starts: datetime
             _store_sign_up_deadline(locked, closes_at)
 
 
+def require_sign_up_open(activity: Activity) -> None:
+    """Refuse to move a deadline for signing up that has passed."""
+    require(activity.stage == Activity.Stage.OPEN, _("报名已截止，不能再修改截止时间。居民仍可报名候补。"))
+
+
 def change_sign_up_deadline(*, number: str, closes_at: datetime, by: Viewer, now: datetime, key: str = "") -> None:
     """Move an activity's sign-up deadline and notify the people who have signed up.
 
@@ -61,7 +66,7 @@ def change_sign_up_deadline(*, number: str, closes_at: datetime, by: Viewer, now
         activity = locked.activity
         # The old deadline may have passed without the scheduler having closed the list yet. This closes it.
         lottery.advance_lottery(locked)
-        require(activity.stage == Activity.Stage.OPEN, _("报名已截止，不能再修改截止时间。居民仍可报名候补。"))
+        require_sign_up_open(activity)
         if closes_at == activity.closes_at:
             return
 

@@ -85,6 +85,7 @@ def _build_filing_actions(association: Association, by: Viewer, rules: Iterable[
             label,
             lambda form: actions.record_association_filing(step=step, **form.cleaned_data, **arguments),
             partial(association_forms.FilingForm, step=step, rules=rules),
+            guard=partial(actions.require_filing_possible, association, step, by, timezone.localdate()),
             note=_("结果和依据将公开，并通知负责人。"),
             intro="culture/filing_intro.html",
             icon="shield-check",
@@ -95,7 +96,8 @@ def _build_filing_actions(association: Association, by: Viewer, rules: Iterable[
         "apply": build_action(
             _("申请备案"),
             lambda _form: actions.request_association_filing(**arguments),
-            offered=state == associations.IDEA and not association.applied_at,
+            guard=partial(associations.require_association_step, state, "association_applied"),
+            offered=not association.applied_at,
             note=_("申请后请将材料报送街道办。"),
             intro="culture/filing_intro.html",
             icon="send",
@@ -104,7 +106,7 @@ def _build_filing_actions(association: Association, by: Viewer, rules: Iterable[
             _("暂停活动"),
             lambda form: actions.suspend_or_close_association(for_good=False, **form.cleaned_data, **arguments),
             association_forms.StoppingForm,
-            offered=state in associations.ACTIVE,
+            guard=partial(associations.require_association_step, state, "association_asleep"),
             note=_("须先取消未举办的场次。暂停后可以恢复。"),
             icon="pause",
         ),
@@ -112,31 +114,27 @@ def _build_filing_actions(association: Association, by: Viewer, rules: Iterable[
             _("恢复活动"),
             lambda form: actions.reactivate_association(**form.cleaned_data, **arguments),
             ActDayForm,
-            offered=state == associations.ASLEEP,
+            guard=partial(associations.require_association_step, state, "association_woke"),
             icon="rotate-ccw",
         ),
     }
     if may_file:
-        filing_actions["file"] = build_filing_action(
-            _("审核备案"), associations.FILED, offered=state == associations.IDEA, button=_("备案通过")
-        )
+        filing_actions["file"] = build_filing_action(_("审核备案"), associations.FILED, button=_("备案通过"))
         filing_actions["back"] = build_action(
             _("退回申请"),
             lambda form: actions.send_back_filing_request(**form.cleaned_data, **arguments),
             association_forms.AssociationReasonForm,
-            offered=bool(association.applied_at),
+            guard=partial(actions.require_filing_requested, association),
             note=_("将通知负责人，补齐材料后可重新申请。"),
             icon="undo-2",
         )
-        filing_actions["register"] = build_filing_action(
-            _("录入民政登记"), associations.REGISTERED, offered=state in {associations.IDEA, associations.FILED}
-        )
+        filing_actions["register"] = build_filing_action(_("录入民政登记"), associations.REGISTERED)
     if may_file or is_staff:
         filing_actions["close"] = build_action(
             _("解散社团"),
             lambda form: actions.suspend_or_close_association(for_good=True, **form.cleaned_data, **arguments),
             association_forms.StoppingForm,
-            offered=state != associations.CLOSED and (may_file or state == associations.IDEA),
+            guard=partial(actions.require_association_closable, association, by),
             note=_("解散后不可恢复。已备案的社团将同时公示本年度账目。"),
             icon="circle-x",
         )
@@ -145,8 +143,9 @@ def _build_filing_actions(association: Association, by: Viewer, rules: Iterable[
 
 def _build_member_actions(association: Association, by: Viewer, members: list[Person]) -> dict[str, Action]:
     arguments: dict[str, Any] = {"number": association.number, "by": by, "now": timezone.now()}
-    is_open = association.state != associations.CLOSED
-    build_action = partial(Action, group=_("资料和成员"))
+    build_action = partial(
+        Action, group=_("资料和成员"), guard=partial(actions.require_association_not_closed, association)
+    )
     profile = {name: getattr(association, name) for name in PROFILE_FIELDS}
     profile |= {"name": association.group.name, "phone": association.group.phone}
 
@@ -160,7 +159,6 @@ def _build_member_actions(association: Association, by: Viewer, members: list[Pe
                 association_forms.EditAssociationForm,
                 initial=profile | {"based_on": actions.compute_association_version(association)},
             ),
-            offered=is_open,
             note=_("以上内容将在社团页面公开。"),
             button=_("保存"),
             icon="pencil-line",
@@ -172,7 +170,7 @@ def _build_member_actions(association: Association, by: Viewer, members: list[Pe
                 person=form.members[form.cleaned_data["member"]], on=form.cleaned_data["on"], **arguments
             ),
             partial(association_forms.RemoveMemberForm, members=members),
-            offered=is_open and bool(members),
+            offered=bool(members),
             note=_("负责人退出前，须先变更负责人。"),
             icon="log-out",
         ),
@@ -188,7 +186,6 @@ def _build_member_actions(association: Association, by: Viewer, members: list[Pe
             _("新增成员"),
             add_listed_members,
             partial(association_forms.AddMembersForm, viewer=by),
-            offered=is_open,
             note=_("只公开成员人数，不公开名单。"),
             icon="plus",
         )
@@ -198,7 +195,6 @@ def _build_member_actions(association: Association, by: Viewer, members: list[Pe
                 leader=resolve_person_field(form, "leader", by), on=form.cleaned_data["on"], **arguments
             ),
             association_forms.LeaderChangeForm,
-            offered=is_open,
             note=_("变更后，原负责人不能再管理该社团。"),
             icon="user-round",
         )

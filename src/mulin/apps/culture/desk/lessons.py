@@ -153,7 +153,7 @@ def list_managed_lessons(request: Request) -> HttpResponse:
 def _build_lesson_actions(lesson: Lesson, by: Viewer, *, has_pending_upload: bool) -> dict[str, Action]:
     arguments: dict[str, Any] = {"number": lesson.number, "by": by}
     timed_arguments = arguments | {"now": timezone.now()}
-    is_draft = lesson.state == State.DRAFT
+    require_draft = partial(actions.require_draft_lesson, lesson)
     has_recording = bool(lesson.film or lesson.sound)
     initial = {name: getattr(lesson, name) for name in lesson_forms.LessonContentForm.base_fields}
     initial["based_on"] = actions.compute_lesson_version(lesson)
@@ -178,7 +178,7 @@ def _build_lesson_actions(lesson: Lesson, by: Viewer, *, has_pending_upload: boo
             partial(
                 lesson_forms.EditLessonForm, initial=initial, courses=_list_selectable_courses(by, lesson.course_id)
             ),
-            offered=is_draft,
+            guard=require_draft,
             note=_("草稿不公开。参与编辑的人不能审核该课时。"),
             button=_("保存"),
             icon="pencil-line",
@@ -188,7 +188,7 @@ def _build_lesson_actions(lesson: Lesson, by: Viewer, *, has_pending_upload: boo
             _("上传录像或录音"),
             upload_whole_recording,
             lesson_forms.RecordingForm,
-            offered=is_draft,
+            guard=require_draft,
             note=_("如上传中断，重新选择同一文件即可续传。"),
             fields="culture/upload_fields.html",
             icon="upload",
@@ -197,13 +197,15 @@ def _build_lesson_actions(lesson: Lesson, by: Viewer, *, has_pending_upload: boo
             _("上传字幕"),
             upload_captions,
             lesson_forms.CaptionsForm,
-            offered=is_draft and bool(lesson.film),
+            guard=require_draft,
+            offered=bool(lesson.film),
             icon="upload",
         ),
         "mute": Action(
             _("删除录像、录音和字幕"),
             lambda _form: actions.remove_draft_recordings(**arguments),
-            offered=is_draft and (has_recording or has_pending_upload),
+            guard=require_draft,
+            offered=has_recording or has_pending_upload,
             note=_("讲义将保留。"),
             icon="trash-2",
         ),
@@ -213,7 +215,7 @@ def _build_lesson_actions(lesson: Lesson, by: Viewer, *, has_pending_upload: boo
                 shown=resolve_resident_list(form, "shown", by), **timed_arguments
             ),
             partial(lesson_forms.SubmitLessonForm, recorded=has_recording),
-            offered=is_draft,
+            guard=partial(actions.require_lesson_submittable, lesson, has_pending_upload=has_pending_upload),
             note=_("由书记或街道办审核。提交后如需修改，须先退回。"),
             icon="send",
         ),
@@ -221,14 +223,14 @@ def _build_lesson_actions(lesson: Lesson, by: Viewer, *, has_pending_upload: boo
             _("退回修改"),
             lambda form: actions.return_lesson_to_draft(**form.cleaned_data, **timed_arguments),
             lesson_forms.ReviewNoteForm,
-            offered=lesson.state in {State.REVIEW, State.PUBLISHED},
+            guard=partial(actions.require_lesson_step, lesson, "lesson_returned"),
             note=_("已发布的课时将先撤下，修改后须重新审核。"),
             icon="undo-2",
         ),
         "drop": Action(
             _("作废"),
             lambda _form: actions.discard_lesson_draft(**timed_arguments),
-            offered=is_draft,
+            guard=partial(actions.require_lesson_step, lesson, "lesson_dropped"),
             note=_("作废后不能恢复。"),
             icon="circle-x",
         ),
@@ -237,7 +239,7 @@ def _build_lesson_actions(lesson: Lesson, by: Viewer, *, has_pending_upload: boo
         lesson_actions["publish"] = Action(
             _("审核发布"),
             lambda _form: actions.publish_lesson(**timed_arguments),
-            offered=lesson.state == State.REVIEW and by.ref not in lesson.writers.split(),
+            guard=partial(actions.require_lesson_publishable, lesson, by),
             note=_("发布后，讲义、录像和录音对所有人公开。"),
             button=_("发布"),
             intro="culture/publish_intro.html",

@@ -32,14 +32,14 @@ from mulin.core.workbench import Action, Link, Record, choose_base_template, ser
 
 
 def _build_occasion_actions(
-    desk: ActivityDesk, occasion: Occasion, *, can_record_roll: bool, can_confirm_shifts: bool, can_add_helpers: bool
+    desk: ActivityDesk, occasion: Occasion, *, can_confirm_shifts: bool, can_add_helpers: bool
 ) -> dict[str, Action]:
     actions = {
         "roll": desk.build_action(
             _("更正点名册") if occasion.rolled_at else _("录入点名册"),
             AttendanceForm,
             attendance.record_attendance,
-            offered=can_record_roll,
+            guard=partial(attendance.require_occasion_begun, occasion, desk.file.now),
             note=_("只公开到场人数。"),
             button=_("保存点名册"),
             fields="culture/roll_fields.html",
@@ -67,7 +67,7 @@ def _build_occasion_actions(
             _("调整场次"),
             forms.MoveOccasionForm,
             dates.reschedule_activity_occasion,
-            offered=not occasion.came,  # `came` is the number of people who attended
+            guard=partial(dates.require_occasion_movable, occasion),
             note=_("仅影响本场次，将通知已报名的居民和志愿者。"),
             icon="calendar-days",
             edits=True,
@@ -76,7 +76,8 @@ def _build_occasion_actions(
             _("取消场次"),
             forms.CancelOccasionForm,
             dates.cancel_activity_occasion,
-            offered=not occasion.cancelled and not occasion.came,
+            guard=partial(dates.require_occasion_cancellable, desk.file.row, occasion),
+            offered=not occasion.cancelled,
             note=_("仅影响本场次，将通知已报名的居民和志愿者。"),
             button=_("停办并通知"),
             icon="circle-x",
@@ -125,7 +126,6 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
     lines = attendance_queries.list_attendance_rows(activity, occasion)
 
     takes_place = not occasion.cancelled
-    has_begun = takes_place and occasion.starts_at <= now
     is_over = occasion.ends_at <= now
 
     # Helpers sign up for one occasion, attendees for the whole activity.
@@ -144,7 +144,6 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
     actions = _build_occasion_actions(
         desk,
         occasion,
-        can_record_roll=has_begun,
         can_confirm_shifts=may_confirm and is_over,
         can_add_helpers=missing_helpers > 0 or accepts_paper_sign_ups,
     )
@@ -185,6 +184,7 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
 
     # The occasion's photos and log are kept by the worklog app. The link to them leads to this view with `?do=log`,
     # which redirects there.
+    has_begun = takes_place and occasion.starts_at <= now
     may_open_work_log = has_begun and viewer.can(policies.RUN_PERMISSION, activity.place_path)
     if may_open_work_log and request.GET.get("do") == "log":
         query = {"do": "files"} if occasion.rolled_at else {}

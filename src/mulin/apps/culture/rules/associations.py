@@ -33,6 +33,11 @@ STEPS: dict[str, dict[str, str]] = {  # entry type: {state before: state after}
 }
 
 
+def require_association_step(state: str, verb: str) -> None:
+    """Refuse a type of entry that an association's state does not allow."""
+    require(state in STEPS[verb], _("社团状态已变化，无法执行此操作，请刷新页面。"))
+
+
 def compute_association_state(verbs: Iterable[str]) -> str:
     """Return an association's state after these entry types, ignoring those that are not transitions.
 
@@ -44,7 +49,7 @@ def compute_association_state(verbs: Iterable[str]) -> str:
     previous_state = ""
     for verb in verbs:
         if verb in STEPS:
-            require(state in STEPS[verb], _("社团状态已变化，无法执行此操作，请刷新页面。"))
+            require_association_step(state, verb)
             next_state = STEPS[verb][state] or previous_state  # an empty target means going back
             previous_state = state
             state = next_state
