@@ -18,7 +18,6 @@ from __future__ import annotations
 
 import pytest
 
-from mulin.apps.election.rules import preparation
 from mulin.apps.election.rules.state import CandidateState, Notice, Objection
 from mulin.engines.tally import Reading
 from tests.apps.election.states import (
@@ -438,4 +437,4 @@ def test_the_work_is_handed_over_once_and_not_before_election_day():
 
     for refusing_state in (handed_over_state, build_elected_state()):
         with expect_refusal("没有待移交的"):
-            preparation.apply_committee_handover(refusing_state, {"on": DAY}, moment(DAY))
+            apply_entry(refusing_state, "work_handed_over", on=DAY)

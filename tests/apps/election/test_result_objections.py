@@ -30,7 +30,7 @@ from mulin.engines.tally import Reading
 from tests.apps.election.election_setup import FOUR_WIN, Poll
 from tests.browsers import signed_in
 from tests.browsing import Page
-from tests.staff_pages import read_filled_button
+from tests.staff_pages import read_filled_button, read_offered_actions
 
 # A winner needs 21 of the 41 ballots. Both lists elect 冯三, 刘四, 李五 and 陈六 as members.
 DING_WINS = ["o-oooo-"] * 21 + ["-ooooo-"] * 20
@@ -235,3 +235,16 @@ def test_a_decision_typed_late_ends_the_new_terms_on_its_day(hall, world, time_m
 
     assert hall.state.votes[0].set_aside.on == decided_on
     assert world.committee.offices.get(holder_name="丁一").ends_on == hall.today + timedelta(days=9)
+
+
+def test_cancelling_is_not_offered_while_an_objection_awaits_its_answer(hall, world):
+    hall.nominate_seven().vote(DING_WINS)
+    result_objections.object_to_result(person=None, text="第七张念错了", **hall.how)
+    result_objections.annul_election(reason="贿选", **hall.how | {"by": SYSTEM})
+    office = signed_in("office-1", "office", world.street)
+    record_url = f"/desk/elections/{hall.number}/"
+    assert "cancel" not in read_offered_actions(office.get(record_url).text)
+
+    result_objections.rule_on_result_objection(order=1, upheld=True, reason="已认定无效", **hall.how)
+
+    assert "cancel" in read_offered_actions(office.get(record_url).text)

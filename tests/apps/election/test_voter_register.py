@@ -26,7 +26,7 @@ from mulin.core.records import checks
 from mulin.core.refusals import Refusal
 from tests.apps.election.election_setup import Poll
 from tests.browsers import signed_in
-from tests.staff_pages import read_filled_button
+from tests.staff_pages import read_filled_button, read_offered_actions
 from tests.world import build_jpeg
 
 THREE_KEEPERS = "甲一、乙二、丙三"
@@ -251,3 +251,23 @@ def test_the_next_step_after_a_proxy_is_to_post_the_list_of_proxies(town, world)
 
     assert "打印并张贴委托投票名单。" in page
     assert read_filled_button(page) == ("登记公告张贴", f"{election_url}?do=notice&kind=proxies")
+
+
+def test_a_voters_page_offers_only_the_changes_that_the_rules_accept(town, world):
+    office = signed_in("office-1", "office", world.street)
+
+    def read_changes(voter):
+        page = office.get(f"/desk/elections/{town.number}/register/{town.lines[voter]}/").text
+        return read_offered_actions(page) & {"proxy", "back", "mobile", "strike"}
+
+    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **town.how)
+    ballot_boxes.add_ballot_box(name="上门", mobile=True, **town.how)
+    record_proxy(town, giver=0, holder=1)
+
+    assert read_changes(0) == {"back", "mobile", "strike"}
+    assert read_changes(1) == {"mobile", "strike"}  # the holder of a proxy cannot give one
+    assert read_changes(2) == {"proxy", "mobile", "strike"}
+
+    town.post_notice("proxies").nominate_seven().print_ballots(printed=15)
+
+    assert read_changes(0) == set()

@@ -10,11 +10,12 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.election.actions.election_transaction import ElectionTransaction, election_transaction
 from mulin.apps.election.actions.voters import MOBILE_BOX_CANCELLED_NOTICE
-from mulin.apps.election.models import Box, Custody
+from mulin.apps.election.models import Box, Custody, Election
 from mulin.apps.election.policies import may_oversee_election
 from mulin.apps.election.queries.election_file import compute_ballot_box_custody_digest
 from mulin.apps.election.queries.schedule import list_ballot_candidate_name_problems
-from mulin.apps.election.rules import ballot_marks, ballots, voting
+from mulin.apps.election.rules import ballot_marks, ballots, guards, voting
+from mulin.apps.election.rules.state import ElectionState
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings.actions.scheduling import clean_required_line
 from mulin.core.parsing import normalize_input
@@ -32,6 +33,12 @@ def _has_polling_station(locked: ElectionTransaction) -> bool:
     return any(not is_mobile for is_mobile in mobile_by_box.values())
 
 
+def require_boxes_arrangeable(state: ElectionState, verb: str) -> None:
+    """Refuse to add or remove a ballot box; an election in one hall has a single fixed box."""
+    require(not state.rules.in_hall, _("此类选举只在会场投票。"))
+    guards.require_step_possible(state, verb)
+
+
 def add_ballot_box(
     *, number: str, name: str, mobile: bool, by: Viewer, now: datetime, places: Sequence[Place] = (), key: str = ""
 ) -> None:
@@ -42,7 +49,7 @@ def add_ballot_box(
 
         boxes = locked.row.boxes.filter(order__in=locked.state.boxes)
         box_name = clean_required_line(name, max_length=40, missing_message=_("请填写票箱名称。"))
-        require(not locked.state.rules.in_hall, _("此类选举只在会场投票。"))
+        require_boxes_arrangeable(locked.state, "box_added")
         require(not boxes.filter(name=box_name).exists(), _("票箱名称已存在。"))
         is_first_station = not _has_polling_station(locked)
         require(mobile or is_first_station or places, _("请选择本站覆盖的楼栋或村组。"))
@@ -62,7 +69,7 @@ def remove_ballot_box(*, number: str, box: int, by: Viewer, now: datetime, key: 
         if locked.is_replay:
             return
 
-        require(not locked.state.rules.in_hall, _("此类选举只在会场投票。"))
+        require_boxes_arrangeable(locked.state, "box_removed")
         locked.apply_entry("box_removed", {"box": box})
         require(not locked.state.running_vote or _has_polling_station(locked), _("请先设置投票站。"))
 
@@ -211,16 +218,22 @@ def begin_ballot_count(*, number: str, mixed: bool, by: Viewer, now: datetime, k
         require(mixed or is_mixing_needless, _("请先将各票箱的选票混匀，再分到各计票桌，以免泄露选民的投票情况。"))
 
 
+def require_vote_voidable(state: ElectionState, election: Election, by: Viewer) -> None:
+    """Refuse to void a vote that is not running, or a recount for anybody but the higher body."""
+    vote = voting.get_running_vote(state, "voting", "counting")
+
+    # Otherwise the organiser could annul a published result by ordering a recount first.
+    is_recount = bool(vote.original_vote_number)
+    if is_recount and by.ref != SYSTEM.ref:
+        require(may_oversee_election(by, election), _("选举无效须由街道（乡镇）认定。"))
+
+
 def declare_running_vote_void(*, number: str, reason: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Declare the running vote void. The reason is public."""
     with election_transaction(number, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
 
-        # Otherwise the organiser could annul a published result by ordering a recount first.
-        is_recount = locked.state.running_vote and locked.state.running_vote.original_vote_number
-        if is_recount and by.ref != SYSTEM.ref:
-            require(may_oversee_election(by, locked.row), _("选举无效须由街道（乡镇）认定。"))
-
+        require_vote_voidable(locked.state, locked.row, by)
         cleaned_reason = clean_required_line(reason, max_length=200, missing_message=_("请填写原因。"))
         locked.apply_entry("ballots_voided", {"reason": cleaned_reason})

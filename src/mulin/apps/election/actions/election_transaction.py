@@ -28,7 +28,7 @@ from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.transaction import FoldedTransaction, action_transaction
 from mulin.core.records.writing import EntryData, RegisterWriter
-from mulin.core.refusals import Refusal, require
+from mulin.core.refusals import Refusal
 
 PersonOrName = Person | str  # a resident, or somebody known by name only
 Step = Callable[..., object]  # an action that takes `number`, `by` and `now`
@@ -150,8 +150,3 @@ def election_transaction(
     permission_check = require_run_permission if check_permission else None
     with action_transaction(lock_election, permission_check, by=by, now=now, key=key) as locked:
         yield locked
-
-
-def require_election_ongoing(locked: ElectionTransaction) -> None:
-    """Refuse if the election is over; for changes that write no entry and so bypass the rules."""
-    require(not locked.state.is_over, fold.ELECTION_OVER_MESSAGE)

@@ -18,11 +18,11 @@ from mulin.apps.election.actions.election_transaction import (
     PersonOrName,
     election_transaction,
     get_person_record_and_name,
-    require_election_ongoing,
 )
 from mulin.apps.election.models import Candidate, Election, Voter
-from mulin.apps.election.rules import preparation, rules_text
+from mulin.apps.election.rules import guards, rules_text
 from mulin.apps.election.rules.defaults import ADULT
+from mulin.apps.election.rules.state import ElectionState
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.meetings.actions.scheduling import clean_long_text
@@ -100,8 +100,7 @@ def find_already_registered_voters(locked: ElectionTransaction, people: Sequence
 
 def _record_voter_register_change(locked: ElectionTransaction, difference: int, on: date | None) -> None:
     """Refuse if the register is closed; once the list is posted, record by how many voters it grows or shrinks."""
-    require_election_ongoing(locked)
-    preparation.require_open_voter_register(locked.state, locked.writer.now)
+    guards.require_voter_register_changeable(locked.state, locked.writer.now)
     if locked.state.find_first_posting_date("list"):
         locked.apply_entry("voters_changed", {"by": difference, **build_day_fact(on, locked.writer.now)})
 
@@ -240,6 +239,16 @@ def _is_same_person(candidate: Candidate, voter: Voter) -> bool:
     return candidate.name == voter.name
 
 
+def require_proxy_givable(state: ElectionState, giver: Voter, now: datetime) -> None:
+    """Refuse a proxy from a voter who may not give one, whoever is to hold it."""
+    guards.require_voter_register_changeable(state, now)
+    require(state.rules.proxies, rules_text.format_rule_citation(state.rules, "proxies"))
+
+    message_values = {"giver": giver.name}
+    require(giver.holder_id is None, _("%(giver)s 已委托他人。如需更换受托人，请先撤回委托。") % message_values)
+    require(not giver.held.exists(), _("%(giver)s 已接受他人委托，不能再委托他人。") % message_values)
+
+
 def record_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer, now: datetime, key: str = "") -> None:
     """Record that an absent voter has authorised another voter in writing to vote instead."""
     with election_transaction(number, by=by, now=now, key=key) as locked:
@@ -250,12 +259,10 @@ def record_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer
         giver = _get_registered_voter(locked, voter)
         taker = _get_registered_voter(locked, holder)
         citation = rules_text.format_rule_citation(rules, "proxies")
-        message_values = {"giver": giver.name, "name": taker.name, "n": taker.held.count()}
+        message_values = {"name": taker.name, "n": taker.held.count()}
 
-        require(rules.proxies, citation)
+        require_proxy_givable(locked.state, giver, now)
         require(giver != taker, _("不能委托本人。"))
-        require(giver.holder_id is None, _("%(giver)s 已委托他人。如需更换受托人，请先撤回委托。") % message_values)
-        require(not giver.held.exists(), _("%(giver)s 已接受他人委托，不能再委托他人。") % message_values)
         require(taker.holder_id is None, _("%(name)s 本人已委托他人，不能接受委托。") % message_values)
 
         candidates = [candidate for candidate in locked.candidates.values() if candidate.stands]
@@ -273,12 +280,18 @@ def record_proxy(*, number: str, voter: UUID, holder: UUID, on: date, by: Viewer
         locked.notify_people([taker.person], f"{giver.name}委托您代为投票，请在您的投票站一并领票。")
 
 
+def require_proxy_revocable(state: ElectionState, giver: Voter, now: datetime) -> None:
+    """Refuse to revoke a proxy that was not given, or once voting has begun."""
+    require(giver.holder_id, _("该选民未委托他人。"))
+    guards.require_voter_register_changeable(state, now)
+
+
 def revoke_proxy(*, number: str, voter: UUID, by: Viewer, now: datetime, key: str = "") -> None:
     """Revoke a voter's proxy, so that the voter votes in person."""
     with election_transaction(number, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
             giver = _get_registered_voter(locked, voter)
-            require(giver.holder_id, _("该选民未委托他人。"))
+            require_proxy_revocable(locked.state, giver, now)
             locked.apply_entry("proxy_changed", {"by": -1})
             taker = giver.holder.person if giver.holder else None
             locked.notify_people([giver.person, taker], f"{giver.name}的委托已撤回，改由本人投票。")
@@ -294,8 +307,7 @@ def assign_mobile_ballot_box(
             return
 
         registered_voter = _get_registered_voter(locked, voter)
-        require_election_ongoing(locked)
-        preparation.require_open_voter_register(locked.state, now)
+        guards.require_voter_register_changeable(locked.state, now)
         if box is not None:
             is_mobile_box = locked.state.boxes.get(box)
             require(is_mobile_box, _("请选择流动票箱。"))

@@ -158,7 +158,8 @@ def _build_nominate_one_action(desk: ElectionDesk) -> Action:
         _("登记提名"),
         forms.NominationForm,
         candidate_actions.nominate_candidate,
-        offered=_is_taking_nominations(election),
+        guard=desk.build_guard("candidate_nominated"),
+        offered=election.state.open_seats > 0,
         note=_format_nomination_note(election),
         icon="plus",
     )
@@ -172,7 +173,8 @@ def _build_nominate_several_action(desk: ElectionDesk) -> Action:
         forms.NominationsForm,
         candidate_actions.nominate_several_candidates,
         then=election_page_url,
-        offered=_is_taking_nominations(election),
+        guard=desk.build_guard("candidate_nominated"),
+        offered=election.state.open_seats > 0,
         note=_format_nomination_note(election) + _("如有人同名或互为近亲属，请在登记后点击姓名补充信息。"),
         fields="election/nominations_fields.html",
         icon="users-round",
@@ -183,14 +185,14 @@ def _build_confirm_several_action(desk: ElectionDesk, candidates: Sequence[Candi
     election = desk.file
     election_page_url = desk.build_page_url("keep")
     has_unchecked = any(not (candidate.checked or candidate.withdrawal_reason) for candidate in candidates)
-    awaits_shortlisting_vote = election.state.recommending
     return desk.build_action(
         _("确定正式候选人"),
         forms.ConfirmCandidatesForm,
         candidate_actions.confirm_several_candidates,
         parts=branch_parts.list_approval_parts(election, desk.request.viewer),
         then=election_page_url,
-        offered=_is_taking_nominations(election) and not awaits_shortlisting_vote and has_unchecked,
+        guard=desk.build_guard("candidate_checked"),
+        offered=election.state.open_seats > 0 and has_unchecked,
         note=_format_check_note(election),
         icon="shield-check",
     )
@@ -235,25 +237,16 @@ def _get_candidate_or_404(election: ElectionFile, order: int) -> CandidateRow:
     raise Http404
 
 
-def _is_standing(election: ElectionFile, candidate: CandidateRow) -> bool:
-    return not election.state.is_over and not candidate.withdrawal_reason
-
-
-def _is_editable(election: ElectionFile, candidate: CandidateRow) -> bool:
-    return _is_standing(election, candidate) and not election.state.running_vote
-
-
 def _build_check_action(desk: ElectionDesk, candidate: CandidateRow) -> Action:
-    election = desk.file
-    awaits_shortlisting_vote = election.state.recommending
     return desk.build_action(
         _("登记资格审查"),
         forms.EligibilityCheckForm,
         candidate_actions.confirm_candidate_eligible,
         about=candidate.record,
         then=desk.build_page_url("candidates"),
-        offered=_is_editable(election, candidate) and not candidate.checked and not awaits_shortlisting_vote,
-        note=_format_check_note(election),
+        guard=desk.build_guard("candidate_checked"),
+        offered=not (candidate.checked or candidate.withdrawal_reason),
+        note=_format_check_note(desk.file),
         button=_("资格审查通过"),
         icon="shield-check",
     )
@@ -265,7 +258,8 @@ def _build_edit_pledges_action(desk: ElectionDesk, candidate: CandidateRow) -> A
         forms.CandidateProfileForm,
         candidate_actions.update_candidate_profile,
         about=candidate.record,
-        offered=_is_editable(desk.file, candidate),
+        guard=desk.build_guard("candidate_described"),
+        offered=not candidate.withdrawal_reason,
         note=_("任职设想和承诺会公开，并印在候选人公告上。"),
         button=_("保存"),
         icon="pencil-line",
@@ -279,7 +273,8 @@ def _build_withdraw_action(desk: ElectionDesk, candidate: CandidateRow) -> Actio
         forms.WithdrawalForm,
         candidate_actions.withdraw_candidate,
         about=candidate.record,
-        offered=_is_standing(desk.file, candidate),
+        guard=desk.build_guard("candidate_withdrew"),
+        offered=not candidate.withdrawal_reason,
         note=_(
             "原因会公开，此操作不可撤销。如在投票或计票期间退出，得票不再计入。如在当选后退出，票数不变，该名额空缺。"
         ),

@@ -10,6 +10,7 @@ Some elections begin with a recommendation round, a vote that helps to choose th
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 from typing import Any
 
 from django.http import HttpResponse
@@ -26,13 +27,11 @@ from mulin.apps.election.forms import election_day as election_day_forms
 from mulin.apps.election.forms import scheduling as forms
 from mulin.apps.election.forms.step_form import ReasonForm
 from mulin.apps.election.models import Seat
-from mulin.apps.election.policies import may_oversee_election
 from mulin.apps.election.queries import schedule
 from mulin.apps.election.queries.count import list_result_objections
 from mulin.apps.election.queries.election_file import ElectionFile, get_election_file_or_404
 from mulin.apps.election.queries.eligibility import list_obstacles_to_taking_office
 from mulin.apps.election.rules import ballots, result_text, rules_text, voting
-from mulin.apps.election.rules.state import ElectionState
 from mulin.core.meetings.models import Meeting
 from mulin.core.workbench import Action, Link, Record, build_due_cell, serve_record
 
@@ -65,9 +64,7 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
     state = desk.file.state
     group = _("选举安排")
     main_url = desk.build_page_url("keep")  # the election's main staff page
-    is_ongoing = not state.is_over
     has_winners = any(state.seated.values())
-    is_box_opened = state.running_vote and state.running_vote.boxes  # a vote lists only the boxes that have been opened
     awaits_further_vote = state.phase == "open"  # "open" means that a vote had a result but left seats open
     may_install_with_vacancies = awaits_further_vote and has_winners and state.may_leave_vacant
 
@@ -77,7 +74,7 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
             _("变更时间地点"),
             forms.RescheduleElectionForm,
             scheduling.reschedule_election,
-            offered=is_ongoing and not is_box_opened,
+            guard=desk.build_guard("election_moved"),
             note=_("候选人会收到通知。已张贴的相关公告需要重新张贴。"),
             icon="calendar-days",
             group=group,
@@ -110,7 +107,8 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
             _("登记工作移交"),
             forms.OfficeHandoverForm,
             results.record_committee_handover,
-            offered=state.awaits_handover,
+            guard=desk.build_guard("work_handed_over"),
+            offered=bool(state.rules.handover_days),
             note=_("移交日期会公开。登记后，本次选举不再显示在待办中。"),
             icon="handshake",
             group=group,
@@ -119,35 +117,12 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
             _("取消选举"),
             ReasonForm,
             scheduling.cancel_election,
-            offered=is_ongoing and not has_winners and not state.running_vote,
+            guard=desk.build_guard("election_cancelled"),
             note=_("原因公开，候选人会收到通知。取消后不能恢复。"),
             icon="circle-x",
             group=group,
         ),
     }
-
-
-def _can_arrange_boxes(state: ElectionState) -> bool:
-    """Return whether ballot boxes may still be added or removed; an election in one hall has a single fixed box."""
-    if state.rules.in_hall:
-        return False
-    if state.running_vote:
-        is_any_box_opened = bool(state.running_vote.boxes)
-        return not is_any_box_opened
-    # Before or between votes, boxes are needed only if there are still seats to vote on.
-    return not state.is_over and state.open_seats > 0
-
-
-def _may_declare_vote_void(desk: ElectionDesk) -> bool:
-    """Return whether a vote is running and the viewer may declare it void."""
-    vote = desk.file.state.running_vote
-    if vote is None:
-        return False
-
-    # A recount is a vote of its own that refers to the vote whose ballots it counts again. Only the higher body may
-    # void it, or else the organiser could annul a published result by ordering a recount first.
-    is_recount = bool(vote.original_vote_number)
-    return not is_recount or may_oversee_election(desk.request.viewer, desk.file.row)
 
 
 def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> dict[str, Action]:
@@ -160,7 +135,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
     # `vote.boxes` has only the boxes that have been opened.
     all_boxes_open = vote is not None and vote.boxes.keys() == state.boxes.keys()
 
-    has_polling_station = any(not is_mobile for is_mobile in state.boxes.values())
+    needs_boxes = vote is not None or state.open_seats > 0
     if state.recommending:
         printing_note = _("推荐票列出已报名人员，并留有空行供推荐他人。确定后即可打印。")
     else:
@@ -178,7 +153,8 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("新增投票站或流动票箱"),
             election_day_forms.BoxForm,
             ballot_boxes.add_ballot_box,
-            offered=_can_arrange_boxes(state),
+            guard=partial(ballot_boxes.require_boxes_arrangeable, state, "box_added"),
+            offered=needs_boxes,
             note=_("投票站会印在投票公告上。"),
             icon="plus",
         ),
@@ -186,7 +162,8 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("撤销票箱"),
             election_day_forms.BoxChoiceForm,
             ballot_boxes.remove_ballot_box,
-            offered=_can_arrange_boxes(state) and bool(state.boxes),
+            guard=partial(ballot_boxes.require_boxes_arrangeable, state, "box_removed"),
+            offered=needs_boxes and bool(state.boxes),
             note=_("已安排使用该流动票箱的选民将改到投票站投票，并会收到通知。"),
             icon="minus",
         ),
@@ -194,7 +171,8 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("确定推荐票") if state.recommending else _("确定选票"),
             election_day_forms.PrintBallotsForm,
             ballot_boxes.record_ballots_printed,
-            offered=step == "ballots" and has_polling_station,
+            guard=desk.build_guard("ballots_printed"),
+            offered=step == "ballots",
             note=printing_note,
             intro="election/ballot_lines.html",
             icon="file-text",
@@ -213,7 +191,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             ballot_boxes.record_ballot_box_opened,
             parts=branch_parts.list_box_opening_parts(desk.file, desk.request.viewer),
             then=choose_url_after_box_opened,
-            offered=vote is not None,
+            guard=desk.build_guard("box_opened"),
             note=_("发出、写错换回和剩余的张数相加，须等于印制张数。如登记有误，可重新登记。"),
             icon="vote",
         ),
@@ -232,7 +210,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             election_day_forms.CountingTableForm,
             counting.create_counting_table,
             then=tables_url,
-            offered=vote is not None,
+            guard=desk.build_guard("table_seated"),
             note=_("计票人和监票人各有一个口令，无需账号即可登录。候选人及其同住人员不能参加。"),
             icon="users-round",
         ),
@@ -250,7 +228,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("宣布本次推荐作废") if state.recommending else _("宣布本次投票作废"),
             ReasonForm,
             ballot_boxes.declare_running_vote_void,
-            offered=_may_declare_vote_void(desk),
+            guard=partial(ballot_boxes.require_vote_voidable, state, desk.file.row, desk.request.viewer),
             note=_("原因公开，候选人会收到通知。作废后须重新印票、重新投票，不能撤回。"),
             icon="circle-x",
         ),

@@ -17,7 +17,6 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
     group = _("异议和纠正")
     is_higher_body = may_oversee_election(desk.request.viewer, desk.file.row)
     may_rule = is_higher_body or not state.begun_on  # `begun_on` is the day on which the elected took office
-    is_between_votes = not state.running_vote and not state.cancelled
     offices_note = (
         _("新一届成员的职务立即终止，由上一届继续任职，直到确认新的选举结果。两届成员都会收到通知。")
         if state.begun_on
@@ -30,7 +29,8 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.ResultObjectionForm,
             result_objections.object_to_result,
             then=desk.build_page_url("keep"),
-            offered=bool(state.counted_votes) and not state.cancelled,
+            guard=desk.build_guard("result_objected"),
+            offered=not state.cancelled,
             note=_("公开页面只显示收到异议，不显示异议人和内容。异议答复前，新一届成员不能任职。"),
             icon="inbox",
             group=group,
@@ -51,7 +51,8 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.RecountForm,
             result_objections.order_recount,
             then=desk.build_page_url("tables"),
-            offered=bool(state.counted_votes) and is_between_votes and may_rule,
+            guard=desk.build_guard("recount_ordered"),
+            offered=bool(state.counted_votes) and not state.cancelled and may_rule,
             note=_("原因会公开，候选人会收到通知。原票数作废，与新票数一并公布。") + offices_note,
             icon="rotate-ccw",
             group=group,
@@ -63,7 +64,8 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.InvalidationForm,
             result_objections.annul_election,
             then=desk.build_page_url("keep"),
-            offered=bool(state.decided_votes) and is_between_votes,
+            guard=desk.build_guard("election_annulled"),
+            offered=not state.cancelled,
             note=_("原因会公开，此操作不可撤销，原票数仍然公开。选民名单和候选人不变，须重新印票、投票。")
             + offices_note,
             icon="circle-x",

@@ -18,6 +18,7 @@ from mulin.apps.election.forms.joined import FormPart
 from mulin.apps.election.forms.scheduling import NoticeForm
 from mulin.apps.election.forms.step_form import StepForm
 from mulin.apps.election.queries.election_file import ElectionFile
+from mulin.apps.election.rules import guards
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, Link
 
@@ -81,6 +82,10 @@ class ElectionDesk:
             return Action(label, run_joined_steps, build_form, fields="election/joined_fields.html", **options)
         return Action(label, run_election_step, build_form, **options)
 
+    def build_guard(self, verb: str) -> Callable[[], None]:
+        """Return the check that the rules make before they accept an entry of this type."""
+        return partial(guards.require_step_possible, self.file.state, verb)
+
     def build_notice_action(self, **options: Any) -> Action:
         """Return the action that records a posted notice; `?kind=` preselects the notice."""
         return self.build_action(
@@ -88,7 +93,7 @@ class ElectionDesk:
             NoticeForm,
             scheduling.post_election_notices,
             about=self.request.GET.get("kind"),
-            offered=not self.file.state.is_over,
+            guard=self.build_guard("notice_hung"),
             note=_("张贴日期和位置会公开。名单申诉期从张贴当天算起。"),
             icon="megaphone",
             **options,

@@ -6,7 +6,9 @@ Under rules that are `by_meeting`, the residents' representatives elect. Such an
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -25,12 +27,13 @@ from mulin.apps.election.models import Objection, Voter
 from mulin.apps.election.policies import RUN_PERMISSION
 from mulin.apps.election.queries import voter_register
 from mulin.apps.election.queries.election_file import ElectionFile, get_election_file_or_404
-from mulin.apps.election.rules import ballots
+from mulin.apps.election.rules import ballots, guards
 from mulin.core import gate
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.places.models import Place, list_title_columns
 from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.refusals import find_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
@@ -66,10 +69,12 @@ VOTER_LIST_COLUMNS = (
 )
 
 
+def _build_register_guard(file: ElectionFile) -> Callable[[], None]:
+    return partial(guards.require_voter_register_changeable, file.state, timezone.now())
+
+
 def _is_voter_register_open(file: ElectionFile) -> bool:
-    state = file.state
-    has_voting_begun = state.running_vote and timezone.localdate() >= state.day
-    return not state.is_over and not has_voting_begun
+    return find_refusal(_build_register_guard(file)) is None
 
 
 def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
@@ -81,7 +86,8 @@ def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.ObjectionForm,
             voters.object_to_voter_list,
             then=objections_url,
-            offered=_is_voter_register_open(desk.file) and bool(state.objections_until),
+            guard=_build_register_guard(desk.file),
+            offered=bool(state.objections_until),
             note=_("申诉内容不公开。须在规定期限内处理，全部处理后才能确定选票。"),
         ),
         "notice": desk.build_notice_action(),
@@ -90,7 +96,8 @@ def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.RegisterVoterForm,
             voters.register_voters,
             then=desk.build_page_url("register", do="voter"),
-            offered=_is_voter_register_open(desk.file) and not state.rules.by_meeting,
+            guard=_build_register_guard(desk.file),
+            offered=not state.rules.by_meeting,
             note=_("保存后可继续登记下一人。名单公布后如有改动，须重新张贴。"),
             icon="plus",
         ),
@@ -99,6 +106,7 @@ def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.ListRulingForm,
             voters.rule_on_voter_list_objection,
             then=objections_url,
+            guard=desk.build_guard("list_ruled"),
             offered=any(objection.upheld is None for objection in state.list_objections.values()),
             note=_("处理结果须张贴。如申诉成立，还须在选民名单中登记或删除该选民。"),
             intro="election/ruling_intro.html",
@@ -347,7 +355,6 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
     )
     desk = ElectionDesk(request, file)
     state = file.state
-    is_register_open = _is_voter_register_open(file)
     has_mobile_box = any(is_mobile for is_mobile in state.boxes.values())
 
     actions = {
@@ -356,7 +363,7 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
             forms.ProxyForm,
             voters.record_proxy,
             about=voter,
-            offered=is_register_open and bool(state.rules.proxies) and not voter.holder,
+            guard=partial(voters.require_proxy_givable, state, voter, timezone.now()),
             note=_("须有书面委托。双方都会收到通知，委托投票名单须张贴。"),
             icon="handshake",
         ),
@@ -365,7 +372,7 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
             forms.VoterStepForm,
             voters.revoke_proxy,
             about=voter,
-            offered=not state.is_over and voter.holder is not None,
+            guard=partial(voters.require_proxy_revocable, state, voter, timezone.now()),
             note=_("改由本人投票，双方都会收到通知。"),
             icon="undo-2",
         ),
@@ -374,7 +381,8 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
             forms.MobileBoxForm,
             voters.assign_mobile_ballot_box,
             about=voter,
-            offered=not state.is_over and has_mobile_box,
+            guard=_build_register_guard(file),
+            offered=has_mobile_box,
             note=_("本人会收到通知。"),
             icon="vote",
         ),
@@ -384,7 +392,7 @@ def manage_voter(request: Request, number: str, uuid: UUID) -> HttpResponse:
             voters.remove_voter,
             about=voter,
             then=desk.build_page_url("register"),
-            offered=is_register_open,
+            guard=_build_register_guard(file),
             note=_("相关的委托一并取消。名单已公布的，须重新张贴。"),
             icon="trash-2",
         ),

@@ -5,14 +5,10 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from datetime import datetime
 
-from django.utils.translation import gettext_lazy as _
-
-from mulin.apps.election.rules import preparation, result_objections, voting
+from mulin.apps.election.rules import guards, preparation, result_objections, voting
 from mulin.apps.election.rules.state import ElectionState, Fact
 from mulin.core.records.writing import EntryData
-from mulin.core.refusals import require
 
-ELECTION_OVER_MESSAGE = _("本次选举已结束。")
 STEPS: dict[str, Callable[[ElectionState, Fact, datetime], ElectionState]] = {
     "election_moved": preparation.apply_election_rescheduled,
     "election_cancelled": preparation.apply_election_cancelled,
@@ -46,16 +42,13 @@ STEPS: dict[str, Callable[[ElectionState, Fact, datetime], ElectionState]] = {
     "recount_ordered": result_objections.apply_recount_ordered,
     "election_annulled": result_objections.apply_election_annulled,
 }
-POST_ELECTION_EVENT_TYPES = frozenset(
-    {"work_handed_over", "result_objected", "result_ruled", "recount_ordered", "election_annulled"}
-)
 
 
 def apply_election_entry(state: ElectionState, line: EntryData) -> ElectionState:
     """Return an election's state after one more entry, raising `Refusal` if the rules forbid the entry."""
     if line.verb not in STEPS:  # a text or a photo was removed
         return state
-    require(not state.is_over or line.verb in POST_ELECTION_EVENT_TYPES, ELECTION_OVER_MESSAGE)
+    guards.require_step_possible(state, line.verb)
     return STEPS[line.verb](state, line.payload, line.at)
 
 

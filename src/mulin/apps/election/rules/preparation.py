@@ -21,8 +21,6 @@ from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.records.act_days import read_day_fact, require_day_since
 from mulin.core.refusals import Refusal, require
 
-MAX_CANDIDATES = 30
-MAX_BOXES = 40
 NOTICES = {
     "committee": gettext_lazy("选举委员会名单"),
     "audit": gettext_lazy("离任审计结果"),
@@ -38,7 +36,6 @@ NOTICES = {
 WRITTEN_ELSEWHERE = frozenset({"committee", "audit", "meeting"})  # Mulin records them, and does not print them
 # These name voters, so neither they nor their photos are on the web.
 NOTICES_NAMING_VOTERS = frozenset({"list", "rulings", "proxies"})
-BALLOTS_PRINTED_MESSAGE = gettext_lazy("选票已印制，不能修改。如需修改，请先宣布本次投票作废。")
 REGISTER_CLOSED_MESSAGE = gettext_lazy("投票已开始，不能再修改名单和委托。")
 
 
@@ -64,13 +61,8 @@ def build_initial_election_state(fact: Fact) -> ElectionState:
     )
 
 
-def _is_any_box_open(state: ElectionState) -> bool:
-    return state.running_vote is not None and bool(state.running_vote.boxes)
-
-
 def apply_election_rescheduled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Change an election's time or room, marking the posted notices that state them as outdated."""
-    require(not _is_any_box_open(state), _("票箱已开启，不能变更日期。"))
     posted_kinds = {notice.kind for notice in state.notices}
     outdated_notices = state.outdated_notices | (posted_kinds & {"day", "voting"})
     return replace(
@@ -79,10 +71,7 @@ def apply_election_rescheduled(state: ElectionState, fact: Fact, _at: datetime) 
 
 
 def apply_election_cancelled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
-    """Cancel an election, unless somebody is elected, a vote is running or an objection to a result is open."""
-    require(not any(state.seated.values()), _("已有人当选，不能取消。"))
-    require(not state.running_vote, _("选票已印制，请先宣布本次投票作废。"))
-    require(not state.is_contested, _("对结果的异议尚未答复。"))
+    """Cancel an election, noting why."""
     return replace(state, cancelled=fact["reason"])
 
 
@@ -180,9 +169,6 @@ def _replace_candidate(state: ElectionState, key: str, candidate: CandidateState
 
 def apply_candidate_nominated(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a nominated candidate to an election's state."""
-    require(not state.running_vote, BALLOTS_PRINTED_MESSAGE)
-    nominated_count = sum(not other.is_write_in for other in state.candidates.values())  # write-ins do not count
-    require(nominated_count < MAX_CANDIDATES, _("候选人数量已达上限。"))
     unfilled_posts = {post for post, seated_keys in state.seated.items() if len(seated_keys) < state.seats[post]}
     require(fact["posts"] and unfilled_posts.issuperset(fact["posts"]), _("请选择尚有名额的职务。"))
     if fact["proposer"] == "voters" and fact["proposers"] < state.rules.proposers:
@@ -202,7 +188,6 @@ def apply_candidate_nominated(state: ElectionState, fact: Fact, _at: datetime) -
 def apply_candidate_profile_changed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Update a candidate's profile; once the candidate has been voted on, only the note may change."""
     candidate = state.candidates[fact["key"]]
-    require(not state.running_vote, BALLOTS_PRINTED_MESSAGE)
     was_voted_on = any(key == fact["key"] for vote in state.decided_votes for _post, key in vote.ballot.lines)
     require(not was_voted_on or fact["note_only"], _("选民已据此投票，不能再修改。"))
 
@@ -235,11 +220,6 @@ def _require_most_recommended_nominee_first(state: ElectionState, key: str) -> N
 def apply_candidate_found_eligible(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Mark a candidate as having passed the eligibility check."""
     candidate = state.candidates[fact["key"]]
-    require(not state.running_vote, BALLOTS_PRINTED_MESSAGE)
-    message = (
-        _("须先由党员和居民推荐，再由上级党委确定候选人。") if state.rules.party else _("须先投票提名，再审查资格。")
-    )
-    require(not state.recommending, message)
     require(not candidate.checked and not candidate.withdrawn, _("该候选人已审查或已退出。"))
     is_repeated_check = candidate.needs_recheck
     if state.rules.nomination == "vote" and not state.decided_votes and not is_repeated_check:
@@ -255,7 +235,6 @@ def apply_candidate_found_eligible(state: ElectionState, fact: Fact, _at: dateti
 
 def apply_eligibility_check_cancelled(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Cancel a candidate's eligibility check because the checker now has a stake in the election."""
-    require(not state.running_vote, BALLOTS_PRINTED_MESSAGE)
     return _replace_candidate(
         state, fact["key"], replace(state.candidates[fact["key"]], checked=False, needs_recheck=True)
     )
@@ -280,7 +259,7 @@ def apply_candidate_withdrawn(state: ElectionState, fact: Fact, at: datetime) ->
 
     ballot = replace(vote.ballot, struck=vote.ballot.struck | {fact["key"]})
     vote = replace(vote, ballot=ballot)
-    if not _is_any_box_open(state) and any(ballots.describe_candidate_shortages(new_state, ballot)):
+    if not state.is_any_box_open and any(ballots.describe_candidate_shortages(new_state, ballot)):
         vote = replace(vote, phase="void", ended_at=at)
 
     return replace(new_state, votes=(*state.votes[:-1], vote))
@@ -288,8 +267,6 @@ def apply_candidate_withdrawn(state: ElectionState, fact: Fact, at: datetime) ->
 
 def apply_ballot_box_added(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a polling station or a mobile box to an election's state."""
-    require(not _is_any_box_open(state), _("票箱已开启，不能再新增。"))
-    require(len(state.boxes) < MAX_BOXES, _("票箱数量已达上限。"))
     box_number = fact["box"]
     is_mobile = fact["mobile"]
     return replace(state, boxes={**state.boxes, box_number: is_mobile})
@@ -300,7 +277,7 @@ def apply_ballot_box_removed(state: ElectionState, fact: Fact, _at: datetime) ->
     vote = state.running_vote
     require(fact["box"] in state.boxes, _("该票箱不存在。"))
     is_sealed = vote is not None and fact["box"] in vote.seals
-    require(not is_sealed and not _is_any_box_open(state), _("已封箱的票箱须开箱计票，不能撤销。"))
+    require(not is_sealed, _("已封箱的票箱须开箱计票，不能撤销。"))
     return replace(state, boxes={order: is_mobile for order, is_mobile in state.boxes.items() if order != fact["box"]})
 
 
@@ -321,7 +298,6 @@ def apply_winners_took_office(state: ElectionState, fact: Fact, at: datetime) ->
 
 def apply_committee_handover(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record the date on which the outgoing body handed over its work."""
-    require(state.begun_on and not state.handed_on, _("当前没有待移交的工作。"))
     day = _parse_past_date(fact, at)
     require(day >= state.day, _("移交日期不能早于选举日。"))
     return replace(state, handed_on=day)

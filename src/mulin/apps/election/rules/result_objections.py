@@ -26,7 +26,6 @@ HIGHER = "higher"
 
 def apply_election_result_objection(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Add an objection to an election result; the national laws set no deadline for one."""
-    require(state.counted_votes, _("暂无选举结果。"))
     day = date.fromisoformat(fact["on"])
     published_on = to_local_date(state.counted_votes[0].ended_at or at)
     require(published_on <= day <= to_local_date(at), _("收到异议的日期不能早于票数公布日，也不能晚于今天。"))
@@ -65,7 +64,6 @@ def _invalidate_counted_votes(
 
     `kinds_by_vote` says why, by each vote's number: "recount", "annulled", or "follows" for one after a recounted vote.
     """
-    require(not state.running_vote, _("还有投票尚未产生结果，请先完成计票或宣布作废。"))
     _require_higher_body_after_inauguration(state, fact)
 
     day = read_day_fact(fact)
@@ -114,5 +112,4 @@ def apply_election_annulled(state: ElectionState, fact: Fact, at: datetime) -> E
     Only the decided votes are set aside. The voter list, the candidates and a recommendation round stay.
     """
     require(fact["body"] == HIGHER, _("选举无效须由街道（乡镇）认定。"))
-    require(state.decided_votes, _("暂无选举结果。"))
     return _invalidate_counted_votes(state, {vote.number: "annulled" for vote in state.decided_votes}, fact, at)

@@ -198,6 +198,11 @@ class ElectionState:
         return None
 
     @property
+    def is_any_box_open(self) -> bool:
+        """Return whether a ballot box of the running vote has been opened."""
+        return self.running_vote is not None and bool(self.running_vote.boxes)
+
+    @property
     def decided_votes(self) -> list[Vote]:
         """Return the counted votes that still stand, excluding recommendation rounds."""
         return [vote for vote in self.counted_votes if vote.result]

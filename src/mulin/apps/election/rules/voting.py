@@ -33,7 +33,6 @@ from mulin.core.records.act_days import compute_act_moment, read_day_fact
 from mulin.core.refusals import Refusal, require
 from mulin.engines import tally
 
-MAX_TABLES = 30
 _RECOMMENDATION_LEAD = timedelta(days=366)  # how long before election day a recommendation may be held
 SMALLEST_PILE = 10  # sums of fewer ballots would come close to showing single ones
 
@@ -73,11 +72,6 @@ def _has_printed_names(ballot: tally.Ballot, fact: Fact) -> bool:
 
 def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Begin a vote with the number of ballots printed and the names in the entry's order."""
-    require(not state.running_vote, _("上一次投票尚无结果。"))
-    require(state.open_seats, _("名额已选满。"))
-    # A value in `boxes` says whether the box is mobile: at least one fixed station is needed.
-    require(not all(state.boxes.values()), _("请先设置投票站。"))
-
     entitled_count = fact["listed"]
     obstacles = [
         *ballots.list_voter_list_obstacles(state, entitled_count),
@@ -241,7 +235,6 @@ def apply_vote_voided(state: ElectionState, fact: Fact, at: datetime) -> Electio
 def apply_counting_table_added(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Add a counting table to the running vote."""
     vote = get_running_vote(state, "voting", "counting")
-    require(len(vote.tables) < MAX_TABLES, _("计票桌数量已达上限。"))
     if fact.get("on_paper"):
         vote = replace(vote, on_paper=vote.on_paper | {fact["table"]})
     return _replace_last_vote(state, vote, tables={**vote.tables, fact["table"]: None})  # None: the table is open
