@@ -14,15 +14,17 @@ from django.urls import reverse
 from django.utils import timezone
 
 from mulin.apps.care import paper
+from mulin.apps.care.actions import existing_pairs, follow_ups, pair_ending
 from mulin.apps.care.actions.visits import plan_visit
 from mulin.apps.care.models import Pair
 from mulin.apps.care.queries.my_care import derive_door_code
-from mulin.core.access.models import Look
+from mulin.core.access.models import Login, Look
 from mulin.core.people.models import Departure
 from mulin.core.places.models import Place
 from tests.apps.care.town import enlist_as_helper, pair_everybody, record_need, sign_in_by_card
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
+from tests.staff_pages import read_offered_actions
 from tests.world import World, build_world
 
 pytestmark = pytest.mark.django_db
@@ -207,3 +209,29 @@ def test_week_page_asks_for_a_tick_and_offers_slips_once_a_visit_is_planned(worl
 
     plan_visit_for_tomorrow(pair, world)
     assert "打印走访回条" in read_page(desk, week_url)
+
+
+def test_deleting_a_pair_is_not_offered_once_it_has_a_follow_up(world: World) -> None:
+    entered = existing_pairs.ExistingPair(helper=world.li, person=world.wang, consent_wording="同意登记")
+    pair = existing_pairs.record_existing_pair(pair=entered, by=world.worker, now=timezone.now())
+    worker = signed_in("gh-worker", "worker", world.gh)
+    url = reverse("care:pair", args=[pair.uuid])
+    assert "delete" in read_offered_actions(worker.get(url).text)
+
+    follow_ups.create_follow_up("nobody", pair, timezone.now())
+
+    assert "delete" not in read_offered_actions(worker.get(url).text)
+
+
+def test_pairing_again_is_not_offered_to_one_of_the_two(world: World) -> None:
+    yesterday = timezone.now() - timedelta(days=1)
+    entered = existing_pairs.ExistingPair(helper=world.li, person=world.wang, consent_wording="同意登记")
+    pair = existing_pairs.record_existing_pair(pair=entered, by=world.worker, now=yesterday)
+    pair_ending.end_pair(pair=pair, side="home", by=world.worker, now=yesterday)
+    worker = signed_in("gh-worker", "worker", world.gh)
+    url = reverse("care:pair", args=[pair.uuid])
+    assert "allow" in read_offered_actions(worker.get(url).text)
+
+    Login.objects.filter(username="gh-worker").update(resident=world.li)
+
+    assert "allow" not in read_offered_actions(worker.get(url).text)

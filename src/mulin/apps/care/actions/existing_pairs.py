@@ -162,13 +162,19 @@ def record_existing_pair(*, pair: ExistingPair, by: Viewer, now: datetime) -> Pa
         )
 
 
+def require_pair_deletable(pair: Pair) -> None:
+    """Refuse to delete a pair unless it was entered as already existing and nothing refers to it."""
+    why = _("该结对已有走访或跟进记录，只能结束，不能删除。")
+    require(pair.is_entered, why)
+    require(not (pair.visits.exists() or pair.follow_ups.exists() or pair.stand_ins.exists()), why)
+
+
 def delete_mistaken_pair(*, pair: Pair, by: Viewer, now: datetime) -> None:
     """Delete a wrongly entered pair, with the registrations that were made only for it. Nobody is told."""
     with transaction.atomic():
         locked_pair = lock_pair(pair)
         gate.require_permission(by, CARE_PERMISSION, locked_pair)
-        is_used = locked_pair.visits.exists() or locked_pair.follow_ups.exists() or locked_pair.stand_ins.exists()
-        require(locked_pair.is_entered and not is_used, _("该结对已有走访或跟进记录，只能结束，不能删除。"))
+        require_pair_deletable(locked_pair)
 
         notices.withdraw_pending_notices([locked_pair], now)
         locked_pair.delete()

@@ -83,10 +83,15 @@ def report_resident_death(*, row: FollowUp, on: date, by: Viewer, now: datetime)
             record_departure(person=person, on=on, died=True, by=by, now=now)
 
 
+def require_care_recipient(person: Person, assessment: Assessment | None) -> None:
+    """Refuse a resident who has left, or has no current assessment."""
+    require(assessment and person.left_on is None, _("该居民目前不是帮扶对象。"))
+
+
 def _lock_assessment(person: Person, by: Viewer) -> Assessment:
     require_permission_at(by, CARE_PERMISSION, person.place_path)
     assessments = list(Assessment.objects.select_for_update().filter(person=person, ended_at=None))
-    require(assessments and person.left_on is None, _("该居民目前不是帮扶对象。"))
+    require_care_recipient(person, assessments[0] if assessments else None)
     return assessments[0]
 
 
@@ -114,11 +119,17 @@ def pause_visits(*, person: Person, until: date, by: Viewer, now: datetime) -> N
             notices.notify_visits_paused(pair, now)
 
 
+def require_visits_paused(person: Person, assessment: Assessment | None) -> None:
+    """Refuse to resume visits that are not paused."""
+    require_care_recipient(person, assessment)
+    require(assessment and assessment.paused_until, _("走访未暂停，可能已由同事恢复。"))
+
+
 def resume_visits(*, person: Person, by: Viewer, now: datetime, on: date | None = None) -> None:
     """Resume a resident's paused visits: the next is due within days of her return, and both sides are notified."""
     with transaction.atomic():
         assessment = _lock_assessment(person, by)
-        require(assessment.paused_until, _("走访未暂停，可能已由同事恢复。"))
+        require_visits_paused(person, assessment)
         assessment.paused_until = None
         assessment.save(update_fields=["paused_until"])
         end_time_away(person=person, by=by, now=now, on=on)

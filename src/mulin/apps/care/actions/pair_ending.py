@@ -12,7 +12,13 @@ from django.utils.translation import gettext as _
 from mulin.apps.care.actions import follow_ups, notices
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.actions.care_thread import care_transaction
-from mulin.apps.care.actions.pairing import close_pair, create_pairing_run, lock_pair, require_may_act_for_side
+from mulin.apps.care.actions.pairing import (
+    close_pair,
+    create_pairing_run,
+    lock_pair,
+    require_may_act_for_side,
+    require_pair_proposed,
+)
 from mulin.apps.care.actions.portraits import delete_portrait
 from mulin.apps.care.models import OPEN, Assessment, Ban, FollowUp, Helper, Pair, Run, Visit
 from mulin.apps.care.models.pairing import ENTERED
@@ -58,15 +64,20 @@ def withdraw_proposed_pair(*, pair: Pair, by: Viewer, now: datetime) -> None:
     with transaction.atomic():
         locked_pair = lock_pair(pair)
         gate.require_permission(by, CARE_PERMISSION, locked_pair)
-        require(locked_pair.state == Pair.State.PROPOSED, _("该结对已无需答复。"))
+        require_pair_proposed(locked_pair)
         close_pair(locked_pair, Pair.End.WITHDRAWN, now)
+
+
+def require_not_own_pair(pair: Pair, by: Viewer) -> None:
+    """Refuse to let one of two people who have parted allow their pairing again."""
+    is_own_pair = is_actor_among_people(by, pair.person, pair.helper.person)
+    require(not is_own_pair, _("您是结对的一方，请由同事征求另一方的意见。"))
 
 
 def allow_pairing_again(*, pair: Pair, by: Viewer, now: datetime) -> None:
     """Let two people who parted be paired again, after a change of mind or a mistake. A ban stays in force."""
     gate.require_permission(by, CARE_PERMISSION, pair)
-    is_own_pair = is_actor_among_people(by, pair.person, pair.helper.person)
-    require(not is_own_pair, _("您是结对的一方，请由同事征求另一方的意见。"))
+    require_not_own_pair(pair, by)
     Pair.objects.filter(helper=pair.helper_id, person=pair.person_id).update(parted=False)
 
 

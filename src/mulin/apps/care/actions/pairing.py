@@ -88,10 +88,15 @@ def store_pairing_run(
     return run
 
 
+def require_run_undecided(run: Run) -> None:
+    """Refuse a pairing run that has been adopted or discarded."""
+    require(run.state == Run.State.PROPOSED, _("该方案已被处理，请刷新页面。"))
+
+
 def _close_pairing_run(run: Run, state: str, by: Viewer, now: datetime) -> Run:
     """Mark a pairing run as adopted or discarded; refuse if somebody has already decided it."""
     locked_run = Run.objects.select_for_update().get(pk=run.pk)
-    require(locked_run.state == Run.State.PROPOSED, _("该方案已被处理，请刷新页面。"))
+    require_run_undecided(locked_run)
 
     locked_run.state = state
     locked_run.settled_at = now
@@ -205,12 +210,17 @@ def lock_pair(pair: Pair) -> Pair:
     return lock_row_or_404(Pair, "helper__person", "person", "replaces", "run", pk=pair.pk)
 
 
+def require_pair_proposed(pair: Pair) -> None:
+    """Refuse an answer to a pair that is no longer a proposal."""
+    require(pair.state == Pair.State.PROPOSED, _("该结对已无需答复。"))
+
+
 def answer_proposed_pair(*, pair: Pair, side: str, yes: bool, by: Viewer, now: datetime) -> Pair:
     """Record one side's yes or no to a pair; after both say yes it begins as soon as the helper has capacity."""
     with transaction.atomic():
         locked_pair = lock_pair(pair)
         require_may_act_for_side(by, locked_pair, side)
-        require(locked_pair.state == Pair.State.PROPOSED, _("该结对已无需答复。"))
+        require_pair_proposed(locked_pair)
         is_stand_in_over = locked_pair.last_on and locked_pair.last_on < to_local_date(now)
         require(not is_stand_in_over, _("替班日期已过，无需答复。"))
 

@@ -54,13 +54,18 @@ def _clear_result(follow_up: FollowUp, now: datetime) -> None:
         notices.notify_follow_up_reopened(follow_up.visit, now)
 
 
+def require_follow_up_reopenable(follow_up: FollowUp, by: Viewer) -> None:
+    """Refuse to undo a result that is final, or for somebody whom the follow-up concerns."""
+    require(not is_involved_in_follow_up(follow_up, by), _("该记录由您登记或与您有关，请交由其他同事处理。"))
+    require(can_reopen_follow_up(follow_up), _("该记录已被处理，请刷新页面。"))
+
+
 def reopen_follow_up(*, row: FollowUp, by: Viewer, now: datetime) -> None:
     """Take back a follow-up's mistaken result."""
     with transaction.atomic():
         follow_up = lock_row_or_404(FollowUp, pk=row.pk)
         gate.require_permission(by, CARE_PERMISSION, follow_up)
-        require(not is_involved_in_follow_up(follow_up, by), _("该记录由您登记或与您有关，请交由其他同事处理。"))
-        require(can_reopen_follow_up(follow_up), _("该记录已被处理，请刷新页面。"))
+        require_follow_up_reopenable(follow_up, by)
         _clear_result(follow_up, now)
 
 

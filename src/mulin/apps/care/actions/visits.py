@@ -43,17 +43,20 @@ OVERSTAYED = timedelta(hours=1)  # beyond the agreed length: somebody rings to a
 State = Visit.State
 
 
+def require_visits_plannable(pair: Pair, *, is_paused: bool) -> None:
+    """Refuse to plan a visit for a pair that is not active, or whose household has paused its visits."""
+    require(pair.state == Pair.State.ACTIVE, _("两人目前未结对。"))
+    require(not is_paused, _("该户已暂停走访，请在社区恢复走访后再预约。"))
+
+
 def plan_visit(*, pair: Pair, starts_at: datetime, minutes: int, service: str, by: Viewer, now: datetime) -> Visit:
     """Schedule a future visit for an active pair and notify both sides."""
     ends_at = starts_at + timedelta(minutes=minutes)
     with transaction.atomic():
         locked_pair = lock_pair(pair)
         require_may_act_for_side(by, locked_pair, HELPER)
-        require(locked_pair.state == Pair.State.ACTIVE, _("两人目前未结对。"))
-        require(
-            not select_paused_assessments().filter(person=locked_pair.person_id).exists(),
-            _("该户已暂停走访，请在社区恢复走访后再预约。"),
-        )
+        is_paused = select_paused_assessments().filter(person=locked_pair.person_id).exists()
+        require_visits_plannable(locked_pair, is_paused=is_paused)
         require(
             now < starts_at <= now + PLANNING_HORIZON,
             _("请选择今后三个月内的时间。已完成的走访请使用“录入帮扶记录表”。"),

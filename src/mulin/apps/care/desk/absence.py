@@ -21,6 +21,7 @@ from mulin.apps.care.queries.stand_ins import StandInCandidate, list_stand_in_ca
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.forms.act_day import ActDayForm
+from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, get_posted_action, serve_action
@@ -33,13 +34,14 @@ def build_absence_actions(request: Request, helper: Helper) -> dict[str, Action]
     by = request.viewer
     now = timezone.now()
     initial_days = {"first_on": helper.away_from or to_local_date(now), "last_on": helper.away_until}
+    require_taking_part = partial(require_not_departed, helper.person, as_guest=True)
     away_title = _("修改请假") if helper.away_until else _("登记请假")
     return {
         "away": Action(
             away_title,
             lambda form: absence.record_helper_absence(helper=helper, by=by, now=now, **form.cleaned_data),
             partial(AbsenceForm, initial=initial_days),
-            offered=not helper.person.has_stopped_taking_part,
+            guard=require_taking_part,
             note=_("结对关系保留。请假期间的走访将取消并通知帮扶对象，请随后安排替班。"),
             group=_("帮扶人"),
             edits=True,
@@ -48,7 +50,8 @@ def build_absence_actions(request: Request, helper: Helper) -> dict[str, Action]
             _("销假"),
             lambda form: absence.cancel_helper_absence(helper=helper, by=by, now=now, **form.cleaned_data),
             ActDayForm,
-            offered=helper.away_until is not None and not helper.person.has_stopped_taking_part,
+            guard=require_taking_part,
+            offered=helper.away_until is not None,
             note=_("替班随即结束，并通知双方恢复结对。"),
             success=_("已销假，结对已恢复。"),
             group=_("帮扶人"),

@@ -203,7 +203,7 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
         "reopen": Action(
             _("撤销处理结果"),
             lambda _form: reopening.reopen_follow_up(row=follow_up, by=by, now=now),
-            offered=is_uninvolved and reopening.can_reopen_follow_up(follow_up),
+            guard=partial(reopening.require_follow_up_reopenable, follow_up, by),
             note=_("该待办将恢复为未处理。已有联系上本人的记录时，不再重新查找。"),
             success=_("已撤销。"),
             icon="undo-2",

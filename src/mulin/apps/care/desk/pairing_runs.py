@@ -129,18 +129,19 @@ def review_pairing_run(request: Request, uuid: UUID) -> HttpResponse:
         for new_row in describe_run()["new"]
         if new_row.home and new_row.helper
     ]
-    is_undecided = run.state == Run.State.PROPOSED
+    require_undecided = partial(pairing.require_run_undecided, run)
     actions = {
         "adopt": Action(
             _("采用方案"),
             adopt_run,
             partial(AdoptRunForm, choices=pair_choices),
-            offered=is_undecided and bool(describe_run()["new"]),
+            guard=require_undecided,
+            offered=bool(describe_run()["new"]),
             note=_("采用后将征求双方意见，双方同意后开始结对。"),
             success="",
             icon="check",
         ),
-        "drop": Action(_("不采用"), discard_run, offered=is_undecided, note=_("现有结对保持不变。"), icon="x"),
+        "drop": Action(_("不采用"), discard_run, guard=require_undecided, note=_("现有结对保持不变。"), icon="x"),
     }
     record = Record(
         title=_("%(place)s结对方案") % {"place": get_community_title(run.place_path)},

@@ -18,8 +18,9 @@ from django.utils.translation import pgettext
 
 from mulin.apps.care import paper
 from mulin.apps.care.actions import pair_resuming, visits
-from mulin.apps.care.actions.existing_pairs import delete_mistaken_pair
-from mulin.apps.care.actions.pairing import HELPER, HOME
+from mulin.apps.care.actions.existing_pairs import delete_mistaken_pair, require_pair_deletable
+from mulin.apps.care.actions.pair_ending import require_not_own_pair
+from mulin.apps.care.actions.pairing import HELPER, HOME, require_pair_proposed
 from mulin.apps.care.desk.action_subjects import build_care_overview_link, format_pair_title, log_care_access
 from mulin.apps.care.desk.lists import describe_visit_state
 from mulin.apps.care.desk.mistaken_ends import build_lift_ban_action
@@ -125,7 +126,7 @@ def _build_pair_actions(
 ) -> dict[str, Action]:
     """Build a pair's staff actions; all but planning are the residents' buttons, with a form and a note."""
     by = request.viewer
-    is_proposed = pair.state == Pair.State.PROPOSED
+    require_proposed = partial(require_pair_proposed, pair)
     is_active = pair.state == Pair.State.ACTIVE
     sides = {HOME: pair.person.name, HELPER: pair.helper.person.name}
     agreed_at = {HOME: pair.home_yes_at, HELPER: pair.helper_yes_at}
@@ -148,7 +149,7 @@ def _build_pair_actions(
         _("安排走访"),
         save_planned_visit,
         partial(PlanVisitForm, needs=needs),
-        offered=is_active and not is_paused,
+        guard=partial(visits.require_visits_plannable, pair, is_paused=is_paused),
         note=_("双方都会收到通知。"),
         success="",
         icon="calendar-days",
@@ -159,12 +160,13 @@ def _build_pair_actions(
         "yes": replace(
             buttons["yes"],
             form=partial(PairSideForm, sides=unanswered_sides),
-            offered=is_proposed and bool(unanswered_sides),
+            guard=require_proposed,
+            offered=bool(unanswered_sides),
             note=_("双方均同意后，当天开始结对。"),
             icon="check",
         ),
-        "no": replace(buttons["no"], form=side_form, offered=is_proposed, note=_("该户需另行安排帮扶人。")),
-        "withdraw": replace(buttons["withdraw"], offered=is_proposed, note=_("将停止征求意见，两人今后仍可配对。")),
+        "no": replace(buttons["no"], form=side_form, guard=require_proposed, note=_("该户需另行安排帮扶人。")),
+        "withdraw": replace(buttons["withdraw"], guard=require_proposed, note=_("将停止征求意见，两人今后仍可配对。")),
         "stop": replace(
             buttons["stop"],
             form=partial(PairEndForm, sides=sides),
@@ -177,12 +179,18 @@ def _build_pair_actions(
             note=_("已安排的走访将恢复。已收到结束通知的一方会收到更正通知。"),
         ),
         # Two people who have parted are not paired again until this is lifted.
-        "allow": replace(buttons["allow"], offered=pair.parted and not undo_deadline, note=_("须经双方同意。")),
+        "allow": replace(
+            buttons["allow"],
+            guard=partial(require_not_own_pair, pair, by),
+            offered=pair.parted and not undo_deadline,
+            note=_("须经双方同意。"),
+        ),
         "lift_ban": build_lift_ban_action(request, Q(helper=pair.helper_id, person=pair.person_id)),
         "delete": Action(
             _("删除误登记的结对"),
             delete_pair,
-            offered=pair.is_entered and is_active and not pair.visits.exists(),
+            guard=partial(require_pair_deletable, pair),
+            offered=is_active,
             note=_("仅用于登记错的结对，不通知双方。"),
             success=_("已删除。"),
         ),
