@@ -9,21 +9,23 @@ Its rent is tracked only from `counts_from` on, which is today unless given.
 from __future__ import annotations
 
 import json
+from datetime import timedelta
 from uuid import uuid4
 
 from django.test import Client
 from django.urls import reverse
 
 from mulin.apps.collective import board_text
-from mulin.apps.collective.actions import assets, rent_payments, resolutions, statements
+from mulin.apps.collective.actions import amendments, assets, rent_payments, resolutions, statements
 from mulin.apps.collective.desk.components import get_staff_url
-from mulin.core.access.models import Look
+from mulin.apps.collective.models import Amendment
+from mulin.core.access.models import Login, Look
 from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.records.checks import run_integrity_checks
 from tests.apps.collective.village import Village, as_system, day, sign_village_contract
 from tests.browsing import Page
 from tests.queries import no_query_per_row
-from tests.staff_pages import read_filled_button, read_rows
+from tests.staff_pages import read_filled_button, read_offered_actions, read_rows
 
 
 def build_books_url(village, name):
@@ -188,3 +190,30 @@ def test_a_statement_shows_each_assets_use_at_the_periods_end(village, keeper):
     first_statement.refresh_from_db()
     assert read_uses(first_statement)[1]["水泵"] == "闲置"
     assert list(run_integrity_checks()) == []
+
+
+def test_voiding_is_not_offered_once_a_meeting_has_amended_the_lease(village, keeper):
+    contract = village.record_earlier_lease("Z02")
+    url = get_staff_url(contract)
+    amendments.draft_amendment(
+        contract=contract,
+        kind=Amendment.Kind.TERMS,
+        ends_on=contract.ends_on + timedelta(days=30),
+        why="续租",
+        **as_system(),
+    )
+    assert "drop" in read_offered_actions(keeper.get(url).text)
+
+    village.pass_resolution(contract.amendments.get())
+
+    assert "drop" not in read_offered_actions(keeper.get(url).text)
+
+
+def test_a_keeper_is_offered_no_change_to_their_own_stake(village, keeper):
+    url = f"{build_books_url(village, 'members')}?stake={village.stakes['荷大'].uuid}"
+    changes = {"change", "account", "household", "kept", "end", "strike"}
+    assert changes <= read_offered_actions(keeper.get(url).text)
+
+    Login.objects.filter(pk=keeper.session["_auth_user_id"]).update(display_name="荷大")
+
+    assert changes.isdisjoint(read_offered_actions(keeper.get(url).text))

@@ -51,10 +51,14 @@ def _build_amendment_payload(amendment: Amendment) -> dict[str, Any]:
     return payload
 
 
+def _require_signed_lease(contract: Contract) -> None:
+    require(contract.earns_rent, _("只有已签订的租赁合同才能减免或变更。"))
+
+
 def validate_amendment(amendment: Amendment) -> None:
     """Refuse an amendment that does not fit the current terms of its contract."""
     lease = amendment.contract
-    require(lease.earns_rent, _("只有已签订的租赁合同才能减免或变更。"))
+    _require_signed_lease(lease)
     instalments = list(queries.list_contract_instalments(lease, amendment.first)) if amendment.first else []
     if amendment.fen or amendment.kind == Kind.REMISSION:
         require(instalments and instalments[0].day == amendment.first, _("该合同在所选日期没有应收租金。"))
@@ -87,6 +91,12 @@ def _validate_new_terms(amendment: Amendment) -> None:
     require(rent.compute_yearly_rent(terms, terms.ends_on) < MOST_FEN, _("按此递增方式计算的租金过高，请核对。"))
 
 
+def require_contract_amendable(contract: Contract, pending: Amendment | None) -> None:
+    """Refuse an amendment while another is pending, or of a contract that earns no rent."""
+    require(not pending, _("该合同还有一项变更未生效。请等待变更生效，或先将其撤回。"))
+    _require_signed_lease(contract)
+
+
 def draft_amendment(
     *,
     contract: Contract,
@@ -105,9 +115,7 @@ def draft_amendment(
             return
 
         require_actor_not_tenant(contract, by)
-        require(
-            not queries.find_pending_amendment(contract), _("该合同还有一项变更未生效。请等待变更生效，或先将其撤回。")
-        )
+        require_contract_amendable(contract, queries.find_pending_amendment(contract))
 
         order = contract.amendments.aggregate(last=Max("order", default=0))["last"] + 1
         amendment = Amendment(

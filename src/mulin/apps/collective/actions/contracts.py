@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import date, datetime
 
 from django.db.models import F
@@ -308,6 +308,11 @@ def _require_signing_approval(
     return approved_on
 
 
+def require_contract_signable(contract: Contract) -> None:
+    """Refuse to sign a contract that is not a draft."""
+    require(contract.state == State.DRAFT, _("该合同已签订或已作废。"))
+
+
 def sign_contract(
     *,
     contract: Contract,
@@ -329,7 +334,7 @@ def sign_contract(
         if locked.is_replay:
             return
 
-        require(contract.state == State.DRAFT, _("该合同已签订或已作废。"))
+        require_contract_signable(contract)
         require_actor_not_tenant(contract, by)
         require(signed_on <= locked.today, _("签订日期不能晚于今天。"))
         require(starts_on >= contract.starts_on, _("起始日期不能早于草案中的日期。"))
@@ -363,12 +368,27 @@ def _attach_signed_copy(contract: Contract, paper: bytes, now: datetime) -> str:
     return contract.paper.sha256
 
 
+def require_no_signed_copy(contract: Contract) -> None:
+    """Refuse to replace a contract's signed copy."""
+    require(contract.paper is None, _("合同原件已上传，不能更换。"))
+
+
 def upload_signed_copy(*, contract: Contract, paper: bytes, by: Viewer, now: datetime, key: str = "") -> None:
     """Attach the signed copy to a contract that was entered without one."""
     with books_transaction(contract.books, contract, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
-            require(contract.paper is None, _("合同原件已上传，不能更换。"))
+            require_no_signed_copy(contract)
             locked.save_with_entry(contract, "contract_filed", paper=_attach_signed_copy(contract, paper, now))
+
+
+def require_contract_voidable(contract: Contract, paid: Mapping[date, int]) -> None:
+    """Refuse to void a contract unless it is a draft, or was entered as signed and is neither paid nor amended."""
+    if contract.state == State.DRAFT:
+        return
+
+    require(not contract.amendments.filter(state=Amendment.State.APPLIED).exists(), _("经会议变更的合同不能作废。"))
+    was_listed = contract.ground in {Ground.BEFORE, Ground.HOUSEHOLDS}  # entered as signed, without a draft
+    require(was_listed and not any(paid.values()), _("已签订或已收取租金的合同不能作废，只能提前终止。"))
 
 
 def void_contract(*, contract: Contract, why: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -377,13 +397,8 @@ def void_contract(*, contract: Contract, why: str, by: Viewer, now: datetime, ke
         if locked.is_replay or contract.state == State.DROPPED:
             return
 
-        require(not contract.amendments.filter(state=Amendment.State.APPLIED).exists(), _("经会议变更的合同不能作废。"))
-        was_listed = contract.ground in {Ground.BEFORE, Ground.HOUSEHOLDS}  # entered as signed, without a draft
-        is_listed_and_unpaid = was_listed and not any(queries.get_rent_paid(contract).values())
-        require(
-            contract.state == State.DRAFT or is_listed_and_unpaid, _("已签订或已收取租金的合同不能作废，只能提前终止。")
-        )
-        if is_listed_and_unpaid:
+        require_contract_voidable(contract, queries.get_rent_paid(contract))
+        if contract.state == State.SIGNED:
             days_listed = (locked.today - to_local_date(contract.thread.opened_at)).days
             if days_listed > law.MISTAKE_DAYS:  # until then, even its tenant may void it as a mistake
                 require_actor_not_tenant(contract, by)

@@ -153,7 +153,7 @@ class StakeValidator:
                 )
 
 
-def _require_actor_not_member(stake: Stake, by: Viewer) -> None:
+def require_actor_not_member(stake: Stake, by: Viewer) -> None:
     """Refuse a staff member who is acting on their own stake.
 
     The actor is recognised by the resident linked to their login (`by.person`). Few logins have that link, so names
@@ -170,7 +170,7 @@ def _require_actor_not_member(stake: Stake, by: Viewer) -> None:
 
 def validate_stake_start(stake: Stake, old_start: date, by: Viewer) -> None:
     """Check a stake's corrected start date against the member's earlier stakes, as for a new stake."""
-    _require_actor_not_member(stake, by)
+    require_actor_not_member(stake, by)
     person_ids = [stake.person_id] if stake.person_id else []
     StakeValidator(person_ids, before=old_start).validate_new_stake(stake.books, stake)
 
@@ -214,7 +214,7 @@ def admit_members(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datet
         # Lock the people, because another village may be admitting them at the same time.
         validator = StakeValidator(list(people.select_for_update(no_key=True).values_list("pk", flat=True)))
         for stake in rows:
-            _require_actor_not_member(stake, by)
+            require_actor_not_member(stake, by)
             validator.validate_new_stake(books, stake)
             if stake.kind == Stake.Kind.MEMBER:
                 require_present(stake.person, on=stake.starts_on, by=by)
@@ -266,6 +266,18 @@ def _notify_other_household_members(locked: BooksTransaction, stake: Stake, text
         _notify_member(locked, member_stake, text)
 
 
+def require_stake_changeable(stake: Stake, by: Viewer) -> None:
+    """Refuse a stake that has ended, or is the actor's own."""
+    require_actor_not_member(stake, by)
+    require(stake.ends_on is None, CHANGED_ALREADY)
+
+
+def require_living_member(stake: Stake, by: Viewer) -> None:
+    """Refuse to record a death for a stake that no living member holds, or that is the actor's own."""
+    require_stake_changeable(stake, by)
+    require(stake.kind == Stake.Kind.MEMBER, CHANGED_ALREADY)
+
+
 def leave_deceased_stake_to_household(
     *, stake: Stake, on: date, why: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
@@ -274,12 +286,17 @@ def leave_deceased_stake_to_household(
         if locked.is_replay:
             return
 
-        _require_actor_not_member(stake, by)
-        require(stake.ends_on is None and stake.kind == Stake.Kind.MEMBER, CHANGED_ALREADY)
+        require_living_member(stake, by)
         require(stake.household, NO_HOUSEHOLD)
         require(stake.starts_on <= on <= locked.today, _("终止日期不能早于份额起始日期，也不能晚于今天。"))
         successor = _create_successor_stake(stake, on, why, kind=Stake.Kind.KEPT, payee=False, account="")
         locked.record_row_hashes(locked.books.thread, "stake_kept", [stake, successor])
+
+
+def require_household_changeable(stake: Stake, by: Viewer) -> None:
+    """Refuse a household number for the collective's stake, or for the actor's own."""
+    require_actor_not_member(stake, by)
+    require(stake.kind != Stake.Kind.COLLECTIVE, _("集体股不属于个人或农户，不能登记姓名、户号和账号。"))
 
 
 def set_member_household(*, stake: Stake, household: str, by: Viewer, now: datetime, key: str = "") -> None:
@@ -288,8 +305,7 @@ def set_member_household(*, stake: Stake, household: str, by: Viewer, now: datet
         if locked.is_replay or household == stake.household:
             return
 
-        _require_actor_not_member(stake, by)
-        require(stake.kind != Stake.Kind.COLLECTIVE, _("集体股不属于个人或农户，不能登记姓名、户号和账号。"))
+        require_household_changeable(stake, by)
         if stake.kind == Stake.Kind.KEPT:
             require(household, NO_HOUSEHOLD)
 
@@ -297,7 +313,7 @@ def set_member_household(*, stake: Stake, household: str, by: Viewer, now: datet
         stake_history = _list_stake_history(stake)
         if payee:
             # The payee will receive this member's money, so staff may not move a member to where they are the payee.
-            _require_actor_not_member(payee, by)
+            require_actor_not_member(payee, by)
 
         becomes_payee = bool(household) and payee is None and stake.kind == Stake.Kind.MEMBER
         # `_list_stake_history` matches a non-resident's rows by name and household, so all rows must move together.
@@ -317,8 +333,7 @@ def change_member_shares(*, stake: Stake, shares: int, why: str, by: Viewer, now
         if locked.is_replay:
             return
 
-        _require_actor_not_member(stake, by)
-        require(stake.ends_on is None, CHANGED_ALREADY)
+        require_stake_changeable(stake, by)
         successor = _create_successor_stake(stake, locked.today, why, shares=shares)
         locked.record_row_hashes(locked.books.thread, "stake_changed", [stake, successor])
         _notify_member(
@@ -334,9 +349,8 @@ def end_membership(*, stake: Stake, on: date, reason: str, why: str, by: Viewer,
         if locked.is_replay:
             return
 
-        _require_actor_not_member(stake, by)
+        require_stake_changeable(stake, by)
         law.require_lawful_end_reason(reason, why)
-        require(stake.ends_on is None, CHANGED_ALREADY)
         require(stake.starts_on <= on <= locked.today, _("终止日期不能早于份额起始日期，也不能晚于今天。"))
 
         stake.ends_on = on
@@ -378,7 +392,7 @@ def set_bank_account(*, stake: Stake, account: str, by: Viewer, now: datetime, k
         if account == stake.account and not becomes_payee:
             return
 
-        _require_actor_not_member(stake, by)
+        require_actor_not_member(stake, by)
         Stake.objects.filter(pk__in=[version.pk for version in _list_stake_history(stake)]).update(account=account)
         former_payees = _make_household_payee(locked.books, stake) if becomes_payee else []
         # `stake.account` still has the old value. That does no harm, because a row's hash leaves out the account.
@@ -418,7 +432,7 @@ def delete_mistaken_stakes(*, books: Books, rows: Sequence[Stake], by: Viewer, n
 def remove_mistaken_member(*, stake: Stake, by: Viewer, now: datetime) -> None:
     """Remove one member entered by mistake and notify the member, since this needs no lawful reason."""
     with books_transaction(stake.books, by=by, now=now) as locked:
-        _require_actor_not_member(stake, by)
+        require_actor_not_member(stake, by)
         kept_stakes = delete_mistaken_stakes(books=locked.books, rows=[stake], by=by, now=now)
         require(not kept_stakes, _("该成员已列入公示名单、参与过分配或变更过份额，不能作为误登记删除。"))
         _notify_member(locked, stake, "因登记有误，您已从成员名单中移除。")

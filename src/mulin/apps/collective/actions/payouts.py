@@ -172,6 +172,11 @@ def _set_unpaid_households(payout: Payout, payments: Sequence[households.Househo
     payout.state = State.DECIDED if payments else State.PAID
 
 
+def require_payout_payable(payout: Payout) -> None:
+    """Refuse to pay a payout that is not decided, or has been paid in full."""
+    require(payout.state == State.DECIDED, _("决议生效后才能发放，且不能重复发放。"))
+
+
 def record_payout_payment(
     *,
     payout: Payout,
@@ -187,7 +192,7 @@ def record_payout_payment(
         if locked.is_replay:
             return
 
-        require(payout.state == State.DECIDED, _("决议生效后才能发放，且不能重复发放。"))
+        require_payout_payable(payout)
         earliest_day = payout.in_force_on or on
         require(
             on >= earliest_day, _("发放日期不能早于决议生效日期（%(day)s）。") % {"day": format_full_date(earliest_day)}
@@ -246,15 +251,20 @@ def record_returned_payments(
         locked.save_with_entry(payout, "payout_returned", fen=line.fen, why=why)
 
 
+def require_payout_withdrawable(payout: Payout) -> None:
+    """Refuse to withdraw a payout that a meeting has decided and nobody has been paid from."""
+    # A payout with a recorded payment is either PAID or, while some households are still owed, has an `unpaid` sum.
+    has_recorded_payment = payout.state == State.PAID or payout.unpaid > 0
+    require(payout.state == State.DRAFT or has_recorded_payment, _("方案已通过，如不再发放，须先撤销决议。"))
+
+
 def withdraw_payout(*, payout: Payout, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Drop an undecided payout plan, or reverse a plan's payments that were recorded by mistake."""
     with books_transaction(payout.books, payout, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
 
-        # A payout with a recorded payment is either PAID or, while some households are still owed, has an `unpaid` sum.
-        has_recorded_payment = payout.state == State.PAID or payout.unpaid > 0
-        require(payout.state == State.DRAFT or has_recorded_payment, _("方案已通过，如不再发放，须先撤销决议。"))
+        require_payout_withdrawable(payout)
         if payout.state == State.DRAFT:
             payout.state = State.DROPPED
             payout.why = why

@@ -121,13 +121,18 @@ def _format_meeting_material(draft: Draft, today: date) -> str:
     return "\n".join(lines)
 
 
+def require_draft(row: Draft) -> None:
+    """Refuse to put to a meeting what is no longer a draft."""
+    require(row.state == "draft", translation.gettext("只有草案可以提交会议表决。"))
+
+
 def propose_draft_to_meeting(*, row: Draft, procedure: str, by: Viewer, now: datetime, key: str = "") -> Meeting:
     """Put a draft contract, amendment or payout on the next meeting's agenda and publish its reading material."""
     with books_transaction(row.books, row, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return Meeting.objects.get(thread__number=locked.earlier_result)
 
-        require(row.state == "draft", translation.gettext("只有草案可以提交会议表决。"))
+        require_draft(row)
         require(procedure in motions.list_deciding_procedures(row), translation.gettext("请选择会议类别。"))
         title = row.thread.title
         if isinstance(row, Amendment):

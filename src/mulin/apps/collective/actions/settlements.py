@@ -52,6 +52,17 @@ def cancel_contract_before_start(
         locked.save_with_entry(contract, "contract_called_off", on=on.isoformat(), why=why)
 
 
+def require_arrears_enterable(contract: Contract, today: date) -> None:
+    """Refuse carried-over arrears for a contract that cannot have any."""
+    require(contract.earns_rent and contract.ground == Ground.BEFORE, _("只有建账前签订的合同可以补录旧欠。"))
+
+    # Carried-over arrears are due on the day before the contract's rent tracking starts (`counts_from`).
+    # Tracking starts in the future if the tenant has paid ahead, and such a tenant cannot be in arrears.
+    rent_tracking_start = queries.get_arrears_due_date(contract) + rent.DAY
+    is_paid_ahead = rent_tracking_start > today
+    require(not is_paid_ahead, _("租金已交至今天之后，不应有欠租，请核对。"))
+
+
 def set_carried_over_arrears(
     *, contract: Contract, fen: int, why: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
@@ -61,12 +72,7 @@ def set_carried_over_arrears(
             return
 
         require_actor_not_tenant(contract, by)
-        require(contract.earns_rent and contract.ground == Ground.BEFORE, _("只有建账前签订的合同可以补录旧欠。"))
-        # Carried-over arrears are due on the day before the contract's rent tracking starts (`counts_from`).
-        # Tracking starts in the future if the tenant has paid ahead, and such a tenant cannot be in arrears.
-        rent_tracking_start = queries.get_arrears_due_date(contract) + rent.DAY
-        is_paid_ahead = rent_tracking_start > locked.today
-        require(not is_paid_ahead, _("租金已交至今天之后，不应有欠租，请核对。"))
+        require_arrears_enterable(contract, locked.today)
         require(fen != contract.arrears, _("内容与原来相同，未作修改。"))
 
         old_arrears = contract.arrears

@@ -89,6 +89,11 @@ def _advance_next_posting_date(books: Books) -> None:
         books.next_on = next_end
 
 
+def require_statement_unposted(statement: Statement) -> None:
+    """Refuse to record the posting of a statement twice."""
+    require(statement.posted_on is None, _("已登记张贴，请勿重复登记。"))
+
+
 def record_statement_posting(
     *, statement: Statement, on: date, where: str, photo: bytes, by: Viewer, now: datetime, key: str = ""
 ) -> None:
@@ -98,7 +103,7 @@ def record_statement_posting(
         if locked.is_replay:
             return
 
-        require(statement.posted_on is None, _("已登记张贴，请勿重复登记。"))
+        require_statement_unposted(statement)
         require(
             to_local_date(statement.thread.opened_at) <= on <= locked.today,
             _("张贴日期不能早于公示生成日期，也不能晚于今天。"),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from decimal import Decimal
+from functools import partial
 from typing import Any
 
 from django.forms import BaseForm
@@ -140,7 +141,8 @@ def build_propose_to_meeting_action(request: Request, row: motions.Draft | None,
         _("提交会议表决"),
         lambda *form_args: forms.ProposeForm(*form_args, codes=motions.list_deciding_procedures(row)),
         lambda **kwargs: resolutions.propose_draft_to_meeting(row=row, **kwargs),
-        offered=row.state == "draft" and not row.in_force_on,
+        guard=partial(resolutions.require_draft, row),
+        offered=not row.in_force_on,
         note=_("将列入下次会议的议题；如暂无会议，将自动新建。"),
         icon="vote",
         intro=intro,

@@ -34,9 +34,6 @@ def build_contract_actions(
     may_sign_by_minutes = (
         is_draft and not is_approved and contracts.is_small_contract(contract, LocalRule.get_in_force(today))
     )
-    # These two kinds are entered as already signed, so they may be voided as mistakes until rent is paid.
-    was_entered_as_signed = is_signed and contract.ground in {Contract.Ground.BEFORE, Contract.Ground.HOUSEHOLDS}
-    may_void_signed = was_entered_as_signed and not any(paid.values())
 
     earliest_start = contract.starts_on
     if contract.in_force_on:
@@ -47,7 +44,8 @@ def build_contract_actions(
             _("登记签订"),
             partial(contract_forms.SignForm, by_minutes=may_sign_by_minutes, initial={"starts_on": earliest_start}),
             partial(contracts.sign_contract, contract=contract),
-            offered=is_draft and (is_approved or may_sign_by_minutes),
+            guard=partial(contracts.require_contract_signable, contract),
+            offered=is_approved or may_sign_by_minutes,
             note=_("签订后开始计租。合同原件仅工作人员可见。"),
             icon="handshake",
         ),
@@ -71,7 +69,8 @@ def build_contract_actions(
             _("上传合同原件"),
             contract_forms.SignedCopyForm,
             partial(contracts.upload_signed_copy, contract=contract),
-            offered=is_signed and contract.paper is None,
+            guard=partial(contracts.require_no_signed_copy, contract),
+            offered=is_signed,
             note=_("上传后不能更换。"),
             icon="upload",
         ),
@@ -79,7 +78,8 @@ def build_contract_actions(
             _("作废"),
             forms.PublicReasonForm,
             partial(contracts.void_contract, contract=contract),
-            offered=is_draft or may_void_signed,
+            guard=partial(contracts.require_contract_voidable, contract, paid),
+            offered=is_draft or is_signed,
             note=_("原因公开，作废后不能恢复。"),
             icon="trash-2",
         ),
@@ -95,8 +95,7 @@ def build_contract_change_actions(
     is_signed = contract.state == Contract.State.SIGNED
     agreed_end = queries.get_agreed_end_date(contract)
     was_ended_early = agreed_end != contract.ends_on
-    tracks_rent = contract.earns_rent
-    is_amendable = tracks_rent and pending_amendment is None
+    require_amendable = partial(amendments.require_contract_amendable, contract, pending_amendment)
 
     # A termination or cancellation may be recorded after the day on which it happened, which erases the rent since
     # then. Rent unpaid for a month is shown publicly as overdue and must not vanish, so backdating stops at a month.
@@ -105,7 +104,6 @@ def build_contract_change_actions(
     # A cancellation is dated from the day of signing to the day before the start. A contract that began on the day
     # it was signed has no such day.
     may_call_off = contract.starts_on > month_ago and contract.starts_on != contract.signed_on
-    is_carried_over = tracks_rent and contract.ground == Contract.Ground.BEFORE
 
     correction_note = _("更正前后的日期和更正原因都会公开，租金将重新计算。如需撤销提前终止，请填写%(day)s。") % {
         "day": format_full_date(agreed_end)
@@ -117,7 +115,8 @@ def build_contract_change_actions(
             _("减免租金"),
             partial(contract_forms.RemissionForm, contract=contract),
             partial(amendments.draft_amendment, contract=contract, kind=Amendment.Kind.REMISSION),
-            offered=is_amendable and any(queries.list_contract_instalments(contract)),
+            guard=require_amendable,
+            offered=contract.earns_rent and any(queries.list_contract_instalments(contract)),
             note=meeting_note,
             button=_("保存草案"),
             icon="scale",
@@ -126,7 +125,7 @@ def build_contract_change_actions(
             _("变更租金或租期"),
             partial(contract_forms.ChangedTermsForm, contract=contract),
             partial(amendments.draft_amendment, contract=contract, kind=Amendment.Kind.TERMS),
-            offered=is_amendable,
+            guard=require_amendable,
             note=meeting_note,
             button=_("保存草案"),
             icon="pencil-line",
@@ -167,7 +166,7 @@ def build_contract_change_actions(
             _("补录旧欠"),
             partial(contract_forms.ArrearsForm, initial={"fen": contract.arrears or None}),
             partial(settlements.set_carried_over_arrears, contract=contract),
-            offered=is_carried_over and queries.get_arrears_due_date(contract) < today,
+            guard=partial(settlements.require_arrears_enterable, contract, today),
             note=_("金额和依据都会公开。登记超过一周后，调低金额须经会议表决。"),
             icon="file-text",
         ),

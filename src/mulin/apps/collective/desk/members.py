@@ -112,8 +112,6 @@ def _build_stake_timeline(stakes: QuerySet[Stake]) -> list[TimelineItem]:
 
 def _build_stake_actions(request: Request, stake: Stake, members_url: str) -> dict[str, Action]:
     build_action = partial(components.build_form_action, request)
-    is_current = stake.ends_on is None
-    is_held_by_member = stake.kind == Stake.Kind.MEMBER
 
     def remove_member(_form: forms.EmptyForm) -> str:
         members.remove_mistaken_member(stake=stake, by=request.viewer, now=timezone.now())
@@ -124,7 +122,7 @@ def _build_stake_actions(request: Request, stake: Stake, members_url: str) -> di
             _("变更份额"),
             member_forms.SharesForm,
             partial(members.change_member_shares, stake=stake),
-            offered=is_current,
+            guard=partial(members.require_stake_changeable, stake, request.viewer),
             note=_("自明天起生效，并通知本人。"),
             icon="pencil-line",
         ),
@@ -132,7 +130,8 @@ def _build_stake_actions(request: Request, stake: Stake, members_url: str) -> di
             _("变更银行账号"),
             member_forms.BankAccountForm,
             partial(_submit_bank_account_form, stake),
-            offered=is_held_by_member,
+            guard=partial(members.require_actor_not_member, stake, request.viewer),
+            offered=stake.kind == Stake.Kind.MEMBER,
             note=_("如该成员有户号，保存后将成为全户的领款人，全户成员都会收到通知。如需删除账号，请清空后保存。"),
             icon="piggy-bank",
         ),
@@ -142,7 +141,7 @@ def _build_stake_actions(request: Request, stake: Stake, members_url: str) -> di
             lambda household, **actor_kwargs: members.set_member_household(
                 stake=stake, household=collapse_whitespace(household), **actor_kwargs
             ),
-            offered=stake.kind != Stake.Kind.COLLECTIVE,
+            guard=partial(members.require_household_changeable, stake, request.viewer),
             note=_("未发放的分红改由新户领取，并通知本人。"),
             icon="users-round",
             edits=True,
@@ -151,7 +150,7 @@ def _build_stake_actions(request: Request, stake: Stake, members_url: str) -> di
             _("去世，份额留在户内"),
             member_forms.KeepStakeInHouseholdForm,
             partial(members.leave_deceased_stake_to_household, stake=stake),
-            offered=is_current and is_held_by_member,
+            guard=partial(members.require_living_member, stake, request.viewer),
             note=_("该户照常分红，但该份额不再有表决权。如章程规定去世后收回份额，请使用“终止成员身份”。"),
             icon="users-round",
         ),
@@ -159,7 +158,7 @@ def _build_stake_actions(request: Request, stake: Stake, members_url: str) -> di
             _("终止成员身份"),
             member_forms.EndMembershipForm,
             partial(members.end_membership, stake=stake),
-            offered=is_current,
+            guard=partial(members.require_stake_changeable, stake, request.viewer),
             note=_("终止原因须符合法律或章程的规定。终止后将通知本人（去世的除外）。"),
             icon="log-out",
         ),
@@ -167,6 +166,7 @@ def _build_stake_actions(request: Request, stake: Stake, members_url: str) -> di
             _("删除误登记"),
             remove_member,
             forms.EmptyForm,
+            guard=partial(members.require_actor_not_member, stake, request.viewer),
             note=_("已公示、已参与分配或变更过份额的成员不能删除。删除后将通知本人。"),
             icon="trash-2",
         ),

@@ -54,8 +54,6 @@ def build_payout_actions(
         one household left out    state DECIDED, paid 700,  unpaid 300
         every household paid      state PAID,    paid 1000, unpaid 0
     """
-    is_draft = payout.state == Payout.State.DRAFT
-    awaits_payment = payout.state == Payout.State.DECIDED
     has_unpaid_households = payout.unpaid > 0
     has_payment_begun = payout.state == Payout.State.PAID or has_unpaid_households
     outstanding_payments = households.filter_outstanding_payments(payout, payments)
@@ -72,7 +70,7 @@ def build_payout_actions(
             _("登记补发") if has_unpaid_households else _("登记发放"),
             forms.PayoutPaymentForm,
             partial(payouts.record_payout_payment, payout=payout),
-            offered=awaits_payment,
+            guard=partial(payouts.require_payout_payable, payout),
             note=_("将记账 %(sum)s 并公开，个人金额不公开。如有未发放的户，请使用“登记部分发放”。")
             % {"sum": board_text.format_yuan(payout.payable - payout.paid)},
             icon="check",
@@ -82,6 +80,7 @@ def build_payout_actions(
             _("登记部分发放"),
             partial(member_forms.PartlyPaidForm, payments=outstanding_payments),
             partial(payouts.record_payout_payment, payout=payout),
+            guard=partial(payouts.require_payout_payable, payout),
             offered=len(outstanding_payments) > 1,  # at least one household to pay and one to leave out
             note=_("只按实际发放的总额记账。尚未领款的各户保留在待办中，姓名不公开。"),
             icon="check",
@@ -101,7 +100,7 @@ def build_payout_actions(
             _("冲销发放") if has_payment_begun else _("作废"),
             forms.PublicReasonForm,
             partial(payouts.withdraw_payout, payout=payout),
-            offered=has_payment_begun or is_draft,
+            guard=partial(payouts.require_payout_withdrawable, payout),
             note=_("原因公开，方案恢复为待发放。") if has_payment_begun else _("原因公开，作废后不能恢复。"),
             icon="undo-2",
         ),

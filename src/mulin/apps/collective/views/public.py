@@ -172,7 +172,7 @@ def show_statement(request: Request, number: str) -> HttpResponse:
         _("登记张贴"),
         forms.StatementPostingForm,
         partial(statements.record_statement_posting, statement=statement),
-        offered=statement.posted_on is None,
+        guard=partial(statements.require_statement_unposted, statement),
         note=_("异议期从张贴当天算起。账目的照片会公开，成员名单的照片仅工作人员可见。"),
         icon="camera",
     )
