@@ -12,15 +12,17 @@ from django.urls import reverse
 from django.utils import timezone
 
 from mulin import canon
+from mulin.apps.timebank.actions.accounts import get_actor_ledger_id
 from mulin.apps.timebank.actions.corrections import correct_help_times
 from mulin.apps.timebank.actions.past_help import PastHelp, record_past_help
 from mulin.apps.timebank.models import Account, Clearing, Help, Holder, Proof
+from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Membership
 from tests.apps.timebank.test_earning import create_confirmed_help, create_planned_help
 from tests.browsers import signed_in
-from tests.staff_pages import read_filled_button
+from tests.staff_pages import read_filled_button, read_offered_actions
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
@@ -201,3 +203,40 @@ def test_a_settlement_is_offered_to_the_office_once_both_communities_signed(worl
     village.post(reverse("timebank:clearings"), {"do": "sign", "row": settlement.uuid, "path": "BG/YX/"})
     assert read_next_step(city, address) == ""
     assert read_next_step(office, address) == "结清"
+
+
+def test_a_worker_is_not_offered_to_reject_their_own_help(world: World) -> None:
+    address = reverse("timebank:help", args=[create_confirmed_help(world).uuid])
+    colleague = signed_in("gh-colleague", "worker", world.gh)
+    assert "refuse" in read_offered_actions(colleague.get(address).text)
+
+    Login.objects.filter(username="gh-colleague").update(resident=world.li)
+
+    assert "refuse" not in read_offered_actions(colleague.get(address).text)
+
+
+def test_repaying_is_not_offered_while_the_balance_is_on_hold(world: World, card: Holder) -> None:
+    address = reverse("timebank:account", args=[world.li.uuid])
+    worker = signed_in("gh-worker", "worker", world.gh)
+    account = Account.objects.filter(pk=card.account)
+    account.update(owed=30)
+    assert "repay" in read_offered_actions(worker.get(address).text)
+
+    account.update(held_out=120)
+
+    assert "repay" not in read_offered_actions(worker.get(address).text)
+
+
+def test_objecting_is_not_offered_to_who_signed_for_the_other_community(world: World) -> None:
+    settlement = Clearing.objects.create(
+        lines=canon.to_canonical_json({"BG/GH/": 90, "BG/YX/": -90}), drawn_by="a", drawn_at=later()
+    )
+    for place in (world.gh, world.yx):
+        settlement.signatures.create(place=place)
+    address = reverse("timebank:clearing", args=[settlement.uuid])
+    city = signed_in("gh-worker", "worker", world.gh)
+    assert "object" in read_offered_actions(city.get(address).text)
+
+    settlement.signatures.filter(place=world.yx).update(signed_by=get_actor_ledger_id(world.worker), signed_at=later())
+
+    assert "object" not in read_offered_actions(city.get(address).text)

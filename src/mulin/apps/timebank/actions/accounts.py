@@ -153,6 +153,12 @@ def freeze_or_thaw_account(*, row: Holder, kind: str, by: Viewer, now: datetime)
         post_ledger_commands([command], now=now)
 
 
+def require_card_replaceable(holder: Holder, account: Account) -> None:
+    """Refuse a new card for a closed account, or for somebody who has left."""
+    require_still_resident(holder.person)
+    require(account.status != "closed", _("该卡已注销。"))
+
+
 def replace_lost_card(*, row: Holder, lost: int, by: Viewer, now: datetime) -> Holder:
     """Give a time-bank account holder a new card number in place of the lost one.
 
@@ -163,8 +169,7 @@ def replace_lost_card(*, row: Holder, lost: int, by: Viewer, now: datetime) -> H
     gate.require_permission(by, MANAGE_HOURS_PERMISSION, row)
     with transaction.atomic():
         row = Holder.objects.select_for_update().get(pk=row.pk)
-        require_still_resident(row.person)
-        require(Account.objects.get(pk=row.account).status != "closed", _("该卡已注销。"))
+        require_card_replaceable(row, Account.objects.get(pk=row.account))
         if row.number == lost:
             report = LostCard.objects.create(holder=row, number=lost, reported_at=now, reported_by=by.ref)
             row.card = compute_account_number(REPLACEMENT_CARD_BASE + count_skipped_numbers() + report.pk)

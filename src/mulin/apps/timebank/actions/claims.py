@@ -474,6 +474,14 @@ def review_help_on_hold(*, row: Help, accept: bool, by: Viewer, now: datetime) -
     return row
 
 
+def require_help_rejectable(help_session: Help, by: Viewer) -> None:
+    """Refuse to reject help that is disputed or not awaiting approval, or that the worker gave or received."""
+    require_no_objection(help_session)
+    is_unapproved = help_session.state in {State.GIVEN, State.CONFIRMED}
+    require(is_unapproved, _("该记录已审核通过。如有错误，请使用“更正时间”或“更正人员”。"))
+    require_uninvolved_worker(by, help_session.place_path, help_session.helper, help_session.served)
+
+
 def reject_help(*, row: Help, reason: str, by: Viewer, now: datetime) -> Help:
     """Reject a session of help, so that it earns nothing, with a reason that the helper will read."""
     with transaction.atomic():
@@ -481,12 +489,8 @@ def reject_help(*, row: Help, reason: str, by: Viewer, now: datetime) -> Help:
         if row.state == State.REFUSED:
             return row
 
-        require_uninvolved_worker(by, row.place_path, row.helper, row.served)
-        require_no_objection(row)
+        require_help_rejectable(row, by)
         require(reason.strip(), _("请填写原因，志愿者可见。"))
-        require(
-            row.state in {State.GIVEN, State.CONFIRMED}, _("该记录已审核通过。如有错误，请使用“更正时间”或“更正人员”。")
-        )
 
         # The helper never heard of hours that are taken back by whoever typed them.
         is_taken_back = row.unbooked and row.state == State.GIVEN and is_viewer_among_participants(by, {row.recorder})

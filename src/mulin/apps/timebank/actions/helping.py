@@ -225,6 +225,11 @@ def validate_help_times(help_session: Help, began: datetime, ended: datetime, no
     require_not_departed(help_session.helper, help_session.served, before=to_local_date(began), as_guest=True)
 
 
+def require_help_planned(help_session: Help) -> None:
+    """Refuse to record the times of help that has not been arranged, or was cancelled."""
+    require(help_session.state == State.PLANNED, _("这次服务尚未安排或已取消。"))
+
+
 def record_help_given(
     *,
     row: Help,
@@ -250,7 +255,7 @@ def record_help_given(
             require(same_times, _("这次服务已登记过，但时间不一致。如有错误，须由社工更正。"))
             return row
 
-        require(row.state == State.PLANNED, _("这次服务尚未安排或已取消。"))
+        require_help_planned(row)
         validate_help_times(row, began, ended, now)
         actor_is_party = is_viewer_among_participants(by, {row.helper, row.served})
         if to_local_date(now) > compute_deadline_to_record_help(to_local_date(ended)):
@@ -300,6 +305,12 @@ def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:
     return row
 
 
+def require_help_cancellable(help_session: Help) -> None:
+    """Refuse to cancel help that has been given, or is disputed."""
+    require(help_session.state in (*UNMATCHED_STATES, State.PLANNED), _("服务已完成，不能取消。"))
+    require_no_objection(help_session)
+
+
 def cancel_help(*, row: Help, by: Viewer, now: datetime, helper_only: bool = False) -> Help:
     """Cancel a session of help that is no longer wanted or came to nothing.
 
@@ -310,8 +321,7 @@ def cancel_help(*, row: Help, by: Viewer, now: datetime, helper_only: bool = Fal
         if row.state == State.DROPPED:
             return row
 
-        require(row.state in (*UNMATCHED_STATES, State.PLANNED), _("服务已完成，不能取消。"))
-        require_no_objection(row)
+        require_help_cancellable(row)
         actor_is_helper = row.helper is not None and str(row.helper.uuid) == by.person
         helper_leaves_request = actor_is_helper and row.requested  # the recipient had asked for this help
         call_off_help(row, still_wanted=helper_only or helper_leaves_request, by=by, now=now)

@@ -46,6 +46,11 @@ def get_help_start(help_session: Help) -> datetime:
     return help_session.began or help_session.planned_from or help_session.asked_at
 
 
+def require_help_disputable(help_session: Help, now: datetime) -> None:
+    """Refuse an objection to help that is not yet due, has no recipient or is already disputed."""
+    require(can_object_to_help(help_session, now), _("这次服务尚未登记完成。"))
+
+
 def object_to_help(
     *, row: Help, objection: str, by: Viewer, now: datetime, on: date | None = None, words: str = ""
 ) -> Help:
@@ -57,7 +62,7 @@ def object_to_help(
         if row.objected_at is not None:
             return row
 
-        require(can_object_to_help(row, now), _("这次服务尚未登记完成。"))
+        require_help_disputable(row, now)
         require(objection in Objection.values, _("请选择问题类型。"))
 
         row.objection = objection

@@ -181,10 +181,15 @@ def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Cl
     return row
 
 
+def require_settlement_discardable(settlement: Clearing) -> None:
+    """Refuse to discard a settlement that has been posted."""
+    require(settlement.agreed_at is None, _("该结算单已结清，不能作废。"))
+
+
 def discard_settlement(*, row: Clearing, by: Viewer, now: datetime) -> None:
     """Delete a settlement that has not been posted, as when its figures are wrong or out of date."""
     _require_time_bank_manager(by)
     with transaction.atomic():
         row = Clearing.objects.select_for_update().get(pk=row.pk)
-        require(row.agreed_at is None, _("该结算单已结清，不能作废。"))
+        require_settlement_discardable(row)
         row.delete()

@@ -91,15 +91,21 @@ def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: date
         notices.withdraw_posting_notices(posting.key, now)
 
 
+def require_repayable_minutes(card: Account) -> int:
+    """Return how much of a card's debt its balance can repay, and refuse if that is nothing."""
+    available_minutes = card.posted - card.held_out  # the balance, less what is on hold
+    minutes = min(card.owed, available_minutes)
+    require(minutes > 0, _("无法抵扣：该卡不欠时长，或没有可用余额。"))
+    return minutes
+
+
 def repay_time_bank_debt(*, holder: Holder, by: Viewer, now: datetime) -> int:
     """Repay a card's debt from corrected hours, as far as its balance allows; return the minutes repaid."""
     _require_owner_or_worker(holder, by)
     with transaction.atomic():
         Holder.objects.select_for_update().get(pk=holder.pk)  # only to lock the row
         card = Account.objects.get(pk=holder.account)
-        available_minutes = card.posted - card.held_out  # the balance, less what is on hold
-        minutes = min(card.owed, available_minutes)
-        require(minutes > 0, _("无法抵扣：该卡不欠时长，或没有可用余额。"))
+        minutes = require_repayable_minutes(card)
 
         repayment = Command(
             key=str(uuid.uuid4()),

@@ -208,8 +208,6 @@ def _build_card_staff_page(request: Request, person: Person, holder: Holder | No
 
 def _build_card_actions(request: Request, holder: Holder, account: Account) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"by": request.viewer, "now": timezone.now()}
-    has_debt_and_balance = bool(account.owed and account.posted)
-    is_resident = not holder.person.has_stopped_taking_part
     group = _("卡片管理")
     this_year = timezone.localdate().year
 
@@ -247,7 +245,8 @@ def _build_card_actions(request: Request, holder: Holder, account: Account) -> d
         "thaw": Action(
             _("恢复使用"),
             lambda _form: accounts.freeze_or_thaw_account(row=holder, kind="thaw", **action_kwargs),
-            offered=account.status != "open" and is_resident,
+            guard=partial(accounts.require_still_resident, holder.person),
+            offered=account.status != "open",
             icon="rotate-ccw",
             group=group,
             note=_("持卡人可继续使用卡内时长。"),
@@ -256,7 +255,7 @@ def _build_card_actions(request: Request, holder: Holder, account: Account) -> d
             _("挂失补卡"),
             replace_card,
             partial(LostCardForm, initial={"lost": holder.number}),
-            offered=account.status != "closed" and is_resident,
+            guard=partial(accounts.require_card_replaceable, holder, account),
             note=_("旧卡号立即作废，卡内时长不变。"),
             success="",
             icon="ticket",
@@ -265,7 +264,7 @@ def _build_card_actions(request: Request, holder: Holder, account: Account) -> d
         "repay": Action(
             _("用余额抵扣所欠时长"),
             lambda _form: transfers.repay_time_bank_debt(holder=holder, **action_kwargs),
-            offered=has_debt_and_balance,
+            guard=partial(transfers.require_repayable_minutes, account),
             icon="undo-2",
             group=group,
             note=_("更正记录时垫付的时长，将从卡内余额中扣除。"),
@@ -323,16 +322,23 @@ def show_card_account(request: Request, uuid: UUID) -> HttpResponse:
 
     holder = Holder.objects.filter(person=person).select_related("person").first()
     is_resident = not person.has_stopped_taking_part
+    require_resident = partial(require, is_resident, _("该居民已不在此居住。"))
 
     def open_card(_form: object) -> None:
-        require(is_resident, _("该居民已不在此居住。"))
+        require_resident()
         accounts.get_or_open_account_atomically(person, by=request.viewer, now=timezone.now())
 
     note = _("首次服务审核通过时也会自动开卡。")
     success = _("已开卡，可打印后交给本人。")
     actions = {
         "open": Action(
-            _("开卡"), open_card, offered=is_resident and holder is None, note=note, success=success, icon="plus"
+            _("开卡"),
+            open_card,
+            guard=require_resident,
+            offered=holder is None,
+            note=note,
+            success=success,
+            icon="plus",
         )
     }
 

@@ -186,7 +186,6 @@ def _build_settlement_actions(
     own_paths = settlements.list_places_viewer_signs_for(viewer)
     own_signatures = [signature for signature in signatures if signature.place.path in own_paths]
     is_open = settlement.agreed_at is None
-    is_drafter = is_viewer_among_participants(viewer, {settlement.drawn_by})
     actions = {}
 
     def discard_and_redirect(_form: object) -> str:
@@ -194,15 +193,14 @@ def _build_settlement_actions(
         return reverse("timebank:clearings")
 
     if own_signatures:
-        may_sign = any(
-            not line.signed_at and not settlements.is_barred_from_signing(line, signatures, viewer)
-            for line in own_signatures
-        )
+        signable_lines = [
+            line for line in own_signatures if not settlements.is_barred_from_signing(line, signatures, viewer)
+        ]
         actions["sign"] = Action(
             _("核对签字"),
             lambda form: settlements.sign_settlement(**form.cleaned_data, **action_kwargs),
             partial(SignatureForm, lines=own_signatures, objecting=False),
-            offered=is_open and may_sign,
+            offered=is_open and any(not line.signed_at for line in signable_lines),
             icon="pencil-line",
             note=_("代表本社区确认结算单上的时长。"),
         )
@@ -210,7 +208,7 @@ def _build_settlement_actions(
             _("提出异议"),
             lambda form: settlements.sign_settlement(**form.cleaned_data, **action_kwargs),
             partial(SignatureForm, lines=own_signatures, objecting=True),
-            offered=is_open and not is_drafter,
+            offered=is_open and bool(signable_lines),
             icon="triangle-alert",
             note=_("街道和有关社区都能看到异议内容。本社区签字前，结算单不能结清。"),
         )
@@ -228,7 +226,7 @@ def _build_settlement_actions(
         actions["discard"] = Action(
             _("作废"),
             discard_and_redirect,
-            offered=is_open,
+            guard=partial(settlements.require_settlement_discardable, settlement),
             icon="trash-2",
             note=_("结算单及已有签字将一并删除，之后可重新生成。"),
         )
