@@ -11,9 +11,11 @@ from django.urls import reverse
 from mulin.apps.sharing.models import Box, Copy, Loan, Stocktake
 from mulin.core.access.models import Look
 from mulin.core.people.actions import record_departure
+from mulin.core.people.models import Person
 from tests.apps.sharing.station_setup import DAY, Town, is_register_consistent, sign_in_with_card
 from tests.browsers import signed_in
 from tests.queries import no_query_per_row
+from tests.staff_pages import read_offered_actions
 
 
 def test_a_keeper_with_a_card_gets_the_residents_frame_and_no_telephones(town: Town) -> None:
@@ -134,3 +136,14 @@ def test_the_history_of_rules_gives_the_terms_on_one_line(town: Town) -> None:
     page = office.get(reverse("sharing:rules", args=[town.city.uuid]))
 
     assert "<p>每次限借 5 件，借期 30 天。 可续借 2 次。 须年满 6 岁。<br>居委会定的</p>" in page.text
+
+
+def test_a_pickup_from_home_is_not_offered_once_the_borrower_has_left(town: Town) -> None:
+    town.lend(town.add_item("老街", town.village), town.world.wang)
+    address = reverse("sharing:loan", args=[Loan.objects.get().uuid])
+    office = signed_in("office-1", "office", town.world.street)
+    assert "fetch" in read_offered_actions(office.get(address).text)
+
+    Person.objects.filter(pk=town.world.wang.pk).update(left_on=town.now.date())
+
+    assert "fetch" not in read_offered_actions(office.get(address).text)

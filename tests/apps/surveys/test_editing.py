@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from datetime import timedelta
+from datetime import date, timedelta
 
 import pytest
 from django.test import Client
@@ -19,6 +19,7 @@ from mulin.core.gate import ANONYMOUS
 from mulin.core.records.models import Entry
 from tests.apps.surveys import surveys
 from tests.browsers import signed_in
+from tests.staff_pages import read_offered_actions
 from tests.world import World, later
 
 
@@ -135,3 +136,14 @@ def test_sample_cannot_be_drawn_on_the_day_of_the_announcement(world: World, off
 
     response = office.post(url, {"what": "draw"}, follow=True)
     assert "明天即可抽样" in response.content.decode()
+
+
+def test_the_yearly_survey_is_not_offered_an_extension_after_its_deadline(world: World, office: Client) -> None:
+    survey = surveys.prepare_street_survey(world)
+    today = to_local_date(timezone.now())
+
+    def offers_extension(closes_on: date) -> bool:
+        Survey.objects.update(state=Survey.State.OPEN, yearly=today.year, closes_on=closes_on)
+        return "extend" in read_offered_actions(office.get(f"/desk/survey/{survey.thread.number}/").text)
+
+    assert [offers_extension(today), offers_extension(today - timedelta(days=1))] == [True, False]

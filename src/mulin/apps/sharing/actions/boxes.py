@@ -39,10 +39,15 @@ def _lock_box(box: Box) -> Box:
     return locked_box
 
 
+def require_box_unsent(box: Box) -> None:
+    """Refuse to pack or unpack a box that is on its way."""
+    require(box.sent_at is None, _("该书箱已发出。"))
+
+
 def _lock_unsent_box(box: Box, by: Viewer, now: datetime) -> Box:
     locked_box = _lock_box(box)
     require_station_keeper(by, locked_box.station, now)
-    require(locked_box.sent_at is None, _("该书箱已发出。"))
+    require_box_unsent(locked_box)
     return locked_box
 
 

@@ -518,11 +518,16 @@ def _try_loan_renewal(loan: Loan, by: Viewer, now: datetime, on: date | None, *,
     return []
 
 
+def require_loan_out(loan: Loan) -> None:
+    """Refuse to renew what is not on loan."""
+    require(loan.state == State.OUT, _("当前未借出，无需续借。"))
+
+
 def renew_loan(*, loan: Loan, by: Viewer, now: datetime, on: date | None = None, override: bool = False) -> Loan:
     """Extend a loan; only a keeper may `override` the objections."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now, allow_borrower=not override)
-        require(loan.state == State.OUT, _("当前未借出，无需续借。"))
+        require_loan_out(loan)
         objections = _try_loan_renewal(loan, by, now, on, override=override)
         require(not objections, " ".join(objections))
     return loan
@@ -562,6 +567,11 @@ def _date_loan_end_back(loan: Loan, label: str, ended_at: datetime, by: Viewer, 
         record_date_correction(loan, label, now, ended_at, ref=by.ref, now=now)
 
 
+def require_copy_handed_over(loan: Loan) -> None:
+    """Refuse to record the condition of a copy that has not been lent."""
+    require(loan.copy_id and loan.state in (State.OUT, State.BACK), _("该件尚未借出。"))
+
+
 def record_return_condition(
     *,
     loan: Loan,
@@ -575,7 +585,7 @@ def record_return_condition(
     """Return a copy, today or `on` a day, if it is out; record its condition; a `broken` copy is no longer lent."""
     with open_lending_register_transaction(loan.station.place_path, by=by, now=now) as entries:
         loan = lock_loan(loan, by, now)
-        require(loan.copy and loan.state in (State.OUT, State.BACK), _("该件尚未借出。"))
+        require_copy_handed_over(loan)
         assert loan.copy  # noqa: S101 - checked above; narrows the type
         condition_note = collapse_whitespace(condition_note)
         require(not broken or condition_note or photo, _("请填写损坏情况，或上传照片。"))

@@ -232,12 +232,17 @@ def _cancel_home_delivery(loan: Loan, now: datetime) -> None:
         publish_event(BringingCalledOff(str(loan.person.uuid), loan.station.facility.name, now))
 
 
+def require_pickup_possible(loan: Loan) -> None:
+    """Refuse a pickup unless a book is on loan to somebody who still lives here."""
+    require(loan.state == State.OUT and loan.item.is_book, _("此书当前未借出。"))
+    require(loan.person and not loan.person.left_on, _("借用人已不在本地居住。"))
+
+
 def request_book_pickup_from_home(*, loan: Loan, by: Viewer, now: datetime) -> None:
     """Ask for a neighbour to collect a borrowed book from the borrower's home."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now, allow_borrower=True)
-        require(loan.state == State.OUT and loan.item.is_book, _("此书当前未借出。"))
-        require(loan.person and not loan.person.left_on, _("借用人已不在本地居住。"))
+        require_pickup_possible(loan)
         loan.to_door = True
         loan.save(update_fields=["to_door"])
         _request_home_delivery(loan, now, is_return=True)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime
+from functools import partial
 from typing import Any
 from uuid import UUID
 
@@ -149,7 +150,7 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
     station: Station = managed_ends[0]
     if acting_end and acting_end in managed_ends:
         station = acting_end
-    can_pack = box.station in managed_ends and not box.sent_at
+    is_sender = box.station in managed_ends
     list_url = reverse("sharing:boxes", args=[station.uuid])
 
     def build_box_destination_form(*form_args: Any) -> BoxForm:
@@ -180,7 +181,8 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
             # Older pages had no "unpack" action. They posted "pack" with a second button named "out" instead.
             lambda form: _pack_scanned_copies(request, box, form, out="out" in request.POST),
             BulkScanForm,
-            offered=can_pack,
+            guard=partial(boxes.require_box_unsent, box),
+            offered=is_sender,
             success="",
             icon="plus",
             note=_("仅限本借用点在架且无人预约的图书。"),
@@ -189,7 +191,8 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
             _("扫码取出"),
             lambda form: _pack_scanned_copies(request, box, form, out=True),
             BulkScanForm,
-            offered=can_pack,
+            guard=partial(boxes.require_box_unsent, box),
+            offered=is_sender,
             success="",
             icon="minus",
             note=_("取出的书留在本借用点。"),
@@ -198,7 +201,7 @@ def show_book_box(request: Request, uuid: UUID) -> HttpResponse:
             _("更改目的地"),
             lambda form: boxes.set_box_destination(box=box, target=form.cleaned_data["target"], by=viewer, now=now),
             build_box_destination_form,
-            offered=box.station in managed_ends,
+            offered=is_sender,
             icon="route",
             note=_("由新的目的地签收。"),
             edits=True,

@@ -18,6 +18,7 @@ from mulin.apps.surveys.actions.lifecycle import (
     SurveyPlan,
     compute_text_sha256,
     lock_survey,
+    require_draft_questions,
     require_editable_questions,
     require_survey_state,
     require_valid_survey_plan,
@@ -63,8 +64,7 @@ def move_question_up(*, number: str, question: str, by: Viewer) -> Survey:
     """Swap a survey question with the one before it."""
     with transaction.atomic():
         survey = lock_survey(number, by)
-        require_survey_state(survey, Survey.State.DRAFT)
-        require_editable_questions(survey)
+        require_draft_questions(survey)
         questions = survey_queries.list_survey_questions(survey)
         keys = [candidate.key for candidate in questions]
         if question not in keys or question == keys[0]:
@@ -81,13 +81,18 @@ def move_question_up(*, number: str, question: str, by: Viewer) -> Survey:
     return survey
 
 
+def require_survey_extendable(survey: Survey, now: datetime) -> None:
+    """Refuse to extend a survey that is not open, or the yearly one after its deadline."""
+    require_survey_state(survey, Survey.State.OPEN)
+    require(to_local_date(now) <= survey.closes_on or not survey.yearly, _("一年一问已过截止日期，不能再延长。"))
+
+
 def extend_survey_deadline(*, number: str, closes_on: date, by: Viewer, now: datetime) -> Survey:
     """Move an open survey's closing day later, recording both days in the register."""
     with write_to_register(by=by, now=now) as writer:
         survey = lock_survey(number, by)
-        require_survey_state(survey, Survey.State.OPEN)
+        require_survey_extendable(survey, now)
         old_closes_on = survey.closes_on
-        require(to_local_date(now) <= old_closes_on or not survey.yearly, _("一年一问已过截止日期，不能再延长。"))
         if closes_on <= old_closes_on:
             raise Refusal(
                 _("新的截止日期须晚于原定的%(day)s。如需提前结束，请使用“结束回收”。")
@@ -105,6 +110,12 @@ def extend_survey_deadline(*, number: str, closes_on: date, by: Viewer, now: dat
     return survey
 
 
+def require_typos_correctable(survey: Survey) -> None:
+    """Refuse to correct the wording of a survey that is not open, or of the yearly one."""
+    require_survey_state(survey, Survey.State.OPEN)
+    require_editable_questions(survey)
+
+
 def correct_question_typos(*, number: str, question: str, texts: Sequence[str], by: Viewer, now: datetime) -> Survey:
     """Correct typos in a question of an open survey, recording both wordings in the register.
 
@@ -112,8 +123,7 @@ def correct_question_typos(*, number: str, question: str, texts: Sequence[str], 
     """
     with write_to_register(by=by, now=now) as writer:
         survey = lock_survey(number, by)
-        require_survey_state(survey, Survey.State.OPEN)
-        require_editable_questions(survey)
+        require_typos_correctable(survey)
         questions = survey_queries.list_survey_questions(survey)
         old_question = next((candidate for candidate in questions if candidate.key == question), None)
         if old_question is None or len(texts) != len(old_question.texts):

@@ -71,6 +71,12 @@ def require_editable_questions(survey: Survey) -> None:
     require(not survey.yearly, _("一年一问的题目固定，不能修改，以便逐年比较。如需询问其他内容，请新建问卷。"))
 
 
+def require_draft_questions(survey: Survey) -> None:
+    """Refuse to add, move or remove a question of a survey that has begun, or of the yearly one."""
+    require_survey_state(survey, Survey.State.DRAFT)
+    require_editable_questions(survey)
+
+
 def require_valid_survey_plan(plan: SurveyPlan) -> None:
     """Refuse a survey plan without title or purpose, or with invalid dates, ages or counting unit."""
     if not plan.title.strip() or not plan.purpose.strip():
@@ -139,8 +145,7 @@ def add_survey_question(*, number: str, asked: Question, by: Viewer) -> Survey:
     """Append a question to a draft survey and assign its key."""
     with transaction.atomic():
         survey = lock_survey(number, by)
-        require_survey_state(survey, Survey.State.DRAFT)
-        require_editable_questions(survey)
+        require_draft_questions(survey)
 
         questions = survey_queries.list_survey_questions(survey)
         require_valid_question(asked, questions)
@@ -154,8 +159,7 @@ def remove_survey_question(*, number: str, question: str, by: Viewer) -> Survey:
     """Remove a question from a draft survey, with the questions conditional on it."""
     with transaction.atomic():
         survey = lock_survey(number, by)
-        require_survey_state(survey, Survey.State.DRAFT)
-        require_editable_questions(survey)
+        require_draft_questions(survey)
 
         questions = survey_queries.list_survey_questions(survey)
         # `when` is the key of the question on which another one is conditional.

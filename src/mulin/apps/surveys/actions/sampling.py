@@ -30,6 +30,20 @@ MIN_YEARLY_SAMPLE = 300  # households, or all there are
 _MAX_SEED_LENGTH = 120  # of `Survey.seed`
 
 
+def require_sample_undrawn(survey: Survey) -> None:
+    """Refuse to sample a survey that has ended, or has its sample."""
+    require_survey_state(survey, Survey.State.DRAFT, Survey.State.OPEN)
+    if survey.frame_counts:  # empty until the sample is drawn
+        raise Refusal(_("已完成抽样，名单不能更换。"))
+
+
+def require_method_announceable(survey: Survey) -> None:
+    """Refuse a sampling method once the sample is drawn, and a second one for the yearly survey."""
+    require_sample_undrawn(survey)
+    # Whoever knows the day's code can see whom a seed draws, and could try another.
+    require(not (survey.yearly and survey.seed), _("一年一问的抽样办法只能公布一次，不能更换口令重抽。"))
+
+
 def announce_sampling_method(*, number: str, seed: str, total: int, fixed: bool, by: Viewer, now: datetime) -> Survey:
     """Record before the draw how a sample will be drawn: the seed, the stratum sizes and the list's hash.
 
@@ -37,9 +51,7 @@ def announce_sampling_method(*, number: str, seed: str, total: int, fixed: bool,
     """
     with write_to_register(by=by, now=now) as writer:
         survey = lock_survey(number, by)
-        require_survey_state(survey, Survey.State.DRAFT, Survey.State.OPEN)
-        if survey.frame_counts:  # empty until the sample is drawn
-            raise Refusal(_("已完成抽样，名单不能更换。"))
+        require_method_announceable(survey)
 
         frame = sampling_frame.build_sampling_frame(survey.place_path)
         if not seed.strip() or not 1 <= total <= MAX_SAMPLE_SIZE:
@@ -49,8 +61,6 @@ def announce_sampling_method(*, number: str, seed: str, total: int, fixed: bool,
 
         household_counts = {stratum: len(households) for stratum, households in frame.items()}
         if survey.yearly:
-            # Whoever knows the day's code can see whom a seed draws, and could try another.
-            require(not survey.seed, _("一年一问的抽样办法只能公布一次，不能更换口令重抽。"))
             minimum_size = min(MIN_YEARLY_SAMPLE, sum(household_counts.values()))
             require(total >= minimum_size, _("一年一问的样本量至少为 %(n)s 户。") % {"n": minimum_size})
 
@@ -86,9 +96,7 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
     """
     with write_to_register(by=by, now=now) as writer:
         survey = lock_survey(number, by)
-        require_survey_state(survey, Survey.State.DRAFT, Survey.State.OPEN)
-        if survey.frame_counts:  # empty until the sample is drawn
-            raise Refusal(_("已完成抽样，名单不能更换。"))
+        require_sample_undrawn(survey)
         if not survey.seed or survey.seed_on is None:
             raise Refusal(_("请先公布抽样办法，次日再抽样。"))
 

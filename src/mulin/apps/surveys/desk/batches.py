@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import uuid
+from functools import partial
 from typing import Any
 
 from django import forms
@@ -13,6 +14,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.surveys.actions import batches
+from mulin.apps.surveys.actions.lifecycle import require_survey_state
 from mulin.apps.surveys.answer_sheet import AnswerSheetForm
 from mulin.apps.surveys.models import Survey
 from mulin.apps.surveys.queries import surveys as survey_queries
@@ -80,7 +82,7 @@ def build_batch_actions(request: Request, survey: Survey) -> dict[str, Action]:
             _("批量录入答卷"),
             save_sheet,
             build_sheet,
-            offered=is_open,
+            guard=partial(require_survey_state, survey, Survey.State.OPEN),
             note=_("没有问卷码的答卷另行统计，不加权，不计算误差。结束回收前可以整批撤销。"),
             success="",
             icon="list-checks",

@@ -87,11 +87,7 @@ def _build_sampling_actions(request: Request, survey: Survey) -> dict[str, Actio
     number = survey.thread.number
     by = request.viewer
     now = timezone.now()
-    is_drawn = bool(survey.frame_counts)  # the households in each stratum, which are counted when the sample is drawn
-    can_draw = not is_drawn and survey.state in {Survey.State.DRAFT, Survey.State.OPEN}
-    # Announcing the method sets the `seed`, which decides who is drawn. The yearly survey may announce only once, so
-    # that nobody can try one seed after another until the sample suits them.
-    is_yearly_and_announced = survey.yearly and survey.seed
+    require_undrawn = partial(sampling.require_sample_undrawn, survey)
     was_announced_before_today = survey.seed_on is not None and survey.seed_on < to_local_date(now)
 
     def run_sampling(draw_sample: Callable[..., int], _form: object) -> str:
@@ -104,21 +100,23 @@ def _build_sampling_actions(request: Request, survey: Survey) -> dict[str, Actio
             _("重新公布抽样办法") if survey.seed else _("公布抽样办法"),
             lambda form: sampling.announce_sampling_method(number=number, **form.cleaned_data, by=by, now=now),
             SamplingMethodForm,
-            offered=can_draw and not is_yearly_and_announced,
+            guard=partial(sampling.require_method_announceable, survey),
             note=_("抽样办法记入公开台账，次日才能抽样。"),
             success=_("已公布，请明天抽样。"),
         ),
         "draw": Action(
             _("按公布的办法抽样"),
             partial(run_sampling, sampling.draw_survey_sample),
-            offered=can_draw and was_announced_before_today,
+            guard=require_undrawn,
+            offered=was_announced_before_today,
             note=_("抽样后名单不能更换。"),
             success="",
         ),
         "all": Action(
             _("调查全部住户"),
             partial(run_sampling, sampling.invite_all_households),
-            offered=can_draw and not survey.seed,
+            guard=require_undrawn,
+            offered=not survey.seed,
             note=_("不抽样，今天就能开始；名单确定后不能更换。"),
             success="",
         ),

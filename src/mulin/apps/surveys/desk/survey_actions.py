@@ -27,7 +27,7 @@ from mulin.core.workbench import Action
 def _build_question_actions(request: Request, survey: Survey) -> dict[str, Action]:
     number = survey.thread.number
     by = request.viewer
-    is_editable = survey.state == Survey.State.DRAFT and not survey.yearly
+    require_editable = partial(lifecycle.require_draft_questions, survey)
     question_key = request.POST.get("question") or request.GET.get("question", "")
     chosen_question = next(
         (question for question in survey_queries.list_survey_questions(survey) if question.key == question_key), None
@@ -56,7 +56,7 @@ def _build_question_actions(request: Request, survey: Survey) -> dict[str, Actio
             _("添加题目"),
             add_question,
             partial(QuestionForm, earlier_questions=survey_queries.list_localized_questions(survey)),
-            offered=is_editable,
+            guard=require_editable,
             success=_("已添加，可以继续添加下一题。"),
             button=_("保存题目"),
             fields="surveys/question_fields.html",
@@ -65,13 +65,15 @@ def _build_question_actions(request: Request, survey: Survey) -> dict[str, Actio
         "earlier": Action(
             _("上移题目"),
             lambda _form: editing.move_question_up(number=number, question=question_key, by=by),
-            offered=is_editable and chosen_question is not None,
+            guard=require_editable,
+            offered=chosen_question is not None,
             in_menu=False,
         ),
         "remove": Action(
             _("删除题目"),
             lambda _form: lifecycle.remove_survey_question(number=number, question=question_key, by=by),
-            offered=is_editable and chosen_question is not None,
+            guard=require_editable,
+            offered=chosen_question is not None,
             note=removal_note,
             success=_("已删除。"),
             in_menu=False,
@@ -80,7 +82,7 @@ def _build_question_actions(request: Request, survey: Survey) -> dict[str, Actio
             _("更正错别字"),
             correct_typos,
             build_typo_correction_form,
-            offered=survey.state == Survey.State.OPEN and not survey.yearly,
+            guard=partial(editing.require_typos_correctable, survey),
             note=_("调查已开始，只能更正错别字。更正前后的文字均记入公开台账。"),
             in_menu=False,
             edits=True,
@@ -133,7 +135,7 @@ def _build_survey_settings_actions(request: Request, survey: Survey) -> dict[str
             _("编辑问卷"),
             save_survey_settings,
             partial(SurveyPlanForm, places=Place.objects.filter(pk=survey.place_id), initial=initial),
-            offered=survey.state == Survey.State.DRAFT,
+            guard=partial(lifecycle.require_survey_state, survey, Survey.State.DRAFT),
             button=_("保存"),
             icon="pencil-line",
             edits=True,
@@ -142,7 +144,7 @@ def _build_survey_settings_actions(request: Request, survey: Survey) -> dict[str
             _("延长调查"),
             lambda form: editing.extend_survey_deadline(number=number, **form.cleaned_data, by=by, now=timezone.now()),
             partial(ExtendDeadlineForm, initial={"closes_on": survey.closes_on}),
-            offered=survey.state == Survey.State.OPEN,
+            guard=partial(editing.require_survey_extendable, survey, timezone.now()),
             note=_("新旧截止日期都记入公开台账。"),
             icon="calendar-days",
         ),
@@ -155,7 +157,6 @@ def build_survey_actions(request: Request, survey: Survey) -> dict[str, Action]:
     by = request.viewer
     now = timezone.now()
     too_few = survey.state != Survey.State.DRAFT and survey_queries.count_survey_responses(survey).too_few
-    is_closed = survey.state == Survey.State.CLOSED
     can_reopen = bool(survey_queries.find_reopen_deadline(survey, now))
 
     def finalize_closing(_form: object) -> str:
@@ -177,7 +178,7 @@ def build_survey_actions(request: Request, survey: Survey) -> dict[str, Action]:
         "close": Action(
             _("结束回收"),
             lambda _form: lifecycle.close_survey(number=number, by=by, now=now),
-            offered=survey.state == Survey.State.OPEN,
+            guard=partial(lifecycle.require_survey_state, survey, Survey.State.OPEN),
             note=_("结束后居民不能再作答，十分钟内可撤销。超过十分钟，问卷码作废，答卷不再关联样本户。"),
             paper=_("各社区的纸质问卷"),
             success=_("已结束回收。"),
@@ -188,7 +189,8 @@ def build_survey_actions(request: Request, survey: Survey) -> dict[str, Action]:
         "finish": Action(
             _("结束并公布结果"),
             lambda _form: lifecycle.close_survey(number=number, publishes=True, by=by, now=now),
-            offered=survey.state == Survey.State.OPEN and not too_few,
+            guard=partial(lifecycle.require_survey_state, survey, Survey.State.OPEN),
+            offered=not too_few,
             note=_("十分钟内可撤销，之后结果自动对所有人公开，不能撤回。如需先看结果，请使用“结束回收”。"),
             paper=_("各社区的纸质问卷"),
             success=_("已结束回收。"),
@@ -212,7 +214,8 @@ def build_survey_actions(request: Request, survey: Survey) -> dict[str, Action]:
         "publish": Action(
             _("公布结果"),
             lambda _form: lifecycle.publish_survey_results(number=number, by=by, now=now),
-            offered=is_closed and not can_reopen and not too_few,
+            guard=partial(lifecycle.require_survey_state, survey, Survey.State.CLOSED),
+            offered=not can_reopen and not too_few,
             note=_("公布后所有人可见，并记入公开台账，不能撤回。"),
             success=_("已公布。"),
             icon="send",
