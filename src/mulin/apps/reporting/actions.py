@@ -85,10 +85,15 @@ def _find_only_resident_named(name: str, place: Place) -> Person | None:
     return resolution.person
 
 
+def require_report_open(report: Report) -> None:
+    """Refuse a mandatory report that already has its result."""
+    require(report.closed_at is None, _("该记录已登记结果。"))
+
+
 def _lock_open_report(uuid: UUID, verb: str, by: Viewer) -> Report:
     report = lock_row_or_404(Report, "place", uuid=uuid)
     gate.require_permission(by, verb, report)
-    require(report.closed_at is None, _("该记录已登记结果。"))
+    require_report_open(report)
     return report
 
 

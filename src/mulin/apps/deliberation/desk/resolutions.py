@@ -28,6 +28,12 @@ from mulin.apps.deliberation.forms.post_meeting import (
 from mulin.apps.deliberation.models import Duty, Resolution
 from mulin.apps.deliberation.queries import resolutions as queries
 from mulin.apps.deliberation.queries.resolutions import ResolutionPage
+from mulin.apps.deliberation.rules.resolution import (
+    require_duties_editable,
+    require_resolution_in_force,
+    require_resolution_postable,
+    require_resolution_revocable,
+)
 from mulin.apps.deliberation.views.resolutions import get_resolution_or_404
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -98,7 +104,7 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
     reportable_duties = _list_open_duties_without_matter(page)
     arguments: dict[str, Any] = {"number": resolution.thread.number, "by": by, "now": timezone.now()}
     duties = [progress.duty for progress in page.duties]
-    is_unposted = resolution.state == State.PASSED
+    require_editable = partial(require_duties_editable, resolution.state)
     duty_choices = [
         (str(duty.uuid), f"{duty.what} · {duty.owner.title} · {format_short_date(duty.due_on)}") for duty in duties
     ]
@@ -123,7 +129,7 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
             lambda *form_args: DutyForm(
                 *form_args, units=list_units_for_place(resolution.place_path), matters=matter_choices
             ),
-            offered=is_unposted,
+            guard=require_editable,
             note=_("分工会公开。张贴公示以后不能再修改。"),
             icon="plus",
         ),
@@ -131,7 +137,8 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
             _("删除分工"),
             lambda form: actions.delete_resolution_duty(**arguments, **form.cleaned_data),
             partial(DeleteDutyForm, duties=duty_choices),
-            offered=is_unposted and bool(duties),
+            guard=require_editable,
+            offered=bool(duties),
             note=_("删除操作会记入公开台账。如需修改分工，请删除后重新添加。"),
             icon="trash-2",
         ),
@@ -139,7 +146,7 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
             _("张贴公示"),
             save_posting,
             PostResolutionForm,
-            offered=is_unposted and bool(duties),
+            guard=partial(require_resolution_postable, resolution.state, duties),
             note=_("公示期从张贴当天算起，张贴后不能修改分工。张贴位置和照片会公开。"),
             success=_("已登记公示。"),
             button=_("登记张贴"),
@@ -168,7 +175,8 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
             _("登记办结"),
             save_duty_done,
             partial(DutyDoneForm, duties=[(str(duty.uuid), duty.what) for duty in reportable_duties]),
-            offered=resolution.state == State.IN_FORCE and bool(reportable_duties),
+            guard=partial(require_resolution_in_force, resolution.state),
+            offered=bool(reportable_duties),
             note=_("办理情况会公开。如分工已关联事项，请到该事项中办结。"),
             icon="check",
         ),
@@ -176,7 +184,7 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
             _("撤销决议"),
             lambda form: actions.revoke_resolution(**arguments, **form.cleaned_data),
             RevokeResolutionForm,
-            offered=resolution.state in {State.PASSED, State.POSTED, State.IN_FORCE},
+            guard=partial(require_resolution_revocable, resolution.state),
             note=_("原因会公开，撤销后不能恢复。"),
             success=_("决议已撤销。"),
             icon="circle-x",

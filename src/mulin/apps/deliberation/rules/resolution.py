@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping, Sized
 from dataclasses import dataclass, field, replace
 from datetime import date, datetime
 from typing import Any
@@ -78,6 +78,28 @@ class Resolution:
         return [duty for duty in owed_duties if not duty.done or duty.number in reopened_numbers]
 
 
+def require_duties_editable(state: str) -> None:
+    """Refuse to add or delete a duty once its resolution has been posted."""
+    require(state == "passed", _("决议张贴后，不能修改分工和时限。"))
+
+
+def require_resolution_postable(state: str, duties: Sized) -> None:
+    """Refuse to post a resolution twice, or without duties."""
+    require(state == "passed", _("该决议已张贴或已撤销。"))
+    require(duties, _("请先填写分工和时限，再张贴。"))
+
+
+def require_resolution_in_force(state: str) -> None:
+    """Refuse a report on a duty whose resolution is not being carried out."""
+    require(state == "in_force", _("决议尚未生效，或已全部办结。"))
+
+
+def require_resolution_revocable(state: str) -> None:
+    """Refuse to revoke a resolution twice, or one that has been carried out."""
+    require(state != "revoked", _("该决议已撤销。"))
+    require(state in {"passed", "posted", "in_force"}, _("已办结的决议不能撤销。"))
+
+
 def _apply_resolution_passed(_state: None, entry: MeetingEntry) -> Resolution:
     payload = entry.payload
     require(payload["text"], _("请填写决议原文。"))
@@ -93,7 +115,7 @@ def _apply_resolution_passed(_state: None, entry: MeetingEntry) -> Resolution:
 
 def _apply_duty_added(state: Resolution, entry: MeetingEntry) -> Resolution:
     payload = entry.payload
-    require(state.state == "passed", _("决议张贴后，不能修改分工和时限。"))
+    require_duties_editable(state.state)
     require(not payload["number"] or payload["number"] in state.matters, _("该事项不在本决议范围内。"))
     require(payload["what"], _("请填写办理内容。"))
     require(payload["owner"], _("请选择承办单位。"))
@@ -109,7 +131,7 @@ def _apply_duty_added(state: Resolution, entry: MeetingEntry) -> Resolution:
 
 def _apply_duty_deleted(state: Resolution, entry: MeetingEntry) -> Resolution:
     duty_id = entry.payload["duty"]
-    require(state.state == "passed", _("决议张贴后，不能修改分工和时限。"))
+    require_duties_editable(state.state)
     require(duty_id in state.duties, _("该分工已办结或不存在。"))
     return replace(state, duties={other_id: duty for other_id, duty in state.duties.items() if other_id != duty_id})
 
@@ -128,8 +150,7 @@ def _apply_duty_postponed(state: Resolution, entry: MeetingEntry) -> Resolution:
 
 def _apply_resolution_posted(state: Resolution, entry: MeetingEntry) -> Resolution:
     payload = entry.payload
-    require(state.state == "passed", _("该决议已张贴或已撤销。"))
-    require(state.duties, _("请先填写分工和时限，再张贴。"))
+    require_resolution_postable(state.state, state.duties)
     require(payload["where"], _("请填写张贴位置。"))
 
     posted_at = datetime.fromisoformat(payload["posted_at"])
@@ -208,7 +229,7 @@ def _advance_resolution_if_complete(state: Resolution) -> Resolution:
 def _apply_duty_done(state: Resolution, entry: MeetingEntry) -> Resolution:
     payload = entry.payload
     duty = state.duties.get(payload["duty"])
-    require(state.state == "in_force", _("决议尚未生效，或已全部办结。"))
+    require_resolution_in_force(state.state)
     require(duty is not None and not duty.done, _("该分工已办结或不存在。"))
     assert duty is not None  # noqa: S101  asked just above
     require(not duty.number, _("该分工已转为关联事项的承诺，请在该事项中办结。"))
@@ -280,8 +301,7 @@ def _apply_delivery_taken_back(state: Resolution, entry: MeetingEntry) -> Resolu
 
 
 def _apply_resolution_revoked(state: Resolution, entry: MeetingEntry) -> Resolution:
-    require(state.state != "revoked", _("该决议已撤销。"))
-    require(state.state in {"passed", "posted", "in_force"}, _("已办结的决议不能撤销。"))
+    require_resolution_revocable(state.state)
     require(entry.payload["reason"], _("请填写撤销原因和所依据的决议。"))
 
     require_day_since(read_day_fact(entry.payload), state.passed_at, entry.at)

@@ -32,11 +32,16 @@ def can_delete_note(entry: DiaryEntry, now: datetime) -> bool:
     return rules.can_edit_entry_text(entry.received_at, now) or not entry.has_words
 
 
+def require_note_deletable(entry: DiaryEntry, now: datetime) -> None:
+    """Refuse to delete a note with words once it is a day old."""
+    require(can_delete_note(entry, now), _("保存已超过一天，不能再修改，请使用补记。"))
+
+
 def delete_note(*, uuid: UUID, by: Viewer, now: datetime) -> None:
     """Delete a note with its contacts, and reopen the tasks that it ended; a request that was made from it stays."""
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
-        require(can_delete_note(entry, now), _("保存已超过一天，不能再修改，请使用补记。"))
+        require_note_deletable(entry, now)
         entry.visit_result = ""
         update_entry_contacts(entry, now)
 

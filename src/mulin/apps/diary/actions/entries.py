@@ -313,6 +313,12 @@ def lock_own_diary_entry(uuid: UUID, *, by: Viewer) -> DiaryEntry:
     return entry
 
 
+def require_entry_editable(entry: DiaryEntry, now: datetime) -> None:
+    """Refuse to edit a diary entry that is over a day old."""
+    if not rules.can_edit_entry_text(entry.received_at, now):
+        raise Refusal(_("保存已超过一天，不能再修改，请使用补记。"))
+
+
 def update_diary_entry(
     *, uuid: UUID, text: str, community: Place, door: str, heard_at: datetime, by: Viewer, now: datetime, seen: str = ""
 ) -> None:
@@ -325,8 +331,7 @@ def update_diary_entry(
 
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
-        if not rules.can_edit_entry_text(entry.received_at, now):
-            raise Refusal(_("保存已超过一天，不能再修改，请使用补记。"))
+        require_entry_editable(entry, now)
         if seen and seen != rules.compute_text_digest(entry.text):
             raise Refusal(_("该日记刚在其他设备上修改过，本次未保存。请打开查看后再修改。"))
 

@@ -18,7 +18,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from mulin.apps.diary.actions import entries as actions
-from mulin.apps.diary.actions.corrections import can_delete_note, delete_note, set_note_sharing
+from mulin.apps.diary.actions.corrections import delete_note, require_note_deletable, set_note_sharing
 from mulin.apps.diary.actions.entries import Resolution
 from mulin.apps.diary.desk.entries import log_reading
 from mulin.apps.diary.forms import (
@@ -32,7 +32,7 @@ from mulin.apps.diary.forms import (
 )
 from mulin.apps.diary.models import DiaryEntry, DiaryPhoto, DiaryRecording
 from mulin.apps.diary.queries import entries as queries
-from mulin.apps.diary.rules import can_edit_entry_text, compute_text_digest
+from mulin.apps.diary.rules import compute_text_digest
 from mulin.apps.voice.actions import location
 from mulin.apps.voice.desk.attention import warn_of_new_danger, warn_of_possible_danger
 from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
@@ -201,7 +201,7 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
             partial(
                 EditEntryForm, communities=list_communities_allowed_for_intake(viewer, ended=True), initial=edit_initial
             ),
-            offered=can_edit_entry_text(entry.received_at, now),
+            guard=partial(actions.require_entry_editable, entry, now),
             note=_("保存后一天内可修改，之后只能补记。"),
             button=_("保存修改"),
             icon="pencil-line",
@@ -222,7 +222,7 @@ def _build_diary_entry_actions(request: Request, entry: DiaryEntry, now: datetim
         "delete": Action(
             _("撤销记录"),
             take_back,
-            offered=can_delete_note(entry, now),
+            guard=partial(require_note_deletable, entry, now),
             note=_("将删除这条记录及其联系结果，无法恢复。由它办结的待办将重新打开，诉求和登记表内容不变。"),
             success=_("已撤销。"),
         ),

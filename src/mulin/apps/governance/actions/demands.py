@@ -146,12 +146,17 @@ def stop_meeting_demand(*, number: str, reason: str, by: Viewer, now: datetime) 
         save_governance_record(writer, demand, "demand_stopped", demand.state)
 
 
+def require_demand_reached(demand: Demand) -> None:
+    """Refuse to convene the meeting unless its demand has enough signatures and is waiting for it."""
+    require(demand.state == Demand.State.REACHED, _("联名人数尚未达到要求。"))
+
+
 def convene_demanded_meeting(*, number: str, by: Viewer, now: datetime) -> Meeting:
     """Return the meeting for a successful demand, creating one if none of the demanded kind exists."""
     with write_to_register(by=by, now=now):
         demand = lock_governance_record(Demand, number)
         require_permission_at(by, "meeting.call", demand.place.path)
-        require(demand.state == Demand.State.REACHED, _("联名人数尚未达到要求。"))
+        require_demand_reached(demand)
         if existing_meeting := queries.list_demanded_meetings(number, demand.body).first():
             return existing_meeting
 
@@ -171,11 +176,16 @@ def list_demand_signer_recipients(topics: audience.AgendaTopics) -> Iterator[aud
             yield audience.Recipient(direct_recipients.build_person_addressee(signer))
 
 
+def require_demand_open(demand: Demand) -> None:
+    """Refuse to change a demand that no longer collects signatures."""
+    require(demand.state == Demand.State.OPEN, _("该联名已结束，不能修改。"))
+
+
 def _require_editable_demand(demand: Demand, by: Viewer, people: Sequence[Person]) -> None:
     """Refuse a demand that is no longer open; whoever signs or withdraws for other people needs a permission."""
     if any(str(person.uuid) != by.person for person in people):
         require_permission_at(by, "voice.record", demand.place.path)
-    require(demand.state == Demand.State.OPEN, _("该联名已结束，不能修改。"))
+    require_demand_open(demand)
 
 
 def _add_signatures(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
+from functools import partial
 from typing import Any
 
 from django import forms
@@ -60,7 +61,7 @@ def build_own_signature_actions(demand: Demand, by: Viewer, *, signed: bool) -> 
         return {}
 
     action_arguments: dict[str, Any] = {"number": demand.thread.number, "by": by, "now": timezone.now()}
-    is_open = demand.state == Demand.State.OPEN
+    require_open = partial(demands.require_demand_open, demand)
     note = _("议题和联名人数会公开，姓名只有工作人员可以查看。")
 
     def add_own_signature(form: SignForm) -> None:
@@ -69,12 +70,19 @@ def build_own_signature_actions(demand: Demand, by: Viewer, *, signed: bool) -> 
 
     return {
         "sign": Action(
-            _("本人参加联名"), add_own_signature, SignForm, offered=is_open and not signed, note=note, icon="user-round"
+            _("本人参加联名"),
+            add_own_signature,
+            SignForm,
+            guard=require_open,
+            offered=not signed,
+            note=note,
+            icon="user-round",
         ),
         "withdraw": Action(
             _("撤回本人签名"),
             lambda _form: demands.withdraw_demand_signature(person=get_viewer_person_or_404(by), **action_arguments),
-            offered=is_open and signed,
+            guard=require_open,
+            offered=signed,
             note=_("联名人数会重新计算。"),
             icon="undo-2",
         ),
@@ -83,7 +91,7 @@ def build_own_signature_actions(demand: Demand, by: Viewer, *, signed: bool) -> 
 
 def _build_meeting_demand_staff_actions(request: Request, demand: Demand) -> dict[str, Action]:
     by = request.viewer
-    is_open = demand.state == Demand.State.OPEN
+    require_open = partial(demands.require_demand_open, demand)
     action_arguments: dict[str, Any] = {"number": demand.thread.number, "by": by, "now": timezone.now()}
 
     def save_signature_sheet(form: SignatureSheetForm) -> None:
@@ -104,7 +112,7 @@ def _build_meeting_demand_staff_actions(request: Request, demand: Demand) -> dic
             _("登记签名"),
             save_signature_sheet,
             SignatureSheetForm,
-            offered=is_open,
+            guard=require_open,
             note=_("只公开人数。达到法定人数以后，必须安排会议。"),
             success="",
             icon="pencil-line",
@@ -115,7 +123,7 @@ def _build_meeting_demand_staff_actions(request: Request, demand: Demand) -> dic
                 person=resolve_person_field(form, "who", by), on=form.cleaned_data["on"], **action_arguments
             ),
             ResidentLookupForm,
-            offered=is_open,
+            guard=require_open,
             note=_("联名人数会重新计算。"),
             icon="undo-2",
         ),
@@ -123,14 +131,14 @@ def _build_meeting_demand_staff_actions(request: Request, demand: Demand) -> dic
             _("停止联名"),
             lambda form: demands.stop_meeting_demand(**form.cleaned_data, **action_arguments),
             ReasonForm,
-            offered=is_open,
+            guard=require_open,
             note=_("仅适用于内容侵害他人权益的联名。议题会被删除，理由会公开，不能恢复。"),
             icon="circle-x",
         ),
         "convene": Action(
             _("安排会议"),
             convene_meeting,
-            offered=demand.state == Demand.State.REACHED,
+            guard=partial(demands.require_demand_reached, demand),
             note=_("联名的议题会列入会议议程。下一步确定时间和地点。"),
             success="",
             icon="calendar-days",

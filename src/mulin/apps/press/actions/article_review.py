@@ -21,6 +21,7 @@ from mulin.apps.press.actions.articles import (
 )
 from mulin.apps.press.models import Article, Kind, Praise, Review, State
 from mulin.apps.press.queries.reviewers import choose_review_permission
+from mulin.apps.press.rules import article_states
 from mulin.apps.press.rules.blocks import list_article_text_lines
 from mulin.core import gate
 from mulin.core.access.second_person import describe_task_taker
@@ -71,12 +72,18 @@ def _clear_pending_review(article: Article) -> None:
     article.save(update_fields=["unreviewed_at", "unreviewed_by"])
 
 
+def require_urgent_notice(article: Article) -> None:
+    """Refuse publication before review to all but a notice that awaits its review."""
+    require(article.kind == Kind.NOTICE, _("只有紧急公告可以先发布、后审核。"))
+    article_states.compute_next_article_state(article.state, "article_hung")
+
+
 def publish_urgent_notice(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
     """Publish an urgent notice before its review."""
     with write_to_register(by=by, now=now) as writer:
         article = lock_article(uuid, by)
         authors = list_article_authors(article) | {by.ref}
-        require(article.kind == Kind.NOTICE, _("只有紧急公告可以先发布、后审核。"))
+        require_urgent_notice(article)
         require(not article.expire_at or article.expire_at > now, _("有效期不能早于发布时间，请先修改日期。"))
         # Only a return by somebody else blocks the notice: an author may also take it back to draft.
         returning_reviews = article.reviews.filter(revision=article.version, verdict=Review.Verdict.RETURNED)
@@ -91,11 +98,16 @@ def publish_urgent_notice(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
     return article
 
 
+def require_awaiting_confirmation(article: Article) -> None:
+    """Refuse to confirm an article that is not public, or was reviewed before it became so."""
+    require(article.state == State.PUBLISHED and article.unreviewed_at, _("该文章无需补审，可能已由同事审核。"))
+
+
 def confirm_published_article(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
     """Approve content that is already public: an urgent notice, a correction or a later photo."""
     with write_to_register(by=by, now=now) as writer:
         article = _lock_article_for_review(uuid, by)
-        require(article.state == State.PUBLISHED and article.unreviewed_at, _("该文章无需补审，可能已由同事审核。"))
+        require_awaiting_confirmation(article)
         if by.ref in article.unreviewed_by.split():
             why = _("该文章由您撰写或发布，须由其他同事审核。")
             reviewer = describe_task_taker("press.unreviewed", article.thread.number, article.place_path)

@@ -163,6 +163,11 @@ def unpublish_newspaper_issue(*, uuid: UUID, by: Viewer, now: datetime) -> Issue
     return issue
 
 
+def require_issue_printed(issue: Issue) -> None:
+    """Refuse a correction to an issue that can still be edited."""
+    require(issue.printed_at, _("本期尚未出版，可直接修改。"))
+
+
 def add_newspaper_correction(*, uuid: UUID, key: str, text: str, by: Viewer, now: datetime) -> Correction:
     """Record a correction to a printed piece, shown on the web at once and on paper in the next issue."""
     text = " ".join(text.split())[:300]
@@ -172,7 +177,7 @@ def add_newspaper_correction(*, uuid: UUID, key: str, text: str, by: Viewer, now
         raise Refusal(_("未找到该期。"))
 
     gate.require_permission(by, PUBLISH, issue)
-    require(issue.printed_at, _("本期尚未出版，可直接修改。"))
+    require_issue_printed(issue)
     piece = next((candidate for candidate in issue.pieces if candidate.key == key), None)
     if piece is None:
         raise Refusal(_("本期没有该稿件。"))

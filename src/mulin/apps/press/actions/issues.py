@@ -165,11 +165,16 @@ def sync_newspaper_piece_slots(issue: Issue, pieces: list[news.Story]) -> None:
     Slot.objects.filter(pk__in=gone_ids).update(gone=True, stands=None)
 
 
+def require_issue_unprinted(issue: Issue) -> None:
+    """Refuse to change an issue that has been published."""
+    require(issue.printed_at is None, _("本期已出版，不能修改。如有错误，请刊登更正。"))
+
+
 def _lock_unprinted_issue(uuid: UUID, by: Viewer, permission: str = PUBLISH) -> Issue:
     """Lock an issue for editing, refusing if it is already printed."""
     issue = lock_row_or_404(Issue, "place", uuid=uuid)
     gate.require_permission(by, permission, issue)
-    require(issue.printed_at is None, _("本期已出版，不能修改。如有错误，请刊登更正。"))
+    require_issue_unprinted(issue)
     return issue
 
 

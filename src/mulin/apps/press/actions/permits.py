@@ -69,10 +69,15 @@ def retire_printing_permit(*, uuid: UUID, by: Viewer, now: datetime) -> None:
             _request_relayout_of_unprinted_issues(permit, by, now)
 
 
+def require_sample_copy_due(issue: Issue) -> None:
+    """Refuse a sample copy of all but a published internal issue."""
+    require(issue.printed_at and issue.internal, _("本期无需送交样本。"))
+
+
 def record_sample_copy_sent(*, uuid: UUID, by: Viewer, now: datetime, on: date | None = None) -> None:
     """Record that a sample copy of an issue went to the authority, today or `on` a day."""
     issue = gate.get_visible_or_404(Issue.objects.all(), by, "desk", uuid=uuid)
-    require(issue.printed_at and issue.internal, _("本期无需送交样本。"))
+    require_sample_copy_due(issue)
 
     sent_on = to_local_date(compute_act_moment(on, since=issue.printed_at or now, now=now))
     is_new = Issue.objects.filter(pk=issue.pk, sample_on=None).update(sample_on=sent_on)

@@ -91,13 +91,18 @@ def _lock_praise_record_of_article(uuid: UUID, by: Viewer) -> Praise:
     return praise
 
 
+def require_praise_draft(article: Article) -> None:
+    """Refuse to record consent to an article that is no longer a draft."""
+    require(article.state == State.DRAFT, _("文章状态已变化，不能执行此操作，请刷新页面。"))
+
+
 def record_praise_consent(
     *, uuid: UUID, by: Viewer, now: datetime, given_by: Person | None = None, on: date | None = None
 ) -> None:
     """Record that the praised person knows the article and consents; `given_by` is a child's guardian."""
     with write_to_register(by=by, now=now):
         praise = _lock_praise_record_of_article(uuid, by)
-        require(praise.article.state == State.DRAFT, _("文章状态已变化，不能执行此操作，请刷新页面。"))
+        require_praise_draft(praise.article)
         consent = record_consent(
             person=praise.person,
             purpose=Purpose.NEWS,

@@ -89,6 +89,12 @@ def _lock_street_sign(uuid: UUID, by: Viewer) -> Sign:
     return sign
 
 
+def require_sign_in_use(sign: Sign) -> None:
+    """Refuse to put up a sign that has been taken down."""
+    if sign.state == SignState.GONE:
+        raise Refusal(_("该标牌已拆除。如需重新安装，请新增标牌。"))
+
+
 def record_sign_installed(*, sign: Sign, by: Viewer, now: datetime, on: date | None = None) -> Sign:
     """Record that a street sign was installed today or `on` a day, with its arrows computed afresh.
 
@@ -97,8 +103,7 @@ def record_sign_installed(*, sign: Sign, by: Viewer, now: datetime, on: date | N
     walking_map = _require_walking_network(now)
     with branding_transaction(sign.place_path, by=by, now=now) as writer:
         locked_sign = _lock_street_sign(sign.uuid, by)
-        if locked_sign.state == SignState.GONE:
-            raise Refusal(_("该标牌已拆除。如需重新安装，请新增标牌。"))
+        require_sign_in_use(locked_sign)
 
         arrows = compute_current_sign_arrows(walking_map, locked_sign)
         if not arrows:

@@ -116,6 +116,11 @@ def lock_working_method(number: str, by: Viewer, verb: str) -> Method:
     return method
 
 
+def require_own_working_method(method: Method) -> None:
+    """Refuse to edit a working method that was imported from another installation."""
+    require(not method.home, _("这是其他单位的工作法，不能修改。可先借鉴，再按本地情况调整。"))
+
+
 def update_working_method(*, number: str, card: MethodCard, based_on: int, by: Viewer, now: datetime) -> Method:
     """Save a working method's description; if it is public, record the new revision in the register.
 
@@ -127,7 +132,7 @@ def update_working_method(*, number: str, card: MethodCard, based_on: int, by: V
     rules.require_valid_working_method(card)
     with write_to_register(by=by, now=now) as writer:
         method = lock_working_method(number, by, WRITE)
-        require(not method.home, _("这是其他单位的工作法，不能修改。可先借鉴，再按本地情况调整。"))
+        require_own_working_method(method)
         content = canon.to_canonical_json(card.to_dict())
         if content == method.content:
             return method

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from functools import partial
 from operator import attrgetter
 from typing import Any
@@ -19,9 +20,10 @@ from mulin.apps.press.actions.articles import PUBLISH, WRITE
 from mulin.apps.press.desk.article_list import build_article_list_link, build_article_state_cell
 from mulin.apps.press.desk.editor import edit_article_draft, get_staff_article_or_404
 from mulin.apps.press.forms.articles import PraiseConsentForm, PublishForm, ReviewNoteForm, WithdrawalReasonForm
-from mulin.apps.press.models import Article, Kind, Review, Revision, State
+from mulin.apps.press.models import Article, Review, Revision, State
 from mulin.apps.press.queries import article_display, drafts
 from mulin.apps.press.queries.reviewers import choose_review_permission
+from mulin.apps.press.rules import article_states
 from mulin.core.gate import Viewer
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
@@ -101,6 +103,7 @@ def _build_praise_actions(article: Article, action_kwargs: dict[str, Any]) -> di
             _("登记本人同意"),
             lambda form: praise.record_praise_consent(**form.cleaned_data, **action_kwargs),
             partial(PraiseConsentForm, guardians=consent_context.get("guardians", ())),
+            guard=partial(praise.require_praise_draft, article),
             offered=is_active_praise and not consent_context["praise"].agreed_at,
             note=_("将记入该居民的授权同意记录，本人可随时撤回。"),
             icon="check",
@@ -126,6 +129,9 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
         may_publish and state == State.REVIEW and viewer.ref not in article_review.list_barred_reviewers(article)
     )
 
+    def build_guard(verb: str) -> Callable[[], str]:
+        return partial(article_states.compute_next_article_state, state, verb)
+
     def approve_and_report(form: PublishForm) -> None:
         approved = article_review.approve_article(**form.cleaned_data, **action_kwargs)
         message = _("已发布。") if approved.state == State.PUBLISHED else _("审核通过，将按设定时间自动发布。")
@@ -135,7 +141,7 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
         "send": Action(
             _("提交审核"),
             lambda _form: article_review.submit_article_for_review(**action_kwargs),
-            offered=state == State.DRAFT,
+            guard=build_guard("article_sent"),
             icon="send",
             success=_("已提交，等待其他同事审核。"),
             note=_("由最后修改人以外的同事审核后发布。"),
@@ -145,14 +151,15 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
             _("退回修改"),
             lambda form: article_review.return_article_to_writer(**form.cleaned_data, **action_kwargs),
             ReviewNoteForm,
-            offered=state in {State.REVIEW, State.SCHEDULED},
+            guard=build_guard("article_returned"),
             icon="undo-2",
             note=_("稿件将退回为草稿，并列入拟稿人的待办。修改意见不公开。"),
         ),
         "hang": Action(
             _("紧急发布"),
             lambda _form: article_review.publish_urgent_notice(**action_kwargs),
-            offered=state == State.REVIEW and article.kind == Kind.NOTICE and not may_review,
+            guard=partial(article_review.require_urgent_notice, article),
+            offered=not may_review,
             icon="megaphone",
             success=_("已发布。"),
             note=_("停水、停电等紧急事项可先发布，当天须由同事补审。"),
@@ -161,7 +168,7 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
         "drop": Action(
             _("作废稿件"),
             lambda _form: article_review.discard_article(**action_kwargs),
-            offered=state in {State.DRAFT, State.REVIEW},
+            guard=build_guard("article_dropped"),
             icon="trash-2",
             note=_("作废后不能再修改或发布。"),
         ),
@@ -170,8 +177,7 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
     if may_publish:
         # An urgent notice, a correction or a photo can become public before it is reviewed. `unreviewed_by` then
         # lists the people who wrote or published it, and somebody else must confirm it.
-        awaits_review = state == State.PUBLISHED and bool(article.unreviewed_at)
-        may_confirm = awaits_review and viewer.ref not in article.unreviewed_by.split()
+        may_confirm = viewer.ref not in article.unreviewed_by.split()
         actions["publish"] = Action(
             _("审核发布"),
             approve_and_report,
@@ -187,6 +193,7 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
             lambda _form: article_review.confirm_published_article(**action_kwargs),
             icon="check",
             intro="press/preview.html",
+            guard=partial(article_review.require_awaiting_confirmation, article),
             offered=may_confirm,
             note=_("内容已公开。如发现错误，请更正或撤稿。"),
         )
@@ -196,7 +203,7 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
             _("撤稿"),
             lambda form: article_review.withdraw_article(**form.cleaned_data, **action_kwargs),
             WithdrawalReasonForm,
-            offered=state == State.PUBLISHED,
+            guard=build_guard("article_withdrawn"),
             icon="eye-off",
             note=_("公开页面仅保留编号和撤稿原因，不能恢复。"),
         )

@@ -246,7 +246,7 @@ def _draft_notice(issue: Issue, key: str, by: Viewer) -> str:
 
 def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"uuid": issue.uuid, "by": request.viewer, "now": timezone.now()}
-    is_printed = issue.printed_at is not None
+    require_unprinted = partial(actions.require_issue_unprinted, issue)
     own_rewrites = issue.slots.filter(written_by=request.viewer.ref).exclude(stands=None)
     settings_form = partial(
         IssueSettingsForm,
@@ -286,7 +286,7 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
             _("版面设置"),
             partial(save_issue_settings, issue.seed),  # the seed of the layout search
             settings_form,
-            offered=not is_printed,
+            guard=require_unprinted,
             note=relayout_note,
             button=_("重新排版"),
             success="",
@@ -297,7 +297,7 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
             _("改发公告"),
             lambda form: _draft_notice(issue, form.cleaned_data["key"], request.viewer),
             TokenForm,
-            offered=not is_printed and 0 < len(issue.pieces) < MIN_PIECES,
+            offered=not issue.printed_at and 0 < len(issue.pieces) < MIN_PIECES,
             note=_("将用本期稿件生成一份公告草稿。本期保留，有了新稿件可重新排版。"),
             button=_("生成草稿"),
             success=_("草稿已保存。"),
@@ -307,7 +307,7 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
             _("更换版式"),
             partial(save_issue_settings, issue.seed + 1),  # another seed gives another layout
             settings_form,
-            offered=not is_printed,
+            guard=require_unprinted,
             note=relayout_note,
             success="",
             icon="rotate-ccw",
@@ -316,7 +316,8 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
             _("登记样本送交"),
             lambda form: permits.record_sample_copy_sent(**action_kwargs, on=form.cleaned_data["on"]),
             ActDayForm,
-            offered=is_printed and issue.internal and not issue.sample_on,
+            guard=partial(permits.require_sample_copy_due, issue),
+            offered=not issue.sample_on,
             icon="send",
             note=_("内部资料印刷完成后 10 天内，须向发证部门送交样本。"),
         ),
@@ -326,7 +327,7 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
                 key=form.cleaned_data["piece"], text=form.cleaned_data["text"], **action_kwargs
             ),
             partial(IssueCorrectionForm, pieces=[(piece.key, piece.heading) for piece in issue.pieces]),
-            offered=is_printed,
+            guard=partial(issue_publishing.require_issue_printed, issue),
             icon="pencil-line",
             note=_("更正将显示在网页版该稿件下方，并在下一期刊登。"),
         ),

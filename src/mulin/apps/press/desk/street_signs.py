@@ -203,14 +203,13 @@ def _build_sign_record(sign: Sign) -> Record:
 
 def _build_sign_actions(viewer: Viewer, sign: Sign) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"sign": sign, "by": viewer, "now": timezone.now()}
-    is_in_use = sign.state != SignState.GONE
     installing_verb = "sign_renewed" if sign.state == SignState.STANDING else "sign_put_up"
     return {
         "up": Action(
             STEPS[installing_verb],
             lambda form: street_signs.record_sign_installed(**action_kwargs, **form.cleaned_data),
             ActDayForm,
-            offered=is_in_use,
+            guard=partial(street_signs.require_sign_in_use, sign),
             icon="check",
             note=_("将存档当前牌面上的方向和步行时间。"),
         ),
@@ -218,7 +217,7 @@ def _build_sign_actions(viewer: Viewer, sign: Sign) -> dict[str, Action]:
             STEPS["sign_taken_down"],
             lambda form: street_signs.record_sign_removed(**action_kwargs, **form.cleaned_data),
             ActDayForm,
-            offered=is_in_use,
+            offered=sign.state != SignState.GONE,
             icon="trash-2",
             note=_("该标牌将记为已拆除。如需重新安装，须重新登记。"),
         ),

@@ -196,7 +196,7 @@ def _build_working_method_actions(viewer: Viewer, method: Method) -> dict[str, A
             _("编辑"),
             save_working_method_changes,
             build_form,
-            offered=not method.home,  # one imported from another installation is not edited here
+            guard=partial(actions.require_own_working_method, method),
             note=note,
             button=_("保存"),
             icon="pencil-line",

@@ -66,7 +66,7 @@ def serve_staff_mandatory_report_page(request: Request, report: Report) -> HttpR
             _("登记报告结果"),
             lambda form: actions.record_report_to_authority(**action_kwargs, **form.cleaned_data),
             partial(ReportMadeForm, kind=report.kind),
-            offered=not report.closed_at,
+            guard=partial(actions.require_report_open, report),
             note=_("请先报告，再登记。记录不公开，保存后不能修改。"),
             button=_("已报告，保存"),
             icon="check",
@@ -78,7 +78,8 @@ def serve_staff_mandatory_report_page(request: Request, report: Report) -> HttpR
             _("核实后撤销"),
             lambda form: actions.dismiss_mandatory_report(**action_kwargs, **form.cleaned_data),
             DismissReportForm,
-            offered=not report.closed_at and report.noted_by != viewer.ref,
+            guard=partial(actions.require_report_open, report),
+            offered=report.noted_by != viewer.ref,
             note=_("仅用于误登或重复登记，须由登记人以外的同事核实。撤销后不能恢复。"),
             icon="undo-2",
         )

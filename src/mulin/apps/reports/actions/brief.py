@@ -52,11 +52,16 @@ def _clean_brief_text(text: BriefText) -> BriefText:
     return text
 
 
+def require_brief_state(brief: Brief, *states: str) -> None:
+    """Refuse a brief that is in none of these states."""
+    if brief.state not in states:
+        raise Refusal(_("该建议当前状态为“%(state)s”，无法执行此操作。") % {"state": brief.get_state_display()})
+
+
 def _lock_brief_in_state(number: str, by: Viewer, *states: str) -> Brief:
     brief = lock_row_or_404(Brief, "thread", "place", thread__number=number)
     gate.require_permission(by, "write", brief)
-    if brief.state not in states:
-        raise Refusal(_("该建议当前状态为“%(state)s”，无法执行此操作。") % {"state": brief.get_state_display()})
+    require_brief_state(brief, *states)
     return brief
 
 

@@ -157,7 +157,7 @@ def _build_brief_staff_page(brief: Brief) -> Record:
 def _build_brief_actions(request: Request, brief: Brief) -> dict[str, Action]:
     by = request.viewer
     number = brief.thread.number
-    is_draft = brief.state == Brief.State.DRAFT
+    require_draft = partial(brief_actions.require_brief_state, brief, Brief.State.DRAFT)
     requested_matter = request.POST.get("matter") or request.GET.get("matter", "")
     matter_to_drop = requested_matter.replace("\x00", "")  # PostgreSQL refuses NUL in a query
 
@@ -180,7 +180,7 @@ def _build_brief_actions(request: Request, brief: Brief) -> dict[str, Action]:
             _("编辑建议"),
             save_brief_text,
             partial(BriefTextForm, initial=initial),
-            offered=is_draft,
+            guard=require_draft,
             button=_("保存"),
             icon="pencil-line",
             edits=True,
@@ -188,7 +188,7 @@ def _build_brief_actions(request: Request, brief: Brief) -> dict[str, Action]:
         "publish": Action(
             _("公布建议"),
             lambda _form: brief_actions.publish_brief(number=number, by=by, now=timezone.now()),
-            offered=is_draft and brief.matters.exists(),
+            offered=brief.state == Brief.State.DRAFT and brief.matters.exists(),
             note=_("公布后所有人可见，并记入公开台账；内容和依据不能再修改，也不能撤回。"),
             success=_("已公布。"),
             icon="send",
@@ -197,14 +197,14 @@ def _build_brief_actions(request: Request, brief: Brief) -> dict[str, Action]:
             _("登记答复"),
             save_brief_answer,
             BriefAnswerForm,
-            offered=brief.state == Brief.State.PUBLISHED,
+            guard=partial(brief_actions.require_brief_state, brief, Brief.State.PUBLISHED),
             note=_("答复随建议一起公开，并记入公开台账，不能再修改。"),
             button=_("保存并公开答复"),
         ),
         "drop": Action(
             _("移除依据事项"),
             lambda _form: brief_actions.remove_matter_from_brief(number=number, matter=matter_to_drop, by=by),
-            offered=is_draft,
+            guard=require_draft,
             note=_("%(number)s 将不再作为该建议的依据，事项本身不受影响。")
             % {"number": matter_to_drop[:_MAX_NUMBER_LENGTH]},
             in_menu=False,

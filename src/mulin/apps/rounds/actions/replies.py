@@ -136,6 +136,13 @@ def assign_reply(*, reply: Reply, target: Target, by: Viewer) -> None:
         Reply.objects.filter(pk=reply.pk).update(stop=stop)
 
 
+def require_assigned_stop(reply: Reply) -> Stop:
+    """Return the row for which a reply was given, and refuse one that has not been assigned to any."""
+    if reply.stop is None:
+        raise Refusal(_("请先指定填写人。"))
+    return reply.stop
+
+
 def confirm_reply(*, reply: Reply, by: Viewer, now: datetime) -> list[str]:
     """Record a reply as the answers at its stop, in place of a visit; return what the worker should be told.
 
@@ -143,18 +150,17 @@ def confirm_reply(*, reply: Reply, by: Viewer, now: datetime) -> list[str]:
     (`strict=False`).
     """
     require_permission_at(by, ROUND_PERMISSION, reply.round.place_path)
-    if reply.stop is None:
-        raise Refusal(_("请先指定填写人。"))
+    stop = require_assigned_stop(reply)
 
     # Anybody can write under any name through the link, and a reply by card may have been assigned to somebody else.
-    residents = load_people_at_stops([reply.stop], to_local_date(reply.received_at))[reply.stop.pk]
+    residents = load_people_at_stops([stop], to_local_date(reply.received_at))[stop.pk]
     is_own_reply = reply.by_card and any(clean_typed_name(person.name) == reply.name for person in residents)
     visit = DoorVisit(
         uuid=reply.uuid,
         # A detail of the resident's record that a colleague changed after `known_at` is not overwritten.
         time=VisitTime(at=reply.received_at, known_at=reply.received_at),
         channel=Channel.MESSAGE,
-        stops=[StopInput(reply.stop.uuid, answers=read_reply(reply), met=is_own_reply)],
+        stops=[StopInput(stop.uuid, answers=read_reply(reply), met=is_own_reply)],
     )
     with transaction.atomic():
         deleted_count, _by_model = Reply.objects.filter(pk=reply.pk).delete()

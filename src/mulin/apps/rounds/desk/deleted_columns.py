@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.columns import restore_column, wipe_column
 from mulin.apps.rounds.models import Answer, Round
+from mulin.apps.rounds.rules.progress import require_running
 from mulin.core.gate import Viewer
 from mulin.core.workbench import Action
 
@@ -44,7 +45,8 @@ def build_deleted_column_actions(round_: Round, viewer: Viewer, now: datetime) -
             _("恢复已删除的列"),
             lambda form: restore_column(round_=round_, key=form.cleaned_data["deleted_column"], by=viewer, now=now),
             build_form,
-            offered=bool(round_.deleted_columns) and round_.closed_at is None,
+            guard=partial(require_running, round_),
+            offered=bool(round_.deleted_columns),
             success=_("已恢复。"),
         ),
         "wipe_column": Action(

@@ -19,6 +19,7 @@ from mulin.apps.rounds.forms.hand_outs import HandBackForm, HandOutForm
 from mulin.apps.rounds.models import Attempt, Round, Stop
 from mulin.apps.rounds.queries.stops import UNREACHED
 from mulin.apps.rounds.rules.chosen_rows import LONGEST_TOKEN, ChosenRows
+from mulin.apps.rounds.rules.progress import require_running
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
@@ -59,7 +60,8 @@ def build_hand_out_action(round_: Round, stops: Iterable[Stop], viewer: Viewer, 
         _("再催一轮"),
         hand_out,
         partial(_build_hand_out_form, round_, now),
-        offered=round_.closed_at is None and hand_outs.can_hand_out(round_),
+        guard=partial(require_running, round_),
+        offered=hand_outs.can_hand_out(round_),
         note=_("结果仍记在本表，以前的联系记录保留。"),
         button=_("开始第 %(n)s 轮") % {"n": hand_outs.compute_next_hand_out_number(round_)},
         success=_("已列入经办人的待办。如安排有误，可在“更多操作”中撤销。"),
@@ -73,7 +75,8 @@ def build_hand_back_action(round_: Round, viewer: Viewer, now: datetime) -> Acti
         _("撤销最近一轮"),
         lambda form: hand_outs.withdraw_hand_out(round_=round_, by=viewer, now=now, **form.cleaned_data),
         partial(HandBackForm, initial={"number": number}),
-        offered=round_.closed_at is None and number is not None,
+        guard=partial(require_running, round_),
+        offered=number is not None,
         note=_("各行恢复原来的联系方式、经办人和截止日期，已登记的结果保留。"),
         success=_("已撤销。"),
         in_menu=False,

@@ -18,7 +18,13 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
-from mulin.apps.rounds.actions.replies import assign_reply, confirm_reply, discard_reply, read_reply
+from mulin.apps.rounds.actions.replies import (
+    assign_reply,
+    confirm_reply,
+    discard_reply,
+    read_reply,
+    require_assigned_stop,
+)
 from mulin.apps.rounds.desk.typed_targets import is_round_of_places, resolve_target
 from mulin.apps.rounds.forms.rounds import TargetForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Stop
@@ -99,7 +105,11 @@ def show_reply(request: Request, uuid: UUID) -> HttpResponse:
     typed_target = reply.door if is_place else reply.name
     actions = {
         "confirm": Action(
-            _("确认"), confirm, offered=reply.stop is not None, success=_("已确认，无需再上门。"), in_menu=False
+            _("确认"),
+            confirm,
+            guard=partial(require_assigned_stop, reply),
+            success=_("已确认，无需再上门。"),
+            in_menu=False,
         ),
         "assign": Action(
             _("指定填写人"),

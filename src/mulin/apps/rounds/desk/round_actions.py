@@ -21,6 +21,7 @@ from mulin.apps.rounds.models import Round
 from mulin.apps.rounds.queries.targets import RowRule, follow_places
 from mulin.apps.rounds.retention import REVIEW_NOTICE
 from mulin.apps.rounds.rules.kinds import TEMPLATES
+from mulin.apps.rounds.rules.progress import require_running
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.dates import add_months, to_local_date
@@ -74,7 +75,7 @@ def _build_rule_form(round_: Round, viewer: Viewer, now: datetime, *form_data: A
 
 def _build_editing_actions(round_: Round, viewer: Viewer, now: datetime, waiting: int) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"round_": round_, "by": viewer}
-    takes_targets = round_.closed_at is None and round_.target != Round.Target.FREE
+    takes_targets = round_.target != Round.Target.FREE
 
     def change_rule(form: RuleForm) -> None:
         rule = form.rows.read_rule() if form.cleaned_data["source"] == BY_RULE else None
@@ -94,6 +95,7 @@ def _build_editing_actions(round_: Round, viewer: Viewer, now: datetime, waiting
             _("修改名单条件"),
             change_rule,
             partial(_build_rule_form, round_, viewer, now),
+            guard=partial(require_running, round_),
             offered=takes_targets,
             note=_("不再符合条件且尚未登记的行将移出名单，改回条件即可恢复。已有登记的行保留。"),
             button=_("保存"),
@@ -103,6 +105,7 @@ def _build_editing_actions(round_: Round, viewer: Viewer, now: datetime, waiting
             _("添加对象"),
             lambda form: actions.add_stop(target=resolve_target(round_, form, viewer), **action_kwargs),
             partial(TargetForm, is_place=is_round_of_places(round_)),
+            guard=partial(require_running, round_),
             offered=takes_targets,
             note=_("可添加遗漏的或临时前来领取的对象。"),
         ),
@@ -113,6 +116,7 @@ def _build_editing_actions(round_: Round, viewer: Viewer, now: datetime, waiting
                 terms=_read_edited_terms(round_, form), now=now, **action_kwargs
             ),
             form=partial(_build_visit_form, round_, viewer, now),
+            guard=partial(require_running, round_),
             offered=takes_targets and waiting > 0 and round_.way == Round.Way.CALL,
             note=_("尚未联系上的将改为上门，电话记录保留。"),
         ),

@@ -115,11 +115,16 @@ def send_form_to_communities(
     return collection
 
 
+def require_collection_open(collection: Collection) -> None:
+    """Refuse a step in a collection that the sub-district has ended."""
+    require(collection.closed_at is None, _("街道已结束收表。"))
+
+
 def start_filling_requested_form(*, answer: Answer, by: Viewer, now: datetime) -> Fill:
     """Start filling in a form that the office asked a community for, reusing its previous setup if any."""
     gate.require_permission(by, "answer", answer)
     collection = answer.collection
-    require(collection.closed_at is None, _("街道已结束收表。"))
+    require_collection_open(collection)
 
     completed_fills = Fill.objects.filter(collection=collection, place=answer.place, done_at__isnull=False)
     stored_setups = completed_fills.order_by("-done_at", "-pk").values_list("setup", flat=True)

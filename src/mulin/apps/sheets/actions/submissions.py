@@ -24,6 +24,7 @@ from uuid import UUID
 from django.db import transaction
 from django.utils.translation import gettext as _
 
+from mulin.apps.sheets.actions.collections import require_collection_open
 from mulin.apps.sheets.actions.fills import confirm_proposed_setup, log_form_handover, mark_form_fill_done
 from mulin.apps.sheets.models import Answer, Collection, Fill
 from mulin.apps.sheets.queries import files, submissions
@@ -108,7 +109,7 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
 def return_submitted_form_to_community(*, answer: Answer, reason: str, by: Viewer) -> None:
     """Send a submitted form back to its community, whose task it becomes again."""
     gate.require_permission(by, "steer", answer.collection)
-    require(answer.collection.closed_at is None, _("街道已结束收表。"))
+    require_collection_open(answer.collection)
     require(answer.fill_id, _("该社区尚未报送。"))
 
     with transaction.atomic():

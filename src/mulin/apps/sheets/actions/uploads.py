@@ -17,6 +17,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets import encryption
+from mulin.apps.sheets.actions.collections import require_collection_open
 from mulin.apps.sheets.models import Answer, Fill
 from mulin.apps.sheets.queries import upload_setup
 from mulin.apps.sheets.queries.fills import CONVERSION
@@ -64,7 +65,7 @@ def start_form_fill(*, upload: Upload, place: Place, by: Viewer, now: datetime, 
 def start_completed_form_fill(*, answer: Answer, upload: Upload, by: Viewer, now: datetime) -> Fill:
     """Take a community's completed copy of a form that the office asked for, to be checked and submitted."""
     gate.require_permission(by, "answer", answer)
-    require(answer.collection.closed_at is None, _("街道已结束收表。"))
+    require_collection_open(answer.collection)
 
     fill = Fill(place=answer.place, place_path=answer.place_path, collection=answer.collection)
     return _store_upload(fill, upload, by, now)

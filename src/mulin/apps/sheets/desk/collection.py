@@ -206,7 +206,7 @@ def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
             _("退回修改"),
             return_answer_to_community,
             ReturnAnswerForm,
-            offered=is_open,
+            guard=partial(collections.require_collection_open, collection),
             in_menu=False,
             success=_("已退回。"),
         ),
@@ -263,14 +263,14 @@ def show_form_requested_from_community(request: Request, uuid: UUID) -> HttpResp
         facts="sheets/collection_facts.html",
         context=lambda: {**context, "due": _build_deadline_cell(collection, done=bool(answer.fill_id))},
     )
-    is_open = collection.closed_at is None
+    require_open = partial(collections.require_collection_open, collection)
     actions = {
-        "start": Action(_("开始填报"), start_filling, offered=is_open, success="", in_menu=False),
+        "start": Action(_("开始填报"), start_filling, guard=require_open, success="", in_menu=False),
         "upload": Action(
             _("上传填好的表"),
             upload_completed_file,
             FileForm,
-            offered=is_open,
+            guard=require_open,
             note=_("核对后再报送。空白单元格将从居民档案补全，已填内容不变。"),
             success="",
             icon="upload",
