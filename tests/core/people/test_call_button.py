@@ -7,7 +7,6 @@ from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
 from mulin.core.people.models import Person
-from mulin.core.people.queries import has_withdrawn_consent
 from tests.core.street_setup import NOW, build, later, sign_in_with_role
 
 pytestmark = pytest.mark.django_db
@@ -105,8 +104,8 @@ def test_withdrawal_for_one_number_stops_only_the_calls_about_it(town, wang):
 
     worker.post(f"/desk/people/{wang.uuid}/withdraw/", {"purpose": "contact", "subject": "GH-2"})
 
-    assert has_withdrawn_consent(wang, "contact", subject="GH-2", now=timezone.now())
-    assert not has_withdrawn_consent(wang, "contact", now=timezone.now())
+    assert wang.has_refused_calls(subject="GH-2", now=timezone.now())
+    assert not wang.has_refused_calls(now=timezone.now())
 
 
 def test_record_shows_no_consent_that_was_never_given(town, wang):

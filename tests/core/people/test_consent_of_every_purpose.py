@@ -10,6 +10,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people import actions, queries
 from mulin.core.people.actions.delegations import DELEGABLE_PURPOSES
 from mulin.core.people.models import Purpose
+from mulin.core.people.rules.consent import is_consent_withdrawn
 from mulin.core.refusals import Refusal
 from tests.core.street_setup import NOW, TODAY, build, later
 
@@ -50,16 +51,18 @@ def test_withdrawn_consent_ends_at_once_and_can_be_given_again(town, purpose):
 
     actions.withdraw_consent(person=wang, purpose=purpose, by=town.worker, now=later(days=2))
     assert not has_consent(wang, purpose, later(days=2))
-    assert queries.has_withdrawn_consent(wang, purpose, now=later(days=2))
+    assert is_consent_withdrawn(wang.load_consent_facts(), purpose, "", later(days=2))
 
     give_consent(wang, purpose, town, now=later(days=3))
     assert has_consent(wang, purpose, later(days=3))
-    assert not queries.has_withdrawn_consent(wang, purpose, now=later(days=3)), "her last word is a yes again"
+    assert not is_consent_withdrawn(wang.load_consent_facts(), purpose, "", later(days=3)), (
+        "her last word is a yes again"
+    )
 
 
 def test_never_consenting_is_not_a_withdrawal(town, purpose):
     wang = add_resident(town, "王桂芳", birth_year=1944)
-    assert not queries.has_withdrawn_consent(wang, purpose, now=NOW)
+    assert not is_consent_withdrawn(wang.load_consent_facts(), purpose, "", NOW)
 
 
 def test_consent_for_one_subject_does_not_cover_another(town, purpose):

@@ -10,7 +10,7 @@ from django.utils import timezone
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import create_delegation, record_consent
 from mulin.core.people.models import Consent
-from mulin.core.people.queries import has_consented, has_withdrawn_consent
+from mulin.core.people.queries import has_consented
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
 from tests.roll_pages import get_person, open_record
 
@@ -68,12 +68,12 @@ def test_calls_about_one_number_stop_although_she_had_agreed_to_calls(street, ti
     person = get_person("贺敏")
 
     withdraw(street, "contact", NUMBER)
-    assert has_withdrawn_consent(person, "contact", subject=NUMBER, now=timezone.now())
-    assert not has_withdrawn_consent(person, "contact", now=timezone.now())
+    assert person.has_refused_calls(subject=NUMBER, now=timezone.now())
+    assert not person.has_refused_calls(now=timezone.now())
 
     time_machine.shift(60)
     record_consent(person=person, purpose="contact", wording="什么事都可以打", by=SYSTEM, now=timezone.now())
-    assert not has_withdrawn_consent(person, "contact", subject=NUMBER, now=timezone.now())
+    assert not person.has_refused_calls(subject=NUMBER, now=timezone.now())
 
 
 def test_ending_a_delegation_that_has_not_begun_names_the_day_that_remains(street):

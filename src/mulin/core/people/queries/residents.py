@@ -232,11 +232,6 @@ def count_standing_consents(person: Person, purpose: str) -> int:
     return person.consents.filter(purpose=purpose, withdrawn_at=None).count()
 
 
-def has_withdrawn_consent(person: Person, purpose: str, *, now: datetime, subject: str = "") -> bool:
-    """Return whether a person withdrew consent to a purpose and has no valid consent to it left."""
-    return consent.is_consent_withdrawn(person.load_consent_facts(), purpose, subject, now)
-
-
 def find_people_refusing_calls(is_of_people: Q, *, now: datetime, subject: str = "") -> set[int]:
     """Return the keys of those who refuse calls, among the people that a filter on a consent's `person` names."""
     withdrawals = Consent.objects.filter(is_of_people, purpose=Purpose.CONTACT, withdrawn_at__isnull=False)
