@@ -109,9 +109,9 @@ class RepeatedFormMiddleware:
         if request.method != "POST":
             return self.get_response(request)
 
-        def note_write(execute: Callable[..., Any], sql: str, *arguments: Any) -> Any:
+        def note_write(execute: Callable[..., Any], sql: object, *arguments: Any) -> Any:
             claimed = _get_claimed_submission(request)
-            if claimed and sql.startswith(("INSERT", "UPDATE", "DELETE")):
+            if claimed and str(sql).lstrip().startswith(("INSERT", "UPDATE", "DELETE")):
                 claimed.has_written = True
             return execute(sql, *arguments)
 
