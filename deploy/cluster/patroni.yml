@@ -7,7 +7,9 @@ restapi:
   connect_address: ${PATRONI}
   authentication: {username: patroni, password: "${PATRONI_PASSWORD}"}
 
-etcd3:
+# Not `etcd3`: with it Patroni 3.0 renews the leader's key without comparing it. A primary that was cut off then takes
+# the key back when the network heals, and all that its successor wrote is lost.
+etcd:
   hosts: ${ETCD_CLIENTS}
 
 bootstrap:
@@ -43,6 +45,10 @@ postgresql:
     replication: {username: replicator, password: "${REPLICATOR_PASSWORD}"}
   parameters:
     unix_socket_directories: ${ROOT}/var/lib/postgresql
+    # A server that is cut off in mid-transaction keeps its locks, the register's too, until its connection is given up.
+    tcp_keepalives_idle: 5
+    tcp_keepalives_interval: 2
+    tcp_user_timeout: 20000
   pg_hba:
     - local all postgres peer
     - host all all ${FIRST}/32 scram-sha-256
