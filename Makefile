@@ -13,7 +13,7 @@ ON_POSTGRES := $(BIN)/python tools/with_postgres.py $(BIN)/python -m pytest
 APP_TESTS = $(or $(wildcard $(addsuffix /$(APP),tests/apps tests/core tests/operations tests)),$(error There is no app named $(APP)))
 unexport PYTHONDONTWRITEBYTECODE  # where it is set, every process would compile all it imports again
 .DEFAULT_GOAL := help
-.PHONY: help demo install wheels test test-full full-on-sqlite full-on-postgres postgres format check soak chrome69 bench cluster streets coverage mutation bundle windows lock messages reference clean
+.PHONY: help demo install wheels test test-full full-on-sqlite full-on-postgres postgres format check soak chrome69 bench cluster split streets coverage mutation bundle windows lock messages reference clean
 
 help:  ## Show these lines
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "make %-9s %s\n", $$1, $$2}' Makefile
@@ -56,6 +56,8 @@ bench: $(VENV)/bench  ## Every benchmark beside its peers
 	$(BIN)/mulin bench --all
 cluster: $(VENV)/dev  ## A cluster on loopback loses its primary and a server while residents write (docs/cluster.md)
 	$(BIN)/python -m tools.cluster trial
+split: $(VENV)/dev  ## A cluster in network namespaces is cut and healed while residents write (as root; docs/cluster.md)
+	$(BIN)/python -m tools.cluster split
 streets: $(VENV)/dev  ## Memory and connections of 25 idle streets, and the time to add one (needs 10 GB)
 	$(BIN)/python -m tools.cluster idle
 coverage: $(VENV)/quality  ## Branch coverage of each app and core package; APP=sharing shows missing lines

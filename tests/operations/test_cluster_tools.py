@@ -20,18 +20,19 @@ from mulin.operations.storage_settings import build_storage_settings
 from mulin.project.settings import build_database_settings
 from tools.cluster import config, streets
 from tools.cluster.config import Cluster, ClusterError
-from tools.cluster.counting import Receipt, Stored, count
-from tools.cluster.loopback import check_programs
+from tools.cluster.counting import Receipt, Stored, count, find_forks, measure_pause
+from tools.cluster.local import check_programs
 from tools.cluster.streets import Street, choose_street, read_site
 
 FILLED = {"CLUSTER_SECRET": "s" * 32, "STORE_ACCESS_KEY": "key", "STORE_SECRET_KEY": "a$b"}
 BAIGUO = Street("baiguo", "https://baiguo.example.cn", port=8101)
 RECEIPTS = [
-    Receipt("灯", "GH-1", sent=1, answered=2),
-    Receipt("门", "GH-2", sent=9, answered=11),
-    Receipt("水", "GH-3", sent=29, answered=30),
+    Receipt("灯", "GH-1", b"lamp", sent=1, answered=2),
+    Receipt("门", "GH-2", b"door", sent=9, answered=11),
+    Receipt("水", "GH-3", b"water", sent=29, answered=30),
 ]
-STORED = [Stored(receipt.words, receipt.number, photo_readable=True) for receipt in RECEIPTS]
+STORED = [Stored(receipt.words, receipt.number, receipt.photo) for receipt in RECEIPTS]
+REGISTER = [(1, "a"), (2, "b"), (3, "c")]
 
 
 def read_example(folder: Path, **changes: str) -> tuple[Cluster, config.Machine]:
@@ -100,6 +101,17 @@ def test_a_server_gets_a_synchronous_node_and_only_that_file_holds_passwords(clu
     # template, because systemd takes them from each street's own settings.
     mulin_drop_in = files["cluster.conf"]
     assert "--bind ${ADDRESS}:${PORT}\n" in mulin_drop_in.read_text(encoding="utf-8")
+
+
+def test_a_node_has_the_settings_that_a_split_network_needs(cluster: Cluster) -> None:
+    """`make split` shows what they are for, but is not run with the tests."""
+    files = {path.name: path for path in config.configure(cluster, cluster.servers[0])}
+    lines = {line.strip() for line in files["config.yml"].read_text(encoding="utf-8").splitlines()}
+
+    # Only through etcd's older API does Patroni compare the leader's key before it renews it.
+    assert lines & {"etcd:", "etcd3:"} == {"etcd:"}
+    assert config.read_env(files["etcd"])["ETCD_ENABLE_V2"] == "true"
+    assert {"tcp_keepalives_idle: 5", "tcp_user_timeout: 20000"} <= lines
 
 
 def test_both_servers_get_settings_that_mulin_reads_and_another_street_shares_no_secret(cluster: Cluster) -> None:
@@ -185,15 +197,16 @@ def test_missing_programs_are_named_with_the_command_that_installs_them(monkeypa
 
 
 def test_the_pause_ends_with_a_request_that_was_sent_after_the_kill() -> None:
-    unanswered = Stored("路", "GH-4", photo_readable=False)
-    outcome = count(RECEIPTS, [*STORED, unanswered], kills={"primary killed": 10}, verified=True)
+    unanswered = Stored("路", "GH-4", b"")
+    pauses = {"primary killed": measure_pause(RECEIPTS, 10)}
+    outcome = count(RECEIPTS, [*STORED, unanswered], pauses=pauses, verified=True)
 
     # The kill is at 10. The second report was sent before it, so the pause ends with the third, at 30.
     assert outcome.describe().splitlines() == [
         "acknowledged writes: 3",
         "acknowledged writes lost: 0 (must be 0)",
         "doubled: 0 (must be 0)",
-        "photos readable: 3 of 3",
+        "photos that came back byte for byte: 3 of 3",
         "seconds until writes work again, primary killed: 20.0 (goal 30)",
         "mulin verify: nothing wrong",
         "It held.",
@@ -204,22 +217,50 @@ def test_the_pause_ends_with_a_request_that_was_sent_after_the_kill() -> None:
     ("stored", "lost", "doubled", "photos"),
     [
         (STORED[:2], 1, 0, 2),
-        ([*STORED[:2], Stored("路", "GH-3", photo_readable=True)], 1, 0, 2),
-        ([*STORED, Stored("灯", "GH-4", photo_readable=True)], 0, 1, 3),
-        ([*STORED[:2], Stored("水", "GH-3", photo_readable=False)], 0, 0, 2),
+        ([*STORED[:2], Stored("路", "GH-3", b"water")], 1, 0, 2),
+        ([*STORED, Stored("灯", "GH-4", b"lamp")], 0, 1, 3),
+        ([*STORED[:2], Stored("水", "GH-3", b"")], 0, 0, 2),
+        ([*STORED[:2], Stored("水", "GH-3", b"door")], 0, 0, 2),
     ],
-    ids=["lost", "number_given_out_again", "doubled", "photo_lost"],
+    ids=["lost", "number_given_out_again", "doubled", "photo_lost", "another_photo"],
 )
 def test_a_lost_or_doubled_report_or_a_lost_photo_fails(
     stored: list[Stored], lost: int, doubled: int, photos: int
 ) -> None:
-    outcome = count(RECEIPTS, stored, kills={}, verified=True)
+    outcome = count(RECEIPTS, stored, pauses={}, verified=True)
 
     assert (outcome.lost, outcome.doubled, outcome.photos) == (lost, doubled, photos)
     assert outcome.held is False
 
 
 def test_run_without_writes_with_a_lasting_outage_or_a_broken_register_fails() -> None:
-    assert not count([], [], kills={}, verified=True).held
-    assert not count(RECEIPTS, STORED, kills={"server killed": 31}, verified=True).held  # after the last answer
-    assert not count(RECEIPTS, STORED, kills={}, verified=False).held
+    assert not count([], [], pauses={}, verified=True).held
+    pauses = {"server killed": measure_pause(RECEIPTS, 31)}  # after the last answer
+    assert not count(RECEIPTS, STORED, pauses=pauses, verified=True).held
+    assert not count(RECEIPTS, STORED, pauses={}, verified=False).held
+
+
+@pytest.mark.parametrize(
+    ("seen", "second_node", "forks"),
+    [
+        ([(1, "a"), (3, "c")], REGISTER, []),
+        ([(2, "x"), (3, "c")], REGISTER, [2]),
+        ([(4, "d")], REGISTER, [4]),
+        ([], [(1, "a"), (2, "b"), (3, "x")], [3]),
+        ([], [(1, "a")], [2, 3]),
+    ],
+    ids=["one_history", "shown_then_replaced", "shown_then_lost", "nodes_differ", "node_stays_behind"],
+)
+def test_an_entry_that_was_shown_or_is_held_must_be_on_both_nodes(
+    seen: list[tuple[int, str]], second_node: list[tuple[int, str]], forks: list[int]
+) -> None:
+    assert find_forks(seen, [REGISTER, second_node]) == forks
+
+
+def test_a_forked_register_fails_though_no_report_is_lost() -> None:
+    outcome = count(RECEIPTS, STORED, pauses={}, verified=True)
+    forked = replace(outcome, forks=1)
+
+    assert replace(outcome, forks=0).held
+    assert not forked.held
+    assert "entries of the register with more than one history: 1 (must be 0)" in forked.describe().splitlines()

@@ -1,1 +1,1 @@
-"""Configuring a cluster from the files of deploy/cluster, and trying one out on loopback."""
+"""Configuring a cluster from the files of deploy/cluster, and trying one out on this computer."""

@@ -1,4 +1,4 @@
-"""The commands behind deploy/configure-cluster, deploy/add-street, `make cluster` and `make streets`."""
+"""The commands behind deploy/configure-cluster, deploy/add-street, `make cluster`, `split` and `streets`."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import psycopg
 
 from tools.cluster.config import ClusterError, configure, read_cluster
 from tools.cluster.idle import measure_streets
+from tools.cluster.split import CUTS, run_split
 from tools.cluster.streets import Order, add_street, connect_district, start_service
 from tools.cluster.trial import run_trial
 
@@ -34,6 +35,9 @@ def build_parser() -> argparse.ArgumentParser:
 
     commands.add_parser("trial", help="lose the primary and a server on loopback, and count")
 
+    split_parser = commands.add_parser("split", help="cut a network of namespaces, heal it, and count; as root")
+    split_parser.add_argument("--cut", action="append", choices=CUTS, help="only this one; may be repeated")
+
     idle_parser = commands.add_parser("idle", help="measure idle streets on loopback")
     idle_parser.add_argument("--streets", type=int, default=25, choices=range(1, 31), metavar="1..30")
     return parser
@@ -56,6 +60,8 @@ def main(argv: list[str] | None = None) -> int:
     try:
         if args.command == "trial":
             run_trial()
+        elif args.command == "split":
+            run_split(args.cut or list(CUTS))
         elif args.command == "idle":
             measure_streets(args.streets)
         elif args.command == "configure-cluster":

@@ -28,7 +28,7 @@ class ClusterError(Exception):
 
 @dataclass(frozen=True)
 class Machine:
-    """On loopback each machine has its ports moved by `shift` and its files below `root`."""
+    """In a trial each machine has its files below `root`, and on loopback its ports moved by `shift`."""
 
     name: str
     address: str

@@ -7,7 +7,7 @@ import time
 from statistics import median
 
 from tools.cluster.config import ClusterError
-from tools.cluster.loopback import ask_status, start_cluster
+from tools.cluster.local import ask_status, start_on_loopback
 from tools.cluster.processes import measure_cpu, measure_pss
 from tools.cluster.trial import say
 
@@ -17,7 +17,7 @@ CONNECTIONS = "SELECT count(*) FROM pg_stat_activity WHERE usename LIKE 'street%
 
 
 def measure_streets(number: int) -> None:
-    with start_cluster() as running:
+    with start_on_loopback() as running:
         server = running.cluster.servers[0]
         processes = running.processes
         # A street that starts by day catches up on its night. Its drill would slow down the adding of the next one.
@@ -26,7 +26,7 @@ def measure_streets(number: int) -> None:
         seconds = []
         for index in range(number):
             started_at = time.monotonic()
-            street = running.add_street(server, index)
+            street = running.add_loopback_street(server, index)
             seconds.append(time.monotonic() - started_at)
             streets.append(street)
             say(f"{street.key} added in {seconds[-1]:.1f} s, load {os.getloadavg()[0]:.1f}")

@@ -206,7 +206,7 @@ def write_settings(cluster: Cluster, machine: Machine, street: Street) -> None:
 
 
 def build_environment(machine: Machine, street: Street) -> dict[str, str]:
-    """What mulin@.service gives the street's processes, for a machine on loopback."""
+    """What mulin@.service gives the street's processes, for a machine of a trial."""
     unit = (REPOSITORY / "deploy" / "mulin@.service").read_text(encoding="utf-8").replace("%i", street.key)
     assignments = " ".join(re.findall(r"(?m)^Environment=(.*)", unit))
     pairs = assignments.replace("=/", f"={machine.root}/").split()  # absolute paths move below the machine's root
