@@ -4,7 +4,7 @@
     .venv/bin/python tools/screenshots.py [NAME ...] [--site http://127.0.0.1:8000]
 
 Without names it makes all of them. It needs Chromium. Every picture committed stays in the
-history, so make again only those whose page has changed.
+history, so make again only those whose page has changed. The tour's pictures add a table to the demo.
 """
 
 import argparse
@@ -60,18 +60,18 @@ GUIDE_PICTURES = {
     "unit-matter": Picture("unit", "/desk/", ("main a[href^='/unit/matter/']",)),
     "office-overview": Picture("office", "/office/"),
     "steward-checklist": Picture("steward", "/desk/setup/"),
-    "menu-switches": Picture("secretary", "/desk/practices/"),
 }
 TOUR_PICTURES = {
     "report": Picture("slip", ""),
     "day": Picture("worker", "/desk/"),
+    "table": Picture("", "/tour/", ("main button[value=table]", "main .button--primary", "main button[value=store]")),
     "log": Picture("worker", "/desk/worklog/"),
     "form": Picture("", "/tour/", ("main button[value=form]",)),
     "overview": Picture("office", "/office/"),
 }
 README_PHONE = Picture("", "/", size=(PHONE[0], 2 * DESK[1] + GAP))
 README_DESKS = (TOUR_PICTURES["day"], TOUR_PICTURES["overview"])
-NAMES = (*GUIDE_PICTURES, "tour", "readme")
+NAMES = (*GUIDE_PICTURES, "readme", "tour")
 
 
 def follow_link(page: Page, selector: str) -> None:

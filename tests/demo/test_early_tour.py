@@ -24,7 +24,8 @@ def test_every_address_shows_the_tour_and_tells_a_script_to_wait(path: str) -> N
     assert "script-src 'self'" in response["Content-Security-Policy"]
 
     page = lxml.html.fromstring(response.text)
-    assert page.xpath("//form[@action='/tour/']//button/@value") == ["report", "day", "log", "form", "overview"]
+    stops = page.xpath("//form[@action='/tour/']//button/@value")
+    assert stops == ["report", "day", "table", "log", "form", "overview"]
     assert page.xpath("//progress/@value") == ["8"]
     assert page.xpath("//progress/following-sibling::p/text()") == ["8% · 单位和账号"]
     assert page.xpath("//meta[@http-equiv]") == []

@@ -22,7 +22,9 @@ def visitor(demo: build.DemoInfo, settings: object) -> Client:
 
 
 @pytest.mark.parametrize("mode", ["test", "production"])
-@pytest.mark.parametrize("path", ["/demo/", "/tour/", "/tour/tamper/", "/tour/fill/", "/demo/step/worker/"])
+@pytest.mark.parametrize(
+    "path", ["/demo/", "/tour/", "/tour/tamper/", "/tour/fill/", "/tour/table/", "/demo/step/worker/"]
+)
 def test_outside_the_demo_it_does_not_exist(demo: build.DemoInfo, settings: object, mode: str, path: str) -> None:
     settings.MULIN_MODE = mode
     client = Client()

@@ -7,13 +7,16 @@ import re
 import lxml.html
 import pytest
 from django.contrib.staticfiles import finders
+from django.db import transaction
 from django.test import Client
 
+from mulin.apps.rounds.models import Round
 from mulin.core.people.models import Person
 from mulin.core.records.models import Chain, Entry
 from mulin.demo import build, tamper
 from mulin.demo.context import get_story_reference_number
 from tests.apps.sheets.form_filling import Desk, read_rows
+from tests.browsing import Page
 
 
 @pytest.fixture
@@ -23,10 +26,10 @@ def visitor(demo: build.DemoInfo, settings: object) -> Client:
 
 
 @pytest.mark.parametrize(("language", "code"), [("en", "en"), ("zh-CN", "zh")])
-def test_tour_has_five_stops_with_a_picture_and_a_button(visitor: Client, language: str, code: str) -> None:
+def test_tour_has_six_stops_with_a_picture_and_a_button(visitor: Client, language: str, code: str) -> None:
     page = lxml.html.fromstring(visitor.get("/tour/", headers={"accept-language": language}).text)
 
-    stops = ["report", "day", "log", "form", "overview"]
+    stops = ["report", "day", "table", "log", "form", "overview"]
     assert page.xpath("//li[@class='stop']//button/@value") == stops
     pictures = [f"demo/tour/{stop}.{code}.png" for stop in stops]
     assert page.xpath("//li[@class='stop']/img/@src") == [f"/static/{picture}" for picture in pictures]
@@ -120,3 +123,28 @@ def test_form_is_filled_from_the_resident_records_with_two_presses(visitor: Clie
     assert Person.objects.filter(name=name, place_path__contains="/GH/").exists()
     # The demo has three saved forms, and each offers to be filled in again.
     assert visitor.get("/desk/sheets/").text.count("再次填写") == 3
+
+
+def test_her_excel_file_becomes_a_table_with_two_presses(visitor: Client) -> None:
+    spreadsheet = Page(visitor, "/tour/", {"stop": "table"})
+    assert "老年助餐登记.xlsx" in spreadsheet.text
+
+    with transaction.atomic():
+        preview = spreadsheet.press("导入这份表格")
+        table_page = preview.press("创建登记表")
+
+        table = Round.objects.get(title="老年助餐登记")
+        column_titles = [question.title for question in table.questions]
+        matched_count = table.stops.filter(person__place_path__contains="/GH/").count()
+        unmatched_names = [stop.typed_name for stop in table.stops.filter(person=None)]
+        transaction.set_rollback(True)  # the other tests share this demo
+
+    assert column_titles == ["就餐方式", "每周餐数", "起餐日期"]
+    assert matched_count == 7
+    assert unmatched_names == ["邱凤仙"]
+    assert "堂食 4" in table_page.text
+
+
+def test_the_excel_file_names_no_resident_to_a_passer_by(visitor: Client) -> None:
+    response = visitor.get("/tour/table/")
+    assert response["Location"] == "/tour/"

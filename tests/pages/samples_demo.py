@@ -4,5 +4,5 @@ from __future__ import annotations
 
 from tests.pages.samples import not_a_page
 
-for name in ("demo", "demo-step", "tour", "tour-fill", "tour-tamper"):
+for name in ("demo", "demo-step", "tour", "tour-fill", "tour-table", "tour-tamper"):
     not_a_page(name, "answers 404 outside the demo")

@@ -1,4 +1,4 @@
-"""The demo's tour (/tour/): five stops, each with a picture and a button that opens the page in the right role."""
+"""The demo's tour (/tour/): six stops, each with a picture and a button that opens the page in the right role."""
 
 from __future__ import annotations
 
@@ -49,6 +49,14 @@ STOPS = (
         _("诉求、走访和回访都汇总在待办中，紧急的排在最前，办完后自动移除。"),
         _("查看今日待办"),
         "worker",
+    ),
+    TourStop(
+        "table",
+        _("自己的 Excel，变成登记表"),
+        _("导入现有的名单，每一行自动对应居民档案。人数随填随算，迁出、去世的不再计入。"),
+        _("试导入一份名单"),
+        "worker",
+        "tour-table",
     ),
     TourStop(
         "log",
