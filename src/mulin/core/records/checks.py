@@ -10,7 +10,7 @@ import json
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 
-from django.db.models import Count
+from django.db.models import Count, F
 
 from mulin import canon
 from mulin.core.records import appendonly
@@ -22,6 +22,11 @@ from mulin.core.refusals import Refusal
 from mulin.core.registry import Registry
 
 REPAIR_ADVICE = "可在“运行状态”中校验后修复"  # ends a finding that can be mended without changing a record
+# Earlier releases opened a place's thread of these kinds even for an action that changed nothing.
+_ONCE_OPENED_IN_VAIN = (
+    *("access", "care", "channels", "circle", "distances", "district", "face"),
+    *("newspaper", "people", "places", "practices", "sharing", "takedown"),
+)
 
 
 @dataclass(frozen=True)
@@ -179,6 +184,7 @@ def _verify_append_only_triggers() -> Iterator[int | Finding]:
 
 def _verify_threads_have_entries() -> Iterator[int | Finding]:
     empty_threads = Thread.objects.annotate(entry_count=Count("entries")).filter(entry_count=0)
+    empty_threads = empty_threads.exclude(kind__in=_ONCE_OPENED_IN_VAIN, changed_at=F("opened_at"))
     for number in empty_threads.values_list("number", flat=True):
         yield Finding(number, f"{number} 在台账中没有任何记录")
     yield 1
