@@ -321,6 +321,12 @@ def build_state_with_objections(count, ruled=0):
         pytest.param(build_opened_state, 20, "名单尚未公布", id="not-posted"),
         pytest.param(lambda: build_opened_state("party"), 1, None, id="a-branch-need-not-post-its-list"),
         pytest.param(
+            lambda: post_notice(build_opened_state("party"), "list", "2026-12-22", today="2026-12-22"),
+            20,
+            "最早可于 12月22日 选举，请变更选举日。如张贴日期",
+            id="posted-after-the-day-under-rules-without-a-period",
+        ),
+        pytest.param(
             lambda: post_notice(build_opened_state(), "list", "2026-12-01"),
             20,
             "最早可于 12月21日 选举",

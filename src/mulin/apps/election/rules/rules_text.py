@@ -232,7 +232,10 @@ def get_election_rule_description(rules: ElectionRules, name: str) -> ProcedureF
 
 
 def format_rule_citation(rules: ElectionRules, name: str) -> str:
-    """Format an election rule with its source, for quoting in a refusal or a result."""
+    """Format an election rule with its source, for quoting in a refusal or a result; "" if the rule is not set."""
+    if not _describe_each_election_rule(rules).get(name):  # such as a period of no days
+        return ""
+
     description = get_election_rule_description(rules, name)
     return _("%(title)s：%(words)s（%(ground)s）。") % {
         "title": description.title,
