@@ -9,13 +9,16 @@ import pytest
 from django import forms
 from django.test import Client
 
+from mulin.apps.deliberation.forms.objections import CounterObjectionForm
 from mulin.apps.deliberation.forms.post_meeting import FollowUpMeetingForm
 from mulin.apps.diary.forms import ResolutionForm
 from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.surveys.forms import QuestionForm
+from mulin.apps.voice.desk.unit_contacts import UnitContactForm
 from mulin.apps.voice.forms.matter_handling import MergeForm
 from mulin.apps.voice.forms.paper_forms import SpeakerActionForm
-from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.models import Matter, UnitContact, Voice
+from mulin.core.groups.models import Group
 from tests.browsing import Page
 from tests.new_street import NewStreet
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
@@ -33,6 +36,12 @@ FOLLOW_UP = {"procedure": "council", "title": "停车议事会"}
             FOLLOW_UP | {"room": "会议室"},
             {"room": "活动室"},
             {"starts_at": ["已填写“会议地点”，请同时填写“会议时间”。"]},
+        ),
+        (
+            CounterObjectionForm,
+            {"text": "挡路", "channel": "paper", "who": "陆文华"},
+            {"name": "陆师傅"},
+            {"name": ["“称呼”和“提出人”只能填写一项。"]},
         ),
         (
             ResolutionForm,
@@ -76,6 +85,12 @@ def test_a_field_that_would_be_dropped_is_refused(
 def test_a_field_whose_condition_holds_or_was_removed_is_accepted() -> None:
     assert SpeakerActionForm({"what": "more", "text": "又坏了"}).errors == {}
     assert MergeForm({"number": "GH-2", "reason": "同一盏灯"}, near=[]).errors == {}
+
+
+def test_a_robots_secret_needs_a_robot() -> None:
+    form = UnitContactForm({"robot_secret": "SEC1"}, contact=UnitContact(unit=Group()))
+
+    assert form.errors == {"robot_url": ["已填写“加签密钥”，请同时填写“群机器人地址”。"]}
 
 
 def test_an_invalid_other_field_gets_only_its_own_error() -> None:

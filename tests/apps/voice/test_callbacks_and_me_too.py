@@ -149,6 +149,19 @@ def test_neighbours_behind_one_address_are_all_heard(world: World, monkeypatch: 
     assert other_statuses == [302] * 4 + [422] * 2  # the two accepted above count towards the address's six
 
 
+def test_merging_into_a_number_that_is_no_matter_keeps_the_form(world: World) -> None:
+    matter_number = record_sample_voice(world, "三楼的楼道灯不亮").voice.thread.number
+    voice_number = record_sample_voice(world, "单元门关不上").voice.thread.number
+    open_sample_matter(world, matter_number, title="三楼的楼道灯不亮")
+    client = signed_in("gh-worker", "worker", world.gh)
+
+    response = client.post(f"/desk/matter/{matter_number}/merge/", {"number": voice_number, "reason": "同一盏灯"})
+
+    assert response.status_code == 422
+    assert response.context["form"].errors == {"number": ["未找到该事项，请核对编号。"]}
+    assert "同一盏灯" in response.content.decode()
+
+
 def test_merge_and_unlink_forms_offer_numbers_to_choose(world: World) -> None:
     first_number = record_sample_voice(world, "三楼的楼道灯不亮").voice.thread.number
     second_number = record_sample_voice(world, "楼道灯还是不亮").voice.thread.number

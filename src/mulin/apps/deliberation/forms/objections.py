@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.deliberation.forms.post_meeting import Choices, set_field_choices
 from mulin.apps.deliberation.models import ResolutionObjection
 from mulin.core.forms.act_day import ActDayField
+from mulin.core.forms.dependent_fields import DependentFieldsForm, Excludes
 from mulin.core.forms.fields import PhoneField, TokenForm
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.people.forms.person_field import PersonField
@@ -36,7 +37,7 @@ class VisitorObjectionForm(OwnObjectionForm):
     phone = PhoneField(help_text=_("留下电话的，答复后将电话告知"))
 
 
-class CounterObjectionForm(VisitorObjectionForm):
+class CounterObjectionForm(VisitorObjectionForm, DependentFieldsForm):
     """The form in which a worker takes down an objection made at the counter or on paper."""
 
     who = PersonField(
@@ -53,6 +54,7 @@ class CounterObjectionForm(VisitorObjectionForm):
     )
     on = ActDayField(label=_("收到日期"))
     field_order = ("text", "channel", "who")
+    field_conditions = {"name": Excludes("who"), "phone": Excludes("who")}
 
 
 class ObjectionAnswerForm(TokenForm):

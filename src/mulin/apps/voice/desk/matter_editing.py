@@ -6,6 +6,7 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
+from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import categories, linking, matter_merging, matters
@@ -16,6 +17,7 @@ from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.guards import require_step_possible
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core.records.numbering import parse_register_number
+from mulin.core.refusals import FieldRefusal
 from mulin.core.workbench import Action
 
 
@@ -30,12 +32,12 @@ def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, A
         return lambda form: action(**kwargs, **form.cleaned_data)
 
     def merge_into_other(form: Any) -> None:
-        matter_merging.merge_matters(
-            **kwargs,
-            into=parse_register_number(form.cleaned_data["number"]),
-            reason=form.cleaned_data["reason"],
-            on=form.cleaned_data["on"],
-        )
+        data = form.cleaned_data
+        into = parse_register_number(data["number"])
+        try:
+            matter_merging.merge_matters(**kwargs, into=into, reason=data["reason"], on=data["on"])
+        except Http404 as missing:  # no matter has the number, or none that this worker may handle
+            raise FieldRefusal("number", _("未找到该事项，请核对编号。")) from missing
 
     def unlink_voice(form: Any) -> None:
         voice = parse_register_number(form.cleaned_data["number"])

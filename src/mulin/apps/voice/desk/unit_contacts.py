@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from datetime import timedelta
 from functools import partial
 from typing import Any
@@ -13,7 +14,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.voice.actions import unit_contacts
 from mulin.apps.voice.actions.dispatch_sending import TIME_TO_CONFIRM
 from mulin.apps.voice.models import UnitContact
-from mulin.core.forms.dependent_fields import DependentFieldsForm, Excludes
+from mulin.core.forms.dependent_fields import DependentFieldsForm, Excludes, Needs
 from mulin.core.forms.fields import PhoneField, refusal_as_validation_error
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
@@ -57,7 +58,7 @@ class UnitContactForm(DependentFieldsForm):
         help_text=gettext_lazy("仅在钉钉开启加签或飞书开启签名校验时填写"),
     )
     removes_robot = forms.BooleanField(label=gettext_lazy("不再发到该群"), required=False)
-    field_conditions = {"removes_robot": Excludes("robot_url")}
+    field_conditions: Mapping[str, Needs | Excludes] = {"removes_robot": Excludes("robot_url")}
 
     def __init__(self, *args: Any, contact: UnitContact, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -66,6 +67,7 @@ class UnitContactForm(DependentFieldsForm):
             self.fields["robot_url"].help_text = _("已设置。不填则不变，填写则更换")
         else:
             del self.fields["removes_robot"]
+            self.field_conditions = {"robot_secret": Needs("robot_url")}
 
         if backends.find_channel_backend(Channel.SMS) is None:
             self.fields["mobile"].help_text = _("尚未开通短信，该号码仅供社工致电")
