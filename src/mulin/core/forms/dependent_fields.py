@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 
 from django import forms
@@ -24,7 +24,7 @@ class Needs:
         labels = {"field": form[name].label, "other": other_field.label}
 
         if self.choices and other_value not in self.choices:
-            offered = flatten_choices(other_field.field.choices)  # type: ignore[attr-defined]
+            offered: Iterable[tuple[object, object]] = flatten_choices(getattr(other_field.field, "choices", ()))
             labels["choices"] = _("、").join(str(label) for value, label in offered if value in self.choices)
             form.add_error(name, _("此项仅用于“%(choices)s”。请改选“%(other)s”，或清空此项。") % labels)
         elif not other_value:

@@ -34,7 +34,7 @@ class _ClaimedSubmission:
         self.request = request
         self.submission = submission
         self.was_token_used = is_form_token_used(submission.form_token)
-        self.earlier_message_count = len(messages.get_messages(request))  # type: ignore[arg-type]
+        self.earlier_message_count = len(messages.get_messages(request))
         self.has_written = False
 
     def finish(self, response: HttpResponse) -> None:
