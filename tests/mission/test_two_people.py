@@ -11,6 +11,7 @@ from time_machine import TimeMachineFixture
 
 from mulin.apps.care.models import Pair
 from mulin.apps.timebank.models import Help, Holder
+from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
 from mulin.core.notifications.models import Notification
 from mulin.core.people.actions import record_departure
@@ -217,6 +218,19 @@ def test_the_supervisor_calls_back_where_one_recorded_and_the_other_answered(
 
     call.press("保存回访", solved="yes", heard="yes", satisfied="5", how="phone")
     assert "反映人确认已解决" in matter.open("/matters/").text
+
+
+def test_a_handed_call_that_is_not_on_the_call_list_can_be_handed_back(small_site: Installation) -> None:
+    appoint_supervisor(small_site)
+    small_site.open("/desk/say/", WORKER).press("保存", door="1幢101", name="高立群", words="门口的路灯不亮了。")
+    call_url = reverse("voice:judge_desk", args=[Voice.objects.get().thread.number])
+    hand_over(small_site.open(call_url, WORKER), SUPERVISOR)
+
+    call = small_site.open(call_url, SUPERVISOR)
+    assert "该反映人目前不在回访名单中" in call.text
+    assert "高立群" not in call.text
+
+    assert call.submit().open(call_url).status == 404
 
 
 def test_the_supervisor_counts_where_the_secretary_is_named(

@@ -123,6 +123,7 @@ def test_a_task_names_who_worked_on_it_until_a_colleague_takes_it() -> None:
     worker.post("/desk/tasks/", {"leave": task})
     refused = caller.post("/desk/tasks/", {"take": task}, follow=True)
     assert "无法认领" in refused.text
+    assert "无法取消认领" in caller.post("/desk/tasks/", {"leave": task}, follow=True).text
     assert read_assignee() == Assignee(clerk_name, taken=True)
 
     worker.post("/desk/tasks/", {"take": task})

@@ -100,6 +100,20 @@ def test_seat_at_a_meeting_is_moved_to_the_right_person(world: World, namesake: 
     assert passes_integrity_checks()
 
 
+def test_the_chairs_sign_in_is_not_offered_for_removal(world: World) -> None:
+    acting = {"by": SYSTEM, "now": NOON}
+    number = meetings.create_meeting(kind="talk", title="电梯", place=world.gh, **acting).thread.number
+    meetings.call_meeting(number=number, starts_at=later(hours=1), room="二楼", **acting)
+    seat = meetings.sign_in_attendee(number=number, person=world.wang, by=SYSTEM, now=later(hours=1))
+    clerk = signed_in("gh-worker", "secretary", world.gh)
+    address = f"/desk/meetings/{number}/seat/{seat.uuid}/who/"
+    assert "删除签到" in clerk.get(address).text
+
+    meetings.record_meeting_chair(number=number, seat=seat.uuid, by=SYSTEM, now=later(hours=1))
+
+    assert "删除签到" not in clerk.get(address).text
+
+
 def test_consent_is_moved_to_the_person_who_gave_it(world: World, namesake: Person) -> None:
     consent_fields = {"purpose": Purpose.PHOTO, "wording": "可以用我的照片", "by": SYSTEM, "now": NOON}
     consent = record_consent(person=world.wang, **consent_fields)

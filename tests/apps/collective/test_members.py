@@ -238,3 +238,12 @@ def test_admission_after_a_death_is_asked_about(village):
 
     stake.starts_on = day(ago=6)
     members.admit_members(books=village.books, rows=[stake], **as_system())
+
+
+def test_the_list_is_offered_for_posting_only_while_there_are_members(village, keeper):
+    members_url = f"/desk/collective/{village.books.thread.number}/members/"
+    assert "公示成员名单" in keeper.get(members_url).text
+
+    village.books.stakes.update(ends_on=day() - timedelta(days=1))
+
+    assert "公示成员名单" not in keeper.get(members_url).text

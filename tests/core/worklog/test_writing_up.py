@@ -32,6 +32,7 @@ from mulin.core.records.models import Attachment
 from mulin.core.worklog.deleted import purge_deleted_writeups
 from mulin.core.worklog.files import delete_expired_temporary_files
 from mulin.core.worklog.models import Note, TemporaryFile, Writeup
+from tests.apps.care.town import sign_in_by_card
 from tests.browsing import Page
 from tests.new_street import NewStreet, build_photo, list_verify_findings, read_word_text
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
@@ -426,3 +427,20 @@ def test_an_activity_becomes_a_talk_and_back_without_retyping(street: NewStreet)
 
     assert Voice.objects.count() == 1
     assert list_verify_findings() == []
+
+
+def test_no_page_leads_to_the_public_page_that_a_written_up_talk_lacks(street: NewStreet) -> None:
+    street.write_up(names="高立群")
+    seat = Attendance.objects.get()
+    number = seat.meeting.thread.number
+    file = street.open(f"/desk/people/{street.people['高立群'].uuid}/")
+    assert file.main.xpath(f'.//a[@href="/desk/meetings/{number}/"]')
+    assert not file.main.xpath(f'.//a[@href="/meetings/{number}/"]')
+
+    corrected = street.open(f"/desk/meetings/{number}/seat/{seat.uuid}/who/").send(who="贺敏")
+    assert corrected.status == 200
+    assert "已更正为贺敏。" in corrected.text
+
+    own_year = Page(sign_in_by_card(street.people["贺敏"]), "/me/year/")
+    assert "电动车充电恳谈会" in own_year.text
+    assert not own_year.main.xpath(f'.//a[@href="/meetings/{number}/"]')

@@ -18,12 +18,13 @@ from mulin.core.people.models import Person
 def _list_attended_meetings(person: Person, viewer: Viewer, most: int) -> Iterator[HistoryItem]:
     seats = gate.filter_visible(Attendance.objects.filter(person=person), viewer, "list")
     for seat in seats.select_related("meeting__thread").order_by("-came_at", "-pk")[:most]:
+        page_name = "deliberation:meeting" if seat.meeting.thread.public else "meetings:keep"
         yield HistoryItem(
             at=seat.came_at,
             what=gettext_lazy("参加的会议"),
             text=seat.meeting.title,
             stands=str(seat.get_capacity_display()),
-            url=reverse("deliberation:meeting", args=[seat.meeting.thread.number]),
+            url=reverse(page_name, args=[seat.meeting.thread.number]),
             wrong=reverse("deliberation:wrong_seat", args=[seat.meeting.thread.number, seat.uuid]),
         )
 

@@ -54,11 +54,17 @@ def create_account_statement(*, books: Books, first: date, last: date, by: Viewe
         )
 
 
+def require_members(books: Books, day: date) -> None:
+    """Refuse a member list for a day on which nobody holds a stake."""
+    require(queries.filter_stakes_held_on_day(books.stakes.all(), day).exists(), _("暂无成员。"))
+
+
 def create_member_statement(*, books: Books, by: Viewer, now: datetime) -> Statement:
     """Freeze today's member list as stake uuids; the names are filled in when the list is printed."""
     with books_transaction(books, by=by, now=now) as locked:
+        require_members(books, locked.today)
+
         stakes = list(queries.filter_stakes_held_on_day(books.stakes.all(), locked.today).order_by("pk"))
-        require(stakes, _("暂无成员。"))
         content = {
             "day": locked.today.isoformat(),
             "stakes": [stake.uuid.hex for stake in stakes],

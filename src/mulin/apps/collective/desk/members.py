@@ -228,6 +228,7 @@ def _build_member_list_actions(request: Request, books: Books) -> dict[str, Acti
             _("公示成员名单"),
             forms.EmptyForm,
             partial(statements.create_member_statement, books=books),
+            guard=partial(statements.require_members, books, timezone.localdate()),
             note=_("按今天的在册成员生成名单。姓名仅打印张贴，不在网上公开。"),
             icon="megaphone",
         ),

@@ -15,23 +15,29 @@ from mulin.core import gate
 from mulin.core.access.views.wrong_person import serve_record_reassignment_page
 from mulin.core.meetings import actions
 from mulin.core.meetings.models import Attendance
+from mulin.core.meetings.queries import load_meeting_state
+from mulin.core.meetings.rules.corrections import require_sign_in_removable
 from mulin.core.meetings.views.record import build_meeting_subject
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, serve_action
 from mulin.core.workbench.action_pages import get_requested_action
 
 
-def _serve_sign_in_removal(request: Request, attendee: Attendance, number: str, now: datetime) -> HttpResponse:
-    meeting_subject = build_meeting_subject(attendee.meeting, lambda: {"seat": attendee})
-    subject = replace(meeting_subject, url=reverse("deliberation:room", args=[number]))
-    action = Action(
+def _build_removal_action(request: Request, attendee: Attendance, number: str, now: datetime) -> Action:
+    return Action(
         _("删除签到"),
         lambda _form: actions.remove_sign_in(number=number, seat=attendee.uuid, by=request.viewer, now=now),
         note=_("到会人数将减少 1 人，其他人的签到号不变。已完成的表决将重新核算，如人数或票数不符，须重新表决。"),
         success=_("已删除%(name)s的签到。") % {"name": attendee.name},
         intro="deliberation/strike_seat_intro.html",
+        guard=lambda: require_sign_in_removable(load_meeting_state(attendee.meeting), str(attendee.uuid)),
     )
-    return serve_action(request, subject, action)
+
+
+def _serve_sign_in_removal(request: Request, attendee: Attendance, number: str, removal: Action) -> HttpResponse:
+    meeting_subject = build_meeting_subject(attendee.meeting, lambda: {"seat": attendee})
+    subject = replace(meeting_subject, url=reverse("deliberation:room", args=[number]))
+    return serve_action(request, subject, removal)
 
 
 @declare_page_access(verb="meeting.call", post=True)
@@ -41,16 +47,18 @@ def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
     now = timezone.now()
     attendees = Attendance.objects.select_related("meeting", "person__place")
     attendee = gate.get_visible_or_404(attendees, viewer, "read", uuid=seat, meeting__thread__number=number)
+    removal = _build_removal_action(request, attendee, number, now)
+
     # The link below asks for the removal with `?do=strike`. An earlier version of the page posted a field "strike".
     wants_removal = "strike" in request.POST or get_requested_action(request) == "strike"
     if wants_removal:
-        return _serve_sign_in_removal(request, attendee, number, now)
+        return _serve_sign_in_removal(request, attendee, number, removal)
 
     signed_in_as = attendee.name
     if attendee.person:
         signed_in_as = f"{attendee.name} · {attendee.person.place.title}"
 
-    subject = replace(build_meeting_subject(attendee.meeting), url=reverse("deliberation:meeting", args=[number]))
+    subject = build_meeting_subject(attendee.meeting)
     removal_link = Link(_("删除签到"), "?do=strike", icon="trash-2", group=_("实际无人到会？"))
     # The page quotes the record (`what`), names who has it now (`was`) and lists the effects of the move (`then`).
     # `instead` is offered as another remedy, under the heading of its `group`.
@@ -65,5 +73,5 @@ def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
         move=lambda person, _form: actions.reassign_meeting_sign_in(
             number=number, seat=seat, person=person, by=viewer, now=now
         ),
-        instead=removal_link,
+        instead=removal_link if removal.is_offered else None,
     )

@@ -77,7 +77,7 @@ def _build_meeting_cell(title: str, meeting: Meeting, note: str = "") -> Cell:
     number = meeting.thread.number
     return Cell(
         translate_stored_text(title, NAMES.translate_name),
-        href=reverse("deliberation:meeting", args=[number]),
+        href=reverse("deliberation:meeting", args=[number]) if meeting.thread.public else "",
         note=note or number,
     )
 

@@ -94,6 +94,19 @@ def _serve_hand_over(request: Request, number: str) -> HttpResponse:
     return serve_action(request, ActionSubject(title=_("回访"), url=request.path, number=number), actions[name], name)
 
 
+def _serve_hidden_voice(request: Request, number: str) -> HttpResponse:
+    """Answer for a voice that is not on the viewer's call list; whoever was handed its call can still hand it back."""
+    side = find_step_side(request)
+    if side and side.is_taker:
+        if get_requested_action(request) == HAND_BACK:
+            return _serve_hand_over(request, number)
+        if request.method == "GET":
+            messages.info(request, _("该反映人目前不在回访名单中，可交回这条待办。"))
+            return redirect(reverse("voice:judge_desk", args=[number], query={"do": HAND_BACK}))
+
+    return _explain_removal_from_call_list(request, number)
+
+
 @declare_page_access(verb="voice.judge", post=True)
 def record_follow_up_call(request: Request, number: str) -> HttpResponse:
     """Record a speaker's evaluation or a failed call.
@@ -104,7 +117,7 @@ def record_follow_up_call(request: Request, number: str) -> HttpResponse:
     all_voices = Voice.objects.select_related("thread", "words", "place", "speaker__place")
     voice = gate.filter_visible(all_voices, viewer, "read").filter(thread__number=number).first()
     if voice is None:
-        return _explain_removal_from_call_list(request, number)
+        return _serve_hidden_voice(request, number)
     gate.require_permission(viewer, "voice.judge", voice)
     if get_requested_action(request) == CORRECT_DAY:
         return _serve_call_day_correction(request, voice)

@@ -64,11 +64,12 @@ def claim_or_release_tasks(*, tokens: Collection[str], taking: bool, by: Viewer,
     """
     task_hashes = {compute_task_hash(task) for task in _find_shared_tasks(tokens, by, now)}
     login = _get_login(by.ref)
-    require(task_hashes, _("无法认领：该待办可能已办完，或已指定经办人。"))
 
     if taking:
+        require(task_hashes, _("无法认领：该待办可能已办完，或已指定经办人。"))
         _save_claims(task_hashes, login, now)
     else:
+        require(task_hashes, _("无法取消认领：该待办可能已办完，或已指定经办人。"))
         TakenTask.objects.filter(mark__in=task_hashes, login=login).delete()
     return len(task_hashes)
 

@@ -84,12 +84,8 @@ def _pass_on_household_vote(seats: dict[str, Seat], removed_uuid: str) -> None:
         seats[companion_uuid] = replace(seats[companion_uuid], with_seat=voter_uuid)
 
 
-def apply_sign_in_removed(state: MeetingState, entry: MeetingEntry) -> MeetingState:
-    """Remove a mistaken sign-in from every headcount, including those of earlier votes.
-
-    Headcounts are computed from `state.seats` when they are needed, so deleting the seat is enough.
-    """
-    seat_uuid = entry.payload["seat"]
+def require_sign_in_removable(state: MeetingState, seat_uuid: str) -> None:
+    """Refuse to remove a sign-in that the minutes, the chair or a proxy depends on, or one of an adjourned sitting."""
     seat = get_signed_in_attendee(state, seat_uuid)
 
     are_minutes_posted = state.phase in {MeetingPhase.MINUTES, MeetingPhase.CONFIRMED}
@@ -103,6 +99,15 @@ def apply_sign_in_removed(state: MeetingState, entry: MeetingEntry) -> MeetingSt
         all(other_seat.proxy != seat_uuid for other_seat in state.seats.values()),
         _("此人还受托代他人参会，请先删除委托人的签到。"),
     )
+
+
+def apply_sign_in_removed(state: MeetingState, entry: MeetingEntry) -> MeetingState:
+    """Remove a mistaken sign-in from every headcount, including those of earlier votes.
+
+    Headcounts are computed from `state.seats` when they are needed, so deleting the seat is enough.
+    """
+    seat_uuid = entry.payload["seat"]
+    require_sign_in_removable(state, seat_uuid)
 
     seats = {other_uuid: other_seat for other_uuid, other_seat in state.seats.items() if other_uuid != seat_uuid}
     _pass_on_household_vote(seats, removed_uuid=seat_uuid)
