@@ -13,7 +13,7 @@ ON_POSTGRES := $(BIN)/python tools/with_postgres.py $(BIN)/python -m pytest
 APP_TESTS = $(or $(wildcard $(addsuffix /$(APP),tests/apps tests/core tests/operations tests)),$(error There is no app named $(APP)))
 unexport PYTHONDONTWRITEBYTECODE  # where it is set, every process would compile all it imports again
 .DEFAULT_GOAL := help
-.PHONY: help demo install wheels test test-full full-on-sqlite full-on-postgres postgres format check soak chrome69 bench cluster split streets coverage mutation bundle windows lock messages reference clean
+.PHONY: help demo install wheels test test-full full-on-sqlite full-on-postgres postgres format check soak simulate chrome69 bench cluster split streets coverage mutation bundle windows lock messages reference clean
 
 help:  ## Show these lines
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "make %-9s %s\n", $$1, $$2}' Makefile
@@ -49,6 +49,8 @@ soak: $(VENV)/dev  ## Long random runs and hundreds of kills
 	MULIN_SOAK=1 $(BIN)/python -m pytest -m soak
 	MULIN_SOAK=1 $(BIN)/python -m pytest tests/pages/test_pages.py tests/project/test_url_access_by_role.py $(BOTH)
 	MULIN_SOAK=1 $(ON_POSTGRES) tests/core tests/apps tests/operations tests/checklist tests/district tests/demo tests/bench tests/project tests/promises tests/trust/test_database_restart.py tests/trust/test_migrations_over_rows.py tests/trust/test_concurrent_submissions.py -m "soak and not once"
+simulate: $(VENV)/dev  ## New lives of a simulated community: MINUTES=10, or SEED=7; ON=postgres (docs/simulation.md)
+	MULIN_SIMULATE=$(or $(MINUTES),10) $(if $(filter postgres,$(ON)),$(ON_POSTGRES),$(BIN)/python -m pytest) tests/simulation -m simulate --show-capture=no
 chrome69: $(VENV)/dev  ## Open every page in Chrome 69, the engine of Qt 5.12 (Linux on x86-64, 330 MB)
 	test -d $(VENV)/qt || $(PIP) --target $(VENV)/qt -r requirements/chrome69.lock
 	CHROME69=$(VENV)/qt $(BIN)/python -m pytest tests/pages/test_chrome69.py

@@ -30,6 +30,7 @@ TOGETHER = {
     **dict.fromkeys(SOURCE_SCANS, "the source"),
     "tests/pages/": "the pages",
     "tests/demo/": "the demo",
+    "tests/simulation/": "the simulation",
     "tests/trust/test_every_": "the walk",
     "tests/trust/test_concurrent_submissions": "the walk",
     "tests/operations/test_move.py": "migrating",  # apart, one would wait for the other's migrations
@@ -41,6 +42,7 @@ LONGEST = (
     "the pages",
     "the walk",
     "the demo",
+    "the simulation",
     "tests/promises/test_installations.py",
     "migrating",
     "the source",

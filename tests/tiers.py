@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-FULL_MARKS = {"full", "browser", "postgresql", "soak", "chrome69", "windows"}
+FULL_MARKS = {"full", "browser", "postgresql", "soak", "simulate", "chrome69", "windows"}
 FULL_PATHS = (
     # real typefaces or a C compiler
     "src/mulin/engines/identity/",
@@ -43,11 +43,13 @@ FULL_PATHS = (
     "tests/bench/",
     "tests/demo/",
     "tests/project/year/",
+    "tests/simulation/",
 )
 # A test with one of these may make an installation of its own, on the kind of database that the run uses.
 OWN_INSTALLATION_MARKS = {"postgresql", "soak"}
 ON_REQUEST = {
     "soak": "MULIN_SOAK",
+    "simulate": "MULIN_SIMULATE",
     "postgresql": "DATABASE_URL",
     "chrome69": "CHROME69",
     "windows": "WINDOWS_ZIP",

@@ -130,7 +130,7 @@ def _follow_checklist(site: Installation, communities: Sequence[str], staff: Seq
     routing_preview.submit()
 
 
-def _set_up_street(communities: Sequence[str], staff: Sequence[str]) -> Installation:
+def set_up_street(communities: Sequence[str], staff: Sequence[str]) -> Installation:
     create_or_reset_admin(name="周敏", username=ADMIN, street_name="百果街道", code="BG", now=timezone.now())
     # `first_until` is the expiry of an initial password, which its owner must replace before she can work. Choosing
     # her own password through the link of `mulin init` would clear it; that step is skipped here.
@@ -144,7 +144,7 @@ def _set_up_street(communities: Sequence[str], staff: Sequence[str]) -> Installa
     return site
 
 
-def _add_residents(site: Installation, names: Sequence[str], party_members: Sequence[str]) -> None:
+def add_residents(site: Installation, names: Sequence[str], party_members: Sequence[str]) -> None:
     political_status = dict.fromkeys(names, "群众") | dict.fromkeys(party_members, "党员")
     rows = []
     for index, name in enumerate(names):
@@ -169,12 +169,12 @@ def set_up_installation() -> None:
         f"{VILLAGE_WORKER} 社工 荷塘村",
         f"{OFFICE} 街道办",
     )
-    site = _set_up_street(["桂花社区 0571-88001234", "荷塘村"], staff)
-    _add_residents(site, RESIDENTS, PARTY_MEMBERS)
+    site = set_up_street(["桂花社区 0571-88001234", "荷塘村"], staff)
+    add_residents(site, RESIDENTS, PARTY_MEMBERS)
 
 
 @prebuilt
 def set_up_small_installation() -> None:
     """Set up one community with a secretary, one worker, every practice, forty residents and a party branch."""
-    site = _set_up_street(["桂花社区 0571-88001234"], [f"{SECRETARY} 书记 桂花社区", f"{WORKER} 社工 桂花社区"])
-    _add_residents(site, FORTY_RESIDENTS, THIRTY_PARTY_MEMBERS)
+    site = set_up_street(["桂花社区 0571-88001234"], [f"{SECRETARY} 书记 桂花社区", f"{WORKER} 社工 桂花社区"])
+    add_residents(site, FORTY_RESIDENTS, THIRTY_PARTY_MEMBERS)

@@ -1,0 +1,86 @@
+"""A broken promise, and the places where a promise does not hold, each with its reason."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass, field
+from enum import StrEnum
+from typing import NamedTuple
+
+
+class Promise(StrEnum):
+    STORED = "what was typed is stored"
+    SHOWN = "what was stored is shown"
+    ONCE = "sent twice, stored once"
+    BOTH_EDITS = "of two edits none is lost"
+    OFFERED = "what is offered is not refused"
+    DEAD = "nobody dead takes part"
+    ERASED = "nothing erased remains"
+    PRIVATE = "what is private shows nowhere else"
+    LISTED = "what is open is on somebody's list"
+    SAME = "a quantity is the same everywhere"
+    CLOSED = "a closed month stays"
+    VERIFIED = "mulin verify is clean"
+    WORKS = "no page fails"
+
+
+class Exemption(NamedTuple):
+    """A place where promises do not hold; `places` are patterns for `Fault.where`."""
+
+    reason: str
+    promises: set[Promise]
+    places: tuple[str, ...]
+
+
+EXEMPTIONS = (
+    Exemption(
+        "a style sheet or a script hides the field until its choice is made, and the walker reads neither",
+        {Promise.STORED, Promise.BOTH_EDITS},
+        (r"people:.* column-\w+", r"rounds:.* (option_N|options_\w+|bound_N|\S+-note)", r"surveys:desk \w+ (low|high)"),
+    ),
+    Exemption(
+        "she was asked about an unknown name, and skipped it or chose a resident",
+        {Promise.STORED},
+        ("culture:activity come others", "culture:paste_sign_ups text", "timebank:find balances holder-N"),
+    ),
+    Exemption("it is stored encrypted", {Promise.STORED}, (r".* (robot_)?secret",)),
+    Exemption(
+        "it is shown to the staff who act on it, and not to its writer",
+        {Promise.SHOWN},
+        (
+            "access:my_ask .*",
+            "timebank:use .*",
+            "nearby:facility words",
+            r"care:apart\w* reason",
+            "voice:unit_matter correct reason",
+            "voice:voice_desk elsewhere text",
+        ),
+    ),
+    Exemption("it is shown in another app", {Promise.SHOWN}, ("diary:entry draw where", r"diary:write row\S+")),
+    Exemption("the repeat makes a draft, or blank forms", {Promise.ONCE}, (r"sheets:\w+ upload", "voice:print_sheets")),
+    Exemption("the refusal says what to do first", {Promise.OFFERED}, ("culture:association_keep apply",)),
+    Exemption("a public form must not tell who is on the roll", {Promise.DEAD}, ("rounds:reply_by_link",)),
+    Exemption(
+        "declared as kept: a stake, the voters of a running election, a mandatory report",
+        {Promise.ERASED},
+        (r"collective_stake\.name", r"election_voter\.name", r"reporting_\w+\.words_id"),
+    ),
+    Exemption("a community leaves with all its data", {Promise.PRIVATE}, ("a withdrawn number on full_export_file",)),
+)
+
+
+@dataclass(frozen=True)
+class Fault:
+    """Two faults are the same if the same promise is broken in the same place."""
+
+    promise: Promise
+    where: str  # a kind of page, a field of a form or a column
+    detail: str = field(default="", compare=False)
+
+    def __str__(self) -> str:
+        return f"{self.promise}: {self.where}: {self.detail}"
+
+    @property
+    def is_exempt(self) -> bool:
+        places = (place for exemption in EXEMPTIONS if self.promise in exemption.promises for place in exemption.places)
+        return any(re.fullmatch(place, self.where) for place in places)

@@ -1,0 +1,70 @@
+"""Looking for a stored text on the pages near the form that took it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from itertools import islice
+
+from tests.simulation.community import Community
+from tests.simulation.faults import Promise
+from tests.simulation.pages import RECORD, Page, name_page, name_route
+from tests.simulation.sending import Press, map_marks, name_field
+
+MOST_PAGES = 20
+EDITING = ("编辑", "修改")
+
+
+def check_shown(community: Community, presses: list[Press]) -> None:
+    """What was stored stands on the page that follows, or on one of the same app that is a few links away."""
+    last = presses[-1]
+    written = " ".join(write.values for write in last.writes)
+    unseen = {
+        mark: name
+        for mark, name in map_marks(last).items()
+        if mark in written and name_field(last, name) not in community.account.sought_fields
+    }
+
+    pages = islice(_list_nearby_pages(community, presses, written), MOST_PAGES)
+    while unseen and (page := next(pages, None)):
+        unseen = {mark: name for mark, name in unseen.items() if mark not in page.html.lower()}
+        if page is not last.answer:  # a search costs many pages, so each field gets one in a life
+            community.account.sought_fields.update(name_field(last, name) for name in map_marks(last).values())
+
+    for mark, name in unseen.items():
+        community.report(Promise.SHOWN, name_field(last, name), f"{last.form.fields[name].label} {mark} is not found")
+
+
+def _list_nearby_pages(community: Community, presses: list[Press], written: str) -> Iterator[Page]:
+    """Yield the answer to a form, and then the pages that it leads to, those of the stored rows first."""
+    first, last = presses[0], presses[-1]
+    app, _colon, _name = name_route(last.button.url).partition(":")
+    written_keys = written.replace("-", "")
+    opened_urls = {last.answer.url}
+    opened_kinds = {name_page(last.answer.url)}
+
+    def rank(url: str) -> tuple[bool, bool, bool]:
+        names_written_row = any(key.replace("-", "") in written_keys for key in RECORD.findall(url))
+        return not names_written_row, name_page(url) in opened_kinds, "?" in url
+
+    page = last.answer
+    waiting_urls = [first.page.url, *_list_app_urls(first.page, app)]
+    while True:
+        yield page
+        waiting_urls = [url for url in waiting_urls + _list_app_urls(page, app) if url not in opened_urls]
+        if not waiting_urls:
+            return
+
+        url = min(waiting_urls, key=rank)
+        opened_urls.add(url)
+        opened_kinds.add(name_page(url))
+        page = community.request(first.page.user, url)
+
+
+def _list_app_urls(page: Page, app: str) -> list[str]:
+    """Return a page's links to the pages of an app that show records, or open with their values."""
+    return [
+        link.url
+        for link in page.list_links(page.tree)
+        if name_route(link.url).startswith(app)
+        and (link.label.startswith(EDITING) or not any(word in link.url for word in ("do=", "save=", "sort=", ".pdf")))
+    ]
