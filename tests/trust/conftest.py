@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from datetime import timedelta
 
 import pytest
 from django.conf import settings
@@ -10,6 +11,8 @@ from django.core.cache import cache
 from django.db import connections, transaction
 from pytest_django.plugin import DjangoDbBlocker
 
+from mulin.core.access import sessions
+from mulin.core.access.models import Login
 from tests.snapshot import Snapshot, take_snapshot
 from tests.trust.crawler import Ground
 
@@ -55,6 +58,8 @@ def ground(
         crawled_ground = walked()
         with pytest.MonkeyPatch.context() as patch, transaction.atomic():
             patch.setattr(connection, "close", lambda: None)  # Django's test case would close it after each test
+            # The crawl's sessions serve all later tests, which on a busy machine takes longer than staff may be idle.
+            patch.setitem(sessions.LIMITS, Login.Kind.STAFF, (timedelta(hours=8), timedelta(hours=4)))
             yield crawled_ground
             transaction.set_rollback(True)
         django_db_setup.restore()
