@@ -116,7 +116,8 @@ class Desk:
 
     def act_for_speaker(self, name: str, what: str, day: date) -> Page:
         page = self.open(reverse("voice:hers", args=[self.numbers[name]]), "gh-colleague")
-        return page.press("代本人保存", what=what, text="还在漏水", on=day)
+        text = "" if what == "withdraw" else "还在漏水"
+        return page.press("代本人保存", what=what, text=text, on=day)
 
     def finish(self, name: str, day: date) -> Page:
         return self.step(name, "deliver", day, without_photo="on", text="修好了")
