@@ -22,7 +22,12 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin.core.access.actions.tasks import acknowledge_assigned_tasks, claim_or_release_tasks, set_suggestion_muted
+from mulin.core.access.actions.tasks import (
+    acknowledge_assigned_tasks,
+    claim_or_release_tasks,
+    require_claimable_task,
+    set_suggestion_muted,
+)
 from mulin.core.access.capabilities import ASSIGN
 from mulin.core.gate import Viewer
 from mulin.core.places.grid_filters import GridListing
@@ -139,6 +144,7 @@ def _build_bulk_claim_action(viewer: Viewer, now: datetime, items: list[TaskItem
     return Action(
         title,
         lambda _form: claim_or_release_tasks(tokens=[item.token for item in items], taking=taking, by=viewer, now=now),
+        guard=partial(require_claimable_task, [item.task for item in items], taking=taking),
         note=note,
         button=button,
     )

@@ -16,6 +16,7 @@ from django.contrib.auth.views import redirect_to_login
 from django.core.exceptions import BadRequest
 from django.db import DataError
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseNotAllowed
+from django.urls import Resolver404
 
 from mulin.core.forms.confirmations import list_posted_confirmations
 from mulin.core.gate import ANONYMOUS, Viewer
@@ -157,6 +158,18 @@ def allow_large_file(megabytes: int, refuse: Callable[[Request], HttpResponse]) 
 
 def may_open_url(path: str, viewer: Viewer) -> bool:
     """Return whether the viewer may open the page at a local URL, so that links to forbidden pages can be hidden."""
-    view = resolve_route(path).view
-    admission: PageAccess = vars(view)["admission"]  # set by `declare_page_access`
-    return admission.admits(viewer)
+    return _get_page_access(path).admits(viewer)
+
+
+def lacks_permission_for_url(url: str, viewer: Viewer) -> bool:
+    """Return whether a URL is that of a page whose permission the viewer does not hold; signing in is none."""
+    try:
+        admission = _get_page_access(url)
+    except Resolver404:
+        return False
+    return bool(admission.verb) and not admission.admits(viewer)
+
+
+def _get_page_access(url: str) -> PageAccess:
+    admission: PageAccess = vars(resolve_route(url).view)["admission"]  # set by `declare_page_access`
+    return admission

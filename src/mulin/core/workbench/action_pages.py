@@ -49,7 +49,8 @@ class Action:
     valid form and may raise `Refusal`. It may return the address or the response that comes next; anything else leads
     back to the subject.
 
-    `guard` is the check with which `run` itself begins. While it raises `Refusal`, the action is not offered.
+    `guard` is the check with which `run` itself begins. While it raises `Refusal`, the action is not offered, and a
+    page that is opened all the same, as for ticked rows, gives the reason in place of the button.
     """
 
     label: Text

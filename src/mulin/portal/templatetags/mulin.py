@@ -23,6 +23,7 @@ from mulin.core.forms.concurrent_edits import list_text_differences
 from mulin.core.forms.confirmations import list_posted_confirmations
 from mulin.core.forms.fields import PlannedDateMixin
 from mulin.core.forms.readback import only_awaits_confirmation
+from mulin.core.gate import ANONYMOUS
 from mulin.core.groups.queries import NAMES
 from mulin.core.i18n import stored_titles
 from mulin.core.i18n.date_formats import (
@@ -45,6 +46,7 @@ from mulin.core.publications import news
 from mulin.core.records.calendar import get_cached_calendar, list_years_without_holidays
 from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.records.numbering import PATTERN as NUMBER
+from mulin.core.web.pages import lacks_permission_for_url
 from mulin.core.workbench import Cell
 from mulin.engines.text.excerpts import ExcerptPart
 
@@ -68,11 +70,15 @@ def icon(name: str) -> SafeString:
 
 @register.simple_block_tag(takes_context=True)
 def offered(context: template.Context, content: SafeString) -> str:
-    """Omit the content if its first link leads to a feature switched off at `place` or for the viewer."""
+    """Omit the content if its first link needs a permission that the viewer lacks, or is switched off at `place`."""
     _before, _attribute, after_attribute = content.partition('href="')
     href, _quote, _after = after_attribute.partition('"')
+    request = context.get("request")
+    if lacks_permission_for_url(href, getattr(request, "viewer", ANONYMOUS)):
+        return ""
+
     path = getattr(context.get("place"), "path", "")
-    return content if get_feature_switches().should_show_link(href, context.get("request"), path) else ""
+    return content if get_feature_switches().should_show_link(href, request, path) else ""
 
 
 TAG_ICONS = {"late": "triangle-alert", "soon": "clock", "now": "hourglass", "done": "check", "party": "flag"}

@@ -144,11 +144,12 @@ def _describe_withdrawal_entry(payload: dict[str, Any]) -> tuple[str, str]:
 
 
 def _describe_link_entry(payload: dict[str, Any]) -> tuple[str, str]:
+    reason = payload.get("reason", "")
     if "same_as" in payload:
-        return _("一位反映人再次反映"), ""
+        return _("一位反映人再次反映"), reason
     if "follows" in payload:
         return _("又有一位邻居遇到同样问题，正在关注"), ""
-    return _("又有一位邻居反映了同一问题"), ""
+    return _("又有一位邻居反映了同一问题"), reason
 
 
 def _describe_speakers_entry(payload: dict[str, Any]) -> tuple[str, str]:

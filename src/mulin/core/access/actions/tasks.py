@@ -23,6 +23,10 @@ def _get_login(ref: str) -> Login:
     return get_object_or_404(Login, uuid__in=parse_ref_uuids([ref], "login:"))
 
 
+def _is_shared(task: tasks.Task) -> bool:
+    return task.kind.whose == "anyone"
+
+
 def _find_shared_tasks(tokens: Collection[str], viewer: Viewer, now: datetime) -> list[tasks.Task]:
     """Return those of the named tasks that are still in the viewer's list and open to any colleague.
 
@@ -42,7 +46,7 @@ def _find_shared_tasks(tokens: Collection[str], viewer: Viewer, now: datetime) -
         open_tasks = tasks.list_open_tasks(viewer, now=now, only=kind)
         named_tasks += [task for task in open_tasks if (kind, task.key) in requested_tasks]
 
-    return [task for task in named_tasks if task.kind.whose == "anyone"]
+    return [task for task in named_tasks if _is_shared(task)]
 
 
 def _save_claims(task_hashes: Collection[str], login: Login, now: datetime, assigned_by: Login | None = None) -> None:
@@ -57,19 +61,28 @@ def _save_claims(task_hashes: Collection[str], login: Login, now: datetime, assi
     )
 
 
+def require_claimable_task(open_tasks: Collection[tasks.Task], *, taking: bool) -> None:
+    """Refuse a claim or a release unless one of the tasks is open to any colleague."""
+    has_shared_task = any(map(_is_shared, open_tasks))
+    if taking:
+        require(has_shared_task, _("无法认领：该待办可能已办完，或已指定经办人。"))
+    else:
+        require(has_shared_task, _("无法取消认领：该待办可能已办完，或已指定经办人。"))
+
+
 def claim_or_release_tasks(*, tokens: Collection[str], taking: bool, by: Viewer, now: datetime) -> int:
     """Claim open tasks, also from a colleague, or release one's own; return how many were still open.
 
     A token is a task type's name and a key, separated by a space.
     """
-    task_hashes = {compute_task_hash(task) for task in _find_shared_tasks(tokens, by, now)}
+    shared_tasks = _find_shared_tasks(tokens, by, now)
+    require_claimable_task(shared_tasks, taking=taking)
+    task_hashes = {compute_task_hash(task) for task in shared_tasks}
     login = _get_login(by.ref)
 
     if taking:
-        require(task_hashes, _("无法认领：该待办可能已办完，或已指定经办人。"))
         _save_claims(task_hashes, login, now)
     else:
-        require(task_hashes, _("无法取消认领：该待办可能已办完，或已指定经办人。"))
         TakenTask.objects.filter(mark__in=task_hashes, login=login).delete()
     return len(task_hashes)
 

@@ -61,7 +61,7 @@ def undo_change(
         edit.watch_doors(other.dwelling.door_id for other in dwelling_changes)
         edit.watch(acts.select_changes_of_act(change).values_list("person", flat=True))
         changes = list(acts.select_changes_of_act(change))  # read again, now that the records are locked
-        _require_undoable(changes, by)
+        require_undoable_changes(changes, by)
         if second_heads := _take_back_changes(changes, by, now, report):
             raise Refusal(second_heads.popitem()[1])
         if dwelling_changes and (obstacles := undo_dwelling_changes(changes=dwelling_changes, by=by, now=now)):
@@ -130,7 +130,8 @@ def _may_undo_change(change: Change, by: Viewer) -> bool:
     return may_restore_home and gate.has_permission(by, "people.edit", change)
 
 
-def _require_undoable(changes: Sequence[Change], by: Viewer) -> None:
+def require_undoable_changes(changes: Sequence[Change], by: Viewer) -> None:
+    """Refuse to undo an act of which one change was overwritten, or lies outside the viewer's area."""
     if obstacle := acts.find_undo_obstacle(changes):
         raise Changed(obstacle)
 

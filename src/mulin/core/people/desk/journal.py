@@ -233,6 +233,7 @@ def build_undo_action(request: Request, change: Change | DwellingChange, history
     return Action(
         _("撤销这次登记"),
         undo_act,
+        guard=lambda: actions.require_undoable_changes(list(acts.select_changes_of_act(change)), request.viewer),
         note=_("请仅在登记有误时撤销。以上各项将一并恢复原值，统计中视为从未发生。如情况确有变化，请另行登记。"),
         success=_("这次登记已撤销。"),
         button=_("确认撤销"),
