@@ -279,9 +279,9 @@ def crawl(client: Client) -> Iterator[tuple[str, Page]]:
                 queue.append((path, link))
 
 
-def test_no_offered_link_fails_and_no_page_invents_an_address_or_a_telephone(
-    capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch, settings: Any
-) -> None:
+@pytest.fixture
+def roles(capsys: pytest.CaptureFixture[str], settings: Any) -> dict[str, Client]:
+    """A signed-in browser for every role, on an installation that has its first data."""
     use_quick_hasher(settings)
 
     # The administrator sets the street up.
@@ -298,15 +298,28 @@ def test_no_offered_link_fails_and_no_page_invents_an_address_or_a_telephone(
     roles |= {"steward": steward, "unit": open_account(steward, "unit", "property1", group="桂花物业")}
     import_list(roles["office"], "people", PEOPLE)
     roles["resident"] = issue_card(roles["worker"])
-    assert "王桂芳" in read_text(open_page(roles["resident"], "/"))
 
     roles["visitor"] = visitor = Client(raise_request_exception=False)
     response = visitor.post("/say/", {"community": find_community(visitor), "words": "楼道灯不亮", "kind": "complaint"})
     assert response["Location"].startswith("/said/")
+    return roles
+
+
+def test_the_first_pages_show_what_was_entered_and_every_practice_can_begin(roles: dict[str, Client]) -> None:
+    visitor = roles["visitor"]
+
+    assert "王桂芳" in read_text(open_page(roles["resident"], "/"))
     assert "3幢201室" in read_text(open_page(roles["office"], "/desk/people/"))
     assert "值班电话 0571-88000001" in read_text(open_page(visitor, "/community/GH/"))
-
     assert "12345" not in read_text(open_page(visitor, "/near-you/?community=GH"))
+
+    begin_every_practice(roles["office"])
+
+
+@pytest.mark.soak
+def test_no_offered_link_fails_and_no_page_invents_an_address_or_a_telephone(
+    roles: dict[str, Client], monkeypatch: pytest.MonkeyPatch
+) -> None:
     begin_every_practice(roles["office"])
 
     # Each of them follows every link. No login or role changes from here on, so those are cached to save queries.

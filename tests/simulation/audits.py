@@ -7,6 +7,7 @@ from datetime import timedelta
 
 from mulin.core.records.checks import run_integrity_checks
 from tests.mission.installation import SECRETARY
+from tests.project.year.table_auditor import find_self_approvals
 from tests.simulation.community import FIRST_DAY, Community
 from tests.simulation.faults import Promise
 from tests.simulation.pages import RECORD
@@ -17,6 +18,9 @@ from tests.simulation.tables import filter_rows
 def audit_installation(community: Community) -> None:
     for finding in run_integrity_checks():
         community.report(Promise.VERIFIED, RECORD.sub("a record", finding.what), f"{finding.where} {finding.what}")
+
+    for approval in find_self_approvals():
+        community.report(Promise.FOUR_EYES, approval, "")
 
     audit_open_work(community)
     _audit_population(community)

@@ -15,6 +15,8 @@ import pypdfium2
 from django.db import connection, transaction
 from django.test import Client
 
+from tests.queries import record_statements
+
 WRITING = re.compile(r'(INSERT|UPDATE|DELETE)(?: OR \w+)?(?: INTO| FROM)? "?(\w+)')
 # These tables say who was here, or repeat what another table holds. A form that writes only to them stored nothing.
 BOOKKEEPING = re.compile(r"django_session|access_(look|attempt)|records_(once|findable\w*)")
@@ -70,6 +72,11 @@ class Exchange:
     url: str
     response: Any
     writes: list[Write]
+    statements: list[str]
+
+    @property
+    def shows_page(self) -> bool:
+        return self.method == "GET" and self.response.headers.get("Content-Type", "").startswith("text/html")
 
     @cached_property
     def text(self) -> str:
@@ -88,9 +95,9 @@ class Browser(Client):
         self._watch = watch
 
     def request(self, **request: Any) -> Any:
-        with record_writes() as writes:
+        with record_writes() as writes, record_statements() as statements:
             response = super().request(**request)
 
         url = response.wsgi_request.get_full_path()
-        self._watch(Exchange(self.user, request["REQUEST_METHOD"], url, response, writes))
+        self._watch(Exchange(self.user, request["REQUEST_METHOD"], url, response, writes, statements))
         return response

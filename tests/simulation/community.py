@@ -21,15 +21,18 @@ from mulin.operations.tick import run_minute_tick
 from tests import browsing
 from tests.core.access.sign_in_steps import sign_in
 from tests.mission.installation import Installation, run_jobs
+from tests.queries import find_repeats
 from tests.simulation.account import Account
 from tests.simulation.browser import Browser, Exchange
 from tests.simulation.faults import Fault, Promise
-from tests.simulation.pages import Page, name_page, name_route
+from tests.simulation.pages import REFERENCE_NUMBER, Page, name_page, name_route
 
 FIRST_DAY = datetime(2026, 11, 16, 9, tzinfo=ZONE)
 PASSER_BY = "路人"
 LINK_HOLDER = "持链接的人"  # opens the links that staff send out, and so may read more than a passer-by
-REFERENCE_NUMBER = re.compile(r"\b[A-Z]{2,4}\d?-20\d\d-\d{6}-\w\b")
+# The hotline as a duty telephone, a placeholder date, or Python's None
+INVENTED = re.compile(r"值班电话\s+12345|2000年1月1日|>\s*None\s*<")
+MOST_REPEATS = 12  # a first request also fills caches, so this is more than a page's budget
 REQUEST_TIME = timedelta(seconds=2)
 
 
@@ -118,6 +121,8 @@ class Community(Installation):
         page_name = name_page(exchange.url)
         if exchange.response.status_code >= 500:
             self.report(Promise.WORKS, page_name, _describe_failure(exchange))
+        if exchange.shows_page:
+            self._check_page(exchange, page_name)
 
         for secret in self.account.secrets:
             if secret.text in exchange.text and not secret.may_read(exchange.user, page_name):
@@ -126,6 +131,12 @@ class Community(Installation):
 
         numbers = dict.fromkeys(self.account.numbers + REFERENCE_NUMBER.findall(exchange.url))
         self.account.numbers = list(numbers)
+
+    def _check_page(self, exchange: Exchange, page_name: str) -> None:
+        if invented := INVENTED.search(exchange.text):
+            self.report(Promise.TRUE, page_name, f"{invented[0]} at {exchange.url}")
+        for sql, times in find_repeats(exchange.statements, MOST_REPEATS).items():
+            self.report(Promise.FEW_QUERIES, page_name, f"{times} times …{sql[-160:]}")
 
 
 def describe_exception(error: BaseException) -> str:

@@ -11,6 +11,7 @@ from typing import NamedTuple
 class Promise(StrEnum):
     STORED = "what was typed is stored"
     SHOWN = "what was stored is shown"
+    KEPT = "a refused form keeps what was typed"
     ONCE = "sent twice, stored once"
     BOTH_EDITS = "of two edits none is lost"
     OFFERED = "what is offered is not refused"
@@ -20,6 +21,9 @@ class Promise(StrEnum):
     LISTED = "what is open is on somebody's list"
     SAME = "a quantity is the same everywhere"
     CLOSED = "a closed month stays"
+    FOUR_EYES = "nobody approves her own act"
+    TRUE = "no page invents a fact"
+    FEW_QUERIES = "no page sends a query per row"
     VERIFIED = "mulin verify is clean"
     WORKS = "no page fails"
 
@@ -43,7 +47,7 @@ EXEMPTIONS = (
         {Promise.STORED},
         ("culture:activity come others", "culture:paste_sign_ups text", "timebank:find balances holder-N"),
     ),
-    Exemption("it is stored encrypted", {Promise.STORED}, (r".* (robot_)?secret",)),
+    Exemption("it is stored encrypted", {Promise.STORED}, (r".* (robot_)?secret", r"rounds:reply_by_\w+ \S+")),
     Exemption(
         "it is shown to the staff who act on it, and not to its writer",
         {Promise.SHOWN},
@@ -56,10 +60,21 @@ EXEMPTIONS = (
             "voice:voice_desk elsewhere text",
         ),
     ),
-    Exemption("it is shown in another app", {Promise.SHOWN}, ("diary:entry draw where", r"diary:write row\S+")),
+    Exemption(
+        "it is shown in another app",
+        {Promise.SHOWN},
+        ("diary:entry draw where", r"diary:write row\S+", "meetings:keep objection text"),
+    ),
     Exemption("the repeat makes a draft, or blank forms", {Promise.ONCE}, (r"sheets:\w+ upload", "voice:print_sheets")),
-    Exemption("the refusal says what to do first", {Promise.OFFERED}, ("culture:association_keep apply",)),
-    Exemption("a public form must not tell who is on the roll", {Promise.DEAD}, ("rounds:reply_by_link",)),
+    Exemption(
+        "the refusal says what to do first", {Promise.OFFERED}, ("culture:association_keep apply", "press:write send")
+    ),
+    Exemption(
+        "the name is not looked up: on a public form, or where she ticks that it is no resident's",
+        {Promise.DEAD},
+        ("rounds:reply_by_link", "collective:members admit"),
+    ),
+    Exemption("a report drawn from a note bears the note's day", {Promise.CLOSED}, ("diary:entry draw",)),
     Exemption(
         "declared as kept: a stake, the voters of a running election, a mandatory report",
         {Promise.ERASED},

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import logging
 import random
-import re
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -24,7 +23,7 @@ from tests.simulation import audits, founding, life_events, recipes
 from tests.simulation.community import FIRST_DAY, Community, describe_exception
 from tests.simulation.faults import Fault, Promise
 from tests.simulation.life_events import Event
-from tests.simulation.pages import Page
+from tests.simulation.pages import REFERENCE_NUMBER, Page
 from tests.simulation.restoring import restore_backup
 from tests.simulation.steps import Outcome, Step, take_step
 from tests.simulation.tables import filter_rows
@@ -148,7 +147,7 @@ class Simulation:
         new_numbers: dict[str, str] = {}
 
         def renumber(url: str) -> str:
-            return re.sub(r"[A-Z0-9]+-20\d\d-\d{6}-\w", lambda match: new_numbers.get(match[0], match[0]), url)
+            return REFERENCE_NUMBER.sub(lambda match: new_numbers.get(match[0], match[0]), url)
 
         with self.begin(seed) as community:
             page = None

@@ -14,7 +14,8 @@ from mulin.core.web.routes import resolve_route
 
 Element = lxml.html.HtmlElement
 SHAPES = ("what", "kind", "name", "role", "value")  # arguments that make another page of the same view
-RECORD = re.compile(r"[0-9a-f]{8}-[0-9a-f-]{27}|[A-Z0-9]+-20\d\d-\d{6}-\w")  # a uuid or a reference number
+REFERENCE_NUMBER = re.compile(r"[A-Z0-9]+-20\d\d-\d{6}-\w")
+RECORD = re.compile(rf"[0-9a-f]{{8}}-[0-9a-f-]{{27}}|{REFERENCE_NUMBER.pattern}")  # a uuid or a reference number
 TEXT_KINDS = frozenset(["text", "search", "tel", "email", "url", "textarea"])
 
 

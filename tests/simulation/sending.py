@@ -21,6 +21,7 @@ MOST_ATTEMPTS = 5
 TWICE_CHANCE = 0.35
 DAY = re.compile(r"\d{4}-\d\d-\d\d")
 TURNED_AWAY = {400, 403, 404, 405}
+REFUSED = 422
 
 
 @dataclass
@@ -115,6 +116,7 @@ def send_and_check(community: Community, press: Press, *, is_fresh: bool) -> Non
 
     _check_offer(community, press, is_fresh=is_fresh)
     if not press.is_accepted:
+        _check_kept(community, press)
         return
 
     _check_stored(community, press)
@@ -146,6 +148,15 @@ def map_marks(press: Press) -> dict[str, str]:
 def name_field(press: Press, name: str) -> str:
     """Return a name for a field that is the same in every row of a table."""
     return f"{press.name} {re.sub(r'[0-9a-f-]{32,}|[0-9]+', 'N', name)}"
+
+
+def _check_kept(community: Community, press: Press) -> None:
+    if press.answer.status != REFUSED:
+        return
+
+    for mark, name in map_marks(press).items():
+        if mark not in press.answer.html and press.form.fields[name].kind != "password":
+            community.report(Promise.KEPT, name_field(press, name), f"{mark} is gone: {press.answer.errors}")
 
 
 def _check_stored(community: Community, press: Press) -> None:

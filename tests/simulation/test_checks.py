@@ -9,8 +9,9 @@ from typing import Any
 from uuid import uuid4
 
 import pytest
+from django.core.exceptions import ValidationError
 from django.db.models import F
-from django.http import Http404
+from django.http import Http404, HttpResponse
 
 from mulin.core.people.models import Person
 from mulin.core.workbench.list_export import build_export_table
@@ -67,6 +68,28 @@ def test_a_text_that_is_dropped(community: Community, monkeypatch: pytest.Monkey
     press_main_button(community, "/desk/say/", words="路灯qzabcdef")
 
     assert community.faults == [Fault(Promise.STORED, "voice:intake words")]
+
+
+def test_a_refused_form_that_loses_a_text(community: Community, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("mulin.apps.voice.forms.fields.WordsField.clean", raise_error(ValidationError("不行")))
+    monkeypatch.setattr("mulin.apps.voice.forms.fields.WordsField.bound_data", lambda *_arguments: "")
+    page = community.request(SECRETARY, "/desk/say/")
+    form, button = next((form, button) for form, button in page.list_presses() if button.is_main)
+
+    sending.send_and_check(community, sending.Press(page, form, button, {"words": ["路灯qzabcdef"]}), is_fresh=True)
+
+    assert community.faults == [Fault(Promise.KEPT, "voice:intake words")]
+
+
+def test_a_page_with_a_placeholder_and_a_query_per_row(community: Community, monkeypatch: pytest.MonkeyPatch) -> None:
+    def serve_careless_list(*_arguments: object, **_options: object) -> HttpResponse:
+        doors = [person.place.name for person in Person.objects.all()]
+        return HttpResponse(f"<p>{len(doors)}</p><p>None</p>")
+
+    monkeypatch.setattr("mulin.core.places.building_list.serve_list", serve_careless_list)
+    community.request(SECRETARY, "/desk/buildings/")
+
+    assert community.faults == [Fault(Promise.TRUE, "places:buildings"), Fault(Promise.FEW_QUERIES, "places:buildings")]
 
 
 def test_a_form_that_stores_twice(community: Community, monkeypatch: pytest.MonkeyPatch, settings: Any) -> None:

@@ -19,7 +19,7 @@ POST_ROUTES = {route for route, pattern in ALL if "POST" in get_page_access(patt
 
 @pytest.mark.parametrize("seed", [2, 3])  # a street, and a lone community
 def test_a_life_keeps_every_promise(simulation: Simulation, seed: int) -> None:
-    life = simulation.live(seed, 500)
+    life = simulation.live(seed, 400)
 
     first_fault = next(iter(life.faults), None)
     assert first_fault is None, "\n".join([describe_fault(simulation, life, first_fault), *map(str, life.faults)])

@@ -336,6 +336,7 @@ def send_and_check_refusal(ground: Ground, form: Form, typed: dict[str, str]) ->
     return True
 
 
+@pytest.mark.soak
 @pytest.mark.usefixtures("_unset_paper")
 def test_what_was_typed_is_still_there_when_something_is_wrong(ground: Ground) -> None:
     """Texts are typed, everything else is left empty. A form that wants no more than that is sent quite empty too."""

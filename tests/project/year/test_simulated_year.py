@@ -1,4 +1,4 @@
-"""Half a year of 200 people and 15 units, lived through the real actions and the nightly clock; in soak, years.
+"""Years of 200 people and 15 units, lived through the real actions and the nightly clock, for `make soak`.
 
 A story is a generator that takes one case, such as a meeting, through the product's actions over several days. The
 auditor reads the database afterwards, without any of the product's code.
@@ -147,6 +147,7 @@ def assert_auditor_finds_planted_faults(simulation: Simulation) -> None:
     assert list(table_auditor.find_self_approvals())
 
 
+@pytest.mark.soak
 def test_every_open_step_has_an_owner_and_everybody_is_notified() -> None:
     simulation = Simulation(seed=20, days=180)
 
