@@ -25,6 +25,8 @@ from django.utils.translation import get_language
 
 Arguments = ParamSpec("Arguments")
 Result = TypeVar("Result")
+# The files of these folders share their recordings: they begin with the same installation, and patch nothing before it.
+SHARING_FOLDERS = {Path(__file__).with_name("mission")}
 
 # Takes the names of sequences and the next id that each is to give. PostgreSQL evaluates the columns from left to
 # right, so `nextval` reads the id that was due before `setval` replaces it. The statement is stripped because
@@ -55,7 +57,7 @@ class Recording:
     following: dict[Hashable, Recording] = field(default_factory=dict)
 
 
-# By test file, so that what one file patches is never replayed into another.
+# By test file, so that what one file patches is never replayed into another; see also `SHARING_FOLDERS`.
 _empty_databases: dict[str, Recording] = defaultdict(Recording)
 
 
@@ -125,7 +127,8 @@ _trackers: list[Tracker] = []
 def track_writes(test_file: str) -> Iterator[None]:
     """Allow replays during one test of a file."""
     connection = connections["default"]
-    tracker = Tracker(connection, _empty_databases[test_file])
+    folder = Path(test_file).parent
+    tracker = Tracker(connection, _empty_databases[str(folder) if folder in SHARING_FOLDERS else test_file])
     _trackers.append(tracker)
     try:
         with connection.execute_wrapper(tracker):

@@ -56,6 +56,10 @@ LONGEST = (
     "tests/apps/voice/test_random_action_sequences.py",
     "tests/operations/serving/test_killed_server.py",
     "tests/project/test_url_access_by_role.py",
+    "tests/operations/desktop/",  # it waits much, which the run on PostgreSQL makes use of
+    "tests/bench/test_pages.py",
+    "tests/test_tutorial.py",
+    "tests/trust/test_sensitive_fields.py",
 )
 
 
