@@ -32,7 +32,7 @@ PASSER_BY = "路人"
 LINK_HOLDER = "持链接的人"  # opens the links that staff send out, and so may read more than a passer-by
 # The hotline as a duty telephone, a placeholder date, or Python's None
 INVENTED = re.compile(r"值班电话\s+12345|2000年1月1日|>\s*None\s*<")
-MOST_REPEATS = 12  # a first request also fills caches, so this is more than a page's budget
+MOST_COLD_REPEATS = 12  # a first request also fills caches, so this is more than a page's budget
 REQUEST_TIME = timedelta(seconds=2)
 
 
@@ -135,7 +135,7 @@ class Community(Installation):
     def _check_page(self, exchange: Exchange, page_name: str) -> None:
         if invented := INVENTED.search(exchange.text):
             self.report(Promise.TRUE, page_name, f"{invented[0]} at {exchange.url}")
-        for sql, times in find_repeats(exchange.statements, MOST_REPEATS).items():
+        for sql, times in find_repeats(exchange.statements, MOST_COLD_REPEATS).items():
             self.report(Promise.FEW_QUERIES, page_name, f"{times} times …{sql[-160:]}")
 
 
