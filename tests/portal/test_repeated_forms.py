@@ -71,7 +71,14 @@ def add_note(request: Request) -> HttpResponse:
     return redirect(f"/note/?n={count_notes()}&q={request.POST.get('name', '')}")
 
 
-urlpatterns = [path("note/", add_note), *root]
+@declare_page_access(everybody=True, post=True)
+def add_two_notes(request: Request) -> HttpResponse:
+    """Store a row before the token is claimed, as a form does that also makes a resident's record."""
+    Once.objects.create(key=f"note-{count_notes()}", at=timezone.now())
+    return add_note(request)
+
+
+urlpatterns = [path("note/", add_note), path("notes/", add_two_notes), *root]
 
 
 def open_form(client: Client, **typed: Any) -> dict[str, Any]:
@@ -129,6 +136,15 @@ def test_a_view_that_claims_a_token_answers_a_repeat_unless_it_would_refuse(
     client.post("/note/", form)
 
     assert client.post("/note/", form)["Location"] == address
+
+
+def test_what_a_view_stores_before_its_action_sees_the_token_is_stored_once(client: Client) -> None:
+    form = open_form(client, key="k")
+
+    addresses = [client.post("/notes/", form)["Location"] for _press in range(2)]
+
+    assert addresses == ["/note/?n=2&q=", "/note/?again"]
+    assert count_notes() == 2
 
 
 def test_an_unread_refusal_is_still_shown_and_does_not_count_against_the_next_form(client: Client) -> None:

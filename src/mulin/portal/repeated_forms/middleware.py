@@ -1,6 +1,6 @@
 """The middleware that lets only the first of several equal submissions reach the view.
 
-It opens no transaction around the view: a slow action must not hold the database, and a refusal may have to store a
+It opens no transaction around the first: a slow action must not hold the database, and a refusal may have to store a
 count. The claim is committed before the view runs, and is kept only if the view stored something and redirected.
 """
 
@@ -8,13 +8,13 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from typing import Any
 
 from django.conf import settings
 from django.contrib import messages
 from django.db import Error as DatabaseFailure
-from django.db import connection
+from django.db import connection, transaction
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils.translation import gettext as _
 
@@ -93,10 +93,15 @@ def _redirect_repeat(request: HttpRequest, address: str) -> HttpResponse:
 
 def _answer_repeat(request: HttpRequest, submission: Submission, address: str) -> HttpResponse | None:
     """Lead where the first submission did; None lets a view whose action claimed the token say its message again."""
-    if is_form_token_used(submission.form_token):
-        request.first_address = address  # type: ignore[attr-defined]
-        return None
-    return _redirect_repeat(request, address)
+    if not is_form_token_used(submission.form_token):
+        return _redirect_repeat(request, address)
+
+    # Nothing that the view stores around its action is kept, such as a new resident's record.
+    around_view: ExitStack = request.around_view  # type: ignore[attr-defined]
+    around_view.enter_context(transaction.atomic())
+    around_view.callback(transaction.set_rollback, rollback=True)
+    request.first_address = address  # type: ignore[attr-defined]
+    return None
 
 
 class RepeatedFormMiddleware:
@@ -115,7 +120,8 @@ class RepeatedFormMiddleware:
                 claimed.has_written = True
             return execute(sql, *arguments)
 
-        with connection.execute_wrapper(note_write):
+        with connection.execute_wrapper(note_write), ExitStack() as around_view:
+            request.around_view = around_view  # type: ignore[attr-defined]
             response = self.get_response(request)
 
         if claimed := _get_claimed_submission(request):

@@ -44,7 +44,6 @@ from mulin.core.people.matching.name_lists import (
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.queries import list_permitted_places
 from mulin.core.records import undo_window
-from mulin.core.records.idempotency import is_form_token_used
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.public_links import to_public_url
@@ -140,7 +139,6 @@ def start_newspaper_issue(request: Request) -> HttpResponse:
 
     def create_and_lay_out_issue(form: NewIssueForm) -> str:
         cleaned = form.cleaned_data
-        is_repeat = is_form_token_used(cleaned["key"])
         issue = actions.create_newspaper_issue(
             place=cleaned["place"],
             shape=form.to_issue_settings(),
@@ -149,11 +147,10 @@ def start_newspaper_issue(request: Request) -> HttpResponse:
             key=cleaned["key"],
             number=cleaned.get("number"),
         )
-        if not is_repeat:
-            # Creating an issue only collects its pieces; this call queues the first layout.
-            actions.update_newspaper_issue_settings(
-                uuid=issue.uuid, shape=form.to_issue_settings(), by=viewer, now=now, site=_get_site_url(request)
-            )
+        # Creating an issue only collects its pieces; this call queues the first layout.
+        actions.update_newspaper_issue_settings(
+            uuid=issue.uuid, shape=form.to_issue_settings(), by=viewer, now=now, site=_get_site_url(request)
+        )
         return reverse("press:issue_desk", args=[issue.uuid])
 
     action = Action(
