@@ -5,7 +5,10 @@ from __future__ import annotations
 import json
 from datetime import timedelta
 
+from django.utils import timezone
+
 from mulin.core.records.checks import run_integrity_checks
+from mulin.operations.tick import run_minute_tick
 from tests.mission.installation import SECRETARY
 from tests.project.year.table_auditor import find_self_approvals
 from tests.simulation.community import FIRST_DAY, Community
@@ -16,6 +19,7 @@ from tests.simulation.tables import filter_rows
 
 
 def audit_installation(community: Community) -> None:
+    run_minute_tick(timezone.now())  # it ends what was begun for somebody who had left
     for finding in run_integrity_checks():
         community.report(Promise.VERIFIED, RECORD.sub("a record", finding.what), f"{finding.where} {finding.what}")
 
@@ -36,9 +40,10 @@ def _read_task_pages(community: Community, user: str) -> str:
 
 
 def audit_open_work(community: Community) -> None:
-    """Every report that waits and every alarm that nobody has followed up is among somebody's tasks."""
+    """Every report that waits and every open alarm about somebody who lives here is among somebody's tasks."""
     waiting_numbers = filter_rows("voice.Voice", state="waiting").values_list("thread__number", flat=True)
-    alarm_ids = filter_rows("care.FollowUp", done_at=None).values_list("uuid", flat=True)
+    alarms = filter_rows("care.FollowUp", done_at=None, contact__person__left_on=None)
+    alarm_ids = alarms.values_list("uuid", flat=True)
     unlisted = dict.fromkeys(waiting_numbers, "a report") | dict.fromkeys(map(str, alarm_ids), "an alarm")
 
     for user in community.list_users("staff"):

@@ -40,45 +40,61 @@ EXEMPTIONS = (
     Exemption(
         "a style sheet or a script hides the field until its choice is made, and the walker reads neither",
         {Promise.STORED, Promise.BOTH_EDITS},
-        (r"people:.* column-\w+", r"rounds:.* (option_N|options_\w+|bound_N|\S+-note)", r"surveys:desk \w+ (low|high)"),
+        (
+            r"people:.* column-\w+",
+            r"rounds:.* (option_N|options_\w+|label_\w+|bound_N|\S+-note)",
+            r"surveys:desk \w+ (low|high|money)",
+        ),
     ),
     Exemption(
         "she was asked about an unknown name, and skipped it or chose a resident",
         {Promise.STORED},
-        ("culture:activity come others", "culture:paste_sign_ups text", "timebank:find balances holder-N"),
+        ("culture:activity come others", r"\w+:paste_(sign_ups|roll) text", "timebank:find balances holder-N"),
     ),
+    Exemption("she took the resident off the note, and so her rows", {Promise.KEPT}, (r"diary:write row\S+",)),
     Exemption("it is stored encrypted", {Promise.STORED}, (r".* (robot_)?secret", r"rounds:reply_by_\w+ \S+")),
     Exemption(
-        "it is shown to the staff who act on it, and not to its writer",
+        "it is shown to those who act on it, and not to its writer",
         {Promise.SHOWN},
         (
             "access:my_ask .*",
             "timebank:use .*",
-            "nearby:facility words",
+            "(nearby:facility|sharing:item) words",
             r"care:apart\w* reason",
-            "voice:unit_matter correct reason",
+            "voice:call_done text",
             "voice:voice_desk elsewhere text",
         ),
     ),
     Exemption(
-        "it is shown in another app",
+        "it is shown in another app, or from the day on which it holds",
         {Promise.SHOWN},
-        ("diary:entry draw where", r"diary:write row\S+", "meetings:keep objection text"),
+        ("diary:entry draw where", r"diary:write row\S+", "meetings:keep objection text", "meetings:.* source"),
     ),
-    Exemption("the repeat makes a draft, or blank forms", {Promise.ONCE}, (r"sheets:\w+ upload", "voice:print_sheets")),
+    Exemption("the repeat makes a draft", {Promise.ONCE}, (r"sheets:\w+ upload", "sheets:again")),
     Exemption(
         "the refusal says what to do first", {Promise.OFFERED}, ("culture:association_keep apply", "press:write send")
     ),
     Exemption(
-        "the name is not looked up: on a public form, or where she ticks that it is no resident's",
+        "the name is not looked up: on a public form, as a recipient, or where she ticks that it is no resident's",
         {Promise.DEAD},
-        ("rounds:reply_by_link", "collective:members admit"),
+        ("rounds:reply_by_link", "voice:say", "sheets:fill download", "collective:members admit"),
+    ),
+    Exemption("a pasted name that matches nobody waits as 未匹配", {Promise.DEAD}, (r"rounds:new \w+",)),
+    Exemption(
+        "the day that counts is the record's own, which the form does not show",
+        {Promise.DEAD},
+        ("voice:who", "deliberation:wrong_seat", "election:many voters"),
     ),
     Exemption("a report drawn from a note bears the note's day", {Promise.CLOSED}, ("diary:entry draw",)),
     Exemption(
-        "declared as kept: a stake, the voters of a running election, a mandatory report",
+        "declared as kept: a stake, a running office, an election's or a mediation's file, a mandatory report",
         {Promise.ERASED},
-        (r"collective_stake\.name", r"election_voter\.name", r"reporting_\w+\.words_id"),
+        (
+            r"collective_stake\.name",
+            r"groups_office\.holder_name",
+            r"(election|mediation)_\w+\.\w+",
+            r"reporting_\w+\.words_id",
+        ),
     ),
     Exemption("a community leaves with all its data", {Promise.PRIVATE}, ("a withdrawn number on full_export_file",)),
 )

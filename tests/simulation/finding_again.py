@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from itertools import islice
+from itertools import chain, islice
 
 from tests.simulation.community import Community
 from tests.simulation.faults import Promise
-from tests.simulation.pages import RECORD, Page, name_page, name_route
+from tests.simulation.pages import RECORD, REFERENCE_NUMBER, Page, name_page, name_route
 from tests.simulation.sending import Press, map_marks, name_field
 
 MOST_PAGES = 20
@@ -15,7 +15,7 @@ EDITING = ("编辑", "修改")
 
 
 def check_shown(community: Community, presses: list[Press]) -> None:
-    """What was stored stands on the page that follows, or on one of the same app that is a few links away."""
+    """What was stored stands on the page that follows, on one that is a few links away, or in the staff's record."""
     last = presses[-1]
     written = " ".join(write.values for write in last.writes)
     unseen = {
@@ -24,7 +24,8 @@ def check_shown(community: Community, presses: list[Press]) -> None:
         if mark in written and name_field(last, name) not in community.account.sought_fields
     }
 
-    pages = islice(_list_nearby_pages(community, presses, written), MOST_PAGES)
+    nearby_pages = islice(_list_nearby_pages(community, presses, written), MOST_PAGES)
+    pages = chain(nearby_pages, _list_staff_records(community, last))
     while unseen and (page := next(pages, None)):
         unseen = {mark: name for mark, name in unseen.items() if mark not in page.html.lower()}
         if page is not last.answer:  # a search costs many pages, so each field gets one in a life
@@ -58,6 +59,17 @@ def _list_nearby_pages(community: Community, presses: list[Press], written: str)
         opened_urls.add(url)
         opened_kinds.add(name_page(url))
         page = community.request(first.page.user, url)
+
+
+def _list_staff_records(community: Community, press: Press) -> Iterator[Page]:
+    """Yield the staff's pages of the records that a form's address names, as the search for their number finds them."""
+    for number in dict.fromkeys(REFERENCE_NUMBER.findall(f"{press.page.url} {press.button.url}")):
+        for user in community.list_users("staff"):
+            record = community.request(user, f"/search/?q={number}")
+            yield record
+            for url in dict.fromkeys(link.url for link in record.list_links(record.main)):
+                if REFERENCE_NUMBER.search(url) and url.startswith("/desk/") and url.endswith("/"):
+                    yield community.request(user, url)
 
 
 def _list_app_urls(page: Page, app: str) -> list[str]:

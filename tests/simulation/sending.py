@@ -120,12 +120,21 @@ def send_and_check(community: Community, press: Press, *, is_fresh: bool) -> Non
         return
 
     _check_stored(community, press)
-    if death and press.writes:
+    _forget_dead_with_namesakes(community, press)
+    if death in community.account.deaths and press.writes:
         new_links = tables.count_links_to_person(death.person_id) - links_before
         if new_links or any(death.name in write.values for write in press.writes):
             community.report(Promise.DEAD, press.name, f"{death.name}, dead since {death.day}, is in {[*new_links]}")
-    if press.writes and community.dice.random() < TWICE_CHANCE:
+
+    is_paper = not press.answer.html  # each copy of a paper is a new one, and is recorded as such
+    if press.writes and not is_paper and community.dice.random() < TWICE_CHANCE:
         _check_second_press(community, press)
+
+
+def _forget_dead_with_namesakes(community: Community, press: Press) -> None:
+    """Once somebody has said that a dead resident's name is another person's, the name may be typed again."""
+    new_people = [write.values for write in press.writes if (write.verb, write.table) == ("INSERT", "people_person")]
+    community.account.deaths = [death for death in community.account.deaths if death.name not in str(new_people)]
 
 
 def _check_offer(community: Community, press: Press, *, is_fresh: bool) -> None:
@@ -141,8 +150,8 @@ def map_marks(press: Press) -> dict[str, str]:
     """Return the field of each mark that was typed, in this press or before the form came back."""
     is_returned = press.page.answers_form
     sent = press.values if is_returned else press.typed
-    visible_names = {form_field.name for form_field in press.form.visible_fields}
-    return {mark: name for name in sent if name in visible_names for mark in MARK.findall(repr(sent[name]))}
+    text_names = {form_field.name for form_field in press.form.visible_fields if not form_field.options}
+    return {mark: name for name in sent if name in text_names for mark in MARK.findall(repr(sent[name]))}
 
 
 def name_field(press: Press, name: str) -> str:

@@ -40,6 +40,14 @@ OTHER_NEWS = (
     ("application", "timebank.Application", "decided_at", ["person"], Q()),
 )
 
+# Anybody, a party too, may turn these down: that approves nothing.
+TURNED_DOWN = {
+    "care.Visit": Q(state="denied"),
+    "timebank.Help": Q(state="refused"),
+    "timebank.Application": Q(state="refused", kind="carry"),
+    "press.Review": Q(verdict="returned"),
+}
+
 
 class News(NamedTuple):
     """An event that people must be told of."""
@@ -207,14 +215,13 @@ def _list_checks_in_columns() -> Iterator[tuple[str, str, Iterable[object]]]:
         ("timebank.Application", "decided_by", ["entered_by", "person__uuid"]),
         ("press.Review", "by", ["article__made_by"]),
     ):
-        # Anybody, a party too, may write down that the visited person denied the visit.
-        condition = ~Q(state="denied") if model == "care.Visit" else Q()
-        for checker, *parties in rows(model, condition).values_list(checker_column, *party_columns):
+        for checker, *parties in rows(model, ~TURNED_DOWN[model]).values_list(checker_column, *party_columns):
             yield f"{model}.{checker_column}", checker, parties
 
     # Whoever arranged help may approve it only if a colleague recorded it.
     staff = {_normalize_reference(uuid) for uuid in rows("access.Login", kind="staff").values_list("uuid", flat=True)}
-    for approver, arranger, recorder in rows("timebank.Help").values_list("approver", "arranger", "recorder"):
+    approved_help = rows("timebank.Help", ~TURNED_DOWN["timebank.Help"])
+    for approver, arranger, recorder in approved_help.values_list("approver", "arranger", "recorder"):
         if _normalize_reference(recorder) not in staff:
             yield "timebank.Help.approver", approver, [arranger]
 
