@@ -2,12 +2,23 @@
 
 from __future__ import annotations
 
+from mulin.apps.care.models import Assessment
 from mulin.apps.press.models import Issue
 from mulin.apps.voice.models import Voice
 from mulin.core.jobs.models import Job
+from mulin.core.meetings.models import Attendance
 from mulin.core.people.models import Person
 from tests.browsing import Page
-from tests.mission.installation import SECRETARY, WORKER, Installation, run_jobs
+from tests.mission.installation import (
+    PARTY_MEMBERS,
+    PASSER_BY,
+    SECRETARY,
+    VILLAGE_WORKER,
+    WORKER,
+    Installation,
+    run_jobs,
+)
+from tests.mission.test_what_exists import paste_pairs
 
 
 def record_report(site: Installation, words: str) -> str:
@@ -76,3 +87,71 @@ def test_a_newspaper_that_is_begun_twice_is_laid_out_once(small_site: Installati
     assert form.submit().url == first_url
     assert Issue.objects.count() == 1
     assert Job.objects.count() == job_count
+
+
+def test_a_withdrawn_report_has_no_button_to_withdraw_it(small_site: Installation) -> None:
+    small_site.open("/say/", PASSER_BY).submit(words="楼道灯不亮")
+    url = f"/slip/{Voice.objects.get().thread.number}/"
+    small_site.open(f"{url}withdraw/", PASSER_BY).submit()
+
+    page = small_site.open(f"{url}forget/", PASSER_BY)
+
+    assert page.url == url
+    assert "该反映已撤回。" in page.text
+
+
+def test_a_cancelled_meeting_has_no_button_to_invite_anybody(small_site: Installation) -> None:
+    form = small_site.open("/desk/meetings/new/", SECRETARY).submit(way="居民听证会", title="停车收费听证会")
+    meeting = form.press("保存并公布", starts_at="2026-12-10T09:00", room="会议室")
+    meeting.open("cancel/").submit(reason="改期")
+
+    page = meeting.open("invitations/")
+
+    assert "该会议已取消。" in page.text
+    assert list_buttons(page) == []
+
+
+def test_a_sign_in_is_deleted_from_a_meeting_that_was_written_up(small_site: Installation) -> None:
+    form = small_site.open_branch().follow("补记")
+    form.submit(category="talk", title="恳谈会", day="2026-11-30", room="会议室", **form.choose(*PARTY_MEMBERS))
+    seat = Attendance.objects.get(name="贺敏")
+
+    form = small_site.open(f"/desk/meetings/{seat.meeting.thread.number}/seat/{seat.uuid}/who/?do=strike", SECRETARY)
+
+    assert "已删除贺敏的签到。" in form.submit().text
+
+
+def test_care_that_she_no_longer_consents_to_is_not_offered_for_resuming(small_site: Installation) -> None:
+    paste_pairs(small_site, "高立群 钱美芳 2021年3月")
+    uuid = Person.objects.get(name="钱美芳").uuid
+    small_site.open(f"/desk/people/{uuid}/withdraw/", WORKER).submit(purpose="care")
+
+    assert Assessment.objects.get().end_recorded_at
+    assert "撤销结束帮扶" not in small_site.open(f"/desk/care/people/{uuid}/", WORKER).text
+
+
+def test_only_a_matters_own_community_gets_the_link_to_hide_its_texts(site: Installation) -> None:
+    report = site.open(record_report(site, "楼道灯不亮"), WORKER)
+    report.follow("受理").press("受理", title="修楼道灯", category="other", ask="安和物业")
+    url = f"/t/{Voice.objects.get().thread.number}/"
+
+    assert "隐去公开的文字或照片" in site.open(url, WORKER).text
+    assert "隐去公开的文字或照片" not in site.open(url, VILLAGE_WORKER).text
+
+
+def test_a_printer_and_the_source_of_a_home_service_are_shown(small_site: Installation) -> None:
+    services = small_site.open("/desk/nearby/coming/?do=add", SECRETARY)
+    permits = small_site.open("/desk/newspaper/permits/?do=enter", SECRETARY)
+    permit = {
+        "name": "桂花简讯",
+        "number": "浙内准字1号",
+        "starts_on": "2026-01-01",
+        "ends_on": "2026-12-31",
+        "copies": 500,
+    }
+
+    assert "电话问过" in services.submit(name="好邻居", does="送餐", phone="0571-88001111", source="电话问过").text
+    assert (
+        "新华印刷厂 本社区居民"
+        in permits.submit(kind="internal", printer="新华印刷厂", readers="本社区居民", **permit).text
+    )

@@ -245,3 +245,15 @@ def test_a_pairs_page_names_the_stand_in_of_an_absent_owner(world: World, pair: 
     leave_form.submit(login=uuids["gh-worker"], stand_in=uuids["gh-colleague"], starts_on=today, ends_on=today)
 
     assert "由gh-colleague当天处理" in colleague.get(reverse("care:pair", args=[pair.uuid])).text
+
+
+def test_the_page_for_cancelling_a_visit_that_is_over_gives_the_reason(world: World, pair: Pair) -> None:
+    visit = plan_hour_visit(pair, world.worker)
+    visits.cancel_visit(visit=visit, by=world.worker, now=NOON)
+
+    page = Page(
+        signed_in("gh-worker", "worker", world.gh), f"/desk/care/pairs/{pair.uuid}/?do=cancel&visit={visit.uuid}"
+    )
+
+    assert "这次走访已结束。" in page.text
+    assert not page.main.xpath('.//button[normalize-space()="取消走访"]')

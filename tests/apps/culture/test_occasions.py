@@ -340,3 +340,11 @@ def test_one_worker_cannot_credit_a_shift_in_the_leaders_name(world, uses_card):
         claims.approve_help(row=Help.objects.get(), by=world.worker, now=at_day_hour(5))
     assert not list_open_tasks(world.worker, now=at_day_hour(5), only="hours.approve")
     assert claims.approve_help(row=Help.objects.get(), by=world.colleague, now=at_day_hour(5)).state == "credited"
+
+
+def test_a_day_is_not_moved_to_where_it_already_is(world):
+    hall = get_or_create_room("礼堂", seats=50)
+    festival = Class(world.gh, kind="festival", dates=1, room=hall)
+
+    with pytest.raises(Refusal, match="请填写新日期或选择其他场地"):
+        dates.move_or_cancel_activity_day(day=on_day(3), room=hall, why="下雨", **festival.build_arguments(days=2))

@@ -19,7 +19,7 @@ from mulin.core.records.writing import parse_entry_rows
 from tests.apps.election.election_setup import Poll
 from tests.browsers import signed_in
 from tests.browsing import Page
-from tests.staff_pages import read_filled_button, read_rows
+from tests.staff_pages import read_filled_button, read_offered_actions, read_rows
 
 
 @pytest.fixture
@@ -200,3 +200,18 @@ def test_changes_of_the_posted_list_and_a_check_are_typed_late_and_show_as_such(
     entries = town.row.thread.entries.filter(verb__in=["voters_changed", "candidate_checked"]).order_by("seq")
     assert [line.payload["on"] for line in parse_entry_rows(entries)] == [days_ago(5), days_ago(4), days_ago(3)]
     assert Page(office, get_election_url(town, "keep")).text.count("日补记") == 4  # with the posting of the list
+
+
+def test_the_count_is_not_offered_on_a_list_that_has_changed_since_it_was_posted(world, office):
+    poll = Poll(world.committee, "residents", days=1).register()
+    ballot_boxes.add_ballot_box(name="礼堂", mobile=False, **poll.how)
+    poll.nominate_seven().print_ballots(printed=12)
+    voters.remove_voter(voter=poll.lines[11], **poll.how)
+
+    poll.how["now"] += timedelta(days=1)
+    ballot_boxes.record_ballot_box_custody(box=1, keepers="甲一、乙二", seal="A1", **poll.how)
+    poll.open(issued=10, seal="A1")
+    page = office.get(get_election_url(poll, "keep")).text
+
+    assert "名单公布后有改动，请重新张贴。" in page
+    assert read_offered_actions(page) & {"begin", "papers"} == {"papers"}

@@ -13,6 +13,7 @@ from django.utils import timezone
 
 from mulin import canon
 from mulin.apps.timebank.actions.accounts import get_actor_ledger_id
+from mulin.apps.timebank.actions.applications import create_card_application
 from mulin.apps.timebank.actions.corrections import correct_help_times
 from mulin.apps.timebank.actions.past_help import PastHelp, record_past_help
 from mulin.apps.timebank.models import Account, Clearing, Help, Holder, Proof
@@ -20,8 +21,10 @@ from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
 from mulin.core.groups import actions as groups
 from mulin.core.groups.models import Membership
+from tests.apps.care.town import sign_in_by_card
 from tests.apps.timebank.test_earning import create_confirmed_help, create_planned_help
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.staff_pages import read_filled_button, read_offered_actions
 from tests.world import World, later
 
@@ -240,3 +243,30 @@ def test_objecting_is_not_offered_to_who_signed_for_the_other_community(world: W
     settlement.signatures.filter(place=world.yx).update(signed_by=get_actor_ledger_id(world.worker), signed_at=later())
 
     assert "object" not in read_offered_actions(city.get(address).text)
+
+
+def test_whoever_entered_a_donation_is_told_to_leave_its_reversal_to_a_colleague(world: World, card: Holder) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+    address = reverse("timebank:account", args=[world.li.uuid])
+    worker.post(f"{address}donate/", {"key": "k", "hours": 1, "minutes": 0})
+
+    page = Page(worker, address).follow("冲正")
+
+    assert "该记录由您登记，请交由其他同事更正。" in page.text
+    assert not page.main.xpath('.//button[normalize-space()="冲正"]')
+
+
+def test_an_application_that_the_pool_cannot_pay_says_so_and_can_only_be_declined(world: World) -> None:
+    application = create_card_application(person=world.wang, kind="grant", minutes=60, by=world.worker, now=later())
+
+    page = signed_in("office-1", "office", world.street).get(reverse("timebank:application", args=[application.uuid]))
+
+    assert "公益时间池余额不足，仅剩 0 分钟。" in page.text
+    assert read_offered_actions(page.text) & {"agree", "decline"} == {"decline"}
+
+
+def test_a_resident_is_offered_a_certificate_only_for_a_year_with_hours(world: World, card: Holder) -> None:
+    page = sign_in_by_card(world.li).get(reverse("timebank:mine")).text
+
+    assert "开具今年的时长证明" in page
+    assert "开具去年的证明" not in page

@@ -208,3 +208,16 @@ def test_a_flood_of_the_same_words_does_not_hide_the_matter(world: World) -> Non
     similar_items = find_similar_items("楼道灯不亮", viewer=Viewer(), path=world.gh.path, now=NOON, public=True)
 
     assert [similar.number for similar in similar_items] == [number]
+
+
+def test_a_finished_matter_is_shown_as_similar_but_cannot_be_joined(world: World) -> None:
+    number = record_sample_voice(world, "三楼的楼道灯坏了").voice.thread.number
+    open_sample_matter(world, number, title="三楼的楼道灯不亮")
+    promise_and_deliver(world, number)
+    keeper.replace_snapshot(build_full_similarity_index(to_local_date(timezone.now())))
+    fields = {"community": world.gh.pk, "words": "三楼的楼道灯不亮", "kind": "complaint", "key": "k"}
+
+    receipt_page = Client().post("/say/", fields, follow=True).text
+
+    assert number in receipt_page
+    assert "我也遇到了，合并办理" not in receipt_page

@@ -128,8 +128,9 @@ def serve_record(
         raise Http404
 
     # A form that was sent is served even if the action is no longer offered: the rules then refuse it.
+    # A row links to its action without asking the guard, so that action's page gives the reason.
     action = actions[name]
-    if is_posted or action.is_offered:
+    if is_posted or action.is_offered or (action.offered and not action.in_menu):
         return serve_action(request, record, action, name)
 
     messages.warning(request, _("当前无法“%(action)s”，可能已由同事处理，请查看最新状态。") % {"action": action.label})

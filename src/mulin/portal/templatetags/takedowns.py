@@ -56,6 +56,11 @@ def _find_takedown_url(context: template.Context, number: str) -> str:
     return ""
 
 
+def _is_in_her_places(context: template.Context, number: str) -> bool:
+    """Return whether a thread is one that the viewer looks after; staff also read other communities' public pages."""
+    return Thread.objects.filter(context["viewer"].build_scope_filter(WORKER), number=number).exists()
+
+
 def _list_notices(number: str, content: str) -> list[tuple[Takedown, str]]:
     """Return the take-downs of a thread, and those whose placeholders stand in the content."""
     condition = Q()
@@ -91,6 +96,8 @@ def takedown_notice(context: template.Context, content: SafeString) -> str:
     number = _get_requested_number(context)
     notices = _list_notices(number, content)
     url = _find_takedown_url(context, number)
+    if url and number and not _is_in_her_places(context, number):
+        url = ""
     if not notices and not url:
         return content
     return content + render_to_string("portal/takedown_notice.html", {"notices": notices, "url": url})

@@ -90,6 +90,12 @@ def undo_helper_retirement(*, person: Person, by: Viewer, now: datetime) -> list
         return _restore_pairs(helper.pairs.filter(end=Pair.End.HELPER), helper.end_recorded_at, by, now)
 
 
+def require_care_resumable(person: Person, now: datetime) -> None:
+    """Refuse a resident who has left, or has withdrawn her consent to being cared for."""
+    require_not_departed(person)
+    require(has_consented(person, Purpose.CARE, now=now), _("本人已撤回同意，须重新征得同意后登记。"))
+
+
 def undo_end_of_care(*, person: Person, by: Viewer, now: datetime) -> list[str]:
     """Put a resident's last assessment in force again, unless she has withdrawn her consent."""
     with transaction.atomic():
@@ -97,8 +103,7 @@ def undo_end_of_care(*, person: Person, by: Viewer, now: datetime) -> list[str]:
         assessment = person.assessments.order_by("pk").last()
         if assessment is None or assessment.end_recorded_at is None or person.assessments.filter(ended_at=None):
             raise Refusal(_("无法撤回：该操作已撤回，或已有后续操作。"))
-        require_not_departed(person)
-        require(has_consented(person, Purpose.CARE, now=now), _("本人已撤回同意，须重新征得同意后登记。"))
+        require_care_resumable(person, now)
 
         person.assessments.filter(pk=assessment.pk).update(ended_at=None, end_recorded_at=None)
         pairs = person.care_pairs.filter(end__in=[Pair.End.HOME, Pair.End.CONSENT])

@@ -222,11 +222,16 @@ def _follow_up_overstayed_visits(now: datetime) -> None:
             follow_ups.create_follow_up(FollowUp.Kind.LEFT_OPEN, visit.pair, now, visit)
 
 
+def require_visit_cancellable(visit: Visit) -> None:
+    """Refuse a visit that is neither planned nor under way."""
+    require(visit.state in {State.PLANNED, State.BEGUN}, _("这次走访已结束。"))
+
+
 def cancel_visit(*, visit: Visit, by: Viewer, now: datetime) -> None:
     """Cancel a planned or begun visit; the pair's due date does not change."""
     with transaction.atomic():
         locked_visit = _lock_visit(visit, by)
-        require(locked_visit.state in {State.PLANNED, State.BEGUN}, _("这次走访已结束。"))
+        require_visit_cancellable(locked_visit)
         locked_visit.state = State.CANCELLED
         locked_visit.save(update_fields=["state"])
         notices.notify_visit_cancelled(locked_visit, by, now)

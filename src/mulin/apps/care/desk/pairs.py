@@ -294,6 +294,8 @@ def show_pair(request: Request, uuid: UUID) -> HttpResponse:
     actions = _build_pair_actions(request, pair, assessment, now)
     if pair.state == Pair.State.ACTIVE:
         actions |= build_visit_pause_actions(request, pair.person, assessment)
+    if chosen_visit and "cancel" in actions:
+        actions["cancel"] = replace(actions["cancel"], guard=partial(visits.require_visit_cancellable, chosen_visit))
 
     next_step: str | Link
     if open_follow_up:

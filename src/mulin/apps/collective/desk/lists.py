@@ -162,7 +162,7 @@ def _build_asset_usage_state_cell(asset: Any) -> Cell:
     if asset.missing_on:
         return Cell(_("去向待核实"), style=components.WAITING)
     if asset.let:
-        return Cell(_("已签合同"), style=components.DOING)
+        return Cell(_("已签合同"), style=components.DOING, note=asset.note)
     return Cell(asset.get_state_display(), note=asset.note)
 
 

@@ -450,6 +450,9 @@ def move_or_cancel_activity_day(
         # The activities with occasions to change: the main one, its parts, or both.
         numbers = list(dict.fromkeys(occasions.order_by("activity").values_list("activity__thread__number", flat=True)))
         require(numbers, _("当天没有可调整的场次。"))
+        if is_move and to in {None, day}:
+            require(room and occasions.exclude(room=room).exists(), _("请填写新日期或选择其他场地。"))
+
         # One activity has only one number, so several numbers mean that parts of a festival are among them.
         includes_parts = len(numbers) > 1
 

@@ -35,8 +35,9 @@ def _build_removal_action(request: Request, attendee: Attendance, number: str, n
 
 
 def _serve_sign_in_removal(request: Request, attendee: Attendance, number: str, removal: Action) -> HttpResponse:
-    meeting_subject = build_meeting_subject(attendee.meeting, lambda: {"seat": attendee})
-    subject = replace(meeting_subject, url=reverse("deliberation:room", args=[number]))
+    subject = build_meeting_subject(attendee.meeting, lambda: {"seat": attendee})
+    if attendee.meeting.thread.public:  # a meeting that was written up afterwards has no room
+        subject = replace(subject, url=reverse("deliberation:room", args=[number]))
     return serve_action(request, subject, removal)
 
 

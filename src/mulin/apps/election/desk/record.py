@@ -145,6 +145,11 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
         fresh_file = get_election_file_or_404(desk.file.number, desk.request.viewer)
         return tables_url if fresh_file.state.phase == "counting" else day_url
 
+    def require_countable() -> None:
+        if vote and not vote.original_vote_number:  # a recount uses the list of the first count
+            listed_count, _present_count = desk.file.headcount
+            ballots.require_voter_list_in_order(state, listed_count)
+
     def build_voting_action(*args: Any, then: str | Callable[[], str] = day_url, **options: Any) -> Action:
         return desk.build_action(*args, then=then, group=_("投票和计票"), **options)
 
@@ -200,6 +205,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             election_day_forms.BeginCountForm,
             ballot_boxes.begin_ballot_count,
             then=choose_url_after_box_opened,
+            guard=require_countable,
             offered=is_voting and all_boxes_open,
             note=_("确认后开始计票。如收回的票多于发出的票，或参加人数不足，本次投票无效。"),
             intro="election/papers_intro.html",

@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.election.rules import rules_text
 from mulin.apps.election.rules.state import ElectionState, Vote
 from mulin.core.i18n.date_formats import format_short_date
+from mulin.core.refusals import require
 from mulin.engines import tally
 
 
@@ -220,6 +221,12 @@ def list_candidate_problems_blocking_vote(state: ElectionState) -> Iterator[str]
             yield _("被提名人尚不是正式候选人，请按得票顺序审查确定。")
 
     yield from shortages
+
+
+def require_voter_list_in_order(state: ElectionState, listed: int) -> None:
+    """Refuse to go on while the voter list has a problem; `listed` is its current length."""
+    obstacles = list(list_voter_list_obstacles(state, listed))
+    require(not obstacles, "".join(obstacles))
 
 
 def list_voter_list_obstacles(state: ElectionState, listed: int) -> Iterator[str]:

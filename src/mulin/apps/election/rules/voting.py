@@ -207,8 +207,7 @@ def apply_ballot_count_begun(state: ElectionState, fact: Fact, at: datetime) -> 
         vote = _compute_recount_turnout(state, vote, is_at_meeting=signed_in_count is not None)
     else:
         entitled_count = fact["due"]
-        obstacles = list(ballots.list_voter_list_obstacles(state, entitled_count))
-        require(not obstacles, "".join(obstacles))
+        ballots.require_voter_list_in_order(state, entitled_count)
         vote = compute_turnout_and_faults(state, vote, entitled=entitled_count, present=signed_in_count)
 
     most_ballots = min(vote.entitled, vote.present)

@@ -85,6 +85,7 @@ def list_staff_home_services(request: Request) -> HttpResponse:
             Column(_("电话"), _build_phone_cell),
             Column(_("服务时间"), lambda service: Cell(service.when if service.hours else "", style="wraps")),
             Column(_("收费"), lambda service: Cell(service.fee, style="wraps")),
+            Column(_("信息来源"), lambda service: Cell(service.source, style="wraps")),
             Column(
                 _("操作"),
                 lambda service: Cell(_("停用"), reverse("nearby:end_coming", args=[service.uuid]), style="link"),

@@ -66,6 +66,9 @@ def list_printing_permits(request: Request) -> HttpResponse:
             ),
             Column(gettext_lazy("准印证号或出版物号"), "number"),
             Column(gettext_lazy("主办单位"), "place__title"),
+            Column(
+                gettext_lazy("印刷单位和地址"), lambda permit: Cell(permit.printer, note=permit.readers, style="wraps")
+            ),
             Column(gettext_lazy("生效日期"), "starts_on", sort="starts_on"),
             Column(
                 gettext_lazy("有效期至"),

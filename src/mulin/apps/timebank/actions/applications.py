@@ -128,6 +128,18 @@ def _require_uninvolved_decider(application: Application, by: Viewer) -> None:
     )
 
 
+def require_application_approvable(application: Application) -> None:
+    """Refuse an application that nobody could approve at present."""
+    _require_resident_unless_card_settlement(application.kind, application.person, application.to)
+
+    if application.kind == Kind.GRANT:
+        pool_minutes = get_account_balance(ledger_store.POOL)
+        if pool_minutes < application.minutes:
+            raise Refusal(_("公益时间池余额不足，仅剩 %(left)s。") % {"left": format_minutes(pool_minutes)})
+    elif application.kind == Kind.CARRY:
+        require(not find_carried_minutes(application.person), _("原有余额已入账，不能重复转入。"))
+
+
 def _build_transfer_command(application: Application, by: Viewer, now: datetime) -> Command:
     """Build the ledger command for an application that moves minutes from one account to another.
 
@@ -146,14 +158,7 @@ def _build_transfer_command(application: Application, by: Viewer, now: datetime)
     if application.kind == Kind.GRANT:
         source = ledger_store.POOL
         destination = own_account
-        pool_minutes = get_account_balance(ledger_store.POOL)
-        if pool_minutes < application.minutes:
-            raise Refusal(_("公益时间池余额不足，仅剩 %(left)s。") % {"left": format_minutes(pool_minutes)})
-    elif application.kind == Kind.WRITEOFF:
-        source = ledger_store.ISSUE
-        destination = own_account
-    elif application.kind == Kind.CARRY:
-        require(not find_carried_minutes(application.person), _("原有余额已入账，不能重复转入。"))
+    elif application.kind in {Kind.WRITEOFF, Kind.CARRY}:
         source = ledger_store.ISSUE
         destination = own_account
     elif application.kind == Kind.GIFT:
@@ -188,7 +193,7 @@ def approve_card_application(*, row: Application, by: Viewer, now: datetime) -> 
 
         require(row.state == State.ASKED, _("该申请已审核，结果为不通过。"))
         _require_uninvolved_decider(row, by)
-        _require_resident_unless_card_settlement(row.kind, row.person, row.to)
+        require_application_approvable(row)
         if row.kind == Kind.CLOSE:
             account_closure.close_time_bank_card(
                 row=get_or_open_account(row.person, by=by, now=now), by=by, now=now, heir=row.to, relation=row.relation

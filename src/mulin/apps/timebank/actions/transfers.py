@@ -55,8 +55,8 @@ def donate_minutes_to_public_pool(*, holder: Holder, minutes: int, by: Viewer, n
         require_redemptions_covered(holder)
 
 
-def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: datetime) -> None:
-    """Reverse a mistaken gift, donation, purchase, grant or old balance with a new ledger row; the old row stays."""
+def get_reversible_posting(holder: Holder, number: int, by: Viewer) -> Posting:
+    """Return a posting of a card that the actor may reverse; refuse whoever had a part in it."""
     posting = Posting.objects.filter(
         Q(src=holder.account) | Q(dst=holder.account), pk=number, kind__in=REVERSIBLE_KINDS
     ).first()
@@ -74,6 +74,12 @@ def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: date
         is_barred=lambda viewer: is_viewer_among_participants(viewer, [responsible_id, *people]),
         why=_("此事与您本人有关，请交由同事办理。") if is_own_card else _("该记录由您登记，请交由其他同事更正。"),
     )
+    return posting
+
+
+def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: datetime) -> None:
+    """Reverse a mistaken gift, donation, purchase, grant or old balance with a new ledger row; the old row stays."""
+    posting = get_reversible_posting(holder, number, by)
 
     # The ledger accepts a reversal only with two different people on it. These are the person responsible for the
     # mistaken posting (`made_by`) and the actor, as the colleague who agrees to take it back (`approved_by`).
@@ -82,7 +88,7 @@ def reverse_ledger_posting(*, holder: Holder, number: int, by: Viewer, now: date
         kind="reversal",
         reverses=posting.key,
         at=ledger_store.to_ledger_timestamp(now),
-        made_by=responsible_id,
+        made_by=posting.approved_by or posting.made_by,
         approved_by=get_actor_ledger_id(by),
         reason="correction",
     )

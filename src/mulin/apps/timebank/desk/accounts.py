@@ -223,6 +223,11 @@ def _build_card_actions(request: Request, holder: Holder, account: Account) -> d
             _("旧卡已作废，新卡号 %(number)s，卡内时长不变。请打印新卡交给本人。") % {"number": updated_holder.number},
         )
 
+    def require_line_reversible() -> None:
+        chosen_line = ReversalForm({"undo": request.GET.get("line")})
+        if chosen_line.is_valid():
+            transfers.get_reversible_posting(holder, chosen_line.cleaned_data["undo"], request.viewer)
+
     return {
         "goods": build_purchase_action(request, holder, account),
         "certify": Action(
@@ -275,6 +280,7 @@ def _build_card_actions(request: Request, holder: Holder, account: Account) -> d
                 holder=holder, number=form.cleaned_data["undo"], **action_kwargs
             ),
             partial(ReversalForm, initial={"undo": request.GET.get("line")}),
+            guard=require_line_reversible,
             in_menu=False,
             intro="timebank/reversal.html",
             note=_("该笔记录将全额冲回，原记录保留。"),

@@ -195,6 +195,7 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
             "row": application,
             "state": build_state_label_cell(APPLICATION_STATES, application.state),
             "had_part": is_involved,
+            "approval": actions["agree"],
             "left": get_account_balance(holder.account) if holder else 0,
             "pool": totals.get_public_pool_balance(),
             "history": partial(_list_application_history, application),
@@ -218,7 +219,14 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
         note = _("请对照原卡或原台账核对余额。")
 
     actions = {
-        "agree": Action(_("审核通过"), approve_application, offered=offered, note=note, icon="check"),
+        "agree": Action(
+            _("审核通过"),
+            approve_application,
+            guard=partial(applications.require_application_approvable, application),
+            offered=offered,
+            note=note,
+            icon="check",
+        ),
         "decline": Action(
             _("审核不通过"),
             decline_application,

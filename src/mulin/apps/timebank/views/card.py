@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from functools import partial
 from typing import Any
 from uuid import UUID
@@ -26,6 +26,7 @@ from mulin.apps.timebank.models import Application, Help, Holder
 from mulin.apps.timebank.queries import helps
 from mulin.apps.timebank.queries.goods import select_goods
 from mulin.apps.timebank.queries.statement import build_card_statement
+from mulin.apps.timebank.queries.totals import select_credited_postings
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
@@ -40,6 +41,10 @@ ROWS = 10
 APPLICATIONS_SHOWN = 3
 OBJECTION_DISPLAY_PERIOD = timedelta(days=30)  # how long received help stays on the page, so that it can be disputed
 State = Help.State
+
+
+def _has_credited_hours(person: Person, year: int) -> bool:
+    return select_credited_postings(date(year, 1, 1), date(year, 12, 31), str(person.uuid)).exists()
 
 
 @declare_page_access(signed_in=True, post=True)
@@ -68,9 +73,12 @@ def show_own_card(request: Request) -> HttpResponse:
     sessions_with_roles = [
         (help_session, _get_helper_or_recipient_role(help_session, person)) for help_session in shown_sessions[:ROWS]
     ]
+    this_year = to_local_date(now).year
     context = {
         "person": person,
         "holder": holder,
+        "has_hours_this_year": partial(_has_credited_hours, person, this_year),
+        "has_hours_last_year": partial(_has_credited_hours, person, this_year - 1),
         "card": card,
         "page": Paginator(statement_lines, ROWS).get_page(request.GET.get("page")),
         "helps": sessions_with_roles,

@@ -181,15 +181,15 @@ def link_own_voice_to_matter(*, voice: str, matter: str, by: Viewer, now: dateti
         locked_voice = lock_voice(voice)
         gate.require_permission(by, "own", locked_voice)
         require_voice_waiting(locked_voice)
-        _require_joinable_matter(locked, locked_voice)
+        require_joinable_matter(locked.matter, locked_voice)
         return attach_voices_to_matter(writer, locked, [locked_voice], SELF_LINK_REASON, herself=True)
 
 
-def _require_joinable_matter(locked: MatterTransaction, voice: Voice) -> None:
+def require_joinable_matter(matter: Matter, voice: Voice) -> None:
     """Refuse a resident's own link to a matter that is finished or belongs to another community."""
-    if locked.state.phase not in LIVE:
+    if matter.phase not in LIVE:
         raise Refusal(_("这件事已办好或已结案，不能再合并。您的反映将单独办理。"))
-    if not locked.matter.place_path.startswith(get_community_path(voice.place_path)):
+    if not matter.place_path.startswith(get_community_path(voice.place_path)):
         raise Refusal(_("这件事属于其他社区，不能合并。您的反映将单独办理。"))
 
 
@@ -203,7 +203,7 @@ def record_voice_about_matter(*, about: str, record: Callable[[], Receipt], by: 
         receipt = record()
         if receipt.voice.state == Voice.State.WAITING:
             with suppress(Refusal):
-                _require_joinable_matter(locked, receipt.voice)
+                require_joinable_matter(locked.matter, receipt.voice)
                 attach_voices_to_matter(writer, locked, [receipt.voice], SELF_LINK_REASON, herself=True)
     return receipt
 

@@ -56,6 +56,7 @@ class SimilarItem:
     row: Matter | Voice
     pieces: tuple[ExcerptPart, ...]
     score: float
+    is_joinable: bool = True  # staff join more than a resident may
 
     @property
     def number(self) -> str:

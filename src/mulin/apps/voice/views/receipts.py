@@ -11,7 +11,7 @@ A browser has one of two levels of access to a report:
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -23,7 +23,8 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import evaluations, intake, receipts, second_thoughts, speaker_actions
-from mulin.apps.voice.actions.linking import is_speaker_unverified
+from mulin.apps.voice.actions.linking import is_speaker_unverified, require_joinable_matter
+from mulin.apps.voice.actions.locking import require_active_voice
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.actions.speaker_actions import SpeakerAction
 from mulin.apps.voice.forms import EvaluationForm, ReceiptForm, SupplementForm, prefix_form_ids
@@ -57,6 +58,7 @@ from mulin.core.meetings.queries import upcoming
 from mulin.core.records.models import Restore
 from mulin.core.records.numbering import BadNumber, parse_register_number
 from mulin.core.records.queries import pin_latest_register_hash
+from mulin.core.refusals import find_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
@@ -86,9 +88,13 @@ def _get_voice_and_secret(request: Request, number: str) -> tuple[Voice, str]:
 
 
 def _list_similar_items(voice: Voice, number: str, viewer: Viewer) -> Sequence[Any]:
-    return find_similar_items(
+    def is_joinable(row: Matter | Voice) -> bool:
+        return isinstance(row, Matter) and not find_refusal(lambda: require_joinable_matter(row, voice))
+
+    items = find_similar_items(
         voice.shown_words, viewer=viewer, path=voice.place_path, now=timezone.now(), without=number, public=True, most=3
     )
+    return [replace(item, is_joinable=is_joinable(item.row)) for item in items]
 
 
 def _require_access_and_check_if_full(request: Request, number: str) -> bool:
@@ -461,4 +467,9 @@ def confirm_action_on_own_voice(request: Request, number: str, what: str) -> Htt
             speaker_actions.run_action_on_own_voice(number=number, what=what, text="", by=viewer, now=now)
             messages.success(request, _SUCCESS_MESSAGES[what]())
         return redirect("voice:slip", number=number)
-    return render(request, "voice/own_act.html", {"voice": voice, "what": what})
+
+    with refusal_as_message(request):
+        if what in {SpeakerAction.WITHDRAW, SpeakerAction.FORGET}:
+            require_active_voice(voice)
+        return render(request, "voice/own_act.html", {"voice": voice, "what": what})
+    return redirect("voice:slip", number=number)

@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.core.meetings import actions, queries
 from mulin.core.meetings.forms.preparation import MeetingInvitationForm, RelayedAnswerForm
+from mulin.core.meetings.rules.preconditions import require_meeting_not_over
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404, list_groups_in_meeting_area
 from mulin.core.meetings.views.record import build_meeting_subject
 from mulin.core.web.pages import Request, declare_page_access
@@ -46,6 +47,7 @@ def add_meeting_invitation(request: Request, number: str) -> HttpResponse:
         _("邀请参会"),
         send_invitation,
         partial(MeetingInvitationForm, offices=queries.list_offices_for_meeting(meeting, now), units=units),
+        guard=lambda: require_meeting_not_over(queries.load_meeting_state(meeting)),
         note=_("请邀请有决定权的人员。受邀方、答复和到会情况都会公开。"),
         success=_("已邀请。"),
         button=_("发出邀请"),
