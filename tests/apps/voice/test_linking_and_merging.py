@@ -530,3 +530,17 @@ def test_joining_a_finished_matter_or_one_of_another_community_is_refused(world:
             voice=local_slip.voice.thread.number, matter=number, by=slip_holder, now=NOON + timedelta(days=1)
         )
     assert is_register_intact()
+
+
+def test_a_withdrawn_voice_is_not_brought_back_by_unlinking_or_splitting(world: World) -> None:
+    first, second, third = open_matter_of_three_voices(world)
+    intake.withdraw_voice(number=second, by=world.worker, now=later(hours=5), forget=True)
+
+    with pytest.raises(Refusal, match="已撤回"):
+        linking.unlink_voice_from_matter(
+            voice=second, matter=first, reason="另一件事", by=world.worker, now=later(hours=6)
+        )
+    with pytest.raises(Refusal, match="已撤回"):
+        split_off_voices(world, first, [second])
+
+    assert [voice.thread.number for voice in voices.list_splittable_voices(Matter.objects.get())] == [third]

@@ -22,7 +22,7 @@ from mulin.apps.voice.actions.deadlines import (
     get_matter_response_class,
 )
 from mulin.apps.voice.actions.intake import compute_first_response_time, lock_voice
-from mulin.apps.voice.actions.locking import require_voice_waiting
+from mulin.apps.voice.actions.locking import require_active_voice, require_voice_waiting
 from mulin.apps.voice.actions.matter_creation import compute_voice_clock_start, create_voice_links
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
@@ -262,6 +262,7 @@ def unlink_voice_from_matter(
         locked = lock_matter(writer, matter)
         locked_voice = lock_voice(voice)
         gate.require_permission(by, "matter.open", locked_voice)
+        require_active_voice(locked_voice)
         is_founding_voice_of_merged_matter = Matter.objects.filter(thread__number=voice).exists()
         if is_founding_voice_of_merged_matter:
             raise Refusal(_("该诉求随原事项合并进来，不能单独移出。如需分开办理，请使用“取消合并”。"))

@@ -31,6 +31,7 @@ from mulin.apps.voice.actions.linking import (
     find_repeat_speakers,
     undo_voice_links,
 )
+from mulin.apps.voice.actions.locking import require_active_voice
 from mulin.apps.voice.actions.matter_creation import clean_matter_text, create_matter
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, matter_transaction
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
@@ -312,6 +313,7 @@ def split_matter(
 
         # `apply_entry` refuses to unlink a voice that has evaluated, or the matter's last voice.
         for voice in split_voices:
+            require_active_voice(voice)
             source.apply_entry("unlinked", build_voice_unlink_payload(source, voice, reason))
 
         oldest_voice, *later_voices = split_voices

@@ -132,6 +132,7 @@ def list_splittable_voices(matter: Matter) -> list[Voice]:
     off, so only voices whose thread has no matter are returned.
     """
     voices = Voice.objects.filter(links__matter=matter, links__undone_at=None, thread__matter=None)
+    voices = voices.filter(state=Voice.State.LINKED)  # a withdrawn one keeps its link
     voices = voices.select_related("thread", "words", "place").only(*SPLIT_FORM_COLUMNS, *Voice.MASKING_COLUMNS)
     return list(voices.order_by("pk")[:_MAX_SPLITTABLE_VOICES])
 
