@@ -58,7 +58,7 @@ def audit_open_work(community: Community) -> None:
 
 def _audit_population(community: Community) -> None:
     residents = filter_rows("people.Person", guest=False, merged_into=None, left_on=None)
-    expected = residents.filter(place_path__contains="GH").count()
+    expected = residents.filter(place_path__contains="/GH/").count()
     stated = read_list_total(community.request(SECRETARY, "/desk/people/"))
     if stated not in {None, expected}:
         community.report(Promise.SAME, "residents", f"the list has {stated}, and the table {expected}")

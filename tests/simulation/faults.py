@@ -72,7 +72,9 @@ EXEMPTIONS = (
     ),
     Exemption("the repeat makes a draft", {Promise.ONCE}, (r"sheets:\w+ upload", "sheets:again")),
     Exemption(
-        "the refusal says what to do first", {Promise.OFFERED}, ("culture:association_keep apply", "press:write send")
+        "the refusal says what to do first",
+        {Promise.OFFERED},
+        ("culture:association_keep apply", "press:write send", "nearby:study_again", r"\S+ hand_over"),
     ),
     Exemption(
         "the name is not looked up: on a public form, as a recipient, or where she ticks that it is no resident's",

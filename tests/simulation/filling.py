@@ -107,7 +107,7 @@ class Typist:
     def choose_values(self, field: Field) -> list[str] | list[Upload]:
         if field.kind == "file":
             return [build_upload(field, name_route(self.form.url), self.community)]
-        if field.options:
+        if field.options or field.kind == "select":
             return self._choose_options(field)
         if field.kind in {"date", "datetime-local", "month"}:
             return [self._choose_day(field)]

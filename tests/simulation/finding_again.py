@@ -43,12 +43,13 @@ def _list_nearby_pages(community: Community, presses: list[Press], written: str)
     opened_urls = {last.answer.url}
     opened_kinds = {name_page(last.answer.url)}
 
-    def rank(url: str) -> tuple[bool, bool, bool]:
+    def rank(url: str) -> tuple[bool, ...]:
         names_written_row = any(key.replace("-", "") in written_keys for key in RECORD.findall(url))
-        return not names_written_row, name_page(url) in opened_kinds, "?" in url
+        return url != record_url, not names_written_row, name_page(url) in opened_kinds, "?" in url
 
     page = last.answer
-    waiting_urls = [first.page.url, *_list_app_urls(first.page, app)]
+    record_url, _mark, _query = first.page.url.partition("?")
+    waiting_urls = [record_url, first.page.url, *_list_app_urls(first.page, app)]
     while True:
         yield page
         waiting_urls = [url for url in waiting_urls + _list_app_urls(page, app) if url not in opened_urls]

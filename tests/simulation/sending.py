@@ -121,7 +121,7 @@ def send_and_check(community: Community, press: Press, *, is_fresh: bool) -> Non
 
     _check_stored(community, press)
     _forget_dead_with_namesakes(community, press)
-    if death in community.account.deaths and press.writes:
+    if death in community.account.deaths and press.writes and not _adds_earlier_row(press, death):
         new_links = tables.count_links_to_person(death.person_id) - links_before
         if new_links or any(death.name in write.values for write in press.writes):
             community.report(Promise.DEAD, press.name, f"{death.name}, dead since {death.day}, is in {[*new_links]}")
@@ -129,6 +129,12 @@ def send_and_check(community: Community, press: Press, *, is_fresh: bool) -> Non
     is_paper = not press.answer.html  # each copy of a paper is a new one, and is recorded as such
     if press.writes and not is_paper and community.dice.random() < TWICE_CHANCE:
         _check_second_press(community, press)
+
+
+def _adds_earlier_row(press: Press, death: Death) -> bool:
+    """Whether a form added to what happened before a death, such as a sign-in to a meeting that was held then."""
+    new_rows = [write.values for write in press.writes if write.verb == "INSERT" and death.name in write.values]
+    return any(day < str(death.day) for day in DAY.findall(str(new_rows)))
 
 
 def _forget_dead_with_namesakes(community: Community, press: Press) -> None:
@@ -201,7 +207,7 @@ def _find_named_dead(community: Community, press: Press) -> Death | None:
     """Return a dead resident whom a form is about to name for a later day, with nobody having been asked about it."""
     values = press.values
     sent_text = repr(values)
-    if "confirmed:" in sent_text:
+    if "confirmed:" in sent_text or "new:" in sent_text:
         return None
 
     chosen_labels = [
