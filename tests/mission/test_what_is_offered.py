@@ -5,17 +5,20 @@ from __future__ import annotations
 from mulin.apps.care.models import Assessment
 from mulin.apps.press.models import Issue
 from mulin.apps.voice.models import Voice
+from mulin.core.access.models import RoleGrant
 from mulin.core.jobs.models import Job
-from mulin.core.meetings.models import Attendance
+from mulin.core.meetings.models import Attendance, Listed
 from mulin.core.people.models import Person
 from tests.browsing import Page
 from tests.mission.installation import (
+    ADMIN,
     PARTY_MEMBERS,
     PASSER_BY,
     SECRETARY,
     VILLAGE_WORKER,
     WORKER,
     Installation,
+    build_csv,
     run_jobs,
 )
 from tests.mission.test_what_exists import paste_pairs
@@ -100,15 +103,17 @@ def test_a_withdrawn_report_has_no_button_to_withdraw_it(small_site: Installatio
     assert "该反映已撤回。" in page.text
 
 
-def test_a_cancelled_meeting_has_no_button_to_invite_anybody(small_site: Installation) -> None:
+def test_a_cancelled_meeting_has_no_button_to_prepare_it(small_site: Installation) -> None:
     form = small_site.open("/desk/meetings/new/", SECRETARY).submit(way="居民听证会", title="停车收费听证会")
     meeting = form.press("保存并公布", starts_at="2026-12-10T09:00", room="会议室")
+    meeting.follow("应到名单").follow("新增人员").press("加入名单", names="贺敏")
     meeting.open("cancel/").submit(reason="改期")
 
-    page = meeting.open("invitations/")
+    for url in ("invitations/", "item/", "posted/", f"roll/{Listed.objects.get().uuid}/off/"):
+        page = meeting.open(url)
 
-    assert "该会议已取消。" in page.text
-    assert list_buttons(page) == []
+        assert "该会议已取消。" in page.text
+        assert list_buttons(page) == []
 
 
 def test_a_sign_in_is_deleted_from_a_meeting_that_was_written_up(small_site: Installation) -> None:
@@ -155,3 +160,53 @@ def test_a_printer_and_the_source_of_a_home_service_are_shown(small_site: Instal
         "新华印刷厂 本社区居民"
         in permits.submit(kind="internal", printer="新华印刷厂", readers="本社区居民", **permit).text
     )
+
+
+def test_the_last_administrator_has_no_button_to_give_up_her_role(small_site: Installation) -> None:
+    page = small_site.open(f"/desk/grants/{RoleGrant.objects.get(role='steward').uuid}/end/", ADMIN)
+
+    assert "须至少保留一位管理员" in page.text
+    assert list_buttons(page) == []
+
+
+def test_a_report_without_an_evaluation_has_no_button_to_delete_one(small_site: Installation) -> None:
+    record_report(small_site, "楼道灯不亮")
+
+    page = small_site.open(f"/desk/judge/{Voice.objects.get().thread.number}/undo/", WORKER)
+
+    assert "没有可删除的评价" in page.text
+    assert list_buttons(page) == []
+
+
+def test_a_wrong_row_of_headings_keeps_the_preview_and_what_was_typed(small_site: Installation) -> None:
+    preview = small_site.open("/desk/rounds/import/", WORKER).submit(file=build_csv("姓名,备注", "贺敏,已领"))
+
+    page = preview.send(do="store", purpose="发米油", headings="5")
+
+    assert "未读取到内容" in page.text
+    assert page.main.xpath('.//input[@name="purpose"]/@value') == ["发米油"]
+
+
+def test_a_report_that_was_passed_on_has_no_link_to_its_speakers_record(site: Installation) -> None:
+    url = record_report(site, "村口的路灯不亮")
+    record_url = f"/desk/people/{Voice.objects.get().speaker.uuid}/"
+    assert record_url in site.open(url, WORKER).main.xpath(".//a/@href")
+
+    site.open(f"{url}?do=elsewhere", WORKER).submit(community="荷塘村", text="在荷塘村")
+    page = site.open(url, VILLAGE_WORKER)
+
+    assert "高立群" in page.text
+    assert record_url not in page.main.xpath(".//a/@href")
+
+
+def test_a_worker_has_no_button_to_add_a_photo_to_what_is_published(small_site: Installation) -> None:
+    draft = small_site.open("/desk/press/new/?kind=notice", WORKER).submit(title="停水", text="星期五上午停水。")
+    url = draft.url.partition("?")[0]
+    small_site.open(f"{url}?do=send", WORKER).submit()
+    small_site.open(f"{url}?do=hang", WORKER).submit()
+
+    page = small_site.open(f"{url}photo/", WORKER)
+
+    assert "照片须由有发布权限的同事添加或修改" in page.text
+    assert list_buttons(page) == []
+    assert list_buttons(small_site.open(f"{url}photo/", SECRETARY)) == ["上传照片"]

@@ -259,10 +259,14 @@ def test_whoever_entered_a_donation_is_told_to_leave_its_reversal_to_a_colleague
 def test_an_application_that_the_pool_cannot_pay_says_so_and_can_only_be_declined(world: World) -> None:
     application = create_card_application(person=world.wang, kind="grant", minutes=60, by=world.worker, now=later())
 
-    page = signed_in("office-1", "office", world.street).get(reverse("timebank:application", args=[application.uuid]))
+    office = signed_in("office-1", "office", world.street)
+
+    page = office.get(reverse("timebank:application", args=[application.uuid]))
+    bulk_page = office.get(reverse("timebank:applications"), {"do": "agree", "id": application.uuid})
 
     assert "公益时间池余额不足，仅剩 0 分钟。" in page.text
     assert read_offered_actions(page.text) & {"agree", "decline"} == {"decline"}
+    assert "王桂芳：公益时间池余额不足" in bulk_page.text
 
 
 def test_a_resident_is_offered_a_certificate_only_for_a_year_with_hours(world: World, card: Holder) -> None:

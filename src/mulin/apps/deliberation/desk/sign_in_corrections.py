@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 from mulin.core import gate
 from mulin.core.access.views.wrong_person import serve_record_reassignment_page
 from mulin.core.meetings import actions
+from mulin.core.meetings.actions.corrections import require_sign_ins_unused
 from mulin.core.meetings.models import Attendance
 from mulin.core.meetings.queries import load_meeting_state
 from mulin.core.meetings.rules.corrections import require_sign_in_removable
@@ -24,13 +25,17 @@ from mulin.core.workbench.action_pages import get_requested_action
 
 
 def _build_removal_action(request: Request, attendee: Attendance, number: str, now: datetime) -> Action:
+    def require_removable() -> None:
+        require_sign_ins_unused([attendee])
+        require_sign_in_removable(load_meeting_state(attendee.meeting), str(attendee.uuid))
+
     return Action(
         _("删除签到"),
         lambda _form: actions.remove_sign_in(number=number, seat=attendee.uuid, by=request.viewer, now=now),
         note=_("到会人数将减少 1 人，其他人的签到号不变。已完成的表决将重新核算，如人数或票数不符，须重新表决。"),
         success=_("已删除%(name)s的签到。") % {"name": attendee.name},
         intro="deliberation/strike_seat_intro.html",
-        guard=lambda: require_sign_in_removable(load_meeting_state(attendee.meeting), str(attendee.uuid)),
+        guard=require_removable,
     )
 
 

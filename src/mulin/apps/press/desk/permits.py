@@ -64,7 +64,7 @@ def list_printing_permits(request: Request) -> HttpResponse:
                 lambda permit: Cell(permit.name, note=permit.get_kind_display()),
                 sort="name",
             ),
-            Column(gettext_lazy("准印证号或出版物号"), "number"),
+            Column(gettext_lazy("准印证号或出版物号"), lambda permit: Cell(permit.number, note=permit.record)),
             Column(gettext_lazy("主办单位"), "place__title"),
             Column(
                 gettext_lazy("印刷单位和地址"), lambda permit: Cell(permit.printer, note=permit.readers, style="wraps")

@@ -12,17 +12,25 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.press.actions import photos
-from mulin.apps.press.actions.articles import WRITE
+from mulin.apps.press.actions.articles import PUBLISH, WRITE
 from mulin.apps.press.actions.photos import PhotoDetails
 from mulin.apps.press.desk.articles import build_article_staff_page
 from mulin.apps.press.desk.editor import get_staff_article_or_404
 from mulin.apps.press.forms.articles import PhotoCropForm, PhotoForm
 from mulin.apps.press.models import Article, Photo
+from mulin.core import gate
+from mulin.core.gate import Viewer
 from mulin.core.people.matching.name_lists import (
     resolve_resident_list,
 )
+from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
+
+
+def _require_photos_open_to(viewer: Viewer, article: Article) -> None:
+    if article.state == Article.State.PUBLISHED:
+        require(gate.has_permission(viewer, PUBLISH, article), _("文章已发布，照片须由有发布权限的同事添加或修改。"))
 
 
 @declare_page_access(verb=WRITE, post=True)
@@ -45,12 +53,15 @@ def upload_article_photo(request: Request, number: str) -> HttpResponse:
         messages.success(request, _("已上传。在正文中单独一行输入【照片%(n)s】即可插入。") % {"n": photo.number})
         return reverse("press:cut", args=[number, photo.number])
 
-    note = _("照片将随文章公开。可辨认的人员均须事先同意。")
-    return serve_action(
-        request,
-        build_article_staff_page(request, article),
-        Action(_("上传照片"), save_uploaded_photo, PhotoForm, note=note, success=""),
+    action = Action(
+        _("上传照片"),
+        save_uploaded_photo,
+        PhotoForm,
+        guard=partial(_require_photos_open_to, viewer, article),
+        note=_("照片将随文章公开。可辨认的人员均须事先同意。"),
+        success="",
     )
+    return serve_action(request, build_article_staff_page(request, article), action)
 
 
 def _get_photo_or_404(article: Article, photo_number: int) -> Photo:
@@ -82,6 +93,7 @@ def edit_article_photo(request: Request, number: str, photo: int) -> HttpRespons
         _("编辑照片"),
         save_photo_details,
         partial(PhotoCropForm, initial={"alt": article_photo.alt, "credit": article_photo.credit}),
+        guard=partial(_require_photos_open_to, request.viewer, article),
         button=_("保存"),
         intro="press/cut.html",
         note=_("在正文中单独一行输入【照片%(n)s】即可插入。") % {"n": article_photo.number},

@@ -39,6 +39,7 @@ from mulin.core.people.matching.resolver import Scope
 from mulin.core.places.queries import list_permitted_communities
 from mulin.core.records.idempotency import is_form_token_used
 from mulin.core.refusals import Question, Refusal, require
+from mulin.core.spreadsheet import Sheet
 from mulin.core.spreadsheet.table import BadTable, TooManyRows
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
@@ -76,9 +77,20 @@ class ImportPreview:
         self.plan = self._build_plan()
         self.problems += self.plan.list_problems()
 
-    def _build_plan(self) -> ImportPlan:
+    def _read_sheet(self) -> Sheet:
         scope = Scope(self.request.viewer, self.community.path)
-        sheet = read_source(self.source, scope, sheet_name=self.reading["sheet"], headings=self.reading["headings"])
+        read = partial(read_source, self.source, scope, sheet_name=self.reading["sheet"])
+        try:
+            return read(headings=self.reading["headings"])
+        except Refusal as refusal:
+            if not self.reading["headings"]:
+                raise
+            # A wrong row of headings must not cost her the file and all that she has typed.
+            self.problems.append(str(refusal))
+            return read(headings="")
+
+    def _build_plan(self) -> ImportPlan:
+        sheet = self._read_sheet()
         try:
             sheet = leave_out_lines(sheet, self.left_out)
         except Refusal as refusal:

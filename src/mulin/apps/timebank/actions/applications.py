@@ -118,7 +118,8 @@ def _lock_application_for_decision(application: Application, by: Viewer) -> Appl
     return application
 
 
-def _require_uninvolved_decider(application: Application, by: Viewer) -> None:
+def require_uninvolved_decider(application: Application, by: Viewer) -> None:
+    """Refuse somebody who had a part in an application, and say who can decide it."""
     require_second_person(
         by,
         MANAGE_HOURS_PERMISSION,
@@ -192,7 +193,7 @@ def approve_card_application(*, row: Application, by: Viewer, now: datetime) -> 
             return row
 
         require(row.state == State.ASKED, _("该申请已审核，结果为不通过。"))
-        _require_uninvolved_decider(row, by)
+        require_uninvolved_decider(row, by)
         require_application_approvable(row)
         if row.kind == Kind.CLOSE:
             account_closure.close_time_bank_card(
@@ -226,7 +227,7 @@ def decline_card_application(*, row: Application, why: str, by: Viewer, now: dat
 
         require(row.state == State.ASKED, _("该申请已审核通过。如有错误，请在储蓄卡明细中冲正。"))
         if row.kind != Kind.CARRY:  # whoever mistyped an old balance may take it back
-            _require_uninvolved_decider(row, by)
+            require_uninvolved_decider(row, by)
         require(why.strip(), _("请填写原因，申请人可以看到。"))
         row.state = State.REFUSED
         row.why = collapse_whitespace(why)[:200]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from functools import partial
 from typing import Any
 from uuid import UUID
@@ -57,15 +58,23 @@ State = Application.State
 
 
 def _build_bulk_approval_action(request: Request, ticked: list[Application]) -> Action:
-    @transaction.atomic
-    def approve_applications(_form: object) -> None:
+    def run_for_each(step: Callable[[Application], object]) -> None:
         for application in ticked:
             with catch_refusal() as attempt:
-                applications.approve_card_application(row=application, by=request.viewer, now=timezone.now())
+                step(application)
             require(not attempt.refusal, _("%(name)s：%(why)s") % {"name": application.person.name, "why": attempt.why})
 
+    def require_approvable(application: Application) -> None:
+        applications.require_uninvolved_decider(application, request.viewer)
+        applications.require_application_approvable(application)
+
+    @transaction.atomic
+    def approve_applications(_form: object) -> None:
+        run_for_each(lambda row: applications.approve_card_application(row=row, by=request.viewer, now=timezone.now()))
+
     total = format_minutes(sum(application.minutes for application in ticked))
-    return Action(_("批量审核通过"), approve_applications, note=_("所选各项合计 %(time)s。") % {"time": total})
+    note = _("所选各项合计 %(time)s。") % {"time": total}
+    return Action(_("批量审核通过"), approve_applications, guard=partial(run_for_each, require_approvable), note=note)
 
 
 def _build_bulk_decline_action(request: Request, ticked: list[Application]) -> Action:

@@ -13,6 +13,7 @@ from collections.abc import Collection
 from datetime import datetime
 
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions import speakers
 from mulin.apps.voice.actions.evaluations import delete_evaluation
@@ -32,8 +33,9 @@ from mulin.core.people.rules.presence import require_present
 from mulin.core.places.models import Kind
 from mulin.core.places.queries import find_community_of_path, get_community_path
 from mulin.core.records.writing import RegisterWriter, write_to_register
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, require
 
+_NOTHING_TO_REMOVE = gettext_lazy("没有可删除的评价。如果事项已结案但问题仍在，可请反映人提交“问题又出现了”。")
 How = Evaluation.How
 # These methods reach the person named on the voice. If the wrong person was named, the evaluation is theirs too.
 # The receipt and the paper form were handed to whoever really spoke, so an evaluation given with them stays valid.
@@ -51,6 +53,11 @@ def is_evaluation_removable(judged: Evaluation | None, voice: Voice, hows: Colle
     if judged is None or judged.voice_id != voice.pk:
         return False
     return judged.how in hows and judged.matter.phase in JUDGING
+
+
+def require_evaluation_removable(judged: Evaluation | None, voice: Voice) -> None:
+    """Refuse unless a worker recorded the report's evaluation, and it can still be removed."""
+    require(is_evaluation_removable(judged, voice, STAFF_RECORDED_METHODS), _NOTHING_TO_REMOVE)
 
 
 def _find_removable_evaluation(
@@ -187,7 +194,7 @@ def remove_misattributed_evaluation(*, number: str, by: Viewer, now: datetime) -
 
         evaluation = _find_removable_evaluation(locked, voice, STAFF_RECORDED_METHODS)
         if evaluation is None:
-            raise Refusal(_("没有可删除的评价。如果事项已结案但问题仍在，可请反映人提交“问题又出现了”。"))
+            raise Refusal(str(_NOTHING_TO_REMOVE))
         _delete_evaluation(evaluation, voice, writer)
         speakers.refresh_matter_evaluators([voice], writer, unjudged=[number])
     return voice

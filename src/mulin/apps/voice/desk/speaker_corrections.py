@@ -69,9 +69,14 @@ def confirm_evaluation_removal(request: Request, number: str) -> HttpResponse:
     voice = gate.get_visible_or_404(Voice.objects.all(), viewer, "read", thread__number=number)
     gate.require_permission(viewer, "voice.judge", voice)
 
+    def require_evaluation_removable() -> None:
+        evaluation = build_speaker_page(voice, now=timezone.now()).evaluation
+        speaker_corrections.require_evaluation_removable(evaluation, voice)
+
     action = Action(
         _("删除回访"),
         lambda _form: speaker_corrections.remove_misattributed_evaluation(number=number, by=viewer, now=timezone.now()),
+        guard=require_evaluation_removable,
         note=_("本次回访及其意见将被删除，需重新回访本人。此操作不可撤销。"),
         success=_("已删除，请重新回访本人。"),
         button=_("非本人评价，删除"),

@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.calling import find_person_refusing_calls
+from mulin.core.gate import Viewer
 from mulin.core.i18n.date_formats import format_act_moment
 
 register = template.Library()
@@ -123,6 +124,12 @@ def confirmation_status(*, confirmed_day: str, by_another_hand: bool) -> str:
     if by_another_hand:
         return _("还没有")
     return _("本人自行提交")
+
+
+@register.filter
+def has_speaker_known_to(voice: Voice, viewer: Viewer) -> bool:
+    """Return whether the viewer may open the speaker's record, which stays behind when a voice is passed on."""
+    return voice.speaker is not None and viewer.can("people.read", voice.speaker.place_path)
 
 
 @register.filter

@@ -16,6 +16,7 @@ from django.views.decorators.cache import never_cache
 
 from mulin.core import gate
 from mulin.core.access import actions
+from mulin.core.access.actions.access_thread import require_remaining_administrator
 from mulin.core.access.forms import IdempotentForm, ResidentLinkForm, RoleGrantForm
 from mulin.core.access.models import Card, Login, RoleGrant, SecondFactor
 from mulin.core.access.table import get_role_name
@@ -203,6 +204,7 @@ def revoke_role_grant(request: Request, grant: UUID) -> HttpResponse:
     action = Action(
         _("移除角色"),
         lambda _form: actions.revoke_role(role_grant, by=by, now=timezone.now()),
+        guard=partial(require_remaining_administrator, RoleGrant.objects.filter(pk=role_grant.pk), now=timezone.now()),
         note=_("将移除“%(role)s”，立即生效。") % {"role": _describe_role_grant(role_grant)},
         success=_("角色已移除，立即生效。"),
     )

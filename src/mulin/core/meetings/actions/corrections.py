@@ -90,9 +90,13 @@ def remove_agenda_item(*, number: str, order: int, reason: str, by: Viewer, now:
             locked.apply_entry("item_struck", {"order": order, "title": title, "reason": clean_reason})
 
 
+def require_sign_ins_unused(sign_ins: list[Attendance]) -> None:
+    """Refuse to remove sign-ins that other rows refer to."""
+    require(not find_referenced_rows(sign_ins), _("该签到已有发言、动议或评议记录，不能删除。请更正签到人。"))
+
+
 def remove_sign_in(*, number: str, seat: UUID, by: Viewer, now: datetime) -> None:
     """Remove the sign-in of a person who never came; a vote that depended on it is questioned from now on."""
     with meeting_transaction(number, by=by, now=now) as locked:
-        sign_ins = list(Attendance.objects.filter(meeting=locked.meeting, uuid=seat))
-        require(not find_referenced_rows(sign_ins), _("该签到已有发言、动议或评议记录，不能删除。请更正签到人。"))
+        require_sign_ins_unused(list(Attendance.objects.filter(meeting=locked.meeting, uuid=seat)))
         locked.apply_entry("sign_in_struck", {"seat": str(seat)})

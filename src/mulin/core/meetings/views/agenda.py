@@ -17,7 +17,7 @@ from mulin.core.meetings import actions, queries
 from mulin.core.meetings.actions.posting import NOTICE, format_agenda_attachment_role
 from mulin.core.meetings.forms.preparation import MaterialForm, NoticePostedForm
 from mulin.core.meetings.forms.scheduling import AgendaItemForm, RemoveAgendaItemForm
-from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
+from mulin.core.meetings.views.page_context import build_preparation_guard, get_managed_meeting_or_404
 from mulin.core.meetings.views.record import build_meeting_subject
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
@@ -34,6 +34,7 @@ def create_agenda_item(request: Request, number: str) -> HttpResponse:
         _("新增议题"),
         lambda form: actions.add_agenda_item(number=number, by=request.viewer, now=timezone.now(), **form.cleaned_data),
         partial(AgendaItemForm, procedure=bool(meeting.procedure)),
+        guard=build_preparation_guard(meeting),
         note=_("议题会公开，请不要写居民姓名。通知张贴以后新增的议题只能讨论，不能表决。"),
         success=_("议题已新增。"),
     )
@@ -118,6 +119,7 @@ def upload_agenda_item_material(request: Request, number: str, order: int) -> Ht
         _("发送材料"),
         save_agenda_material,
         MaterialForm,
+        guard=build_preparation_guard(meeting),
         note=_("说明和文件会在会议的公开页面上发布。"),
         success=_("材料已发布。"),
         intro="meetings/material_intro.html",
@@ -154,6 +156,7 @@ def edit_meeting_notice_posting(request: Request, number: str) -> HttpResponse:
         _("张贴通知"),
         save_notice_posting,
         partial(NoticePostedForm, initial={"posted_at": now}),
+        guard=build_preparation_guard(meeting),
         note=_("张贴的时间、位置和照片会公开。通知期从张贴当天算起。"),
         success=_("已登记张贴。"),
         button=_("登记张贴"),

@@ -13,8 +13,11 @@ from django.utils.translation import gettext as _
 
 from mulin.core.meetings import actions, queries
 from mulin.core.meetings.forms.preparation import MeetingInvitationForm, RelayedAnswerForm
-from mulin.core.meetings.rules.preconditions import require_meeting_not_over
-from mulin.core.meetings.views.page_context import get_managed_meeting_or_404, list_groups_in_meeting_area
+from mulin.core.meetings.views.page_context import (
+    build_preparation_guard,
+    get_managed_meeting_or_404,
+    list_groups_in_meeting_area,
+)
 from mulin.core.meetings.views.record import build_meeting_subject
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, serve_action
@@ -47,7 +50,7 @@ def add_meeting_invitation(request: Request, number: str) -> HttpResponse:
         _("邀请参会"),
         send_invitation,
         partial(MeetingInvitationForm, offices=queries.list_offices_for_meeting(meeting, now), units=units),
-        guard=lambda: require_meeting_not_over(queries.load_meeting_state(meeting)),
+        guard=build_preparation_guard(meeting),
         note=_("请邀请有决定权的人员。受邀方、答复和到会情况都会公开。"),
         success=_("已邀请。"),
         button=_("发出邀请"),
@@ -70,6 +73,7 @@ def record_invitation_answer(request: Request, number: str, invited: UUID) -> Ht
         _("登记答复"),
         lambda form: actions.answer_invitation(number=number, invited=invited, by=by, now=now, **form.cleaned_data),
         partial(RelayedAnswerForm, initial={"answer": invitee.row.answer, "words": invitee.words}),
+        guard=build_preparation_guard(meeting),
         note=_("答复会显示在会议的公开页面上。"),
         success=_("答复已登记。"),
         edits=True,  # the form opens with the stored answer, and only the fields that the user changes are applied

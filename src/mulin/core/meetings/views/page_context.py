@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 from django.db.models import Q, QuerySet
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.meetings.models import Meeting
+from mulin.core.meetings.queries import load_meeting_state
+from mulin.core.meetings.rules.preconditions import require_meeting_not_over
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_current_community_path, list_communities
 from mulin.core.web.pages import Request
@@ -40,3 +44,8 @@ def find_viewer_community(viewer: Viewer) -> Place | None:
     if len(paths) != 1:
         return None
     return list_communities().filter(path=paths.pop()).first()
+
+
+def build_preparation_guard(meeting: Meeting) -> Callable[[], None]:
+    """Return the check with which every step of a meeting's preparation begins."""
+    return lambda: require_meeting_not_over(load_meeting_state(meeting))

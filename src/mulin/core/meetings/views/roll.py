@@ -27,7 +27,11 @@ from mulin.core.meetings.models import ERASED_NAME, Capacity, Listed, Meeting
 from mulin.core.meetings.queries.preparation import list_previous_meeting_roll
 from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.meetings.table import build_roll_export_rows
-from mulin.core.meetings.views.page_context import get_managed_meeting_or_404, list_groups_in_meeting_area
+from mulin.core.meetings.views.page_context import (
+    build_preparation_guard,
+    get_managed_meeting_or_404,
+    list_groups_in_meeting_area,
+)
 from mulin.core.meetings.views.record import build_meeting_link, build_meeting_subject
 from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.people.matching.name_lists import (
@@ -157,7 +161,10 @@ def _build_remove_from_roll_action(request: Request, number: str, lines: Sequenc
             for line in lines:
                 actions.remove_from_meeting_roll(number=number, listed=line.uuid, by=by, now=now)
 
-    return Action(_("移出名单"), remove_people, note=_("应到人数和法定人数会重新计算。"), success=_("已移出名单。"))
+    guard = build_preparation_guard(get_managed_meeting_or_404(request, number))
+    return Action(
+        _("移出名单"), remove_people, guard=guard, note=_("应到人数和法定人数会重新计算。"), success=_("已移出名单。")
+    )
 
 
 def _build_publish_names_action(request: Request, number: str, lines: Sequence[Listed]) -> Action:
