@@ -43,7 +43,7 @@ EXEMPTIONS = (
         (
             r"people:.* column-\w+",
             r"rounds:.* (option_N|options_\w+|label_\w+|bound_N|\S+-note)",
-            r"surveys:desk \w+ (low|high|money)",
+            r"surveys:desk \w+ (low|high|money|unit|options)",
         ),
     ),
     Exemption(

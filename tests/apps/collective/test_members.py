@@ -176,6 +176,7 @@ def test_the_list_is_posted_and_nobody_on_it_is_struck_off_or_divorced_out(villa
     assert "荷二" not in Client().get(f"/statements/{statement.thread.number}/").text
 
     stake_url = f"{members_url}?stake={village.stakes['荷二'].uuid}"
+    assert "do=strike" not in keeper.get(stake_url).text
     strike_response = keeper.post(stake_url, {"do": "strike"})
     assert "该成员已列入公示名单" in strike_response.text
 

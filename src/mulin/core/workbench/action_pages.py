@@ -171,6 +171,8 @@ def render_action(
 ) -> HttpResponse:
     """Render an action's page with the given form; call this directly for a button that only previews."""
     context = {**subject.context(), "subject": subject, "action": action, "action_name": name, "form": form}
+    # Asked here, because a template's `if` would swallow an error in the guard, and only hide the button.
+    context["guard_refusal"] = None if form.is_bound else action.refusal
     if action.edits:
         context["snapshot"] = get_form_snapshot(form)
     return render(request, "workbench/action.html", context)

@@ -406,22 +406,34 @@ def set_bank_account(*, stake: Stake, account: str, by: Viewer, now: datetime, k
             _notify_other_household_members(locked, stake, f"您家的分红改由{stake.name}领取，账号尾号 {last_digits}。")
 
 
+def _list_used_stakes(books: Books, stakes: Sequence[Stake]) -> list[Stake]:
+    """Return those of some stakes that were posted, changed or paid."""
+    # The texts of all posted member lists, in which a stake is found by its uuid.
+    posted_lists = " ".join(
+        books.statements.filter(kind="members").exclude(posted_on=None).values_list("content", flat=True)
+    )
+    paid_ids = set(books.stakes.exclude(portions=None).values_list("pk", flat=True))
+    # A change ends one row and creates a successor with a new pk and the same name. Matching by name keeps both.
+    changed_names = set(books.stakes.exclude(ended="").values_list("name", flat=True))
+
+    return [
+        stake
+        for stake in stakes
+        if stake.pk in paid_ids or stake.name in changed_names or stake.uuid.hex in posted_lists
+    ]
+
+
+def require_member_removable(stake: Stake, by: Viewer) -> None:
+    """Refuse to delete the actor's own stake, or one that has been used."""
+    require_actor_not_member(stake, by)
+    is_used = _list_used_stakes(stake.books, [stake])
+    require(not is_used, _("该成员已列入公示名单、参与过分配或变更过份额，不能作为误登记删除。"))
+
+
 def delete_mistaken_stakes(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datetime) -> list[Stake]:
     """Delete stakes entered by mistake; return those kept because they were posted, changed or paid."""
     with books_transaction(books, by=by, now=now) as locked:
-        # The texts of all posted member lists, in which a stake is found by its uuid.
-        posted_lists = " ".join(
-            books.statements.filter(kind="members").exclude(posted_on=None).values_list("content", flat=True)
-        )
-        paid_ids = set(books.stakes.exclude(portions=None).values_list("pk", flat=True))
-        # A change ends one row and creates a successor with a new pk and the same name. Matching by name keeps both.
-        changed_names = set(books.stakes.exclude(ended="").values_list("name", flat=True))
-
-        kept_stakes = [
-            stake
-            for stake in rows
-            if stake.pk in paid_ids or stake.name in changed_names or stake.uuid.hex in posted_lists
-        ]
+        kept_stakes = _list_used_stakes(books, rows)
         if unused_stakes := [stake for stake in rows if stake not in kept_stakes]:
             locked.record_row_hashes(books.thread, "list_undone", rows=[], deleted_rows=unused_stakes)
             Stake.objects.filter(pk__in=[stake.pk for stake in unused_stakes]).delete()
@@ -432,7 +444,6 @@ def delete_mistaken_stakes(*, books: Books, rows: Sequence[Stake], by: Viewer, n
 def remove_mistaken_member(*, stake: Stake, by: Viewer, now: datetime) -> None:
     """Remove one member entered by mistake and notify the member, since this needs no lawful reason."""
     with books_transaction(stake.books, by=by, now=now) as locked:
-        require_actor_not_member(stake, by)
-        kept_stakes = delete_mistaken_stakes(books=locked.books, rows=[stake], by=by, now=now)
-        require(not kept_stakes, _("该成员已列入公示名单、参与过分配或变更过份额，不能作为误登记删除。"))
+        require_member_removable(stake, by)
+        delete_mistaken_stakes(books=locked.books, rows=[stake], by=by, now=now)
         _notify_member(locked, stake, "因登记有误，您已从成员名单中移除。")

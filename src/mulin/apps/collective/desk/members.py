@@ -166,7 +166,7 @@ def _build_stake_actions(request: Request, stake: Stake, members_url: str) -> di
             _("删除误登记"),
             remove_member,
             forms.EmptyForm,
-            guard=partial(members.require_actor_not_member, stake, request.viewer),
+            guard=partial(members.require_member_removable, stake, request.viewer),
             note=_("已公示、已参与分配或变更过份额的成员不能删除。删除后将通知本人。"),
             icon="trash-2",
         ),

@@ -17,7 +17,7 @@ from mulin.apps.press.actions.photos import PhotoDetails
 from mulin.apps.press.desk.articles import build_article_staff_page
 from mulin.apps.press.desk.editor import get_staff_article_or_404
 from mulin.apps.press.forms.articles import PhotoCropForm, PhotoForm
-from mulin.apps.press.models import Article, Photo
+from mulin.apps.press.models import Article, Photo, State
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.matching.name_lists import (
@@ -29,7 +29,7 @@ from mulin.core.workbench import Action, serve_action
 
 
 def _require_photos_open_to(viewer: Viewer, article: Article) -> None:
-    if article.state == Article.State.PUBLISHED:
+    if article.state == State.PUBLISHED:
         require(gate.has_permission(viewer, PUBLISH, article), _("文章已发布，照片须由有发布权限的同事添加或修改。"))
 
 
