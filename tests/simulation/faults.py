@@ -49,7 +49,7 @@ EXEMPTIONS = (
     Exemption(
         "she was asked about an unknown name, and skipped it or chose a resident",
         {Promise.STORED},
-        ("culture:activity come others", r"\w+:paste_(sign_ups|roll) text", "timebank:find balances holder-N"),
+        (r"culture:\w+ come others", r"\w+:paste_(sign_ups|roll) text", "timebank:find balances holder-N"),
     ),
     Exemption("she took the resident off the note, and so her rows", {Promise.KEPT}, (r"diary:write row\S+",)),
     Exemption("it is stored encrypted", {Promise.STORED}, (r".* (robot_)?secret", r"rounds:reply_by_\w+ \S+")),
@@ -68,13 +68,24 @@ EXEMPTIONS = (
     Exemption(
         "it is shown in another app, or from the day on which it holds",
         {Promise.SHOWN},
-        ("diary:entry draw where", r"diary:write row\S+", "meetings:keep objection text", "meetings:.* source"),
+        (
+            "diary:entry draw where",
+            r"diary:write row\S+",
+            "meetings:keep objection text",
+            "(meetings:.*|voice:rules .*) source",
+        ),
     ),
     Exemption("the repeat makes a draft", {Promise.ONCE}, (r"sheets:\w+ upload", "sheets:again")),
     Exemption(
         "the refusal says what to do first",
         {Promise.OFFERED},
-        ("culture:association_keep apply", "press:write send", "nearby:study_again", r"\S+ hand_over"),
+        ("culture:association_keep apply", "press:write send", "nearby:study_again"),
+    ),
+    Exemption("the form says that there is nobody to choose", {Promise.OFFERED}, (r"\S+ hand_over", "tasks assign")),
+    Exemption(
+        "it is worked out on the press: whether a card covers a gift, and who else waits for a book",
+        {Promise.OFFERED},
+        ("timebank:applications? agree", "sharing:loan renew"),
     ),
     Exemption(
         "the name is not looked up: on a public form, as a recipient, or where she ticks that it is no resident's",
@@ -89,13 +100,14 @@ EXEMPTIONS = (
     ),
     Exemption("a report drawn from a note bears the note's day", {Promise.CLOSED}, ("diary:entry draw",)),
     Exemption(
-        "declared as kept: a stake, a running office, an election's or a mediation's file, a mandatory report",
+        "declared as kept: a stake, an office, an election's or a mediation's file, a confidential caller or report",
         {Promise.ERASED},
         (
             r"collective_stake\.name",
             r"groups_office\.holder_name",
             r"(election|mediation)_\w+\.\w+",
             r"reporting_\w+\.words_id",
+            r"voice_voice\.speaker_name",
         ),
     ),
     Exemption("a community leaves with all its data", {Promise.PRIVATE}, ("a withdrawn number on full_export_file",)),

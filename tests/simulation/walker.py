@@ -18,8 +18,8 @@ AVOIDED = re.compile(r"set-language|set-size|access:sign_out|gallery")
 # These take away staff, places or features, so they wait for the last days of a life.
 LAST_DAYS_ONLY = re.compile(
     r"access:(login|disable|end_role|reset_second|first_password|change_password|verification|slips|revoke_card)\b"
-    r"|(portal:)?(practices|place-changes|group-end|office-end)|places:place\b|checklist:|imports:undo|people:left"
-    r"|access:answer|access:request erase|people:same"
+    r"|(portal:)?(practices|place-changes|group-end|office-end)|places:place\b|checklist:|imports:(one )?undo"
+    r"|people:left|access:answer|access:request erase|people:same"
 )
 TAKES_BACK = re.compile(r"撤|取消|删除|作废|驳回|终止|停用|移除|解散|退回|丢弃|放弃|不予|隐去")
 SENT_LINK = re.compile(r"http://testserver(/[\w/?=&.%:-]+)")

@@ -234,3 +234,20 @@ def test_taking_back_a_row_without_a_result_says_so(table: Page) -> None:
     response = table.client.post(url, follow=True)
 
     assert "该行没有可撤回的记录。" in response.text
+
+
+def test_a_bulk_edit_that_is_sent_twice_is_made_once(street: NewStreet) -> None:
+    table = start_round(street, "inspection", "高立群")
+    form = table.open(table.url.partition("?")[0] + "?do=fill&fill_column=gas&all_pages=1")
+    form.submit(value="有隐患")
+
+    assert "未重复保存" in form.submit(value="有隐患").text
+
+
+def test_a_row_of_a_closed_table_has_no_button_to_delete_it(table: Page) -> None:
+    table.follow("结束本表").submit()
+
+    page = table.open(f"row/?row={get_stop('高立群').uuid}&do=delete")
+
+    assert "本表已结束" in page.text
+    assert not page.main.xpath('.//button[normalize-space()="删除此行"]')

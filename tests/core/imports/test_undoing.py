@@ -23,6 +23,8 @@ from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.core.street_setup import NOW, build
+from tests.mission.installation import FORTY_RESIDENTS
+from tests.queries import no_query_per_row
 
 pytestmark = pytest.mark.django_db
 LATER = NOW + timedelta(hours=1)
@@ -283,3 +285,15 @@ def test_an_import_of_an_earlier_version_can_still_be_undone(town, had_journal, 
     assert Change.objects.filter(field="place", on=None).exists() is not had_journal
     assert undo_and_get_state(source) == Import.State.UNDONE
     assert read_roll() == roll
+
+
+def test_those_who_stay_are_listed_without_a_query_for_each(town):
+    rows = "".join(f"{name},GH,3-{301 + index}\n" for index, name in enumerate(FORTY_RESIDENTS[:8]))
+    source, _plan = import_and_record("people", f"姓名,社区,门牌\n{rows}")
+    Person.objects.update(birth_year=1950)
+    undo_and_get_state(source)
+
+    with no_query_per_row():
+        names = {row.who for row in undoing.list_unreverted_rows(source)}
+
+    assert {"高立群", "钱美芳"} <= names

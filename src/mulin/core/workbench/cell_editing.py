@@ -17,8 +17,11 @@ from django.core.exceptions import BadRequest, ValidationError
 from django.db import transaction
 from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect
+from django.utils import timezone
 from django.utils.translation import gettext as _
 
+from mulin.core.forms.fields import TokenForm
+from mulin.core.records.idempotency import claim_form_token
 from mulin.core.refusals import Refusal, require
 from mulin.core.workbench.action_pages import Action
 from mulin.core.workbench.cell_stores import CellConflict, CellWrite, Outcomes, write_cells
@@ -247,7 +250,7 @@ def _build_fill_action(list_request: ListRequest, column: Column, editor: CellEd
     only_subject = subjects[0] if len(rows) == 1 else None
 
     def build_form(*args: Any) -> forms.Form:
-        form = forms.Form(*args)
+        form = TokenForm(*args)
         form.initial = {"value": editor.read(only_subject)} if only_subject else {}
         form.fields["value"] = _build_value_field(column, editor)
         return form
@@ -259,6 +262,11 @@ def _build_fill_action(list_request: ListRequest, column: Column, editor: CellEd
         orders = dict(enumerate(CellOrder(editor, subject, column.name, value) for subject in ordered_subjects))
         writes = {}
         with transaction.atomic():
+            # The answer is a page, so a repeat comes here again.
+            if claim_form_token(form.cleaned_data["key"], now=timezone.now()) is not None:
+                messages.info(list_request.request, _("刚才已提交成功，未重复保存。"))
+                return None
+
             for position, outcome in write_cells(orders, is_block=True).items():
                 if isinstance(outcome, Refusal):
                     raise outcome

@@ -29,6 +29,7 @@ from mulin.apps.rounds.queries.roll_values import get_asked_facts, load_roll_val
 from mulin.apps.rounds.queries.stops import RELATED, log_row_access
 from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.column_types import HAS_PHOTO, PERSON, PHOTO
+from mulin.apps.rounds.rules.progress import require_running
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.parsing import parse_uuid
@@ -179,12 +180,14 @@ class _RowPage:
             self._show_remarks(set_row_deleted(stop=stop, deleted=deleted, by=self.viewer, now=self.now))
 
         subject = replace(self.subject, number=_describe_row(self.round, stop))
+        guard = partial(require_running, self.round)
         if not deleted:
-            action = Action(_("恢复此行"), save, note=_("该行已删除。"), success=_("已恢复。"))
+            action = Action(_("恢复此行"), save, guard=guard, note=_("该行已删除。"), success=_("已恢复。"))
             return serve_action(self.request, subject, action, "restore")
 
         note = _("删除后不再计入本表。居民档案、联系记录和已生成的诉求不受影响。")
-        action = Action(_("删除此行"), save, note=note, success=_("已删除。如属误删，可在“新增一行”页面恢复。"))
+        success = _("已删除。如属误删，可在“新增一行”页面恢复。")
+        action = Action(_("删除此行"), save, guard=guard, note=note, success=success)
         return serve_action(self.request, subject, action, "delete")
 
 

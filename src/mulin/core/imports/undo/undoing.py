@@ -264,7 +264,10 @@ def list_unreverted_rows(source: Import, most: int = 100) -> Iterator[Unreverted
     for label, reasons_by_pk in reasons_by_model.items():
         pks = list(reasons_by_pk)[:remaining_count]
         remaining_count -= len(pks)
-        for pk, row in apps.get_model(label)._base_manager.in_bulk(pks).items():
+        model = apps.get_model(label)
+        relations = {field.name for field in model._meta.get_fields() if field.is_relation}
+        rows = model._base_manager.prefetch_related(*relations & {"person", "login"})
+        for pk, row in rows.in_bulk(pks).items():
             # A row that belongs to a person or an account is shown under that name.
             subject: Model = getattr(row, "person", None) or getattr(row, "login", row)
             if (subject, reasons_by_pk[pk]) not in listed:
