@@ -139,3 +139,12 @@ def test_only_the_living_side_of_a_pair_is_to_be_told(site: Installation) -> Non
 
     undo_death(site, "许志远")
     leave.submit(last_on="2026-12-09")
+
+
+def test_a_dead_resident_is_asked_about_before_she_is_printed_as_a_contact(small_site: Installation) -> None:
+    small_site.open(f"/desk/people/{Person.objects.get(name='贺敏').uuid}/left/", WORKER).submit(died="on")
+
+    page = small_site.open("/desk/care/contacts/?do=add", WORKER).send(name="贺敏", phone="13900001111")
+
+    assert "档案显示“贺敏”已去世" in page.text
+    assert "贺敏" not in small_site.open("/desk/care/contacts/", WORKER).text

@@ -79,7 +79,7 @@ EXEMPTIONS = (
     Exemption(
         "the refusal says what to do first",
         {Promise.OFFERED},
-        ("culture:association_keep apply", "press:write send", "nearby:study_again"),
+        ("culture:association_keep apply", "press:write (send|hang)", "nearby:study_again"),
     ),
     Exemption("the form says that there is nobody to choose", {Promise.OFFERED}, (r"\S+ hand_over", "tasks assign")),
     Exemption(

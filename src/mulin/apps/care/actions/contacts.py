@@ -19,6 +19,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.date_formats import format_full_moment
 from mulin.core.people.models import Person
+from mulin.core.people.named_people import require_named_people_present
 from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
@@ -42,6 +43,8 @@ def appoint_contact(
     require(role in Contact.Role.values and name.strip() and phone.strip(), _("请填写姓名和电话，方便居民联系。"))
 
     today = to_local_date(now)
+    require_named_people_present(name, place_path=place.path, on=today, by=by)
+
     with transaction.atomic():
         # Lock the place, so that two simultaneous appointments cannot both stay current.
         Place.objects.select_for_update(no_key=True).get(pk=place.pk)
