@@ -52,6 +52,9 @@ EXEMPTIONS = (
         (r"culture:\w+ come others", r"\w+:paste_(sign_ups|roll) text", "timebank:find balances holder-N"),
     ),
     Exemption("she took the resident off the note, and so her rows", {Promise.KEPT}, (r"diary:write row\S+",)),
+    Exemption(
+        "the form says that it needs no reason if nothing moves", {Promise.STORED}, ("culture:occasion move why",)
+    ),
     Exemption("it is stored encrypted", {Promise.STORED}, (r".* (robot_)?secret", r"rounds:reply_by_\w+ \S+")),
     Exemption(
         "it is shown to those who act on it, and not to its writer",
