@@ -166,7 +166,8 @@ BARE = """(html) => {
   const sent = new DOMParser().parseFromString(html, "text/html");
   const headings = (page) => [...page.querySelectorAll("h1, h2")].filter((e) => !e.closest("[hidden]"))
     .map((e) => e.textContent.replace(/\\s+/g, " ").trim());
-  const stuck = [...sent.forms].filter((form) => ![...form.elements].some((e) =>
+  const offered = [...sent.forms].filter((form) => !form.querySelector("[data-refusal]"));  // a reason, and no button
+  const stuck = offered.filter((form) => ![...form.elements].some((e) =>
     (e.matches("button, input") && e.type === "submit") || e.type === "search"));
   return {sent: headings(sent), seen: headings(document), stuck: stuck.map((form) => form.outerHTML.slice(0, 200))};
 }"""
