@@ -77,8 +77,8 @@ def show_own_card(request: Request) -> HttpResponse:
     context = {
         "person": person,
         "holder": holder,
-        "has_hours_this_year": partial(_has_credited_hours, person, this_year),
-        "has_hours_last_year": partial(_has_credited_hours, person, this_year - 1),
+        "has_hours_this_year": bool(card) and _has_credited_hours(person, this_year),
+        "has_hours_last_year": bool(card) and _has_credited_hours(person, this_year - 1),
         "card": card,
         "page": Paginator(statement_lines, ROWS).get_page(request.GET.get("page")),
         "helps": sessions_with_roles,
