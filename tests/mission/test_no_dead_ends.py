@@ -269,3 +269,21 @@ def test_each_community_has_its_own_taker_of_the_list_of_visits() -> None:
 
     assert handed_steps.select_page_steps(CONFIRMING, load_viewer(SECRETARY), now).get().login.username == WORKER
     assert handed_steps.select_own_steps(load_viewer(VILLAGE_WORKER), now).count() == 1
+
+
+def test_a_gift_that_the_card_no_longer_covers_is_not_offered_for_approval(small_site: Installation) -> None:
+    holder = carry_two_hours("许志远")
+    gift = {"kind": "gift", "minutes": 90, "to": get_person("贺敏"), "relation": "parent"}
+    records = []
+    for _time in range(2):
+        application = applications.create_card_application(
+            person=holder.person, by=load_viewer(WORKER), now=timezone.now(), **gift
+        )
+        records.append(reverse("timebank:application", args=[application.uuid]))
+    small_site.open(records[0], SECRETARY).follow("审核通过").submit()
+
+    record = small_site.open(records[1], SECRETARY)
+
+    assert "30 分钟" in record.text
+    assert record.main.xpath('.//a[contains(@href, "do=agree")]') == []
+    assert record.follow("审核不通过").submit(why="余额不够").status == 200

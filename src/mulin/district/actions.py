@@ -56,10 +56,15 @@ def _require_unused_street_url(address: str, street: Street | None) -> None:
     require(other_street is None, _("该地址已登记给%(name)s。请先更改其地址或将其移除。") % {"name": other_street})
 
 
+def require_street_connected(street: Street) -> None:
+    """Refuse a change to a sub-district that was removed."""
+    require(street.removed_at is None, _("该街道已移除。"))
+
+
 def _reload_active_street(street: Street) -> Street:
     """Reload a sub-district's row, refusing if it was removed; the caller holds the district lock."""
     fresh_street = Street.objects.get(pk=street.pk)
-    require(fresh_street.removed_at is None, _("该街道已移除。"))
+    require_street_connected(fresh_street)
     return fresh_street
 
 
@@ -126,7 +131,7 @@ def change_street_server_url(*, street: Street, address: str, token: str = "", b
     require_sitewide_permission(by, ADMIN_PERMISSION)
     address = parse_street_url(address)
     token = parse_api_token(token) if token else polling.decrypt_token(street)
-    require(street.removed_at is None, _("该街道已移除。"))
+    require_street_connected(street)
     require(token, Problem.KEY_LOST.label)
     _require_unused_street_url(address, street)  # before asking: another street is not sent this one's token
     status = _fetch_street_identity(address, token)
@@ -151,7 +156,7 @@ def replace_street_token(*, street: Street, token: str, by: Viewer, now: datetim
     """Store a new API token if the sub-district accepts it; a different register answering raises an alarm."""
     require_sitewide_permission(by, ADMIN_PERMISSION)
     token = parse_api_token(token)
-    require(street.removed_at is None, _("该街道已移除。"))
+    require_street_connected(street)
     status = _fetch_street_identity(street.address, token)
 
     with district_transaction(by, now) as acts:
@@ -201,6 +206,11 @@ def queue_street_poll(*, streets: Sequence[Street] = (), by: Viewer, now: dateti
     return jobs.enqueue_job(polling.JOB, by=by, now=now, facts=facts)
 
 
+def require_alarm_open(alarm: Alarm) -> None:
+    """Refuse an alarm that has been acknowledged."""
+    require(alarm.acknowledged_at is None, _("该告警已确认，核查结果不可修改。"))
+
+
 def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -> None:
     """Acknowledge an alarm with a reason; the alarm is kept, and the register records the reason's hash."""
     require_sitewide_permission(by, VIEW_PERMISSION, ADMIN_PERMISSION)
@@ -212,7 +222,7 @@ def acknowledge_alarm(*, alarm: Alarm, reason: str, by: Viewer, now: datetime) -
         if alarm.acknowledged_by == by.ref and alarm.reason == reason:  # the same form, sent again
             return
 
-        require(alarm.acknowledged_at is None, _("该告警已确认，核查结果不可修改。"))
+        require_alarm_open(alarm)
         alarm.acknowledged_at = now
         alarm.acknowledged_by = by.ref
         alarm.reason = reason

@@ -193,7 +193,7 @@ def show_archive_disposal_list(request: Request, uuid: UUID) -> HttpResponse:
     now = timezone.now()
     labels = archive_disposal.list_disposal_labels(appraisal)
     is_author = appraisal.asked_by == by.ref
-    may_decide = appraisal.agreed is None and not is_author
+    require_decidable = partial(archive_disposal.require_list_decidable, appraisal, by)
 
     def decide(*, agreed: bool) -> None:
         require_second_person(
@@ -209,14 +209,14 @@ def show_archive_disposal_list(request: Request, uuid: UUID) -> HttpResponse:
         "agree": Action(
             _("批准销毁"),
             lambda _form: decide(agreed=True),
-            offered=may_decide,
+            guard=require_decidable,
             note=_("批准后，清单所列档案将于今晚销毁，无法恢复。"),
             success=_("已批准，将于今晚销毁。"),
         ),
         "refuse": Action(
             _("退回清单"),
             lambda _form: decide(agreed=False),
-            offered=may_decide,
+            guard=require_decidable,
             note=_("清单所列档案全部保留，日后可重新提请。"),
             success=_("已退回，档案全部保留。"),
         ),
@@ -226,7 +226,7 @@ def show_archive_disposal_list(request: Request, uuid: UUID) -> HttpResponse:
                 row=appraisal, names=form.cleaned_data["names"], by=by, now=now
             ),
             partial(KeepArchivesForm, listed=labels),
-            offered=archive_disposal.can_edit_disposal_list(appraisal),
+            guard=partial(archive_disposal.require_list_editable, appraisal),
         ),
     }
 

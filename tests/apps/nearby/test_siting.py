@@ -40,6 +40,7 @@ from mulin.core.records.writing import load_thread_entries
 from mulin.core.refusals import Refusal
 from tests import street_map
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.world import NOON, World, build_world, later
 
 HOMES = {"21": (1300, 4), "22": (2100, 5), "23": (2900, 3)}  # metres along the lane, people
@@ -285,3 +286,21 @@ def test_the_map_is_a_button_that_moves_a_site(world: World) -> None:
     assert "© 试一试" in client.get(url).text
     assert "无路可达" in client.get(url, {"points": "130.0000000,30.0000000"}).content.decode()
     assert client.get(reverse("nearby:study_try", args=[study.thread.number, 2])).status_code == 404
+
+
+@pytest.mark.django_db
+def test_a_study_offers_only_the_changes_that_can_be_computed(world: World) -> None:
+    client = signed_in("gh-worker", "worker", world.gh)
+    spot = street_map.build_point(2500)
+
+    def list_changes(question: SitingQuestion) -> set[str]:
+        page = Page(client, reverse("nearby:study", args=[compute_study(world, question).thread.number]))
+        return set(page.main.xpath('.//button[@name="change"]/@value'))
+
+    assert list_changes(SitingQuestion("canteen")) == {"never", "gone"}
+    assert list_changes(SitingQuestion("canteen", only=(f"{spot['lon_e7']},{spot['lat_e7']}",))) == {"gone"}
+
+    number = compute_study(world, SitingQuestion("canteen", must=("BG/GH/23/",))).thread.number
+    moved_site = Page(client, reverse("nearby:study_try", args=[number, 1]))
+    assert "指定位置的数量不能多于新增设施的数量" in moved_site.text
+    assert "指定后重算" not in moved_site.text

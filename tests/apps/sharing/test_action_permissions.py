@@ -18,6 +18,7 @@ from mulin.apps.sharing.actions import (
     date_notices,
     lending,
     notices,
+    renewals,
     reservations,
     response_deadlines,
     stations,
@@ -112,7 +113,7 @@ def test_keeping_a_station(s: Scene) -> None:
         waiting_list.cancel_loan_request: f"{KEEPERS} or borrower",
         lending.hand_over_reservation: KEEPERS,
         lending.lend_copy: KEEPERS,
-        lending.renew_loan: f"{KEEPERS} or borrower",
+        renewals.renew_loan: f"{KEEPERS} or borrower",
         lending.return_copy: KEEPERS,
         lending.record_return_condition: KEEPERS,
         lending.mark_loan_lost: KEEPERS,
@@ -131,8 +132,8 @@ def test_lending_a_book(s: Scene) -> None:
     loan = waiting_list.request_book(item=copy.item, person=wang, station=station, **s.system)
     do(lending.hand_over_reservation, loan=loan, copy=copy)
     s.wait(days=10)
-    do(lending.renew_loan, loan=loan)
-    do(lending.renew_loan, loan=loan, override=True, allowed=KEEPERS)
+    do(renewals.renew_loan, loan=loan)
+    do(renewals.renew_loan, loan=loan, override=True, allowed=KEEPERS)
     do(waiting_list.request_book_pickup_from_home, loan=loan)
     do(lending.return_copy, copy=copy, station=station)
     do(lending.record_return_condition, loan=loan, condition_note="封面破了")

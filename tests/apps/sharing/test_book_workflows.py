@@ -11,7 +11,7 @@ from datetime import date
 import pytest
 from django.http import Http404
 
-from mulin.apps.sharing.actions import boxes, cataloguing, lending, request_expiry, stocktaking, waiting_list
+from mulin.apps.sharing.actions import boxes, cataloguing, renewals, request_expiry, stocktaking, waiting_list
 from mulin.apps.sharing.actions import stations as stations_actions
 from mulin.apps.sharing.actions.cataloguing import ItemDetails, NewCopy
 from mulin.apps.sharing.models import Copy, Loan, Turn
@@ -56,7 +56,7 @@ def test_a_returned_book_goes_to_who_asked_first_then_to_the_next(town: Town) ->
     # While readers wait, the loan is not renewed.
     town.advance_clock(days=20)
     with pytest.raises(Refusal, match="已有其他读者预约"):
-        lending.renew_loan(loan=Loan.objects.get(state="out"), by=as_resident(town.keeper), now=town.now)
+        renewals.renew_loan(loan=Loan.objects.get(state="out"), by=as_resident(town.keeper), now=town.now)
 
     # The returned book is held for Wang.
     return_result = town.return_copy(book)

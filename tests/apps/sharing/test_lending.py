@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 import pytest
 
-from mulin.apps.sharing.actions import lending
+from mulin.apps.sharing.actions import lending, renewals
 from mulin.apps.sharing.models import Copy, Loan
 from mulin.apps.sharing.queries import loans, stations
 from mulin.core.dates import start_of_day
@@ -41,7 +41,7 @@ class RenewalOutcome(NamedTuple):
 def try_renew(town: Town, loan: Loan, when: str, **options: bool) -> RenewalOutcome:
     """Try to renew; return the refusal, and the due day and number of renewals afterwards."""
     town.set_clock(when)
-    refusal = refusal_of(lending.renew_loan, loan=loan, **town.how, **options)
+    refusal = refusal_of(renewals.renew_loan, loan=loan, **town.how, **options)
     loan = reload_loan(loan)
     return RenewalOutcome(refusal, str(loan.due_on), loan.renewals)
 

@@ -14,8 +14,9 @@ from __future__ import annotations
 from datetime import date
 
 import pytest
+from time_machine import TimeMachineFixture
 
-from mulin.apps.sharing.actions import cataloguing, lending, reservations, waiting_list
+from mulin.apps.sharing.actions import cataloguing, lending, renewals, reservations, waiting_list
 from mulin.apps.sharing.models import Copy, Loan, Station
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_to_office, end_office_term
@@ -25,9 +26,10 @@ from mulin.core.places.models import Facility
 from mulin.core.records import calendar, retention
 from mulin.core.records import tasks as records_tasks
 from mulin.operations.tick import run_minute_tick
-from tests.apps.sharing.station_setup import Town, as_resident, is_register_consistent, reload_loan
+from tests.apps.sharing.station_setup import Town, as_resident, is_register_consistent, reload_loan, sign_in_with_card
 from tests.boundary_values import refusal_of
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.pending_notifications import (
     deliver_pending_notifications,
     list_pending_texts,
@@ -74,7 +76,7 @@ def test_what_is_lent_or_renewed_is_due_on_an_open_day(town: Town) -> None:
     assert ladder_loan.due_on == date(2027, 3, 13)  # its 7th day is Friday 12 March
 
     town.set_clock("2027-03-11 10:00")
-    renewed_loan = lending.renew_loan(loan=ladder_loan, **town.how)
+    renewed_loan = renewals.renew_loan(loan=ladder_loan, **town.how)
     assert renewed_loan.due_on == date(2027, 3, 17)  # the 7th day from the renewal is a Wednesday
 
 
@@ -186,7 +188,7 @@ def test_borrower_is_reminded_before_and_after_the_due_day_and_again_after_a_ren
     ]
     assert tick_and_deliver(town, wang, "2027-03-30 23:59") == []
 
-    lending.renew_loan(loan=loan, **town.how)  # on 30 March, so the 30th day is 28 April
+    renewals.renew_loan(loan=loan, **town.how)  # on 30 March, so the 30th day is 28 April
     assert "4月28日到期，请" in tick_and_deliver(town, wang, "2027-04-25 09:00")[0]
     assert "已于4月28日到期，请尽快归还" in tick_and_deliver(town, wang, "2027-04-29 09:00")[0]
     assert tick_and_deliver(town, wang, "2027-05-12 09:00") == []
@@ -320,7 +322,7 @@ def test_keeper_sees_the_next_reservation_before_renewing_over_it(town: Town) ->
     assert "相关安排（1）" in client.get(f"/desk/lend/loan/{loan.uuid}/?do=renew").text
 
     town.set_clock("2027-03-05 10:00")
-    lending.renew_loan(loan=loan, override=True, **town.how)
+    renewals.renew_loan(loan=loan, override=True, **town.how)
     assert "前来领取前请先" in deliver_pending_notifications(li, town.now)[0]
 
 
@@ -426,3 +428,19 @@ def test_a_held_book_waits_if_its_message_was_lost(town: Town) -> None:
 
     assert "留好" in text
     assert reload_loan(loan).state == "ready"
+
+
+def test_her_page_says_why_a_book_cannot_be_renewed_and_has_no_button_for_it(
+    town: Town, time_machine: TimeMachineFixture
+) -> None:
+    wang = town.world.wang
+    awaited_book = town.add_item("老街")
+    town.lend(awaited_book, wang)
+    free_loan = town.lend(town.add_item("新城"), wang).loan
+    waiting_list.request_book(item=awaited_book.item, person=town.world.li, station=free_loan.station, **town.how)
+    time_machine.move_to("2027-03-20T10:00+08:00")
+
+    page = Page(sign_in_with_card(wang), "/borrow/mine/")
+
+    assert "暂不能续借：已有其他读者预约此书。" in page.text
+    assert page.main.xpath('.//form[button[@value="renew"]]/@action') == [f"/desk/lend/loan/{free_loan.uuid}/"]

@@ -88,18 +88,23 @@ def create_compliance_sheet(
     return sheet
 
 
+def require_sheet_decidable(sheet: Sheet, by: Viewer) -> None:
+    """Refuse a sheet that is decided, and whoever filled it in or is named in it."""
+    require(sheet.approved is None, _("该表已被处理，请刷新页面。"))
+    require_second_person(
+        by,
+        SET_RULES_PERMISSION,
+        "",
+        is_barred=lambda viewer: viewer.ref in {sheet.made_by, *sheet.staff.split()},
+        why=_("填表人和名单中的人员不能审批，请交由他人审批。"),
+    )
+
+
 def approve_or_return_compliance_sheet(*, uuid: UUID, approved: bool, note: str, by: Viewer, now: datetime) -> None:
     """Approve or return a compliance sheet that somebody else filled in."""
     with transaction.atomic():
         sheet = gate.get_visible_or_404(Sheet.objects.select_for_update(), by, "read", uuid=uuid)
-        require(sheet.approved is None, _("该表已被处理，请刷新页面。"))
-        require_second_person(
-            by,
-            SET_RULES_PERMISSION,
-            "",
-            is_barred=lambda viewer: viewer.ref in {sheet.made_by, *sheet.staff.split()},
-            why=_("填表人和名单中的人员不能审批，请交由他人审批。"),
-        )
+        require_sheet_decidable(sheet, by)
         require(approved or note.strip(), _("请填写修改意见。"))
 
         sheet.approved = approved
@@ -109,11 +114,16 @@ def approve_or_return_compliance_sheet(*, uuid: UUID, approved: bool, note: str,
         sheet.save()
 
 
+def require_audit_unfiled(sheet: Sheet) -> None:
+    """Refuse a sheet that is no approved audit, or has been filed."""
+    require(sheet.unfiled, _("该表不是待报送状态。"))
+
+
 def record_audit_filing(*, uuid: UUID, authority: str, on: date, by: Viewer, now: datetime) -> None:
     """Record that an approved audit was submitted to an authority."""
     with transaction.atomic():
         sheet = gate.get_visible_or_404(Sheet.objects.select_for_update(), by, "read", uuid=uuid)
-        require(sheet.unfiled, _("该表不是待报送状态。"))
+        require_audit_unfiled(sheet)
         approved_on = to_local_date(sheet.decided_at or now)
         require(approved_on <= on <= to_local_date(now), _("报送日期须在批准日期至今天之间。"))
         sheet.filed_with = authority

@@ -195,13 +195,12 @@ def show_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
     sheet = gate.get_visible_or_404(Sheet.objects.all(), request.viewer, "read", uuid=uuid)
     action_kwargs: dict[str, Any] = {"uuid": uuid, "by": request.viewer, "now": timezone.now()}
     is_involved = request.viewer.ref in {sheet.made_by, *sheet.staff.split()}
-    may_decide = sheet.approved is None and not is_involved
     sheet_actions = {
         "decide": Action(
             _("审批"),
             lambda form: actions.approve_or_return_compliance_sheet(**action_kwargs, **form.cleaned_data),
             SheetDecisionForm,
-            offered=may_decide,
+            guard=partial(actions.require_sheet_decidable, sheet, request.viewer),
             note=_("审批后不能更改。退回时请注明修改意见。"),
             button=_("提交审批结果"),
             icon="shield-check",
@@ -211,7 +210,7 @@ def show_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
             _("登记报送"),
             lambda form: actions.record_audit_filing(**action_kwargs, **form.cleaned_data),
             AuditFilingForm,
-            offered=sheet.unfiled,
+            guard=partial(actions.require_audit_unfiled, sheet),
             note=_("请先打印并报送，再登记。保存后不能修改。"),
             icon="upload",
         ),
@@ -234,7 +233,7 @@ def show_compliance_sheet(request: Request, uuid: UUID) -> HttpResponse:
         context=lambda: {
             "row": sheet,
             "status": _build_status_cell(sheet),
-            "decides": may_decide,
+            "decides": sheet_actions["decide"].is_offered,
             "sections": queries.build_compliance_sheet_sections(sheet),
             "history": _list_compliance_sheet_history(sheet),
         },

@@ -122,18 +122,24 @@ def record_report_to_authority(
         _close_report(report, text, by, now)
 
 
+def require_report_dismissable(report: Report, by: Viewer) -> None:
+    """Refuse a report that is closed, and the person who recorded it."""
+    require_report_open(report)
+    require_second_person(
+        by,
+        CARE_WORK_PERMISSION,
+        report.place.path,
+        is_barred=lambda viewer: viewer.ref == report.noted_by,
+        why=_("该记录由您登记，须由其他同事核实后撤销。"),
+        hands_over=False,
+    )
+
+
 def dismiss_mandatory_report(*, uuid: UUID, text: str, by: Viewer, now: datetime, on: date | None = None) -> None:
     """Close a mandatory report as a mistake or duplicate; the person who recorded it may not do this."""
     with transaction.atomic():
         report = _lock_open_report(uuid, CARE_WORK_PERMISSION, by)
-        require_second_person(
-            by,
-            CARE_WORK_PERMISSION,
-            report.place.path,
-            is_barred=lambda viewer: viewer.ref == report.noted_by,
-            why=_("该记录由您登记，须由其他同事核实后撤销。"),
-            hands_over=False,
-        )
+        require_report_dismissable(report, by)
         require_day_since(on, to_act_moment(report.seen_on, report.noted_at), now)
 
         report.checked_on = on or to_local_date(now)

@@ -15,7 +15,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing import paper
-from mulin.apps.sharing.actions import reservations, waiting_list
+from mulin.apps.sharing.actions import renewals, reservations, waiting_list
 from mulin.apps.sharing.forms import LoanRequestForm
 from mulin.apps.sharing.models import HOLDING_STATES, OPEN_STATES, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.queries import catalogue as catalogue_queries
@@ -265,9 +265,14 @@ def list_my_loans(request: Request) -> HttpResponse:
     open_requests = loans.group_loans_by_request(loan for loan in own_loans if loan.state in OPEN_STATES)
     ended_requests = loans.group_loans_by_request(loan for loan in reversed(own_loans) if loan.state not in OPEN_STATES)
 
+    objections = renewals.map_renewal_objections([loan for loan in own_loans if loan.state == State.OUT], now)
+
     today = to_local_date(now)
     context = {
-        "live": [(loan, date_count, queue_positions.get(loan.pk)) for loan, date_count in open_requests],
+        "live": [
+            (loan, date_count, queue_positions.get(loan.pk), objections.get(loan.pk))
+            for loan, date_count in open_requests
+        ],
         "ended": ended_requests[:ROWS],
         "today": today,
         "days": retention.get_retention_days(retention_category, on=today) if retention_category else 0,

@@ -92,6 +92,15 @@ def create_disposal_list(*, kept: RetentionCategory, reason: str, by: Viewer, no
     )
 
 
+def require_list_decidable(appraisal: Appraisal, by: Viewer) -> None:
+    """Refuse a disposal list that is decided, and its author."""
+    if appraisal.agreed is not None:
+        raise Refusal(_("该清单已审批。"))
+    # Archive law requires two people: the author of a list cannot decide on it.
+    if appraisal.asked_by == by.ref:
+        raise Refusal(_("清单编制人不能自行审批，请由其他同事审批。"))
+
+
 def decide_disposal_list(*, row: Appraisal, agreed: bool, by: Viewer, now: datetime) -> Appraisal:
     """Approve or reject a disposal list; the nightly job destroys what was approved."""
     if not by.can_somewhere(VERB):
@@ -99,11 +108,7 @@ def decide_disposal_list(*, row: Appraisal, agreed: bool, by: Viewer, now: datet
 
     with transaction.atomic():
         appraisal = Appraisal.objects.select_for_update(no_key=True).get(pk=row.pk)
-        if appraisal.agreed is not None:
-            raise Refusal(_("该清单已审批。"))
-        # Archive law requires two people: the author of a list cannot decide on it.
-        if appraisal.asked_by == by.ref:
-            raise Refusal(_("清单编制人不能自行审批，请由其他同事审批。"))
+        require_list_decidable(appraisal, by)
 
         appraisal.agreed = agreed
         appraisal.decided_by = by.ref
@@ -112,9 +117,10 @@ def decide_disposal_list(*, row: Appraisal, agreed: bool, by: Viewer, now: datet
     return appraisal
 
 
-def can_edit_disposal_list(row: Appraisal) -> bool:
-    """Return whether a disposal list is neither rejected nor finished, and nothing on it is destroyed yet."""
-    return row.agreed is not False and not row.gone and row.ended_at is None
+def require_list_editable(appraisal: Appraisal) -> None:
+    """Refuse to take files off a disposal list that is rejected, or whose destruction has begun."""
+    if appraisal.agreed is False or appraisal.gone or appraisal.ended_at:
+        raise Refusal(_("该清单已审批。"))
 
 
 def remove_from_disposal_list(*, row: Appraisal, names: Collection[str], by: Viewer, now: datetime) -> None:
@@ -124,8 +130,7 @@ def remove_from_disposal_list(*, row: Appraisal, names: Collection[str], by: Vie
 
     with transaction.atomic():
         appraisal = Appraisal.objects.select_for_update(no_key=True).get(pk=row.pk)
-        if not can_edit_disposal_list(appraisal):
-            raise Refusal(_("该清单已审批。"))
+        require_list_editable(appraisal)
 
         labels = json.loads(appraisal.listed)
         if remaining := {key: label for key, label in labels.items() if label not in names}:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from datetime import date
+from functools import partial
 from typing import Any
 from uuid import UUID
 
@@ -120,33 +121,33 @@ def show_connected_street(request: Request, uuid: UUID) -> HttpResponse:
     street = gate.get_visible_or_404(Street.objects.all(), request.viewer, "read", uuid=uuid)
     common_kwargs: dict[str, Any] = {"street": street, "by": request.viewer}
     now = timezone.now()
-    is_connected = street.removed_at is None
+    require_connected = partial(actions.require_street_connected, street)
 
     page_actions = {
         "move": Action(
             _("更改地址"),
             lambda form: actions.change_street_server_url(now=now, **common_kwargs, **form.cleaned_data),
             forms.AddressForm,
-            offered=is_connected,
+            guard=require_connected,
             note=_("现有密钥将发送至新地址，以确认是同一街道。"),
         ),
         "token": Action(
             _("更换密钥"),
             lambda form: actions.replace_street_token(now=now, **common_kwargs, **form.cleaned_data),
             forms.TokenForm,
-            offered=is_connected,
+            guard=require_connected,
             note=_("新密钥通过街道验证后才会保存。"),
         ),
         "position": Action(
             _("调整顺序"),
             lambda form: actions.change_street_display_position(**common_kwargs, **form.cleaned_data),
             forms.PositionForm,
-            offered=is_connected,
+            guard=require_connected,
         ),
         "remove": Action(
             _("移除街道"),
             lambda _form: actions.disconnect_street_server(now=now, **common_kwargs),
-            offered=is_connected,
+            guard=require_connected,
             note=_("移除后不再读取数据，也不计入合计。已留存的校验码和告警保留，重新接入后继续比对。"),
         ),
     }
@@ -172,7 +173,7 @@ def show_register_history_alarm(request: Request, uuid: UUID) -> HttpResponse:
         _("确认告警"),
         lambda form: actions.acknowledge_alarm(alarm=alarm, by=by, now=timezone.now(), **form.cleaned_data),
         forms.AlarmReasonForm,
-        offered=alarm.acknowledged_at is None,
+        guard=partial(actions.require_alarm_open, alarm),
         note=_("请先向街道核实原因，例如是否恢复过备份。告警和核查结果将永久留存且不可修改，请勿填写居民个人信息。"),
     )
     record = Record(

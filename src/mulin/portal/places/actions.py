@@ -270,7 +270,7 @@ def undo_place_change(*, change: PlaceChange, by: Viewer, now: datetime) -> None
 
     with _change_places(Edit.Source.UNDO, None, by, now) as work:
         change = PlaceChange.objects.select_related("place__parent", "target").get(pk=change.pk)
-        _require_undoable(change)
+        require_change_undoable(change)
         notes = json.loads(change.steps)
         created_places = [
             place for keys in iter_batches(notes.get("created", [])) for place in Place.objects.filter(pk__in=keys)
@@ -305,7 +305,8 @@ def _restore_name(change: PlaceChange, by: Viewer, now: datetime) -> None:
         rename_place(place=place, name=change.before, undoes=change, by=by, now=now)
 
 
-def _require_undoable(change: PlaceChange) -> None:
+def require_change_undoable(change: PlaceChange) -> None:
+    """Refuse to undo a change twice, or while a later change or a namesake stands in the way."""
     place = change.place
     require(change.undone_at is None, _("该变更已撤销。"))
 

@@ -150,8 +150,9 @@ def _list_changes(place: Place, viewer: Viewer) -> list[PlaceChange]:
 
 
 def _build_undo_action(request: Request, change: PlaceChange) -> Action:
+    is_renaming = change.kind == PlaceChange.Kind.RENAMED
+
     def undo(_form: object) -> str:
-        is_renaming = change.kind == PlaceChange.Kind.RENAMED
         warning = describe_taken_name(change.place, change.before) if is_renaming else ""
         actions.undo_place_change(change=change, by=request.viewer, now=timezone.now())
         if warning:
@@ -161,6 +162,7 @@ def _build_undo_action(request: Request, change: PlaceChange) -> Action:
     return Action(
         _("撤销变更"),
         undo,
+        guard=None if is_renaming else partial(actions.require_change_undoable, change),
         offered=change.undone_at is None,
         note=_("撤销“%(kind)s：%(change)s”，恢复到变更前的状态。仅用于登记有误的情况。")
         % {"kind": change.get_kind_display(), "change": change},

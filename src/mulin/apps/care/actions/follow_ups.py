@@ -141,20 +141,25 @@ def close_obsolete_follow_ups(follow_ups: QuerySet[FollowUp], now: datetime) -> 
     return follow_ups.filter(done_at=None).update(done_at=now, done_by=SYSTEM.ref, result=Result.MOOT)
 
 
+def require_follow_up_open_to(follow_up: FollowUp, by: Viewer) -> None:
+    """Refuse a follow-up that is done, and an actor who is involved in it."""
+    require(follow_up.done_at is None, _("该记录已被处理，请刷新页面。"))
+    require_second_person(
+        by,
+        CARE_PERMISSION,
+        follow_up.person.place_path,
+        is_barred=partial(is_involved_in_follow_up, follow_up),
+        why=_("该记录由您登记或与您有关，请交由其他同事处理。"),
+        hands_over=follow_up.kind == Kind.DENIED,
+    )
+
+
 def _lock_open_follow_up(follow_up: FollowUp, by: Viewer) -> FollowUp:
     locked_follow_up = lock_row_or_404(
         FollowUp, "pair__person", "pair__helper__person", "contact__person", "visit", pk=follow_up.pk
     )
     gate.require_permission(by, CARE_PERMISSION, locked_follow_up)
-    require(locked_follow_up.done_at is None, _("该记录已被处理，请刷新页面。"))
-    require_second_person(
-        by,
-        CARE_PERMISSION,
-        locked_follow_up.person.place_path,
-        is_barred=partial(is_involved_in_follow_up, locked_follow_up),
-        why=_("该记录由您登记或与您有关，请交由其他同事处理。"),
-        hands_over=locked_follow_up.kind == Kind.DENIED,
-    )
+    require_follow_up_open_to(locked_follow_up, by)
     return locked_follow_up
 
 

@@ -75,14 +75,20 @@ def lift_ban(*, ban: Ban, was_mistaken: bool, by: Viewer, now: datetime) -> list
         return _restore_pairs(pairs, ban.set_at, by, now) if was_mistaken else []
 
 
+def require_retirement_undoable(helper: Helper | None, person: Person) -> None:
+    """Refuse unless the person was retired as a helper and still lives here."""
+    if helper is None or helper.end_recorded_at is None:
+        raise Refusal(_("无法撤回：该操作已撤回，或已有后续操作。"))
+    require_not_departed(helper=person)
+
+
 def undo_helper_retirement(*, person: Person, by: Viewer, now: datetime) -> list[str]:
     """Make a retired helper one again, and drop the plan for successors that is still under review."""
     with write_to_register(by=by, now=now):
         lock_people_for_care([person], by=by)
         helper = lock_row_or_404(Helper, person=person)
-        if helper.end_recorded_at is None:
-            raise Refusal(_("无法撤回：该操作已撤回，或已有后续操作。"))
-        require_not_departed(helper=person)
+        require_retirement_undoable(helper, person)
+        assert helper.end_recorded_at  # noqa: S101 - checked above; narrows the type
 
         Helper.objects.filter(pk=helper.pk).update(left_at=None, end_recorded_at=None)
         for run in gate.filter_visible(Run.objects.filter(left=helper, state=Run.State.PROPOSED), by, "list"):

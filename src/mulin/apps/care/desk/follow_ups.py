@@ -133,10 +133,9 @@ def _serve_result(request: Request, follow_up: FollowUp, now: datetime, *, may_h
     return redirect(request.path)
 
 
-def _build_hospital_and_death_actions(
-    request: Request, follow_up: FollowUp, now: datetime, *, offered: bool
-) -> dict[str, Action]:
+def _build_hospital_and_death_actions(request: Request, follow_up: FollowUp, now: datetime) -> dict[str, Action]:
     by = request.viewer
+    require_open = partial(follow_ups.require_follow_up_open_to, follow_up, by)
     today = to_local_date(now)
     parent_url = _build_parent_link(follow_up).href
 
@@ -164,7 +163,7 @@ def _build_hospital_and_death_actions(
             _("登记住院"),
             report_hospital_stay,
             partial(HospitalStayForm, initial={"until": today + timedelta(days=7)}),
-            offered=offered,
+            guard=require_open,
             note=hospital_note,
             success=hospital_success,
         ),
@@ -172,7 +171,7 @@ def _build_hospital_and_death_actions(
             _("登记去世"),
             report_death,
             partial(DeathForm, initial={"on": follow_up.person.left_on or today}),
-            offered=offered,
+            guard=require_open,
             note=_(
                 "请先向家属或派出所核实。居民档案将登记为迁出或去世，结对和报名随之结束。如登记有误，"
                 "可在居民档案中撤销。"
@@ -189,7 +188,7 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
     # Nobody may handle their own case. A viewer is involved as the resident, as the helper, or as somebody who
     # recorded the visit that the resident has denied.
     is_uninvolved = not follow_ups.is_involved_in_follow_up(follow_up, by)
-    may_handle = is_uninvolved and follow_up.done_at is None
+    require_open = partial(follow_ups.require_follow_up_open_to, follow_up, by)
     parent_url = _build_parent_link(follow_up).href
 
     is_owner = follow_up.owner and by.ref == f"login:{follow_up.owner.uuid}"
@@ -197,7 +196,8 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
         "take": Action(
             _("认领"),
             lambda _form: follow_ups.take_over_follow_up(row=follow_up, by=by, now=now),
-            offered=may_handle and not is_owner,
+            guard=require_open,
+            offered=not is_owner,
             note=_("该待办将转到您名下。"),
         ),
         "reopen": Action(
@@ -211,7 +211,7 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
     }
 
     if follow_up.kind in URGENT:
-        actions |= _build_hospital_and_death_actions(request, follow_up, now, offered=may_handle)
+        actions |= _build_hospital_and_death_actions(request, follow_up, now)
 
     if visit is None:
         return actions
@@ -232,7 +232,7 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
                 row=follow_up, result=Result.SPOKE, on=form.cleaned_data["on"], by=by, now=now
             ),
             ActDayForm,
-            offered=may_handle,
+            guard=require_open,
             note=_("请先向双方核实。本次走访不计时长。"),
             frequent=True,
         )
@@ -250,7 +250,8 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
         "again": Action(
             _("重新核实"),
             undo_denial,
-            offered=may_handle and follow_up.kind == FollowUp.Kind.DENIED,
+            guard=require_open,
+            offered=follow_up.kind == FollowUp.Kind.DENIED,
             note=_("居民记错时使用，这次走访将恢复为待核实。"),
         ),
     }

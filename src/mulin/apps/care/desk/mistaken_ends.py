@@ -88,7 +88,7 @@ def build_undo_end_actions(request: Request, person: Person, last_assessment: As
         "undo_leave": Action(
             _("撤销退出帮扶"),
             lambda _form: _warn_of_obstacles(request, mistaken_ends.undo_helper_retirement(**arguments)),
-            offered=bool(helper and helper.end_recorded_at) and not person.has_stopped_taking_part,
+            guard=partial(mistaken_ends.require_retirement_undoable, helper, person),
             note=note,
             group=_("帮扶人"),
         ),

@@ -23,6 +23,15 @@ from mulin.core.records import money
 from mulin.core.refusals import require
 
 
+def require_start_recent(contract: Contract, today: date) -> None:
+    """Refuse to cancel a contract that began over a month ago.
+
+    A backdated cancellation erases the rent that has fallen due since the start. Once the start is a month past, that
+    rent is shown publicly as overdue, and only a meeting may waive it.
+    """
+    require(contract.starts_on > rent.get_public_arrears_cutoff(today), _("起租已超过一个月，减免租金须经会议表决。"))
+
+
 def cancel_contract_before_start(
     *, contract: Contract, on: date, why: str, by: Viewer, now: datetime, key: str = ""
 ) -> None:
@@ -39,10 +48,7 @@ def cancel_contract_before_start(
         earliest_day = contract.signed_on or on
         require(earliest_day <= on <= locked.today, _("解除日期不能早于签订日期，也不能晚于今天。"))
 
-        # A backdated cancellation erases the rent that has fallen due since the start. Once the start is a month
-        # past, that rent is shown publicly as overdue, and only a meeting may waive it.
-        month_ago = rent.get_public_arrears_cutoff(locked.today)
-        require(contract.starts_on > month_ago, _("起租已超过一个月，减免租金须经会议表决。"))
+        require_start_recent(contract, locked.today)
 
         contract.state = State.DROPPED
         contract.why = why

@@ -103,7 +103,7 @@ def build_contract_change_actions(
     may_change_end = was_ended_early or contract.ends_on >= month_ago
     # A cancellation is dated from the day of signing to the day before the start. A contract that began on the day
     # it was signed has no such day.
-    may_call_off = contract.starts_on > month_ago and contract.starts_on != contract.signed_on
+    has_day_to_call_off = contract.starts_on != contract.signed_on
 
     correction_note = _("更正前后的日期和更正原因都会公开，租金将重新计算。如需撤销提前终止，请填写%(day)s。") % {
         "day": format_full_date(agreed_end)
@@ -150,7 +150,8 @@ def build_contract_change_actions(
             _("起租前解除"),
             contract_forms.CancelContractForm,
             partial(settlements.cancel_contract_before_start, contract=contract),
-            offered=is_signed and may_call_off,
+            guard=partial(settlements.require_start_recent, contract, today),
+            offered=is_signed and has_day_to_call_off,
             note=_("原因公开，解除后不能恢复。不再计租，已收租金可退还。"),
             icon="circle-x",
         ),

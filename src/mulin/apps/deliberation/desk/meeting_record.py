@@ -37,6 +37,7 @@ from mulin.core.meetings.drafts import DRAFT_MEETING_KINDS
 from mulin.core.meetings.forms.scheduling import group_procedure_choices
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.queries import list_procedures_in_force
+from mulin.core.meetings.rules.ending import require_minutes_confirmed, require_minutes_unconfirmed
 from mulin.core.meetings.views.history import Heading
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
 from mulin.core.meetings.views.record import MeetingNextStep, MeetingRecordExtension, build_meeting_subject
@@ -68,7 +69,7 @@ def _build_minutes_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[str, 
     number = follow_up.meeting.thread.number
     version = follow_up.minutes.version if follow_up.minutes else 0
     group = _("会议纪要")
-    is_unconfirmed = follow_up.minutes is not None and not follow_up.confirmed
+    require_unconfirmed = partial(require_minutes_unconfirmed, follow_up.state)
 
     def build_form(data: Any = None, files: Any = None) -> MinutesForm:
         text = follow_up.text()
@@ -114,7 +115,7 @@ def _build_minutes_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[str, 
             _("确认纪要"),
             save_confirmation,
             build_confirmation_form,
-            offered=is_unconfirmed,
+            guard=require_unconfirmed,
             note=_("请先打印纪要，由到会人员签字。确认后不能再修改，只能补充说明。"),
             paper=_("表决票、评议票和对纪要的异议"),
             success=_("纪要已确认。"),
@@ -123,7 +124,7 @@ def _build_minutes_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[str, 
         ),
         "correct": build_post_action(
             _("修改纪要"),
-            offered=is_unconfirmed,
+            guard=require_unconfirmed,
             note=_("新稿会立即公开，此前各稿保留在公开台账中。"),
             button=_("公布纪要"),
             icon="pencil-line",
@@ -132,7 +133,7 @@ def _build_minutes_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[str, 
             _("登记纪要异议"),
             record_objection,
             lambda *form_args: MinutesObjectionForm(*form_args, seats=follow_up.seats),
-            offered=is_unconfirmed,
+            guard=require_unconfirmed,
             note=_("异议内容随纪要公开，不显示提出人。"),
             icon="triangle-alert",
             group=group,
@@ -141,7 +142,7 @@ def _build_minutes_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[str, 
             _("补充说明"),
             lambda form: meetings.annotate_minutes(number=number, by=by, now=follow_up.now, **form.cleaned_data),
             AnnotateMinutesForm,
-            offered=follow_up.confirmed,
+            guard=partial(require_minutes_confirmed, follow_up.state),
             note=_("说明附在纪要后面公开，不能撤回。"),
             icon="pencil-line",
             group=group,

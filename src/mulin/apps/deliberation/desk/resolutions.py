@@ -30,6 +30,7 @@ from mulin.apps.deliberation.queries import resolutions as queries
 from mulin.apps.deliberation.queries.resolutions import ResolutionPage
 from mulin.apps.deliberation.rules.resolution import (
     require_duties_editable,
+    require_posting_over,
     require_resolution_in_force,
     require_resolution_postable,
     require_resolution_revocable,
@@ -88,14 +89,6 @@ def _list_unanswered_objections(page: ResolutionPage) -> list[tuple[str, str]]:
             author = _("匿名")
         choices.append((str(objection.order), f"{objection.order}. {objection.text.text} — {author}"))
     return choices
-
-
-def _is_posting_period_over(resolution: Resolution) -> bool:
-    return (
-        resolution.state == State.POSTED
-        and resolution.posted_until is not None
-        and resolution.posted_until <= timezone.localdate()
-    )
 
 
 def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Action]:
@@ -165,7 +158,13 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
             _("确认生效"),
             lambda form: actions.put_resolution_in_force(**arguments, **form.cleaned_data),
             TokenOnlyForm,
-            offered=_is_posting_period_over(resolution) and not objection_choices,
+            guard=partial(
+                require_posting_over,
+                resolution.state,
+                resolution.posted_until,
+                len(objection_choices),
+                timezone.localdate(),
+            ),
             note=_("生效后不再接受异议，各项分工进入承办单位的待办。"),
             paper=_("公示期间收到的书面异议"),  # the page asks whether this paperwork has been typed in first
             success=_("决议已生效。"),

@@ -203,15 +203,17 @@ def _apply_duty_detached_from_matter(state: Resolution, entry: MeetingEntry) -> 
     return replace(state, duties={**state.duties, duty_id: replace(state.duties[duty_id], number="")})
 
 
+def require_posting_over(state: str, posted_until: date | None, unanswered_count: int, day: date) -> None:
+    """Refuse to put a resolution in force before its notice period has ended and each objection is answered."""
+    require(state != "revoked", _("该决议已撤销。"))
+    require(not unanswered_count, _("还有 %(n)s 条异议未答复，全部答复后才能生效。") % {"n": unanswered_count})
+    if state != "posted" or posted_until is None:
+        raise Refusal(_("决议须先张贴公示，才能生效。"))
+    require(day >= posted_until, _("公示期至 %(day)s 届满，暂不能生效。") % {"day": format_short_date(posted_until)})
+
+
 def _apply_resolution_in_force(state: Resolution, entry: MeetingEntry) -> Resolution:
-    require(state.state != "revoked", _("该决议已撤销。"))
-    require(not state.unanswered, _("还有 %(n)s 条异议未答复，全部答复后才能生效。") % {"n": len(state.unanswered)})
-    require(state.state == "posted" and state.posted_until is not None, _("决议须先张贴公示，才能生效。"))
-    assert state.posted_until is not None  # noqa: S101  asked just above
-    require(
-        to_local_date(entry.at) >= state.posted_until,
-        _("公示期至 %(day)s 届满，暂不能生效。") % {"day": format_short_date(state.posted_until)},
-    )
+    require_posting_over(state.state, state.posted_until, len(state.unanswered), to_local_date(entry.at))
     return replace(state, state="in_force", in_force_at=entry.at)
 
 

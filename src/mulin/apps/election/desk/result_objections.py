@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+from functools import partial
+
 from django.utils.translation import gettext as _
 
 from mulin.apps.election.actions import result_objections
 from mulin.apps.election.desk.step_actions import ElectionDesk
 from mulin.apps.election.forms import result_objections as forms
 from mulin.apps.election.policies import may_oversee_election
+from mulin.apps.election.rules.guards import require_step_possible
+from mulin.apps.election.rules.result_objections import require_higher_body_after_inauguration
 from mulin.core.workbench import Action
 
 
@@ -16,12 +20,16 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
     state = desk.file.state
     group = _("异议和纠正")
     is_higher_body = may_oversee_election(desk.request.viewer, desk.file.row)
-    may_rule = is_higher_body or not state.begun_on  # `begun_on` is the day on which the elected took office
+    require_authority = partial(require_higher_body_after_inauguration, state, is_higher_body=is_higher_body)
     offices_note = (
         _("新一届成员的职务立即终止，由上一届继续任职，直到确认新的选举结果。两届成员都会收到通知。")
         if state.begun_on
         else ""
     )
+
+    def require_recount_possible() -> None:
+        require_step_possible(state, "recount_ordered")
+        require_authority()
 
     actions = {
         "contest": desk.build_action(
@@ -40,7 +48,8 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.ResultRulingForm,
             result_objections.rule_on_result_objection,
             then=desk.build_page_url("keep"),
-            offered=state.is_contested and may_rule,
+            guard=require_authority,
+            offered=state.is_contested,
             note=_("结果和原因会公开，异议人会收到通知。如需重新计票或认定无效，请先在“更多操作”中办理，再答复。"),
             intro="election/ruling_intro.html",
             icon="scale",
@@ -51,8 +60,8 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.RecountForm,
             result_objections.order_recount,
             then=desk.build_page_url("tables"),
-            guard=desk.build_guard("recount_ordered"),
-            offered=bool(state.counted_votes) and not state.cancelled and may_rule,
+            guard=require_recount_possible,
+            offered=bool(state.counted_votes) and not state.cancelled,
             note=_("原因会公开，候选人会收到通知。原票数作废，与新票数一并公布。") + offices_note,
             icon="rotate-ccw",
             group=group,

@@ -33,8 +33,9 @@ def apply_election_result_objection(state: ElectionState, fact: Fact, at: dateti
     return replace(state, objections=(*state.objections, objection))
 
 
-def _require_higher_body_after_inauguration(state: ElectionState, fact: Fact) -> None:
-    require(not state.begun_on or fact["body"] == HIGHER, _("新一届已任职，须由街道（乡镇）处理。"))
+def require_higher_body_after_inauguration(state: ElectionState, *, is_higher_body: bool) -> None:
+    """Refuse to let the committee question a result once the elected have taken office."""
+    require(not state.begun_on or is_higher_body, _("新一届已任职，须由街道（乡镇）处理。"))
 
 
 def apply_result_objection_ruling(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
@@ -44,7 +45,7 @@ def apply_result_objection_ruling(state: ElectionState, fact: Fact, at: datetime
         raise Refusal(_("该异议已处理。"))
 
     require_day_since(read_day_fact(fact), start_of_day(objection.on), at)
-    _require_higher_body_after_inauguration(state, fact)
+    require_higher_body_after_inauguration(state, is_higher_body=fact["body"] == HIGHER)
 
     # The remedies are a recount, an annulment and withdrawing a candidate. `change_count` is computed from the votes
     # set aside and the candidates withdrawn, so each remedy raises it above the value noted when the objection arrived.
@@ -64,7 +65,7 @@ def _invalidate_counted_votes(
 
     `kinds_by_vote` says why, by each vote's number: "recount", "annulled", or "follows" for one after a recounted vote.
     """
-    _require_higher_body_after_inauguration(state, fact)
+    require_higher_body_after_inauguration(state, is_higher_body=fact["body"] == HIGHER)
 
     day = read_day_fact(fact)
     require_day_since(day, state.counted_votes[-1].ended_at or at, at)

@@ -103,18 +103,28 @@ def upload_map(
     return map_file
 
 
+def require_map_clippable(map_file: MapFile) -> None:
+    """Refuse to clip a map whose upload is gone, or that is in use."""
+    require(storage.get_file_size(map_file.stored_as), str(EXPIRED))
+    require(map_file.survey_id is None, _("该地图已启用，请先撤销再调整范围。"))
+
+
 def reclip_map_file(*, row: MapFile, where: str, radius_km: int, by: Viewer, now: datetime) -> MapFile:
     """Queue a new clipping of a map file with another centre or radius; writes no register entry."""
     require_permission_at(by, SET_RULES_PERMISSION, row.place_path)
-    require(storage.get_file_size(row.stored_as), str(EXPIRED))
     with transaction.atomic():
         locked_file = lock_row_or_404(MapFile, pk=row.pk)
-        require(locked_file.survey_id is None, _("该地图已启用，请先撤销再调整范围。"))
+        require_map_clippable(locked_file)
         locked_file.where = where
         locked_file.radius_km = radius_km
         _enqueue_map_file_parsing(locked_file, by, now)
 
     return locked_file
+
+
+def require_map_read(map_file: MapFile) -> None:
+    """Refuse to start using a map that has no preview."""
+    require(map_file.state == MapFile.READY, _("该地图尚未读取成功，不能启用。"))
 
 
 def activate_uploaded_map(*, row: MapFile, by: Viewer, now: datetime, based_on: int | None = None) -> None:
@@ -125,7 +135,7 @@ def activate_uploaded_map(*, row: MapFile, by: Viewer, now: datetime, based_on: 
         if locked_file.survey_id is not None:
             return
 
-        require(locked_file.state == MapFile.READY, _("该地图尚未读取成功，不能启用。"))
+        require_map_read(locked_file)
         require(based_on in {None, locked_file.readings}, _("范围已被他人修改，请查看最新预览后再启用。"))
 
         network = walking_network.deserialize_walking_network(bytes(locked_file.data))
@@ -167,12 +177,17 @@ def revert_to_previous_map(*, survey: int, place: Place, by: Viewer, now: dateti
         entry_writer.add_entry("ways_taken_back", source=newest_survey.source)
 
 
+def require_map_deletable(map_file: MapFile) -> None:
+    """Refuse to delete a map that is in use."""
+    require(map_file.survey_id is None, _("该地图已启用，请先撤销再删除。"))
+
+
 def delete_map_file(*, row: MapFile, by: Viewer, now: datetime) -> None:
     """Delete a map that is not in use. Writes no register entry."""
     require_permission_at(by, SET_RULES_PERMISSION, row.place_path)
     with transaction.atomic():
         locked_file = lock_row_or_404(MapFile, pk=row.pk)
-        require(locked_file.survey_id is None, _("该地图已启用，请先撤销再删除。"))
+        require_map_deletable(locked_file)
         locked_file.delete()
     storage.delete_file(row.stored_as)
 

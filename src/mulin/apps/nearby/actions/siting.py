@@ -35,15 +35,27 @@ MAP_EDIT_PERMISSION = "map.edit"
 PUBLISH_PERMISSION = "meeting.call"
 
 
+def _require_map(now: datetime) -> None:
+    require(load_walking_map(now) is not None, _("尚未导入路网，无法计算步行时间。"))
+
+
+def require_study_computable(question: rules.SitingQuestion, now: datetime) -> Need:
+    """Return the need that a question is about; refuse a question that is invalid, or has no map to work on."""
+    rules.require_valid_siting_study_input(question)
+    need = Need.objects.filter(build_in_force_filter(to_local_date(now)), code=question.need).first()
+    if need is None:
+        raise Refusal(_("请选择设施类别。"))
+
+    _require_map(now)
+    return need
+
+
 def request_siting_study(
     *, asked: rules.SitingQuestion, place: Place, by: Viewer, now: datetime, key: str = ""
 ) -> Study:
     """Create a study of where to put a facility for a place's residents, and queue its computation."""
     require_permission_at(by, MAP_EDIT_PERMISSION, place.path)
-    rules.require_valid_siting_study_input(asked)
-    need = Need.objects.filter(build_in_force_filter(to_local_date(now)), code=asked.need).first()
-    if need is None:
-        raise Refusal(_("请选择设施类别。"))
+    need = require_study_computable(asked, now)
     return _create_siting_study(
         rules.SITING, f"{need.name}选址测算", asked.to_dict(), place=place, by=by, now=now, key=key
     )
@@ -63,7 +75,7 @@ def request_community_centre_room_plan(
 def _create_siting_study(
     kind: str, title: str, question: dict[str, Any], *, place: Place, by: Viewer, now: datetime, key: str
 ) -> Study:
-    require(load_walking_map(now) is not None, _("尚未导入路网，无法计算步行时间。"))
+    _require_map(now)
     verb = f"{kind}_{rules.ASKED}"
     with write_to_register(by=by, now=now) as writer:
         earlier_number = idempotency.claim_form_token(key, now=now)

@@ -25,7 +25,7 @@ from mulin.apps.nearby.map_preview import build_map_preview
 from mulin.apps.nearby.models import MapFile
 from mulin.apps.nearby.queries.map_features import load_map_features
 from mulin.apps.nearby.rules.points import parse_map_points
-from mulin.core import gate, storage
+from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.jobs.models import Job
 from mulin.core.places.coordinates import CoordinateSystem
@@ -137,7 +137,8 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
             _("启用地图"),
             adopt_previewed_map,
             partial(VersionForm, initial={"seen": preview_version}),
-            offered=is_unused and map_file.state == MapFile.READY,
+            guard=partial(map_files.require_map_read, map_file),
+            offered=is_unused,
             note=_("所有步行时间将按该地图重新计算，并记入公开台账。启用后可撤销。"),
             success=_("已启用。请继续为楼栋和设施定位。"),
             icon="check",
@@ -146,7 +147,8 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
             _("调整范围"),
             reclip_previewed_map,
             partial(MapAreaForm, initial=area_initial),
-            offered=is_unused and map_file.state != MapFile.BROKEN and storage.get_file_size(map_file.stored_as) > 0,
+            guard=partial(map_files.require_map_clippable, map_file),
+            offered=map_file.state != MapFile.BROKEN,
             note=_("将按新的范围重新读取，无需再次上传。"),
             success="",
             icon="map-pin",
@@ -155,7 +157,7 @@ def show_map_file(request: Request, uuid: UUID) -> HttpResponse:
         "delete": Action(
             _("删除地图"),
             delete_previewed_map,
-            offered=is_unused,
+            guard=partial(map_files.require_map_deletable, map_file),
             note=_("当前使用的地图不受影响。"),
             success=_("已删除。"),
             icon="trash-2",

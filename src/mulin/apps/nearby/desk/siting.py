@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable
-from dataclasses import replace
 from datetime import datetime
 from functools import partial
 from typing import Any, NamedTuple
@@ -44,7 +43,7 @@ from mulin.core.places.address import LONGEST
 from mulin.core.places.models import Place
 from mulin.core.places.queries import geocode_address, list_permitted_places
 from mulin.core.places.walking_network import WalkingMap, load_walking_map
-from mulin.core.refusals import catch_refusal
+from mulin.core.refusals import Refusal, catch_refusal, find_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error, refusal_as_message
 from mulin.core.workbench import (
@@ -220,12 +219,36 @@ def _build_staff_study_context(study: Study, now: datetime) -> dict[str, Any]:
     return build_siting_study_context(study, now, everybody=False)
 
 
+def _find_rerun_refusal(question: rules.SitingQuestion, constraint: str, site: str) -> Refusal | None:
+    changed_question = rules.add_constraint(question, constraint, site)
+    return find_refusal(partial(rules.require_valid_siting_study_input, changed_question))
+
+
+def _build_rerun_context(study: Study, now: datetime) -> dict[str, Any]:
+    """Return why a study cannot be computed again, or else the sites that can be excluded, and those to require."""
+    if study.thread.kind == rules.ROOMS or not study.answer:
+        return {}
+
+    question = rules.parse_siting_study_input(json.loads(study.asked))
+    if refusal := find_refusal(partial(siting.require_study_computable, question, now)):
+        return {"rerun_refusal": refusal}
+
+    answer = json.loads(study.answer)
+    chosen_sites = [site["key"] for site in answer["sites"]]
+    other_sites = [site["key"] for site in answer["others"]]
+    return {
+        "excludable": [site for site in chosen_sites if not _find_rerun_refusal(question, "never", site)],
+        "requirable": [site for site in other_sites if not _find_rerun_refusal(question, "must", site)],
+    }
+
+
 def _build_siting_study_staff_page(study: Study) -> Record:
     number = study.thread.number
 
     def build_context() -> dict[str, Any]:
         return _build_staff_study_context(study, timezone.now()) | {
             "job": None if study.answer else _find_siting_study_job(number),
+            **_build_rerun_context(study, timezone.now()),
             "key": _get_form_token_maker(),
             "state": rules.STATES[study.thread.state],
             "history": partial(build_register_timeline, study.thread, STEPS),
@@ -323,19 +346,11 @@ def rerun_siting_study_with_constraint(request: Request, number: str) -> HttpRes
         return redirect("nearby:study", number)
 
     question = rules.parse_siting_study_input(json.loads(old_study.asked))
-    site = form.cleaned_data["site"]
-    # The constraints are the sites that `must` or may `never` be chosen, and the facilities that are `gone`.
-    # Remove the site from every constraint first, so that the new one cannot contradict an old one.
-    constraints: dict[str, Any] = {
-        name: tuple(other_site for other_site in getattr(question, name) if other_site != site)
-        for name in ("must", "never", "gone")
-    }
-    changed_constraint = form.cleaned_data["change"]
-    constraints[changed_constraint] += (site,)
+    question = rules.add_constraint(question, form.cleaned_data["change"], form.cleaned_data["site"])
     with refusal_as_message(request):
         key = form.cleaned_data["key"]
         study = siting.request_siting_study(
-            asked=replace(question, **constraints), place=old_study.place, by=viewer, now=timezone.now(), key=key
+            asked=question, place=old_study.place, by=viewer, now=timezone.now(), key=key
         )
         return redirect_to_siting_study_progress(request, study)
 
@@ -365,13 +380,16 @@ def try_alternative_site(request: Request, number: str, site: int) -> HttpRespon
             picker.centre = picker.points[0]
 
     lon, lat = picker.points[0] if picker.points else original_point
+    spot = f"{lon},{lat}"
+    question_with_spot = rules.add_constraint(rules.parse_siting_study_input(json.loads(study.asked)), "must", spot)
 
     context = _build_staff_study_context(study, now) | {
         "placing": picker,
         "number": site,  # the site's number within the study
         "door": typed_address if address_search.refusal else "",  # an address that was not found stays in its field
         "wrong": address_search.why,  # the error message of the address field
-        "spot": f"{lon},{lat}",
+        "spot": spot,
+        "rerun_refusal": find_refusal(partial(siting.require_study_computable, question_with_spot, now)),
         "tried": convert_walking_times_to_minutes(evaluate_moved_site(walking_map, study, site_index, (lon, lat), now)),
         "key": _get_form_token_maker(),
     }

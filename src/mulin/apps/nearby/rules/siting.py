@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict, dataclass, fields
+from dataclasses import asdict, dataclass, fields, replace
 from typing import Any
 
 from django.utils.functional import Promise
@@ -90,6 +90,23 @@ def require_valid_siting_study_input(question: SitingQuestion) -> None:
     require(not set(question.must) & set(question.never), _("同一位置不能既指定又排除。"))
     usable_points = set(question.only) - set(question.never)
     require(not question.only or len(usable_points) >= question.count, _("候选位置不足，请在地图上增加。"))
+
+
+def add_constraint(question: SitingQuestion, constraint: str, site: str) -> SitingQuestion:
+    """Return the question with a site that `must` or may `never` be chosen, or a facility that is `gone`.
+
+    The site leaves its former constraint, which the new one could contradict.
+
+    >>> changed = add_constraint(SitingQuestion("canteen", must=("a",), never=("b",)), "never", "a")
+    >>> changed.must, changed.never
+    ((), ('b', 'a'))
+    """
+    constraints: dict[str, Any] = {
+        name: tuple(other_site for other_site in getattr(question, name) if other_site != site)
+        for name in ("must", "never", "gone")
+    }
+    constraints[constraint] += (site,)
+    return replace(question, **constraints)
 
 
 def compute_next_siting_study_state(state: str, verb: str) -> str:

@@ -98,20 +98,20 @@ def publish_urgent_notice(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
     return article
 
 
-def require_awaiting_confirmation(article: Article) -> None:
-    """Refuse to confirm an article that is not public, or was reviewed before it became so."""
+def require_article_confirmable(article: Article, by: Viewer) -> None:
+    """Refuse unless the article became public without a review, and through somebody else."""
     require(article.state == State.PUBLISHED and article.unreviewed_at, _("该文章无需补审，可能已由同事审核。"))
+    if by.ref in article.unreviewed_by.split():
+        why = _("该文章由您撰写或发布，须由其他同事审核。")
+        reviewer = describe_task_taker("press.unreviewed", article.thread.number, article.place_path)
+        raise Refusal(f"{why} {reviewer}")
 
 
 def confirm_published_article(*, uuid: UUID, by: Viewer, now: datetime) -> Article:
     """Approve content that is already public: an urgent notice, a correction or a later photo."""
     with write_to_register(by=by, now=now) as writer:
         article = _lock_article_for_review(uuid, by)
-        require_awaiting_confirmation(article)
-        if by.ref in article.unreviewed_by.split():
-            why = _("该文章由您撰写或发布，须由其他同事审核。")
-            reviewer = describe_task_taker("press.unreviewed", article.thread.number, article.place_path)
-            raise Refusal(f"{why} {reviewer}")
+        require_article_confirmable(article, by)
 
         writer.add_entry(article.thread, "article_reviewed", {"revision": article.version})
         _clear_pending_review(article)
@@ -138,17 +138,22 @@ def return_article_to_writer(*, uuid: UUID, note: str, by: Viewer, now: datetime
     return article
 
 
+def require_impartial_reviewer(article: Article, by: Viewer) -> None:
+    """Refuse a reviewer who wrote the article, or whom it praises."""
+    if by.ref in list_barred_reviewers(article):
+        why = _("您参与了该文章的撰写，须由其他同事审核发布。")
+        reviewer = describe_task_taker("press.review", article.thread.number, article.place_path)
+        raise Refusal(f"{why} {reviewer}")
+    if article.kind == Kind.PRAISE and by.person:
+        own_praise = Praise.objects.filter(article=article, person__uuid=by.person)
+        require(not own_praise.exists(), _("您是被表扬人，须由其他同事审核发布。"))
+
+
 def approve_article(*, uuid: UUID, by: Viewer, now: datetime, on: datetime | None = None, note: str = "") -> Article:
     """Approve an article for publication now or at a later time; whoever changed it last may not."""
     with write_to_register(by=by, now=now) as writer:
         article = _lock_article_for_review(uuid, by)
-        if by.ref in list_barred_reviewers(article):
-            why = _("您参与了该文章的撰写，须由其他同事审核发布。")
-            reviewer = describe_task_taker("press.review", article.thread.number, article.place_path)
-            raise Refusal(f"{why} {reviewer}")
-        if article.kind == Kind.PRAISE and by.person:
-            own_praise = Praise.objects.filter(article=article, person__uuid=by.person)
-            require(not own_praise.exists(), _("您是被表扬人，须由其他同事审核发布。"))
+        require_impartial_reviewer(article, by)
 
         publish_at = on if on and on > now else now
         if article.expire_at and article.expire_at <= publish_at:

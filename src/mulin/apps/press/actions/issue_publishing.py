@@ -61,6 +61,15 @@ def _set_audience_of_chosen_photos(issue: Issue, audience: str) -> None:
     Attachment.objects.filter(uuid__in=files, role=CHOSEN_PHOTO).update(audience=audience)
 
 
+def require_no_own_rewrite(issue: Issue, by: Viewer) -> None:
+    """Refuse to let somebody publish an issue in which a text of her own stands."""
+    own_slot = issue.slots.filter(written_by=by.ref).exclude(stands=None).first()
+    if own_slot:
+        why = _("《%(title)s》的正文由您改写，须由其他同事审定出版。") % {"title": own_slot.heading}
+        reviewer = describe_task_taker("press.proof", issue.uuid, issue.place_path)
+        raise Refusal(f"{why} {reviewer}")
+
+
 def _require_newspaper_ready_to_print(issue: Issue, by: Viewer, now: datetime) -> None:
     require(
         issue.licence and issue.permit == queries.find_permit_for_issue(issue, now),
@@ -70,10 +79,7 @@ def _require_newspaper_ready_to_print(issue: Issue, by: Viewer, now: datetime) -
     for slot in placed_slots:
         placeholders = {"title": slot.heading}
         require(not slot.stale, _("《%(title)s》改写后，原稿内容有更新。请打开稿件核对，并重新保存。") % placeholders)
-        if slot.written_by == by.ref:
-            why = _("《%(title)s》的正文由您改写，须由其他同事审定出版。") % placeholders
-            reviewer = describe_task_taker("press.proof", issue.uuid, issue.place_path)
-            raise Refusal(f"{why} {reviewer}")
+    require_no_own_rewrite(issue, by)
 
     if not issue.internal:
         return

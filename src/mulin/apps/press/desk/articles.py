@@ -25,6 +25,7 @@ from mulin.apps.press.queries import article_display, drafts
 from mulin.apps.press.queries.reviewers import choose_review_permission
 from mulin.apps.press.rules import article_states
 from mulin.core.gate import Viewer
+from mulin.core.refusals import find_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
 from mulin.core.workbench.action_pages import get_requested_action
@@ -125,12 +126,13 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
     state = article.state
     action_kwargs: dict[str, Any] = {"uuid": article.uuid, "by": viewer, "now": timezone.now()}
     may_publish = viewer.can(choose_review_permission(article, viewer), article.place_path)
-    may_review = (
-        may_publish and state == State.REVIEW and viewer.ref not in article_review.list_barred_reviewers(article)
-    )
 
     def build_guard(verb: str) -> Callable[[], str]:
         return partial(article_states.compute_next_article_state, state, verb)
+
+    def require_reviewable() -> None:
+        article_states.compute_next_article_state(state, "article_approved")
+        article_review.require_impartial_reviewer(article, viewer)
 
     def approve_and_report(form: PublishForm) -> None:
         approved = article_review.approve_article(**form.cleaned_data, **action_kwargs)
@@ -159,7 +161,7 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
             _("紧急发布"),
             lambda _form: article_review.publish_urgent_notice(**action_kwargs),
             guard=partial(article_review.require_urgent_notice, article),
-            offered=not may_review,
+            offered=not may_publish or bool(find_refusal(require_reviewable)),
             icon="megaphone",
             success=_("已发布。"),
             note=_("停水、停电等紧急事项可先发布，当天须由同事补审。"),
@@ -175,14 +177,11 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
     }
 
     if may_publish:
-        # An urgent notice, a correction or a photo can become public before it is reviewed. `unreviewed_by` then
-        # lists the people who wrote or published it, and somebody else must confirm it.
-        may_confirm = viewer.ref not in article.unreviewed_by.split()
         actions["publish"] = Action(
             _("审核发布"),
             approve_and_report,
             PublishForm,
-            offered=may_review,
+            guard=require_reviewable,
             success="",
             icon="check",
             intro="press/preview.html",
@@ -193,8 +192,7 @@ def _build_article_actions(request: Request, article: Article) -> dict[str, Acti
             lambda _form: article_review.confirm_published_article(**action_kwargs),
             icon="check",
             intro="press/preview.html",
-            guard=partial(article_review.require_awaiting_confirmation, article),
-            offered=may_confirm,
+            guard=partial(article_review.require_article_confirmable, article, viewer),
             note=_("内容已公开。如发现错误，请更正或撤稿。"),
         )
 

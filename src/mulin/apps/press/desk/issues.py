@@ -247,7 +247,6 @@ def _draft_notice(issue: Issue, key: str, by: Viewer) -> str:
 def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"uuid": issue.uuid, "by": request.viewer, "now": timezone.now()}
     require_unprinted = partial(actions.require_issue_unprinted, issue)
-    own_rewrites = issue.slots.filter(written_by=request.viewer.ref).exclude(stands=None)
     settings_form = partial(
         IssueSettingsForm,
         initial={name: getattr(issue, name) for name in ("name", "number", "motto", "day", "pages", "leaflet")},
@@ -277,7 +276,8 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
                 version=form.cleaned_data["version"] or 0, **action_kwargs
             ),
             partial(PrintIssueForm, initial={"version": issue.version}, pieces=issue.pieces),
-            offered=issue.state == Issue.State.PROOF and not own_rewrites.exists(),
+            guard=partial(issue_publishing.require_no_own_rewrite, issue, request.viewer),
+            offered=issue.state == Issue.State.PROOF,
             note=f"{audience_note} {undo_note}",
             icon="newspaper",
             success=published_message,

@@ -78,8 +78,7 @@ def serve_staff_mandatory_report_page(request: Request, report: Report) -> HttpR
             _("核实后撤销"),
             lambda form: actions.dismiss_mandatory_report(**action_kwargs, **form.cleaned_data),
             DismissReportForm,
-            guard=partial(actions.require_report_open, report),
-            offered=report.noted_by != viewer.ref,
+            guard=partial(actions.require_report_dismissable, report, viewer),
             note=_("仅用于误登或重复登记，须由登记人以外的同事核实。撤销后不能恢复。"),
             icon="undo-2",
         )

@@ -188,7 +188,8 @@ def _build_brief_actions(request: Request, brief: Brief) -> dict[str, Action]:
         "publish": Action(
             _("公布建议"),
             lambda _form: brief_actions.publish_brief(number=number, by=by, now=timezone.now()),
-            offered=brief.state == Brief.State.DRAFT and brief.matters.exists(),
+            guard=require_draft,
+            offered=brief.matters.exists(),
             note=_("公布后所有人可见，并记入公开台账；内容和依据不能再修改，也不能撤回。"),
             success=_("已公布。"),
             icon="send",

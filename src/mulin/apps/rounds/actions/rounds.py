@@ -361,9 +361,14 @@ def has_results(round_: Round) -> bool:
     return attempts.exclude(Attempt.IMPORTED, at=round_.made_at).exists() or round_.replies.exists()
 
 
+def require_round_deletable(round_: Round) -> None:
+    """Refuse to delete a round that has results."""
+    require(not has_results(round_), _("本表已有登记结果，不能删除，可以结束本表。"))
+
+
 def delete_round(*, round_: Round, by: Viewer) -> None:
     """Delete a round that was created by mistake; one with results can only be closed."""
     with transaction.atomic():
         locked_round = lock_table(round_, by)
-        require(not has_results(locked_round), _("本表已有登记结果，不能删除，可以结束本表。"))
+        require_round_deletable(locked_round)
         locked_round.delete()

@@ -16,6 +16,7 @@ from mulin.apps.rounds.forms.imports import MatchForm
 from mulin.apps.rounds.forms.rounds import TargetForm
 from mulin.apps.rounds.models import Round, Stop
 from mulin.apps.rounds.queries.listed_rows import match_listed_rows
+from mulin.apps.rounds.rules.progress import require_running
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
@@ -43,13 +44,14 @@ def _build_match_form(round_: Round, viewer: Viewer, now: datetime, *form_data: 
 def build_match_action(round_: Round, viewer: Viewer, now: datetime, stop: Stop | None = None) -> Action:
     """Return the action that sets or corrects one row's target, or that asks about all unmatched rows."""
     match = partial(match_rows, round_=round_, by=viewer, now=now)
-    is_running = round_.closed_at is None
+    guard = partial(require_running, round_)
     if stop is None:
         return Action(
             _("与档案匹配"),
             lambda form: match(targets=form.read_targets()),
             partial(_build_match_form, round_, viewer, now),
-            offered=is_running and _select_unmatched_stops(round_, viewer).exists(),
+            guard=guard,
+            offered=_select_unmatched_stops(round_, viewer).exists(),
             note=_("此处只列出档案中有相近记录的行。其他未匹配的行，请先新增居民或门牌，或打开该行手动匹配。"),
             button=_("保存"),
         )
@@ -61,7 +63,8 @@ def build_match_action(round_: Round, viewer: Viewer, now: datetime, stop: Stop 
         partial(
             TargetForm, is_place=is_place, typed=stop.typed_door if is_place else stop.typed_name or stop.typed_door
         ),
-        offered=is_running and can_match_row(stop),
+        guard=guard,
+        offered=can_match_row(stop),
         note=_("本行已填写的内容保留，不改动居民档案。"),
         button=_("保存"),
     )

@@ -161,7 +161,7 @@ def _build_ending_actions(round_: Round, viewer: Viewer, now: datetime, tried: i
         "remove": Action(
             _("删除本表"),
             delete_round,
-            offered=not tried or not actions.has_results(round_),
+            guard=partial(actions.require_round_deletable, round_) if tried else None,
             note=_("删除后不能恢复，不影响居民档案。"),
             success=_("已删除。"),
         ),

@@ -1,4 +1,4 @@
-"""Lending, renewing and returning books and things."""
+"""Lending and returning books and things."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.sharing.actions import notices, reminders
+from mulin.apps.sharing.actions.renewals import try_loan_renewal
 from mulin.apps.sharing.actions.stations import open_lending_register_transaction
 from mulin.apps.sharing.actions.waiting_list import (
     assign_free_copies,
@@ -158,7 +159,7 @@ def _list_item_and_borrower_loans(item: Item, person: Person) -> list[Loan]:
 
 
 def _renew_scanned_loan(loan: Loan, by: Viewer, now: datetime, on: date | None, *, override: bool) -> LendResult:
-    objections = _try_loan_renewal(loan, by, now, on, override=override)
+    objections = try_loan_renewal(loan, by, now, on, override=override)
     renewed_loan = None if objections else loan
     return LendResult(renewed_loan, already_borrowed=True, objections=objections)
 
@@ -447,90 +448,9 @@ def _check_out_copy(
     return LendResult(loan)
 
 
-def _is_awaited_by_other_readers(loan: Loan, other_loans: list[Loan]) -> bool:
-    """Return whether somebody queues for a lent book at the loan's station or at the copy's home station."""
-    stations_with_queue = {other.station_id for other in other_loans if other.state == State.ASKED}
-    if not stations_with_queue:
-        return False
-
-    home_station_id = loan.copy.home_id if loan.copy else None
-    return loan.station_id in stations_with_queue or home_station_id in stations_with_queue
-
-
-def _fit_longer_period(loan: Loan, other_loans: list[Loan], last_day: date, now: datetime) -> _LoanPeriod | None:
-    """Return a period up to `last_day` that ends before the next reservation, or None if the loan would gain no day."""
-    fitted_dates = fit_due_date_around_reservations(loan.item, loan.station, other_loans, last_day, now)
-    if not fitted_dates:  # not even today is free
-        return None
-
-    fitted_due_on, fitted_last_day = fitted_dates
-    return _LoanPeriod(last_day=fitted_last_day, due_on=fitted_due_on) if fitted_due_on > loan.due_on else None
-
-
-def _try_loan_renewal(loan: Loan, by: Viewer, now: datetime, on: date | None, *, override: bool) -> list[str]:
-    """Restart a loan's period from today or an earlier day, or return the objections to that.
-
-    An empty list means only that nothing objects. The loan may be unchanged: a room, a loan made today, and one whose
-    due day would not move later (as on a second renewal that day) are not renewed.
-    """
-    item = loan.item
-    renewed_at = compute_act_moment(on, since=loan.out_at or now, now=now)
-    day = to_local_date(renewed_at)
-    terms = get_lending_terms(item, loan.station, day)
-    last_day = terms.compute_last_day(day)
-    due_on = compute_due_date(loan.station, last_day, renewed_at)
-
-    was_lent_that_day = loan.out_at and to_local_date(loan.out_at) == day
-    if due_on <= loan.due_on or item.kind == ItemKind.ROOM or was_lent_that_day:
-        return []  # nothing to renew, and nothing to object to
-
-    other_loans = [other for other in loans.list_open_loans(item) if other.pk != loan.pk]
-    objections = []
-    if loan.person and loan.person.left_on:
-        objections.append(describe_departure(loan.person))
-
-    if loan.renewals >= terms.renewals:
-        objections.append(_("最多续借 %(most)s 次（%(why)s）。") % {"most": terms.renewals, "why": terms.source_label})
-
-    if item.is_book and _is_awaited_by_other_readers(loan, other_loans):
-        objections.append(_("已有其他读者预约此书。"))
-
-    if not item.is_book:
-        if fitted_period := _fit_longer_period(loan, other_loans, last_day, renewed_at):
-            last_day, due_on = fitted_period.last_day, fitted_period.due_on
-        else:
-            objections.append(_("后续时段已被他人预约。"))
-
-    if objections and not override:
-        return objections
-
-    reminders.withdraw_loan_reminder(loan, now)
-    loan.due_on = due_on
-    loan.renewals += 1
-    loan.overruled = loan.overruled or bool(objections)
-    loan.ends_at = None if item.is_book else end_of_day(last_day)
-    loan.reminder = Loan.Reminder.NONE
-    loan.save()
-    record_date_correction(loan, gettext_noop("续借日期"), to_local_date(now), day, ref=by.ref, now=now)
-    if any(other.state in WAITING_STATES for other in other_loans):
-        recheck_item_reservations(item, now)
-
-    return []
-
-
-def require_loan_out(loan: Loan) -> None:
-    """Refuse to renew what is not on loan."""
-    require(loan.state == State.OUT, _("当前未借出，无需续借。"))
-
-
-def renew_loan(*, loan: Loan, by: Viewer, now: datetime, on: date | None = None, override: bool = False) -> Loan:
-    """Extend a loan; only a keeper may `override` the objections."""
-    with transaction.atomic():
-        loan = lock_loan(loan, by, now, allow_borrower=not override)
-        require_loan_out(loan)
-        objections = _try_loan_renewal(loan, by, now, on, override=override)
-        require(not objections, " ".join(objections))
-    return loan
+def require_loan_ready(loan: Loan) -> None:
+    """Refuse to hand over what is not waiting for its borrower."""
+    require(loan.state == State.READY and loan.person_id, _("当前不能办理借出。"))
 
 
 def hand_over_reservation(
@@ -542,7 +462,8 @@ def hand_over_reservation(
         if loan.state == State.OUT:
             return
 
-        require(loan.state == State.READY and loan.person and copy.item_id == loan.item_id, _("当前不能办理借出。"))
+        require_loan_ready(loan)
+        require(copy.item_id == loan.item_id, _("当前不能办理借出。"))
         assert loan.person  # noqa: S101 - checked above; narrows the type
         may_collect = loan.item.is_book or _find_due_reservation(loan.item, loan.person, [loan], to_act_moment(on, now))
         require(may_collect, _("今天不在预约的借用时间内，最早可在借用前一天领取。"))

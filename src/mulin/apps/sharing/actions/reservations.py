@@ -298,17 +298,22 @@ def _notify_of_approval(loan: Loan, approval: ApprovalResult, now: datetime) -> 
         notices.notify_borrower(approval.unavailable[0], notices.MISSED, now)
 
 
+def require_not_own_request(loan: Loan, by: Viewer) -> None:
+    """Refuse to let a keeper approve her own request."""
+    require_second_person(
+        by,
+        "things.lend",
+        loan.station.place_path,
+        is_barred=partial(is_actor_this_person, loan.person),
+        why=_("这是您本人的申请，须由其他管理员或社工审核。"),
+    )
+
+
 def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalResult:
     """Approve all open dates of a request; when stock is short, whoever had the item less often goes first."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now)
-        require_second_person(
-            by,
-            "things.lend",
-            loan.station.place_path,
-            is_barred=partial(is_actor_this_person, loan.person),
-            why=_("这是您本人的申请，须由其他管理员或社工审核。"),
-        )
+        require_not_own_request(loan, by)
 
         item = loan.item
         today = to_local_date(now)

@@ -14,7 +14,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop
 
-from mulin.apps.sharing.actions import lending
+from mulin.apps.sharing.actions import renewals
 from mulin.apps.sharing.desk.links import build_lending_counter_link, build_station_pdf_link
 from mulin.apps.sharing.models import ItemKind, Loan
 from mulin.apps.sharing.queries import loans, stations
@@ -101,7 +101,7 @@ def _build_bulk_renewal_action(request: Request, rows: list[LoanRow]) -> Action:
         for row in rows:
             loan = row.loan
             with catch_refusal() as attempt:
-                due_on = lending.renew_loan(loan=loan, by=request.viewer, now=timezone.now()).due_on
+                due_on = renewals.renew_loan(loan=loan, by=request.viewer, now=timezone.now()).due_on
                 message = _("%(thing)s已续借至%(day)s。") % {"thing": loan.item, "day": format_short_date(due_on)}
                 messages.success(request, message)
             if attempt.refusal:

@@ -15,7 +15,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from mulin.apps.sharing.actions import lending, reservations, waiting_list
+from mulin.apps.sharing.actions import lending, renewals, reservations, waiting_list
 from mulin.apps.sharing.desk.loan_list import build_loan_state_cell
 from mulin.apps.sharing.forms import (
     DeclineReasonForm,
@@ -76,7 +76,7 @@ def _build_borrower_buttons(request: Request, loan: Loan, now: datetime) -> dict
     arguments: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
 
     def renew_loan(_form: object, *, override: bool) -> None:
-        due_on = lending.renew_loan(override=override, **arguments).due_on
+        due_on = renewals.renew_loan(override=override, **arguments).due_on
         messages.success(request, _("已续借至%(day)s。") % {"day": format_short_date(due_on)})
 
     def cancel_request(_form: object, *, whole_series: bool) -> None:
@@ -196,6 +196,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
         "agree": Action(
             _("同意借用"),
             lambda _form: _approve_and_flash_result(request, loan, now),
+            guard=partial(reservations.require_not_own_request, loan, request.viewer),
             offered=loan.state == State.ASKED and is_reserved_by_date,
             note=_("同意后将通知借用人。多人申请同一天时，今年借用次数少的优先。"),
             success="",
@@ -205,7 +206,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
             _("办理借出"),
             hand_over_reserved_item,
             partial(_build_hand_over_form, loan),
-            offered=loan.state == State.READY,
+            guard=partial(lending.require_loan_ready, loan),
             note=_("交接记录仅借用点管理员可见。"),
             icon="log-out",
         ),
@@ -251,7 +252,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
     is_out = loan.state == State.OUT
 
     def renew_and_flash_due_date(*, override: bool, on: date | None = None) -> None:
-        day = format_short_date(lending.renew_loan(override=override, on=on, **action_kwargs).due_on)
+        day = format_short_date(renewals.renew_loan(override=override, on=on, **action_kwargs).due_on)
         messages.success(request, _("%(thing)s已续借至%(day)s。") % {"thing": loan.item, "day": day})
 
     def record_returned_item_condition(form: ReturnConditionForm) -> None:
@@ -277,7 +278,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
             _("续借"),
             lambda form: renew_and_flash_due_date(override=form.cleaned_data["anyway"], on=form.cleaned_data["on"]),
             RenewalForm,
-            guard=partial(lending.require_loan_out, loan),
+            guard=partial(renewals.require_loan_out, loan),
             offered=loan.item.kind != ItemKind.ROOM,
             success="",
             icon="history",

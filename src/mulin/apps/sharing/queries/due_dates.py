@@ -30,10 +30,10 @@ def _find_last_unreserved_day(item: Item, other_loans: list[Loan], last_day: dat
     return last_free_day
 
 
-def compute_due_date(station: Station, last_day: date, now: datetime) -> date:
+def compute_due_date(station: Station, last_day: date, now: datetime, open_days: OpenDays | None = None) -> date:
     """Return the due date of a loan that may run until `last_day`: that day, or the station's next open day."""
     allowance = TimeAllowance(days=(last_day - to_local_date(now)).days)
-    return to_deadline_day(compute_response_deadline(allowance, now, place=station.facility))
+    return to_deadline_day(compute_response_deadline(allowance, now, place=station.facility, open_days=open_days))
 
 
 def fit_due_date_around_reservations(

@@ -63,9 +63,9 @@ def count_loans_per_tab(station: Station, today: date) -> list[tuple[str, str, i
     return [(name, title, sizes[name]) for name, (title, _condition) in tabs.items()]
 
 
-def list_open_loans(item: Item) -> list[Loan]:
-    """Return an item's requests and current loans, in the order they were requested."""
-    open_loans = Loan.objects.filter(item=item, state__in=OPEN_STATES).select_related(
+def list_open_loans(*items: Item) -> list[Loan]:
+    """Return the requests and current loans of one or more items, in the order they were requested."""
+    open_loans = Loan.objects.filter(item__in=items, state__in=OPEN_STATES).select_related(
         "person", "group", "station__facility"
     )
     return list(open_loans.order_by("asked_at", "pk"))

@@ -8,7 +8,7 @@ from uuid import UUID
 from django.db.models import Q, QuerySet, Value
 from django.http import Http404
 
-from mulin.apps.sharing.models import Item, ItemKind, Rule, Station
+from mulin.apps.sharing.models import Item, ItemKind, Loan, Rule, Station
 from mulin.apps.sharing.rules.lending_terms import LendingTerms, select_lending_terms
 from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
@@ -100,6 +100,19 @@ def get_lending_terms(item: Item, station: Station, today: date) -> LendingTerms
     """Return the lending terms in force for an item at a station on a day."""
     rules = list_station_rules(station).filter(Q(item=item) | Q(item=None), kind=item.kind, starts_on__lte=today)
     return select_lending_terms(rules, item.kind)
+
+
+def map_lending_terms(loans: list[Loan], today: date) -> dict[int, LendingTerms]:
+    """Return the terms in force for each loan on a day, by loan id, with one query for each station."""
+    stations = {loan.station for loan in loans}
+    rules_by_station = {station: list(list_station_rules(station).filter(starts_on__lte=today)) for station in stations}
+
+    terms = {}
+    for loan in loans:
+        rules = rules_by_station[loan.station]
+        item_rules = (rule for rule in rules if rule.kind == loan.item.kind and rule.item_id in {loan.item_id, None})
+        terms[loan.pk] = select_lending_terms(item_rules, loan.item.kind)
+    return terms
 
 
 def get_terms_by_kind(station: Station, today: date) -> dict[ItemKind, LendingTerms]:

@@ -173,14 +173,18 @@ def compute_text_sha256(text: str) -> str:
     return hashlib.sha256(text.encode()).hexdigest()
 
 
+def require_survey_openable(survey: Survey) -> None:
+    """Refuse to open a survey that is no draft, or has no questions."""
+    require_survey_state(survey, Survey.State.DRAFT)
+    require(survey_queries.list_survey_questions(survey), _("暂无题目。"))
+
+
 def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
     """Open a survey for answers, which fixes its questions."""
     with write_to_register(by=by, now=now) as writer:
         survey = lock_survey(number, by)
-        require_survey_state(survey, Survey.State.DRAFT)
+        require_survey_openable(survey)
         questions = survey_queries.list_survey_questions(survey)
-        if not questions:
-            raise Refusal(_("暂无题目。"))
 
         has_sample = bool(survey.frame_counts)  # empty until the sample is drawn
         require(has_sample or not survey.yearly, _("一年一问只调查样本户，请先抽样。"))

@@ -60,7 +60,7 @@ def build_batch_actions(request: Request, survey: Survey) -> dict[str, Action]:
     """Return the actions that enter a batch of questionnaires and take one back."""
     by = request.viewer
     number = survey.thread.number
-    is_open = survey.state == Survey.State.OPEN
+    require_open = partial(require_survey_state, survey, Survey.State.OPEN)
 
     def build_sheet(*args: Any) -> AnswerSheetForm:
         return AnswerSheetForm(*args, survey=survey, communities=survey_queries.list_fieldwork_communities(by, survey))
@@ -82,7 +82,7 @@ def build_batch_actions(request: Request, survey: Survey) -> dict[str, Action]:
             _("批量录入答卷"),
             save_sheet,
             build_sheet,
-            guard=partial(require_survey_state, survey, Survey.State.OPEN),
+            guard=require_open,
             note=_("没有问卷码的答卷另行统计，不加权，不计算误差。结束回收前可以整批撤销。"),
             success="",
             icon="list-checks",
@@ -95,7 +95,8 @@ def build_batch_actions(request: Request, survey: Survey) -> dict[str, Action]:
             _("撤销一批答卷"),
             lambda form: batches.withdraw_answer_batch(number=number, stack=form.cleaned_data["stack"], by=by),
             lambda *args: BatchChoiceForm(*args, survey=survey, viewer=by),
-            offered=is_open and survey_queries.list_withdrawable_answers(by, survey).exists(),
+            guard=require_open,
+            offered=survey_queries.list_withdrawable_answers(by, survey).exists(),
             note=_("这批答卷将被删除，问卷码可重新使用。已登记为诉求的留言继续办理，重新录入时不必再要求答复。"),
             success=_("已撤销。"),
         ),

@@ -169,7 +169,7 @@ def build_survey_actions(request: Request, survey: Survey) -> dict[str, Action]:
         "open": Action(
             _("开始调查"),
             lambda _form: lifecycle.open_survey(number=number, by=by, now=now),
-            offered=survey.state == Survey.State.DRAFT and bool(survey_queries.list_survey_questions(survey)),
+            guard=partial(lifecycle.require_survey_openable, survey),
             note=_("开始后问卷对外公开，不能撤回；题目不能再改，只能更正错别字。"),
             success=_("调查已开始。"),
             frequent=True,

@@ -31,7 +31,7 @@ def _compute_heir_remaining_minute_limit(heir: Holder, now: datetime) -> int | N
     return max(0, rules.store_cap - heir_card.posted - heir_card.held_in)
 
 
-def _require_card_can_close(holder: Holder, card: Account) -> None:
+def require_card_can_close(holder: Holder, card: Account) -> None:
     """Refuse a closed card, one with minutes on hold or unapproved help, and one whose debt exceeds its balance."""
     require(card.status != "closed", _("该卡已注销。"))
     require(not card.held_in and not card.held_out, _("该卡还有一笔记录待复核，复核后才能注销。"))
@@ -69,7 +69,7 @@ def close_time_bank_card(
     with transaction.atomic():
         row = Holder.objects.select_for_update().get(pk=row.pk)
         card = Account.objects.get(pk=row.account)
-        _require_card_can_close(row, card)
+        require_card_can_close(row, card)
 
         commands = list[Command]()
         timestamp = ledger_store.to_ledger_timestamp(now)

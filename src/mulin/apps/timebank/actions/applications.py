@@ -17,7 +17,7 @@ from mulin.apps.timebank.actions.accounts import (
     post_ledger_commands,
     require_still_resident,
 )
-from mulin.apps.timebank.models import Application, Relation
+from mulin.apps.timebank.models import Account, Application, Holder, Relation
 from mulin.apps.timebank.queries.cards import find_carried_minutes
 from mulin.apps.timebank.queries.statement import compute_expired_minutes
 from mulin.apps.timebank.queries.witnesses import match_unwitnessed_application
@@ -118,7 +118,7 @@ def _lock_application_for_decision(application: Application, by: Viewer) -> Appl
     return application
 
 
-def require_uninvolved_decider(application: Application, by: Viewer) -> None:
+def _require_uninvolved_decider(application: Application, by: Viewer) -> None:
     """Refuse somebody who had a part in an application, and say who can decide it."""
     require_second_person(
         by,
@@ -129,16 +129,32 @@ def require_uninvolved_decider(application: Application, by: Viewer) -> None:
     )
 
 
-def require_application_approvable(application: Application) -> None:
-    """Refuse an application that nobody could approve at present."""
-    _require_resident_unless_card_settlement(application.kind, application.person, application.to)
+def require_application_approvable(application: Application, by: Viewer, now: datetime) -> None:
+    """Refuse an application that is decided, that the actor had a part in, or that the card does not cover."""
+    person = application.person
+    require(application.state == State.ASKED, _("该申请已审核，结果为不通过。"))
+    _require_uninvolved_decider(application, by)
+    _require_resident_unless_card_settlement(application.kind, person, application.to)
 
-    if application.kind == Kind.GRANT:
-        pool_minutes = get_account_balance(ledger_store.POOL)
-        if pool_minutes < application.minutes:
-            raise Refusal(_("公益时间池余额不足，仅剩 %(left)s。") % {"left": format_minutes(pool_minutes)})
-    elif application.kind == Kind.CARRY:
-        require(not find_carried_minutes(application.person), _("原有余额已入账，不能重复转入。"))
+    match application.kind:
+        case Kind.GRANT:
+            pool_minutes = get_account_balance(ledger_store.POOL)
+            if pool_minutes < application.minutes:
+                raise Refusal(_("公益时间池余额不足，仅剩 %(left)s。") % {"left": format_minutes(pool_minutes)})
+        case Kind.CARRY:
+            require(not find_carried_minutes(person), _("原有余额已入账，不能重复转入。"))
+        case Kind.GIFT:
+            require(application.to_id, _("对方的资料已删除，无法转赠。"))
+            redemptions.require_gift_covered(person, application.minutes)
+        case Kind.REDEEM:
+            redemptions.require_spendable_minutes(person, application.minutes, now)
+        case Kind.LAPSE:
+            holder = Holder.objects.filter(person=person).first()
+            expired_minutes = compute_expired_minutes(holder.account, now) if holder else 0
+            require(application.minutes <= expired_minutes, _("实际过期时长少于申请时长，请重新核对。"))
+        case Kind.CLOSE:
+            if holder := Holder.objects.filter(person=person).first():
+                account_closure.require_card_can_close(holder, Account.objects.get(pk=holder.account))
 
 
 def _build_transfer_command(application: Application, by: Viewer, now: datetime) -> Command:
@@ -163,14 +179,8 @@ def _build_transfer_command(application: Application, by: Viewer, now: datetime)
         source = ledger_store.ISSUE
         destination = own_account
     elif application.kind == Kind.GIFT:
-        if application.to is None:
-            raise Refusal(_("对方的资料已删除，无法转赠。"))
+        assert application.to  # noqa: S101 - the guard has checked it; narrows the type
         destination = get_or_open_account(application.to, by=by, now=now).account
-    elif application.kind == Kind.LAPSE:
-        require(
-            application.minutes <= compute_expired_minutes(own_account, now),
-            _("实际过期时长少于申请时长，请重新核对。"),
-        )
 
     return Command(
         key=str(application.uuid),
@@ -192,9 +202,7 @@ def approve_card_application(*, row: Application, by: Viewer, now: datetime) -> 
         if row.state == State.DONE:
             return row
 
-        require(row.state == State.ASKED, _("该申请已审核，结果为不通过。"))
-        require_uninvolved_decider(row, by)
-        require_application_approvable(row)
+        require_application_approvable(row, by, now)
         if row.kind == Kind.CLOSE:
             account_closure.close_time_bank_card(
                 row=get_or_open_account(row.person, by=by, now=now), by=by, now=now, heir=row.to, relation=row.relation
@@ -218,6 +226,13 @@ def approve_card_application(*, row: Application, by: Viewer, now: datetime) -> 
     return row
 
 
+def require_application_declinable(application: Application, by: Viewer) -> None:
+    """Refuse an application that is decided, or that the actor had a part in."""
+    require(application.state == State.ASKED, _("该申请已审核通过。如有错误，请在储蓄卡明细中冲正。"))
+    if application.kind != Kind.CARRY:  # whoever mistyped an old balance may take it back
+        _require_uninvolved_decider(application, by)
+
+
 def decline_card_application(*, row: Application, why: str, by: Viewer, now: datetime) -> Application:
     """Decline an application with a reason that the applicant will read."""
     with transaction.atomic():
@@ -225,9 +240,7 @@ def decline_card_application(*, row: Application, why: str, by: Viewer, now: dat
         if row.state == State.REFUSED:
             return row
 
-        require(row.state == State.ASKED, _("该申请已审核通过。如有错误，请在储蓄卡明细中冲正。"))
-        if row.kind != Kind.CARRY:  # whoever mistyped an old balance may take it back
-            require_uninvolved_decider(row, by)
+        require_application_declinable(row, by)
         require(why.strip(), _("请填写原因，申请人可以看到。"))
         row.state = State.REFUSED
         row.why = collapse_whitespace(why)[:200]

@@ -275,7 +275,8 @@ def _list_waived_holds(help_session: Help, by: Viewer, staff: Collection[Viewer]
     return () if _is_helpers_own_record(help_session) else ("burst",)  # a worker enters a month's sheet at once
 
 
-def _require_uninvolved_approver(help_session: Help, by: Viewer) -> None:
+def require_uninvolved_approver(help_session: Help, by: Viewer) -> None:
+    """Refuse help that is disputed, and whoever had a part in it."""
     require_no_objection(help_session)
     require_second_person(
         by,
@@ -299,7 +300,7 @@ def _build_credit_command(help_session: Help, by: Viewer, now: datetime, account
     if help_session.helper is None:
         raise Refusal(_("该志愿者已申请删除资料，无法入账。"))
 
-    _require_uninvolved_approver(help_session, by)
+    require_uninvolved_approver(help_session, by)
     if help_session.from_card and help_session.served is not None:
         kind = "exchange"  # moves saved hours from the recipient to the helper
         source_account = accounts[help_session.served.pk]
@@ -351,6 +352,12 @@ def _apply_ledger_result(help_session: Help, result: Result, by: Viewer, now: da
         notices.notify_help_parties(help_session, notices.PAID, now)
 
 
+def require_help_approvable(help_session: Help, by: Viewer) -> None:
+    """Refuse help that is not confirmed or is disputed, and whoever had a part in it."""
+    require(help_session.state == State.CONFIRMED, _("该服务尚未确认，不能审核。"))
+    require_uninvolved_approver(help_session, by)
+
+
 def approve_help(*, row: Help, by: Viewer, now: datetime, issue_new_hours: bool = False) -> Help:
     """Approve a session of help and credit the helper's minutes; anything suspicious awaits a second review.
 
@@ -362,7 +369,7 @@ def approve_help(*, row: Help, by: Viewer, now: datetime, issue_new_hours: bool 
         if row.state in {State.CREDITED, State.HELD}:
             return row
 
-        require(row.state == State.CONFIRMED, _("该服务尚未确认，不能审核。"))
+        require_help_approvable(row, by)
         row.from_card = row.from_card and not issue_new_hours
         row.minutes = compute_earned_minutes(row)
         accounts = _get_or_open_participant_accounts([row], by, now)
@@ -454,7 +461,7 @@ def review_help_on_hold(*, row: Help, accept: bool, by: Viewer, now: datetime) -
         if row.state != State.HELD:
             return row
 
-        _require_uninvolved_approver(row, by)
+        require_uninvolved_approver(row, by)
         verdict = "yes" if accept else "no"
         command = Command(
             key=f"{row.key}:{verdict}",

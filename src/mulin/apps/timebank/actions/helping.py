@@ -279,6 +279,19 @@ def record_help_given(
     return row
 
 
+def require_help_confirmable(help_session: Help, by: Viewer) -> None:
+    """Refuse help that is not recorded or is disputed, and its helper and its recorder."""
+    require(help_session.state == State.GIVEN, _("这次服务尚未登记完成。"))
+    require_no_objection(help_session)
+    require_second_person(
+        by,
+        MANAGE_HOURS_PERMISSION,
+        help_session.place_path,
+        is_barred=lambda viewer: is_viewer_among_participants(viewer, {help_session.helper, help_session.recorder}),
+        why=_("须由志愿者和记录人以外的人确认。"),
+    )
+
+
 def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:
     """Record that a session of help took place, confirmed by the recipient or a worker who asked or saw it."""
     actor_is_recipient = bool(by.person) and row.served is not None and str(row.served.uuid) == by.person
@@ -288,15 +301,7 @@ def confirm_help(*, row: Help, by: Viewer, now: datetime) -> Help:
         if row.state in {State.CONFIRMED, State.HELD, State.CREDITED}:
             return row
 
-        require(row.state == State.GIVEN, _("这次服务尚未登记完成。"))
-        require_no_objection(row)
-        require_second_person(
-            by,
-            MANAGE_HOURS_PERMISSION,
-            row.place_path,
-            is_barred=lambda viewer: is_viewer_among_participants(viewer, {row.helper, row.recorder}),
-            why=_("须由志愿者和记录人以外的人确认。"),
-        )
+        require_help_confirmable(row, by)
 
         row.state = State.CONFIRMED
         row.confirmer = get_actor_ledger_id(by)

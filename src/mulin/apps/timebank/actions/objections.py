@@ -80,6 +80,12 @@ def object_to_help(
     return row
 
 
+def require_objection_answerable(help_session: Help, by: Viewer) -> None:
+    """Refuse unless an objection is open and the actor is impartial."""
+    require(help_session.objected_at, _("该记录已被处理，请刷新页面。"))
+    require_impartial_worker(help_session, by)
+
+
 def answer_help_objection(
     *, row: Help, counts: bool, why: str, by: Viewer, now: datetime, on: date | None = None
 ) -> Help:
@@ -91,8 +97,7 @@ def answer_help_objection(
     """
     with transaction.atomic():
         row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
-        require(row.objected_at, _("该记录已被处理，请刷新页面。"))
-        require_impartial_worker(row, by)
+        require_objection_answerable(row, by)
         require(collapse_whitespace(why), _("请填写核查情况，双方均可见。"))
         require_day_since(on, row.objected_at or now, now)
 

@@ -28,18 +28,37 @@ def _sum_reserved_minutes(person: Person) -> int:
     return unpaid_sessions.aggregate(n=Sum("redeemed"))["n"] or 0
 
 
+def _get_free_minutes(person: Person) -> int:
+    """Return a card's balance, less what the ledger holds for pending transfers; refuse a card that is not open."""
+    card = Account.objects.filter(pk__in=Holder.objects.filter(person=person).values("account")).first()
+    if card is None:
+        return 0
+
+    require(card.status == "open", describe_ledger_refusal(f"account_{card.status}"))
+    return card.posted - card.held_out
+
+
+def _require_minutes_within(minutes: int, most_minutes: int) -> None:
+    require(minutes <= most_minutes, describe_ledger_refusal(code="floor", detail=f"room={max(0, most_minutes)}"))
+
+
+def _require_reserve_kept(person: Person, minutes_left: int) -> None:
+    if reserved_minutes := _sum_reserved_minutes(person):
+        message = _("卡内须保留 %(time)s，用于已兑换但未完成的服务。如需使用这部分时长，请先取消该服务。")
+        require(minutes_left >= reserved_minutes, message % {"time": format_minutes(reserved_minutes)})
+
+
 def require_redemptions_covered(holder: Holder) -> None:
     """Refuse if a transfer in this transaction left too few minutes to pay for the holder's open redemptions."""
-    reserved_minutes = _sum_reserved_minutes(holder.person)
-    if not reserved_minutes:
-        return
-
     card = Account.objects.get(pk=holder.account)
-    message = _("卡内须保留 %(time)s，用于已兑换但未完成的服务。如需使用这部分时长，请先取消该服务。") % {
-        "time": format_minutes(reserved_minutes)
-    }
-    available_minutes = card.posted - card.held_out  # the balance, less what the ledger holds for pending transfers
-    require(available_minutes >= reserved_minutes, message)
+    _require_reserve_kept(holder.person, card.posted - card.held_out)
+
+
+def require_gift_covered(person: Person, minutes: int) -> None:
+    """Refuse unless a person's card holds this many minutes, besides those reserved for help."""
+    free_minutes = _get_free_minutes(person)
+    _require_minutes_within(minutes, free_minutes)
+    _require_reserve_kept(person, free_minutes - minutes)
 
 
 def require_spendable_minutes(person: Person, minutes: int, now: datetime) -> None:
@@ -48,13 +67,7 @@ def require_spendable_minutes(person: Person, minutes: int, now: datetime) -> No
     require_redemption_age(person, now)
     require(minutes > 0, _("时长须大于 0 分钟。"))
 
-    card = Account.objects.filter(pk__in=Holder.objects.filter(person=person).values("account")).first()
-    spendable_minutes = 0
-    if card is not None:
-        require(card.status == "open", describe_ledger_refusal(f"account_{card.status}"))
-        spendable_minutes = max(0, card.posted - card.held_out - _sum_reserved_minutes(person))
-
-    require(minutes <= spendable_minutes, describe_ledger_refusal(code="floor", detail=f"room={spendable_minutes}"))
+    _require_minutes_within(minutes, _get_free_minutes(person) - _sum_reserved_minutes(person))
     require(timedelta(minutes=minutes) <= helping.MAX_HELP_DURATION, _("单次预约最长 12 小时，请分次预约。"))
 
 

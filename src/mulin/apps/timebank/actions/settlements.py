@@ -91,6 +91,11 @@ def describe_poster(lines: list[Signature]) -> str:
     return describe_second_person("office.see", "", lambda viewer: is_viewer_among_participants(viewer, signers))
 
 
+def require_settlement_open(settlement: Clearing) -> None:
+    """Refuse a signature or an objection once a settlement is posted."""
+    require(settlement.agreed_at is None, _("已结清并入账。"))
+
+
 def sign_settlement(*, row: Clearing, path: str, by: Viewer, now: datetime, objection: str = "") -> Signature:
     """Sign a community's own line of a settlement, or record its `objection` instead."""
     with transaction.atomic():
@@ -101,7 +106,7 @@ def sign_settlement(*, row: Clearing, path: str, by: Viewer, now: datetime, obje
         if signature is None:
             raise Http404
 
-        require(row.agreed_at is None, _("已结清并入账。"))
+        require_settlement_open(row)
         signatures = list(row.signatures.all())
         if is_barred_from_signing(signature, signatures, by):
             is_drafter = is_viewer_among_participants(by, {row.drawn_by})
@@ -154,6 +159,16 @@ def _build_settlement_commands(settlement: Clearing, signer: str, approver: str,
     return commands
 
 
+def require_settlement_postable(signatures: list[Signature], by: Viewer) -> None:
+    """Refuse a settlement that lacks a signature, and anybody who signed it."""
+    unsigned_places = _("、").join(signature.place.title for signature in signatures if signature.signed_at is None)
+    require(not unsigned_places, _("%(names)s尚未签字，不能结清。") % {"names": unsigned_places})
+    signers = {signature.signed_by for signature in signatures}
+    if is_viewer_among_participants(by, signers):
+        why = _("您已代表社区签字，请交由其他同事结清。")
+        raise Refusal(f"{why} {describe_poster(signatures)}")
+
+
 def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Clearing:
     """Post a settlement that every community has signed, as one linked posting over their accounts."""
     _require_time_bank_manager(by)
@@ -163,12 +178,7 @@ def post_settlement_to_ledger(*, row: Clearing, by: Viewer, now: datetime) -> Cl
             return row
 
         signatures = list(row.signatures.select_related("place").order_by("place__path"))
-        unsigned_places = _("、").join(signature.place.title for signature in signatures if signature.signed_at is None)
-        require(not unsigned_places, _("%(names)s尚未签字，不能结清。") % {"names": unsigned_places})
-        signers = {signature.signed_by for signature in signatures}
-        if is_viewer_among_participants(by, signers):
-            why = _("您已代表社区签字，请交由其他同事结清。")
-            raise Refusal(f"{why} {describe_poster(signatures)}")
+        require_settlement_postable(signatures, by)
 
         # The communities have checked the figures, so the ledger's two people are a signer and whoever posts.
         signer = signatures[0].signed_by if signatures else row.drawn_by

@@ -65,8 +65,8 @@ def _build_bulk_approval_action(request: Request, ticked: list[Application]) -> 
             require(not attempt.refusal, _("%(name)s：%(why)s") % {"name": application.person.name, "why": attempt.why})
 
     def require_approvable(application: Application) -> None:
-        applications.require_uninvolved_decider(application, request.viewer)
-        applications.require_application_approvable(application)
+        if application.state != State.DONE:  # a colleague was faster, which does no harm
+            applications.require_application_approvable(application, request.viewer, timezone.now())
 
     @transaction.atomic
     def approve_applications(_form: object) -> None:
@@ -222,7 +222,6 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
         context=build_context,
     )
 
-    offered = application.state == State.ASKED and not is_involved
     note = _("通过后转为待安排的服务，服务完成后才扣时长。") if is_redemption else _("通过后立即记账，并通知持卡人。")
     if is_old_balance:
         note = _("请对照原卡或原台账核对余额。")
@@ -231,8 +230,7 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
         "agree": Action(
             _("审核通过"),
             approve_application,
-            guard=partial(applications.require_application_approvable, application),
-            offered=offered,
+            guard=partial(applications.require_application_approvable, application, viewer, now),
             note=note,
             icon="check",
         ),
@@ -240,7 +238,7 @@ def show_card_application(request: Request, uuid: UUID) -> HttpResponse:
             _("审核不通过"),
             decline_application,
             with_staff_labels(DeclineApplicationForm),
-            offered=offered or (is_old_balance and application.state == State.ASKED),
+            guard=partial(applications.require_application_declinable, application, viewer),
             note="" if is_old_balance else _("将通知持卡人并告知原因。"),
             icon="circle-x",
         ),

@@ -183,12 +183,8 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
     """
     action_kwargs: dict[str, Any] = {"row": help_session, "by": request.viewer, "now": now}
     state = help_session.state
-    # An objection blocks everybody; an earlier part in the help also blocks this viewer from confirming and approving.
-    is_undisputed = not help_session.objected_at
-    is_barred = _is_barred_from_next_step(help_session, request.viewer)
-    may_vouch = is_undisputed and not is_barred
-    may_approve = may_vouch and state == State.CONFIRMED
-    may_review = may_vouch and state == State.HELD
+    require_approvable = partial(claims.require_help_approvable, help_session, request.viewer)
+    require_reviewer = partial(claims.require_uninvolved_approver, help_session, request.viewer)
     slip_form_class = LateHelpSlipForm if _is_past_recording_deadline(help_session, now) else HelpSlipForm
     credit_note = _("时长将记入志愿者的储蓄卡。入账后如发现有误，须办理更正。")
 
@@ -223,7 +219,7 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
             record_help_times,
             with_staff_labels(partial(slip_form_class.for_help, help_session)),
             guard=partial(helping.require_help_planned, help_session),
-            offered=is_undisputed,
+            offered=not help_session.objected_at,
             success="",
             icon="clock",
             note=_("服务单有签名时，登记后直接进入审核。没有签名时，须先由其他同事向服务对象确认。"),
@@ -231,7 +227,8 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
         "confirm": Action(
             _("确认服务属实"),
             lambda _form: confirm_and_credit(),
-            offered=may_vouch and state == State.GIVEN,
+            guard=partial(helping.require_help_confirmable, help_session, request.viewer),
+            offered=not _is_barred_from_next_step(help_session, request.viewer),
             icon="check",
             note=_("请先向服务对象核实。确认后时长随即入账。"),
             success="",
@@ -239,7 +236,7 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
         "approve": Action(
             _("审核通过"),
             lambda _form: approve_and_flash_result(issue_new_hours=False),
-            offered=may_approve,
+            guard=require_approvable,
             note=credit_note,
             success="",
             icon="check",
@@ -249,7 +246,8 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
         "new": Action(
             _("审核通过，不扣服务对象时长"),
             lambda _form: approve_and_flash_result(issue_new_hours=True),
-            offered=may_approve and help_session.from_card and help_session.served is not None,
+            guard=require_approvable,
+            offered=help_session.from_card and help_session.served is not None,
             note=credit_note,
             success="",
             icon="check",
@@ -257,14 +255,16 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
         "right": Action(
             _("复核通过"),
             lambda _form: claims.review_help_on_hold(accept=True, **action_kwargs),
-            offered=may_review,
+            guard=require_reviewer,
+            offered=state == State.HELD,
             note=credit_note,
             icon="check",
         ),
         "wrong": Action(
             _("复核不通过"),
             lambda _form: claims.review_help_on_hold(accept=False, **action_kwargs),
-            offered=may_review,
+            guard=require_reviewer,
+            offered=state == State.HELD,
             icon="circle-x",
             note=_("本次服务不计时长，并通知志愿者。"),
         ),
@@ -324,7 +324,7 @@ def _build_help_correction_actions(viewer: Viewer, help_session: Help, now: date
                 **action_kwargs,
             ),
             with_staff_labels(ObjectionAnswerForm),
-            offered=help_session.objected_at is not None and corrections.may_answer_objection(help_session, viewer),
+            guard=partial(objections.require_objection_answerable, help_session, viewer),
             icon="scale",
             group=group,
             note=_("请先向双方核实。处理结论和核查情况将通知双方。"),

@@ -23,7 +23,6 @@ from mulin.apps.timebank.actions import settlements
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.models import Clearing, Signature
 from mulin.apps.timebank.queries import community_balances
-from mulin.apps.timebank.rules.participants import is_viewer_among_participants
 from mulin.apps.timebank.rules.refusal_text import format_minutes
 from mulin.core import gate
 from mulin.core.access import actor_names
@@ -185,7 +184,6 @@ def _build_settlement_actions(
     action_kwargs: dict[str, Any] = {"row": settlement, "by": viewer, "now": now}
     own_paths = settlements.list_places_viewer_signs_for(viewer)
     own_signatures = [signature for signature in signatures if signature.place.path in own_paths]
-    is_open = settlement.agreed_at is None
     actions = {}
 
     def discard_and_redirect(_form: object) -> str:
@@ -200,7 +198,8 @@ def _build_settlement_actions(
             _("核对签字"),
             lambda form: settlements.sign_settlement(**form.cleaned_data, **action_kwargs),
             partial(SignatureForm, lines=own_signatures, objecting=False),
-            offered=is_open and any(not line.signed_at for line in signable_lines),
+            guard=partial(settlements.require_settlement_open, settlement),
+            offered=any(not line.signed_at for line in signable_lines),
             icon="pencil-line",
             note=_("代表本社区确认结算单上的时长。"),
         )
@@ -208,20 +207,20 @@ def _build_settlement_actions(
             _("提出异议"),
             lambda form: settlements.sign_settlement(**form.cleaned_data, **action_kwargs),
             partial(SignatureForm, lines=own_signatures, objecting=True),
-            offered=is_open and bool(signable_lines),
+            guard=partial(settlements.require_settlement_open, settlement),
+            offered=bool(signable_lines),
             icon="triangle-alert",
             note=_("街道和有关社区都能看到异议内容。本社区签字前，结算单不能结清。"),
         )
 
     if settlements.may_manage_whole_time_bank(viewer):
-        is_signed_by_all = all(signature.signed_at for signature in signatures)
-        participants = {signature.signed_by for signature in signatures}
         actions["agree"] = Action(
             _("结清"),
             lambda _form: settlements.post_settlement_to_ledger(**action_kwargs),
             icon="check",
             note=_("结算单上的时长将立即在各社区账户之间划转。"),
-            offered=is_open and is_signed_by_all and not is_viewer_among_participants(viewer, participants),
+            guard=partial(settlements.require_settlement_postable, signatures, viewer),
+            offered=settlement.agreed_at is None,
         )
         actions["discard"] = Action(
             _("作废"),

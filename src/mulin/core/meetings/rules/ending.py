@@ -121,12 +121,17 @@ def _date_step(state: MeetingState, entry: MeetingEntry) -> datetime:
     return compute_act_moment(read_day_fact(entry.payload), since=state.starts_at or entry.at, now=entry.at)
 
 
+def require_minutes_unconfirmed(state: MeetingState) -> None:
+    """Refuse unless minutes are posted and not yet final."""
+    require(state.phase is not MeetingPhase.CONFIRMED, _("纪要已确认，不能修改，可以补充说明。"))
+    require(state.minutes is not None, _("纪要尚未公布。"))
+
+
 def apply_minutes_objection(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Add an attendee's objection to the current version of the minutes."""
     payload = entry.payload
     minutes = state.minutes
-    require(state.phase is not MeetingPhase.CONFIRMED, _("纪要已确认，不能修改，可以补充说明。"))
-    require(minutes is not None, _("纪要尚未公布。"))
+    require_minutes_unconfirmed(state)
     assert minutes is not None  # noqa: S101  asked just above
     get_signed_in_attendee(state, payload["seat"])  # refuses somebody who did not attend
     require(payload["text"], _("请填写具体内容。"))
@@ -159,9 +164,14 @@ def apply_minutes_confirmed(state: MeetingState, entry: MeetingEntry) -> Meeting
     return replace(state, phase=MeetingPhase.CONFIRMED, minutes=signed_minutes, confirmed_at=_date_step(state, entry))
 
 
+def require_minutes_confirmed(state: MeetingState) -> None:
+    """Refuse a note on minutes that can still be changed."""
+    require(state.phase is MeetingPhase.CONFIRMED, _("纪要尚未确认，可直接修改。"))
+
+
 def apply_minutes_annotated(state: MeetingState, entry: MeetingEntry) -> MeetingState:
     """Add a note to confirmed minutes, whose text stays unchanged."""
-    require(state.phase is MeetingPhase.CONFIRMED, _("纪要尚未确认，可直接修改。"))
+    require_minutes_confirmed(state)
     require(entry.payload["text"], _("请填写说明。"))
     return replace(state, annotations=(*state.annotations, Annotation(entry.payload["text"], entry.at)))
 

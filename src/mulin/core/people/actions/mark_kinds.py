@@ -136,12 +136,17 @@ def _lock_resident_mark_kind(kind: MarkKind) -> MarkKind:
     return current
 
 
+def require_not_proposer(kind: MarkKind, by: Viewer) -> None:
+    """Refuse to let a worker approve the kind of mark that she proposed."""
+    require(kind.proposed_by != by.ref, _("不能审核自己提交的标签。"))
+
+
 def approve_resident_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> None:
     """Approve a kind of mark that another worker proposed, adding it to the privacy notice."""
     require_permission_at(by, APPROVE, kind.place_path)
     with transaction.atomic():
         current = _lock_resident_mark_kind(kind)
-        require(current.proposed_by != by.ref, _("不能审核自己提交的标签。"))
+        require_not_proposer(current, by)
         if not current.approved_by:
             current.approved_at = current.approved_at or now
             current.approved_by = by.ref
