@@ -14,7 +14,7 @@ from tests.project.year.table_auditor import find_self_approvals
 from tests.simulation.community import FIRST_DAY, Community
 from tests.simulation.faults import Promise
 from tests.simulation.pages import RECORD
-from tests.simulation.reading import read_list_total
+from tests.simulation.quantities import audit_quantities
 from tests.simulation.tables import filter_rows
 
 
@@ -27,7 +27,7 @@ def audit_installation(community: Community) -> None:
         community.report(Promise.FOUR_EYES, approval, "")
 
     audit_open_work(community)
-    _audit_population(community)
+    audit_quantities(community)
 
 
 def _read_task_pages(community: Community, user: str) -> str:
@@ -54,14 +54,6 @@ def audit_open_work(community: Community) -> None:
 
     for key, kind in unlisted.items():
         community.report(Promise.LISTED, kind, key)
-
-
-def _audit_population(community: Community) -> None:
-    residents = filter_rows("people.Person", guest=False, merged_into=None, left_on=None)
-    expected = residents.filter(place_path__contains="/GH/").count()
-    stated = read_list_total(community.request(SECRETARY, "/desk/people/"))
-    if stated not in {None, expected}:
-        community.report(Promise.SAME, "residents", f"the list has {stated}, and the table {expected}")
 
 
 def read_closed_month(community: Community) -> dict[str, object]:

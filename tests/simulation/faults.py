@@ -82,14 +82,9 @@ EXEMPTIONS = (
     Exemption(
         "the refusal says what to do first",
         {Promise.OFFERED},
-        ("culture:association_keep apply", "press:write (send|hang)", "nearby:study_again"),
+        ("culture:association_keep apply", "press:write (send|hang)"),
     ),
     Exemption("the form says that there is nobody to choose", {Promise.OFFERED}, (r"\S+ hand_over", "tasks assign")),
-    Exemption(
-        "it is worked out on the press: whether a card covers a gift, and who else waits for a book",
-        {Promise.OFFERED},
-        ("timebank:applications? agree", "sharing:loan renew"),
-    ),
     Exemption(
         "the name is not looked up: on a public form, as a recipient, or where she ticks that it is no resident's",
         {Promise.DEAD},
@@ -110,7 +105,7 @@ EXEMPTIONS = (
             r"groups_office\.holder_name",
             r"(election|mediation)_\w+\.\w+",
             r"reporting_\w+\.words_id",
-            r"voice_voice\.speaker_name",
+            "the name of a confidential caller",
         ),
     ),
     Exemption("a community leaves with all its data", {Promise.PRIVATE}, ("a withdrawn number on full_export_file",)),

@@ -37,6 +37,7 @@ EVENTS: tuple[tuple[Event, float, float, int], ...] = (
     (recipes.open_lending_room, 0, 0.02, 1),
     (recipes.start_pairs, 0, 0.02, 1),
     (recipes.open_books, 0, 0.02, 1),
+    (recipes.credit_hours, 0, 0.02, 1),
     (recipes.start_survey, 0, 0.4, 1),
     (recipes.count_recommendations, 0, 0.02, 1),
     (recipes.pass_resolution, 0.02, 0.2, 1),

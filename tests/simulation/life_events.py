@@ -83,18 +83,31 @@ def take_back_death(community: Community) -> None:
     community.open(f"{record_url}back/", WORKER).submit()
 
 
+def _list_places_of_text(column: str, text: str) -> list[str]:
+    """Name a column that holds a text so exactly that an exemption covers no more than its reason."""
+    if column == "records_sealed.text":
+        return list(tables.list_owners_of_sealed(text))
+
+    named_in_the_open = tables.filter_rows("voice.Voice", speaker_name__contains=text, confidential=False)
+    if column == "voice_voice.speaker_name" and not named_in_the_open.exists():
+        return ["the name of a confidential caller"]
+    return [column]
+
+
 @keeps_closed_month
 def erase_resident(community: Community) -> None:
     """She asks for it at the counter, and the secretary ticks every other mention of her as hers."""
     name, record_url = _take_spare_resident(community)
-    phone = tables.filter_rows("people.Person", pk=_get_person_id(record_url)).values_list("phone", flat=True).get()
+    person = tables.filter_rows("people.Person", pk=_get_person_id(record_url)).get()
+    has_namesake = tables.filter_rows("people.Person", name=name).exclude(pk=person.pk).exists()
+    own_texts = [person.phone] if has_namesake else [name, person.phone]
 
     form = community.open(f"{record_url}rights/?kind=erasure", SECRETARY).submit().follow("删除资料")
     form.submit(heard="on", chosen=form.main.xpath('.//input[@name="chosen"]/@value'))
 
-    for text in filter(None, (name, phone)):
+    for text in filter(None, own_texts):
         for column in tables.list_columns_with(text):
-            for place in tables.list_owners_of_sealed(text) if column == "records_sealed.text" else [column]:
+            for place in _list_places_of_text(column, text):
                 community.report(Promise.ERASED, place, text)
 
 

@@ -8,7 +8,8 @@ from __future__ import annotations
 import re
 from datetime import timedelta
 
-from tests.mission.installation import ADMIN, SECRETARY, WORKER, finish_job
+from tests.mission.installation import ADMIN, SECRETARY, WORKER, build_csv, finish_job
+from tests.mission.second_people import act_on_all_rows, open_sheet
 from tests.mission.test_branch_election import (
     APPROVAL,
     OPENING,
@@ -75,6 +76,13 @@ def start_pairs(community: Community) -> None:
     week.submit(**week.choose("已约定"))
 
 
+def credit_hours(community: Community) -> None:
+    """Twelve volunteers are enough for their hours to be published."""
+    rows = [f"{name},{community.today},1.25" for name in community.account.residents[:12]]
+    open_sheet(community).submit(file=build_csv("姓名,日期,时长", *rows)).press("保存")
+    act_on_all_rows(community.open("/desk/hours/", SECRETARY), "approve")
+
+
 def hold_hearing(community: Community) -> None:
     """The hearing is announced, and on its day the room is left open after the first speech."""
     names = "\n".join(community.account.residents[:10])
@@ -108,7 +116,9 @@ def pass_resolution(community: Community) -> None:
     form = community.open(council.url, SECRETARY).follow("登记表决结果")
     present = community.account.residents[:24]
     motion = {"text": "建设社区服务中心", "mover": members[1], "seconder": members[0], "yes": len(present), "no": 0}
-    form.submit(owner="安和物业", due=str(day + timedelta(days=40)), **motion, **form.choose(*present))
+    answer = form.send(owner="安和物业", due=str(day + timedelta(days=40)), **motion, **form.choose(*present))
+    if "确认无误请再次提交" in answer.text:  # the deadline is a day off
+        answer.submit()
 
 
 def count_recommendations(community: Community) -> None:

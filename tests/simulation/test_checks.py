@@ -9,14 +9,16 @@ from typing import Any
 from uuid import uuid4
 
 import pytest
+from django.core.cache import cache
 from django.core.exceptions import ValidationError
 from django.db.models import F
 from django.http import Http404, HttpResponse
 
+from mulin.apps.timebank.queries.totals import HoursTotal, add_up_totals
 from mulin.core.people.models import Person
 from mulin.core.workbench.list_export import build_export_table
 from tests.mission.installation import SECRETARY, WORKER
-from tests.simulation import audits, life_events, sending
+from tests.simulation import audits, life_events, quantities, recipes, sending
 from tests.simulation.community import Community
 from tests.simulation.faults import Fault, Promise
 from tests.simulation.life import Simulation
@@ -145,6 +147,29 @@ def test_an_export_that_differs_from_its_list(community: Community, monkeypatch:
     follow(community, "/desk/buildings/", "CSV")
 
     assert community.faults == [Fault(Promise.SAME, "places:buildings csv")]
+
+
+def test_a_quantity_that_differs_between_pages(community: Community, monkeypatch: pytest.MonkeyPatch) -> None:
+    recipes.credit_hours(community)
+    life_events.report_in_private(community)
+    report = community.open(f"/desk/voice/{community.account.numbers[-1]}/", WORKER)
+    report.follow("受理").press("受理", title="修楼道灯", category="other", ask="安和物业")
+
+    readings = {quantity.name: list(values.values()) for quantity, values in quantities.read_quantities(community)}
+    assert readings == {
+        "reports of the first month": [1, 1, 1, 1, 1],
+        "matters of the first month": [1, 1, 1, 1, 1],
+        "residents": [40, 40, 40],
+        "volunteer hours": [15, 15, 15, 15],
+    }
+
+    monkeypatch.setattr(
+        "mulin.apps.timebank.queries.totals.add_up_totals",
+        lambda totals: add_up_totals(totals | {(0, ""): HoursTotal(minutes=120)}),
+    )
+    cache.clear()
+    quantities.audit_quantities(community)
+    assert set(community.faults) == {Fault(Promise.SAME, "volunteer hours")}
 
 
 def test_a_closed_month_that_changes_and_a_register_that_differs(community: Community) -> None:
