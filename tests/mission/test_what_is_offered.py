@@ -210,3 +210,12 @@ def test_a_worker_has_no_button_to_add_a_photo_to_what_is_published(small_site: 
     assert "照片须由有发布权限的同事添加或修改" in page.text
     assert list_buttons(page) == []
     assert list_buttons(small_site.open(f"{url}photo/", SECRETARY)) == ["上传照片"]
+
+
+def test_a_disabled_account_is_offered_no_role(small_site: Installation) -> None:
+    account = small_site.open("/desk/logins/", ADMIN).follow(WORKER)
+    assert "授予角色" in account.text
+
+    account.follow("停用账号").submit()
+
+    assert account.open(account.url).main.xpath('.//a[contains(@href, "do=grant")]') == []

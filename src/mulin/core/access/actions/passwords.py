@@ -101,14 +101,19 @@ def set_password(login: Login, *, password: str, by: Viewer) -> None:
     end_sessions(login)
 
 
+def require_password_login(login: Login) -> None:
+    """Refuse a password for a resident, who signs in with her card."""
+    if login.kind == Login.Kind.RESIDENT:
+        raise BadLogin(_("居民使用邻里卡登录，无需设置账号密码。"))
+
+
 def issue_initial_password(login: Login, *, by: Viewer, now: datetime, key: str = "") -> str:
     """Issue an initial password to print: shown once, valid for a week, and changed at first use.
 
     This also resets a forgotten password. Every session of the login ends.
     """
     require_permission_to_manage_login(by, login)
-    if login.kind == Login.Kind.RESIDENT:
-        raise BadLogin(_("居民使用邻里卡登录，无需设置账号密码。"))
+    require_password_login(login)
 
     password = tokens.generate_initial_password()
     password_hash = make_password(password)  # slow on purpose, so before the transaction

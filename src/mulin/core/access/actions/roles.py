@@ -22,6 +22,14 @@ from mulin.core.places.permission import require_permission_at
 from mulin.core.records.idempotency import claim_form_token, store_form_token_result
 
 
+def require_role_grantable(login: Login) -> None:
+    """Refuse a role for a login that is no worker's, or is disabled."""
+    if login.kind != Login.Kind.STAFF:
+        raise BadGrant(_("只能为工作人员账号授予角色。"))
+    if not Login.objects.filter(pk=login.pk, is_active=True).exists():
+        raise BadGrant(_("该账号已停用。"))
+
+
 def grant_role(
     login: Login,
     *,
@@ -38,8 +46,6 @@ def grant_role(
     start = starts_on or to_local_date(now)
     if role not in ROLES:
         raise BadGrant(_("角色“%(role)s”不存在。") % {"role": role})
-    if login.kind != Login.Kind.STAFF:
-        raise BadGrant(_("只能为工作人员账号授予角色。"))
     if ends_on is not None and ends_on < start:
         raise BadGrant(_("结束日期不能早于开始日期。"))
 
@@ -47,8 +53,7 @@ def grant_role(
         earlier_uuid = claim_form_token(key, now=now)
         if earlier_uuid is not None:
             return RoleGrant.objects.get(uuid=UUID(earlier_uuid))
-        if not Login.objects.filter(pk=login.pk, is_active=True).exists():
-            raise BadGrant(_("该账号已停用。"))
+        require_role_grantable(login)
 
         held_grants = RoleGrant.objects.current(start).filter(login=login, role=role, place=place)
         if role == "steward" and ends_on is None:  # an interim administrator must be able to take over for good

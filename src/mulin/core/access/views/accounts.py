@@ -17,6 +17,8 @@ from django.views.decorators.cache import never_cache
 from mulin.core import gate
 from mulin.core.access import actions
 from mulin.core.access.actions.access_thread import require_remaining_administrator
+from mulin.core.access.actions.passwords import require_password_login
+from mulin.core.access.actions.roles import require_role_grantable
 from mulin.core.access.forms import IdempotentForm, ResidentLinkForm, RoleGrantForm
 from mulin.core.access.models import Card, Login, RoleGrant, SecondFactor
 from mulin.core.access.table import get_role_name
@@ -92,7 +94,6 @@ def _build_account_detail_page(login: Login, default_post: str = "") -> Record:
 def _build_account_actions(request: Request, login: Login) -> dict[str, Action]:
     by = request.viewer
     now = timezone.now()
-    is_staff = login.kind == Login.Kind.STAFF
     resident_name = login.owner.name if login.owner else None
 
     def bind_account_action(action: Callable[..., object]) -> Callable[[Any], object]:
@@ -111,7 +112,7 @@ def _build_account_actions(request: Request, login: Login) -> dict[str, Action]:
             _("授予角色"),
             bind_account_action(actions.grant_role),
             partial(RoleGrantForm, places=list_managed_places(by)),
-            offered=is_staff,
+            guard=partial(require_role_grantable, login),
             note=_("立即生效，并记入公开台账。"),
             success=_("角色已授予，立即生效。"),
             icon="key-round",
@@ -120,7 +121,7 @@ def _build_account_actions(request: Request, login: Login) -> dict[str, Action]:
             _("关联居民档案"),
             link_account_to_resident,
             partial(ResidentLinkForm, initial={"resident": resident_name}),
-            offered=is_staff,
+            offered=login.kind == Login.Kind.STAFF,
             note=_("如该工作人员也是本辖区居民，请关联其档案。关联后，与其有关的走访、时长和评价须由其他同事核实。"),
             button=_("保存"),
         ),
@@ -128,7 +129,7 @@ def _build_account_actions(request: Request, login: Login) -> dict[str, Action]:
             _("重置密码"),
             reset_and_print_password,
             IdempotentForm,
-            offered=login.kind != Login.Kind.RESIDENT,
+            guard=partial(require_password_login, login),
             note=_("当前密码将立即失效，且无法撤销。本人须凭新打印的初始密码登录。"),
             button=_("打印初始密码"),
             success="",
