@@ -300,7 +300,14 @@ def test_a_study_offers_only_the_changes_that_can_be_computed(world: World) -> N
     assert list_changes(SitingQuestion("canteen")) == {"never", "gone"}
     assert list_changes(SitingQuestion("canteen", only=(f"{spot['lon_e7']},{spot['lat_e7']}",))) == {"gone"}
 
+
+@pytest.mark.django_db
+def test_a_required_site_can_be_moved_and_required_there(world: World) -> None:
     number = compute_study(world, SitingQuestion("canteen", must=("BG/GH/23/",))).thread.number
-    moved_site = Page(client, reverse("nearby:study_try", args=[number, 1]))
-    assert "指定位置的数量不能多于新增设施的数量" in moved_site.text
-    assert "指定后重算" not in moved_site.text
+    client = signed_in("gh-worker", "worker", world.gh)
+
+    Page(client, reverse("nearby:study_try", args=[number, 1], query={"door": "21幢"})).press("指定后重算")
+
+    spot = street_map.build_point(1300)
+    (required_site,) = json.loads(Study.objects.latest("pk").asked)["must"]
+    assert required_site.startswith(f"{spot['lon_e7']},")

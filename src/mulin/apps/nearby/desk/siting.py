@@ -346,7 +346,8 @@ def rerun_siting_study_with_constraint(request: Request, number: str) -> HttpRes
         return redirect("nearby:study", number)
 
     question = rules.parse_siting_study_input(json.loads(old_study.asked))
-    question = rules.add_constraint(question, form.cleaned_data["change"], form.cleaned_data["site"])
+    chosen = form.cleaned_data
+    question = rules.add_constraint(question, chosen["change"], chosen["site"], chosen["instead"])
     with refusal_as_message(request):
         key = form.cleaned_data["key"]
         study = siting.request_siting_study(
@@ -381,7 +382,9 @@ def try_alternative_site(request: Request, number: str, site: int) -> HttpRespon
 
     lon, lat = picker.points[0] if picker.points else original_point
     spot = f"{lon},{lat}"
-    question_with_spot = rules.add_constraint(rules.parse_siting_study_input(json.loads(study.asked)), "must", spot)
+    moved_site = answer["sites"][site_index]["key"]
+    question = rules.parse_siting_study_input(json.loads(study.asked))
+    question_with_spot = rules.add_constraint(question, "must", spot, moved_site)
 
     context = _build_staff_study_context(study, now) | {
         "placing": picker,
@@ -389,6 +392,7 @@ def try_alternative_site(request: Request, number: str, site: int) -> HttpRespon
         "door": typed_address if address_search.refusal else "",  # an address that was not found stays in its field
         "wrong": address_search.why,  # the error message of the address field
         "spot": spot,
+        "moved_site": moved_site,
         "rerun_refusal": find_refusal(partial(siting.require_study_computable, question_with_spot, now)),
         "tried": convert_walking_times_to_minutes(evaluate_moved_site(walking_map, study, site_index, (lon, lat), now)),
         "key": _get_form_token_maker(),

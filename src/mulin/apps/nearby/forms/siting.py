@@ -168,4 +168,5 @@ class StudyConstraintForm(TokenForm):
 
     # A candidate site, or the facility that moves away.
     site = forms.RegexField(r"[\w./-]+|-?\d+,-?\d+", max_length=120, widget=forms.HiddenInput)
+    instead = forms.CharField(required=False, max_length=120, widget=forms.HiddenInput)  # the site that was moved
     change = forms.ChoiceField(choices=[("must", ""), ("never", ""), ("gone", "")], widget=forms.HiddenInput)

@@ -92,17 +92,17 @@ def require_valid_siting_study_input(question: SitingQuestion) -> None:
     require(not question.only or len(usable_points) >= question.count, _("候选位置不足，请在地图上增加。"))
 
 
-def add_constraint(question: SitingQuestion, constraint: str, site: str) -> SitingQuestion:
+def add_constraint(question: SitingQuestion, constraint: str, site: str, instead: str = "") -> SitingQuestion:
     """Return the question with a site that `must` or may `never` be chosen, or a facility that is `gone`.
 
-    The site leaves its former constraint, which the new one could contradict.
+    The site leaves its former constraint, which the new one could contradict, and so does the site `instead`.
 
     >>> changed = add_constraint(SitingQuestion("canteen", must=("a",), never=("b",)), "never", "a")
     >>> changed.must, changed.never
     ((), ('b', 'a'))
     """
     constraints: dict[str, Any] = {
-        name: tuple(other_site for other_site in getattr(question, name) if other_site != site)
+        name: tuple(other_site for other_site in getattr(question, name) if other_site not in {site, instead})
         for name in ("must", "never", "gone")
     }
     constraints[constraint] += (site,)
