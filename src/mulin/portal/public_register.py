@@ -18,6 +18,7 @@ from mulin.canon import normalize_typed_code
 from mulin.core import gate, storage
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.exports.disclosure import NOBODY, Disclosure, iter_column_uuids, mark_as_download
+from mulin.core.gate import Viewer
 from mulin.core.records import queries
 from mulin.core.records.days import find_day_by_checksum
 from mulin.core.records.entry_text import describe_entry, get_resident_label
@@ -52,15 +53,15 @@ class CheckCodeForm(forms.Form):
         return code
 
 
-def _get_register_link(thread: Thread, *, is_staff: bool) -> str:
-    """Return a thread's page; for staff, the take-down page of a public thread that has no page of its own."""
+def _get_register_link(thread: Thread, viewer: Viewer) -> str:
+    """Return a thread's page; for its staff, the take-down page of a public thread that has no page of its own."""
     has_own_page = thread.kind in PAGES
-    if is_staff and thread.public and not has_own_page:
+    if thread.public and not has_own_page and viewer.can(WORKER, thread.place_path):
         return reverse("takedown", args=[thread.number])
     return get_thread_link(thread)
 
 
-def _render_register_entries(request: Request, *, is_staff: bool) -> SafeString:
+def _render_register_entries(request: Request) -> SafeString:
     page = queries.RegisterPaginator(PAGE_SIZE).get_page(request.GET.get("page"))
     entries = list(page)
     parsed_entries = parse_entry_rows(entries)
@@ -68,7 +69,7 @@ def _render_register_entries(request: Request, *, is_staff: bool) -> SafeString:
 
     table = []
     for entry, parsed in zip(entries, parsed_entries, strict=True):
-        link = _get_register_link(entry.thread, is_staff=is_staff)
+        link = _get_register_link(entry.thread, request.viewer)
         actor_name = actor_names.get(parsed.actor) or get_resident_label(parsed, entry.thread.kind)
         sentence, _detail = describe_entry(entry.thread.kind, parsed)
         table.append((entry, link, actor_name, sentence))
@@ -79,10 +80,11 @@ def _render_register_entries(request: Request, *, is_staff: bool) -> SafeString:
 @declare_page_access(everybody=True)
 def show_public_register(request: Request) -> HttpResponse:
     """Show the register's entries, newest first, without the text of private reports."""
-    is_staff = request.viewer.can_somewhere(WORKER)
-    cache_key = f"register.{is_staff}?{request.GET.urlencode()}"
+    # Staff have links of their own, so the fragment is shared by those who work for the same places.
+    staff_paths = sorted({grant.path for grant in request.viewer.grants if grant.verb == WORKER})
+    cache_key = f"register.{staff_paths}?{request.GET.urlencode()}"
     context = {
-        "lines": get_cached_fragment(cache_key, lambda: _render_register_entries(request, is_staff=is_staff)),
+        "lines": get_cached_fragment(cache_key, lambda: _render_register_entries(request)),
         "day": queries.find_latest_day_with_checksum(),
         "form": CheckCodeForm(),
         "restores": Restore.objects.order_by("pk"),

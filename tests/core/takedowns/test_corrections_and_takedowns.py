@@ -97,6 +97,7 @@ def test_words_that_only_the_newspaper_holds_are_taken_down_from_its_page(world:
     link = f'href="/desk/takedown/{number}/"'
     assert link in worker.get("/newspaper/GH/1/").text
     assert link in worker.get("/register/").text
+    assert link not in signed_in("yx-worker", "worker", world.yx).get("/register/").text
     assert link not in Client().get("/register/").text
 
     takedown = take_down_words(world, number, "柳月娥")
