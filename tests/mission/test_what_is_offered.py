@@ -169,6 +169,13 @@ def test_the_last_administrator_has_no_button_to_give_up_her_role(small_site: In
     assert list_buttons(page) == []
 
 
+def test_the_last_administrator_has_no_link_to_disable_her_account(small_site: Installation) -> None:
+    accounts = small_site.open("/desk/logins/", ADMIN)
+
+    assert accounts.follow(WORKER).main.xpath('.//a[contains(@href, "do=disable")]')
+    assert not accounts.follow("周敏").main.xpath('.//a[contains(@href, "do=disable")]')
+
+
 def test_a_report_without_an_evaluation_has_no_button_to_delete_one(small_site: Installation) -> None:
     record_report(small_site, "楼道灯不亮")
 

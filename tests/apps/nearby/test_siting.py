@@ -196,6 +196,10 @@ def test_study_about_very_few_people_cannot_be_published(world: World) -> None:
     with pytest.raises(Refusal):
         siting.publish_siting_study(number=study.thread.number, by=world.clerk, now=NOON)
 
+    page = signed_in("office-1", "office", world.street).get(reverse("nearby:study", args=[study.thread.number]))
+    assert "居民不足十人" in page.text
+    assert "do=show" not in page.text
+
 
 @pytest.mark.django_db
 def test_repeated_request_makes_one_study_and_verify_finds_a_changed_proof(world: World) -> None:

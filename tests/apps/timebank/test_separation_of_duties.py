@@ -15,10 +15,12 @@ from django.http import Http404
 from mulin.apps.timebank.actions import accounts, claims, corrections, helping, objections, settlements, transfers
 from mulin.apps.timebank.actions.helping import HelpPlan
 from mulin.apps.timebank.models import Help, Holder, Posting
+from mulin.core.access.models import Login
 from mulin.core.records.tasks import list_open_tasks
 from mulin.core.refusals import Refusal
 from tests.apps.care.town import build_card_viewer, list_tasks_of_kind
 from tests.apps.timebank.test_earning import create_planned_help, create_third_worker, list_findings
+from tests.browsers import signed_in
 from tests.world import NOON, World, later
 
 pytestmark = pytest.mark.django_db
@@ -101,6 +103,15 @@ def test_a_keeper_does_not_audit_her_own_card(world: World, card: Holder) -> Non
     accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=NOW)
     with pytest.raises(Refusal, match="您本人"):
         accounts.freeze_or_thaw_account(row=card, kind="thaw", by=keeper_and_holder, now=NOW)
+
+
+def test_a_keeper_is_not_offered_to_thaw_her_own_card(world: World, card: Holder) -> None:
+    accounts.freeze_or_thaw_account(row=card, kind="freeze", by=world.worker, now=NOW)
+    Login.objects.filter(username="office-1").update(resident=world.li)
+    url = f"/desk/hours/card/{world.li.uuid}/"
+
+    assert "do=thaw" in signed_in("gh-worker", "worker", world.gh).get(url).text
+    assert "do=thaw" not in signed_in("office-1", "office", world.street).get(url).text
 
 
 @pytest.mark.both_databases

@@ -159,6 +159,14 @@ def _solve_siting_study(
     return solution.answer, siting_proof.pack_siting_proof(solution.problem, solution.plan), {"sites": sites}
 
 
+def require_study_publishable(study: Study) -> None:
+    """Refuse to publish a result for fewer than ten people, which would let readers tell who they are."""
+    if study.answer:
+        people_count = json.loads(study.answer)["after"]["people"]
+        message = _("测算涉及的居民不足十人，公开后可能识别出个人，因此不能公开。")
+        require(people_count >= rules.MIN_PEOPLE_TO_PUBLISH, message)
+
+
 def publish_siting_study(*, number: str, by: Viewer, now: datetime) -> Study:
     """Make a facility siting study public; a second call does nothing."""
     with write_to_register(by=by, now=now) as writer:
@@ -167,11 +175,7 @@ def publish_siting_study(*, number: str, by: Viewer, now: datetime) -> Study:
             raise Http404
 
         if not study.thread.public:
-            # A result for fewer than ten people would let readers tell who they are.
-            if study.answer:
-                people_count = json.loads(study.answer)["after"]["people"]
-                message = _("测算涉及的居民不足十人，公开后可能识别出个人，因此不能公开。")
-                require(people_count >= rules.MIN_PEOPLE_TO_PUBLISH, message)
+            require_study_publishable(study)
             _apply_siting_study_transition(writer, study, rules.SHOWN)
             writer.update_thread(study.thread, public=True)
 

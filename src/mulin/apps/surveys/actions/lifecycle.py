@@ -250,16 +250,19 @@ def close_survey(*, number: str, by: Viewer, now: datetime, publishes: bool = Fa
     return survey
 
 
+def require_survey_reopenable(survey: Survey, now: datetime) -> None:
+    """Refuse to undo a closing after its time, or once the codes are destroyed."""
+    require_survey_state(survey, Survey.State.CLOSED)
+    undo_window.require_undo_window(survey.closed_at, now)
+    has_destroyed_codes = survey.invitations.filter(code_mac=None).exists()
+    require(survey_queries.find_reopen_deadline(survey, now) and not has_destroyed_codes, _("问卷码已作废，无法撤销。"))
+
+
 def reopen_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
     """Undo the closing of a survey: the codes work again and existing answers remain."""
     with write_to_register(by=by, now=now) as writer:
         survey = lock_survey(number, by)
-        require_survey_state(survey, Survey.State.CLOSED)
-        undo_window.require_undo_window(survey.closed_at, now)
-        has_destroyed_codes = survey.invitations.filter(code_mac=None).exists()
-        require(
-            survey_queries.find_reopen_deadline(survey, now) and not has_destroyed_codes, _("问卷码已作废，无法撤销。")
-        )
+        require_survey_reopenable(survey, now)
 
         survey.state = Survey.State.OPEN
         survey.closed_at = None

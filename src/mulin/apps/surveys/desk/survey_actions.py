@@ -200,7 +200,7 @@ def build_survey_actions(request: Request, survey: Survey) -> dict[str, Action]:
         "back": Action(
             _("撤销，继续回收"),
             lambda _form: lifecycle.reopen_survey(number=number, by=by, now=now),
-            offered=can_reopen,
+            guard=partial(lifecycle.require_survey_reopenable, survey, now),
             success=_("已撤销，继续回收。"),
             in_menu=False,
         ),

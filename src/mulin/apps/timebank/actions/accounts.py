@@ -134,12 +134,17 @@ def get_or_open_account_atomically(person: Person, *, by: Viewer, now: datetime)
         return get_or_open_account(person, by=by, now=now)
 
 
+def require_account_thawable(holder: Holder, by: Viewer) -> None:
+    """Refuse to thaw the card of somebody who has left, or the worker's own."""
+    require_still_resident(holder.person)
+    require_uninvolved_worker(by, holder.place_path, holder.person)
+
+
 def freeze_or_thaw_account(*, row: Holder, kind: str, by: Viewer, now: datetime) -> None:
     """Freeze a time-bank account during an inquiry, or thaw it; `close_time_bank_card` closes it."""
     gate.require_permission(by, MANAGE_HOURS_PERMISSION, row)
     if kind == "thaw":
-        require_still_resident(row.person)
-        require_uninvolved_worker(by, row.place_path, row.person)
+        require_account_thawable(row, by)
 
     with transaction.atomic():
         row = Holder.objects.select_for_update().get(pk=row.pk)

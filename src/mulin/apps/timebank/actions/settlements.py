@@ -6,6 +6,7 @@ from datetime import datetime
 from functools import partial
 
 from django.db import transaction
+from django.db.models import QuerySet
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -48,13 +49,16 @@ def _require_time_bank_manager(by: Viewer) -> None:
         raise Http404
 
 
+def require_no_open_settlement(settlements: QuerySet[Clearing]) -> None:
+    """Refuse a second settlement while one is not agreed."""
+    require(settlements.filter(agreed_at=None).first() is None, _("还有一张结算单待核对，请先处理。"))
+
+
 def create_settlement(*, by: Viewer, now: datetime) -> Clearing:
     """Draw up a settlement of the current balances between communities; nothing is posted yet."""
     _require_time_bank_manager(by)
     with transaction.atomic():
-        open_settlement = Clearing.objects.select_for_update().filter(agreed_at=None).first()
-        if open_settlement is not None:
-            raise Refusal(_("还有一张结算单待核对，请先处理。"))
+        require_no_open_settlement(Clearing.objects.select_for_update())
 
         minutes_by_path = {
             balance.path: balance.open for balance in community_balances.compute_community_balances() if balance.open

@@ -250,7 +250,7 @@ def _build_card_actions(request: Request, holder: Holder, account: Account) -> d
         "thaw": Action(
             _("恢复使用"),
             lambda _form: accounts.freeze_or_thaw_account(row=holder, kind="thaw", **action_kwargs),
-            guard=partial(accounts.require_still_resident, holder.person),
+            guard=partial(accounts.require_account_thawable, holder, request.viewer),
             offered=account.status != "open",
             icon="rotate-ccw",
             group=group,

@@ -118,7 +118,8 @@ def list_settlements(request: Request) -> HttpResponse:
     draw_action = Action(
         _("生成结算单"),
         draw_up_settlement,
-        offered=bool(debts) and not Clearing.objects.filter(agreed_at=None).exists(),
+        guard=partial(settlements.require_no_open_settlement, Clearing.objects.all()),
+        offered=bool(debts),
         note=_("按各社区目前互欠的时长生成结算单。各社区签字、街道结清后才会记账。"),
         icon="plus",
     )

@@ -93,6 +93,16 @@ def create_staff_login(
     return login
 
 
+def require_login_linkable(login: Login, by: Viewer) -> None:
+    """Refuse to link a login that is no worker's, and to let a worker change her own link."""
+    if login.kind != Login.Kind.STAFF:
+        raise BadLogin
+
+    is_changing_own_link = login.owner is not None and by.ref == f"login:{login.uuid}"
+    if is_changing_own_link:
+        raise BadLogin(_("此事与您本人有关，请交由同事办理。"))
+
+
 def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, now: datetime) -> None:
     """Record that the worker behind a staff login is the resident `person`; None removes the link.
 
@@ -114,17 +124,14 @@ def link_login_to_resident(login: Login, *, person: Person | None, by: Viewer, n
     require_permission_to_manage_login(by, login)
     if person is not None:
         require_permission_at(by, "access.manage", person.place_path)
-    if login.kind != Login.Kind.STAFF:
-        raise BadLogin
 
-    linked_resident = login.owner  # whichever of the two foreign keys is set
-    if linked_resident == person:
+    is_unchanged = login.kind == Login.Kind.STAFF and login.owner == person  # by whichever foreign key is set
+    if is_unchanged:
         return
+
+    require_login_linkable(login, by)
     if login.guest_record:  # replacing the link would let her approve what she did under that record
         raise BadLogin(_("该同事已有来宾档案。请在“来宾”中将其合并到居民档案，账号会随之关联。"))
-    is_changing_own_link = linked_resident is not None and by.ref == f"login:{login.uuid}"
-    if is_changing_own_link:
-        raise BadLogin(_("此事与您本人有关，请交由同事办理。"))
     require_present(person, on=to_local_date(now), by=by)
 
     with open_access_register_transaction(login.home, by=by, now=now) as entries:

@@ -17,6 +17,7 @@ from django.views.decorators.cache import never_cache
 from mulin.core import gate
 from mulin.core.access import actions
 from mulin.core.access.actions.access_thread import require_remaining_administrator
+from mulin.core.access.actions.logins import require_login_linkable
 from mulin.core.access.actions.passwords import require_password_login
 from mulin.core.access.actions.roles import require_role_grantable
 from mulin.core.access.forms import IdempotentForm, ResidentLinkForm, RoleGrantForm
@@ -121,7 +122,7 @@ def _build_account_actions(request: Request, login: Login) -> dict[str, Action]:
             _("关联居民档案"),
             link_account_to_resident,
             partial(ResidentLinkForm, initial={"resident": resident_name}),
-            offered=login.kind == Login.Kind.STAFF,
+            guard=partial(require_login_linkable, login, by),
             note=_("如该工作人员也是本辖区居民，请关联其档案。关联后，与其有关的走访、时长和评价须由其他同事核实。"),
             button=_("保存"),
         ),
@@ -147,6 +148,7 @@ def _build_account_actions(request: Request, login: Login) -> dict[str, Action]:
         "disable": Action(
             _("停用账号"),
             bind_account_action(actions.disable_login),
+            guard=partial(require_remaining_administrator, login.role_grants.all(), now=now),
             offered=login.is_active,
             note=_("该账号将立即退出且无法登录，以后可重新开通。"),
             success=_("账号已停用，已退出所有设备。"),

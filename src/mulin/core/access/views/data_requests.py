@@ -28,7 +28,7 @@ from mulin.core.dates import drop_unknown_time, to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, render_printout
 from mulin.core.gate import Viewer
 from mulin.core.people import actions, personal_data, queries
-from mulin.core.people.actions.data_requests import Correction
+from mulin.core.people.actions.data_requests import Correction, require_request_unanswered
 from mulin.core.people.actions.delegations import RIGHTS
 from mulin.core.people.desk.resident_list import list_more_resident_views, list_resident_tabs
 from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
@@ -265,7 +265,8 @@ def _build_data_request_detail_page(data_request: DataRequest, viewer: Viewer, n
 
 
 def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: datetime) -> dict[str, Action]:
-    is_open = data_request.state == State.OPEN and data_request.person is not None
+    require_unanswered = partial(require_request_unanswered, data_request)
+    asked_kind = data_request.kind if data_request.person else ""
     correction = Correction.from_request(data_request)
     is_manual_correction = correction is not None and correction.field == "other"
     if is_manual_correction:
@@ -273,15 +274,19 @@ def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: 
     else:
         correction_note = _("请先核对证件。确认后立即更正，更正前后的内容都会保密存档。")
 
-    is_open_copy = is_open and data_request.kind == Kind.COPY
+    def get_searched_person(kind: str) -> Person | None:
+        """A form shows a resident's traces only while she is asking for this."""
+        return data_request.person if asked_kind == kind and data_request.state == State.OPEN else None
+
     request_actions = {
         "give": Action(
             _("交付副本"),
             lambda form: actions.grant_copy_request(
                 request=data_request, chosen=form.chosen, by=viewer, now=now, **form.cleaned_data
             ),
-            partial(DataCopyForm, person=data_request.person if is_open_copy else None, viewer=viewer),
-            offered=is_open_copy,
+            partial(DataCopyForm, person=get_searched_person(Kind.COPY), viewer=viewer),
+            guard=require_unanswered,
+            offered=asked_kind == Kind.COPY,
             intro="access/copy_traces.html",
             note=_("确认后，您可在两小时内打印或下载副本。交付对象和时间将记入公开台账，该居民也能看到您的查阅记录。"),
             success=_("已登记交付，请打印副本交给本人。"),
@@ -292,7 +297,8 @@ def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: 
                 request=data_request, by=viewer, now=now, **form.cleaned_data
             ),
             RequestAnswerForm,
-            offered=is_open and data_request.kind == Kind.CORRECTION,
+            guard=require_unanswered,
+            offered=asked_kind == Kind.CORRECTION,
             note=correction_note,
             success=_("已更正，可打印答复交给本人。"),
         ),
@@ -300,20 +306,21 @@ def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: 
             _("驳回申请"),
             lambda form: actions.refuse_data_request(request=data_request, by=viewer, now=now, **form.cleaned_data),
             RequestRefusalForm,
-            offered=is_open,
+            guard=require_unanswered,
+            offered=bool(asked_kind),
             success=_("已驳回，请打印答复交给本人。"),
             icon="x",
         ),
     }
     if viewer.can("people.erase", data_request.place_path):
-        is_open_erasure = is_open and data_request.kind == Kind.ERASURE
         request_actions["erase"] = Action(
             _("删除资料"),
             lambda form: actions.grant_erasure_request(
                 request=data_request, decisions=form.decisions, by=viewer, now=now
             ),
-            partial(ErasureConfirmationForm, person=data_request.person if is_open_erasure else None, viewer=viewer),
-            offered=is_open_erasure,
+            partial(ErasureConfirmationForm, person=get_searched_person(Kind.ERASURE), viewer=viewer),
+            guard=require_unanswered,
+            offered=asked_kind == Kind.ERASURE,
             intro="access/erasure_traces.html",
             note=_("删除后无法恢复。在办诉求将撤回，邻里卡立即停用，回执也无法再查询。"),
             success=_("已删除。删除结果见下方，可打印给本人。"),

@@ -203,6 +203,12 @@ def _clean_correction(correction: Correction, note: str) -> Correction:
     )
 
 
+def require_request_unanswered(request: DataRequest) -> None:
+    """Refuse a second answer to a data request."""
+    if request.state != State.OPEN:
+        raise Refusal(_("该申请已答复。"))
+
+
 @contextmanager
 def _answer_open_request(
     request: DataRequest, *, kind: str, verb: str, by: Viewer, now: datetime, on: date | None = None
@@ -213,8 +219,7 @@ def _answer_open_request(
     with write_to_register(by=by, now=now) as writer:
         writer.lock_thread(request.thread.number)
         current = DataRequest.objects.select_related("thread", "words", "person__place").get(pk=request.pk)
-        if current.state != State.OPEN:
-            raise Refusal(_("该申请已答复。"))
+        require_request_unanswered(current)
         is_other_kind = kind and current.kind != kind
         if current.person is None or is_other_kind:
             raise Http404
