@@ -138,7 +138,13 @@ def report_in_private(community: Community) -> None:
     _note_last_number(community, receipt)
 
     outsiders = {PASSER_BY, *community.list_users("resident")}
-    community.account.secrets.append(Secret("private words", mark, lambda user, _page: user not in outsiders))
+
+    def may_read(user: str, _page: str) -> bool:
+        # A worker may correct who spoke, and the words are then that resident's own.
+        own_reports = tables.filter_rows("voice.Voice", words__text__contains=mark, speaker__name=user)
+        return user not in outsiders or own_reports.exists()
+
+    community.account.secrets.append(Secret("private words", mark, may_read))
 
 
 def write_private_note(community: Community) -> None:
