@@ -45,7 +45,9 @@ def count_rows_by_table() -> dict[str, int]:
         for table in sorted(connection.introspection.table_names(cursor)):
             cursor.execute(f'SELECT COUNT(*) FROM "{table}"')  # noqa: S608 - the database itself gave the name
             row_counts[table] = cursor.fetchone()[0]
-    return row_counts
+
+    # SQLite's own pages of the full-text index change with each rebuild; the integrity checks read them.
+    return {table: count for table, count in row_counts.items() if not table.startswith("records_found_")}
 
 
 def undo_migrations_after(last_kept_migrations: list[MigrationKey]) -> int:

@@ -5,9 +5,12 @@ from __future__ import annotations
 import random
 
 import pytest
+from django.db import connection
 
 from mulin.core.records import search
 from mulin.core.records.models import Findable, Sealed
+from mulin.core.records.search import SearchText
+from mulin.core.records.search.indexing import index_search_texts
 from mulin.engines.text.tokens import normal
 
 pytestmark = [pytest.mark.django_db, pytest.mark.both_databases]
@@ -181,3 +184,17 @@ def test_reading_a_question_loses_nothing_that_contains_it() -> None:
         query = text[rng.randrange(len(text)) :]
         found_pks = search.filter_by_search(Sealed.objects.all(), "t", query).values_list("pk", flat=True)
         assert set(found_pks) >= set(scan_texts(query, texts)), repr(query)
+
+
+@pytest.mark.parametrize("first_pk", [100, 228])
+def test_no_row_is_skipped_where_two_kinds_meet_in_the_index(first_pk: int) -> None:
+    """SQLite 3.40 lost a page of rows here if keys had nine bytes; it takes keys that are multiples of 128 apart."""
+    filler = "路灯 " * 100
+    pks = range(first_pk, first_pk + 400 * 128, 128)
+    Sealed.objects.bulk_create(Sealed(pk=pk, text="") for pk in pks)
+    index_search_texts("matter", [SearchText(pk, filler) for pk in range(1, 60)])
+    index_search_texts("voice", [SearchText(pk, f"楼道 {filler}") for pk in pks])
+    if connection.vendor == "sqlite":  # into one segment, as happens in time
+        connection.cursor().execute("INSERT INTO records_found(records_found) VALUES ('optimize')")
+
+    assert len(search_exactly("楼道 路灯", kind="voice")) == 400

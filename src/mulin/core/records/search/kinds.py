@@ -15,7 +15,9 @@ from django.utils.functional import Promise
 
 from mulin.core.registry import Registry
 
-KEYS_PER_KIND = 1 << 40  # keys of one kind
+# A key stays below 2**56. SQLite stores larger ones in nine bytes, which 3.40 (Debian 12) misreads when it walks its
+# full-text index from the newest row: a search then silently skips rows.
+KEYS_PER_KIND = 1 << 34
 KINDS = 1 << 22
 
 
@@ -59,7 +61,7 @@ def compute_search_key_offset(kind: str) -> int:
     Examples
     --------
     >>> start = compute_search_key_offset("voice")
-    >>> start % KEYS_PER_KIND, start < 2**62, start != compute_search_key_offset("matter")
+    >>> start % KEYS_PER_KIND, start < 2**56, start != compute_search_key_offset("matter")
     (0, True, True)
     """
     range_number = zlib.crc32(kind.encode()) % KINDS
