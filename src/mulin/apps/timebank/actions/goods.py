@@ -57,22 +57,17 @@ def withdraw_goods(*, row: Goods, by: Viewer, now: datetime) -> None:
     Goods.objects.filter(pk=row.pk, withdrawn_on=None).update(withdrawn_on=to_local_date(now))
 
 
-def require_goods_redeemable(holder: Holder, by: Viewer, now: datetime) -> None:
-    """Refuse a worker's own card, and a holder below the minimum age."""
-    require_uninvolved_worker(by, holder.place_path, holder.person)
-    require_redemption_age(holder.person, now)
-
-
 def redeem_goods(*, holder: Holder, goods: Goods, quantity: int, on: date, by: Viewer, now: datetime, key: str) -> None:
     """Charge a card for goods that were handed over on a day, and tell its holder."""
     gate.require_permission(by, MANAGE_HOURS_PERMISSION, holder)
     person = holder.person
-    require_goods_redeemable(holder, by, now)
+    require_uninvolved_worker(by, holder.place_path, person)
     require(key, _("页面已失效，请刷新后重试。"))
 
     was_before_departure = person.left_on is not None and on < person.left_on
     if not was_before_departure:
         require_still_resident(person)
+    require_redemption_age(person, now)
 
     was_listed = select_goods(holder.place_path, since=on).filter(pk=goods.pk).exists()
     require(was_listed, _("该物品当天已下架或已调价，请重新选择。"))

@@ -11,8 +11,8 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
-from mulin.apps.timebank.actions.goods import offer_goods, redeem_goods, require_goods_redeemable, withdraw_goods
+from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION, require_uninvolved_worker
+from mulin.apps.timebank.actions.goods import offer_goods, redeem_goods, withdraw_goods
 from mulin.apps.timebank.forms.goods import GoodsListForm, PurchaseForm
 from mulin.apps.timebank.models import Account, Goods, Holder
 from mulin.apps.timebank.queries.goods import count_goods_handed_out, select_goods
@@ -32,7 +32,7 @@ def build_purchase_action(request: Request, holder: Holder, account: Account) ->
         _("兑换物品"),
         lambda form: redeem_goods(holder=holder, by=request.viewer, now=timezone.now(), **form.cleaned_data),
         partial(PurchaseForm, offered_goods=offered_goods),
-        guard=partial(require_goods_redeemable, holder, request.viewer, timezone.now()),
+        guard=partial(require_uninvolved_worker, request.viewer, holder.place_path, holder.person),
         offered=bool(offered_goods) and account.status == "open",
         note=_("立即扣除时长，并通知持卡人。登记有误的，由同事在收支明细中冲正。"),
         icon="ticket",
