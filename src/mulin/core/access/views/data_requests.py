@@ -43,6 +43,7 @@ from mulin.core.people.forms.residents import (
 from mulin.core.people.models import REQUEST_STATUS, DataRequest, Person
 from mulin.core.people.traces import copying, removal
 from mulin.core.records.day_corrections import mark_late_entry
+from mulin.core.refusals import find_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
     Action,
@@ -265,8 +266,8 @@ def _build_data_request_detail_page(data_request: DataRequest, viewer: Viewer, n
 
 
 def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: datetime) -> dict[str, Action]:
-    require_unanswered = partial(require_request_unanswered, data_request)
-    asked_kind = data_request.kind if data_request.person else ""
+    refusal = find_refusal(partial(require_request_unanswered, data_request))
+    is_open = refusal is None and data_request.person is not None
     correction = Correction.from_request(data_request)
     is_manual_correction = correction is not None and correction.field == "other"
     if is_manual_correction:
@@ -274,19 +275,15 @@ def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: 
     else:
         correction_note = _("请先核对证件。确认后立即更正，更正前后的内容都会保密存档。")
 
-    def get_searched_person(kind: str) -> Person | None:
-        """A form shows a resident's traces only while she is asking for this."""
-        return data_request.person if asked_kind == kind and data_request.state == State.OPEN else None
-
+    is_open_copy = is_open and data_request.kind == Kind.COPY
     request_actions = {
         "give": Action(
             _("交付副本"),
             lambda form: actions.grant_copy_request(
                 request=data_request, chosen=form.chosen, by=viewer, now=now, **form.cleaned_data
             ),
-            partial(DataCopyForm, person=get_searched_person(Kind.COPY), viewer=viewer),
-            guard=require_unanswered,
-            offered=asked_kind == Kind.COPY,
+            partial(DataCopyForm, person=data_request.person if is_open_copy else None, viewer=viewer),
+            offered=is_open_copy,
             intro="access/copy_traces.html",
             note=_("确认后，您可在两小时内打印或下载副本。交付对象和时间将记入公开台账，该居民也能看到您的查阅记录。"),
             success=_("已登记交付，请打印副本交给本人。"),
@@ -297,8 +294,7 @@ def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: 
                 request=data_request, by=viewer, now=now, **form.cleaned_data
             ),
             RequestAnswerForm,
-            guard=require_unanswered,
-            offered=asked_kind == Kind.CORRECTION,
+            offered=is_open and data_request.kind == Kind.CORRECTION,
             note=correction_note,
             success=_("已更正，可打印答复交给本人。"),
         ),
@@ -306,21 +302,20 @@ def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: 
             _("驳回申请"),
             lambda form: actions.refuse_data_request(request=data_request, by=viewer, now=now, **form.cleaned_data),
             RequestRefusalForm,
-            guard=require_unanswered,
-            offered=bool(asked_kind),
+            offered=is_open,
             success=_("已驳回，请打印答复交给本人。"),
             icon="x",
         ),
     }
     if viewer.can("people.erase", data_request.place_path):
+        is_open_erasure = is_open and data_request.kind == Kind.ERASURE
         request_actions["erase"] = Action(
             _("删除资料"),
             lambda form: actions.grant_erasure_request(
                 request=data_request, decisions=form.decisions, by=viewer, now=now
             ),
-            partial(ErasureConfirmationForm, person=get_searched_person(Kind.ERASURE), viewer=viewer),
-            guard=require_unanswered,
-            offered=asked_kind == Kind.ERASURE,
+            partial(ErasureConfirmationForm, person=data_request.person if is_open_erasure else None, viewer=viewer),
+            offered=is_open_erasure,
             intro="access/erasure_traces.html",
             note=_("删除后无法恢复。在办诉求将撤回，邻里卡立即停用，回执也无法再查询。"),
             success=_("已删除。删除结果见下方，可打印给本人。"),
