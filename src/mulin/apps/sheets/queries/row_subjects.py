@@ -17,6 +17,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import date
+from itertools import product
 from uuid import UUID
 
 from django.urls import reverse
@@ -233,22 +234,28 @@ def load_person_rows(opened: OpenForm, people: Sequence[Person], *, log: bool) -
     return subjects
 
 
-def _find_relatives(opened: OpenForm, people: Sequence[Person], prefix: str) -> dict[int, Person]:
-    """Return, by each resident's primary key, the member of their household whom a source's prefix means."""
+def _find_relatives(
+    opened: OpenForm, people: Sequence[Person], prefixes: Sequence[str]
+) -> dict[str, dict[int, Person]]:
+    """Return, by prefix and each resident's primary key, the member of their household whom that prefix means."""
     households = group_by_household(opened, people)
-    if prefix == HEAD:
+    relatives: dict[str, dict[int, Person]] = {prefix: {} for prefix in prefixes}
+    if HEAD in prefixes:
         headed_households = [household for household in households if household.has_head]
-        return {person.pk: household.head for household in headed_households for person in household.chosen}
+        relatives[HEAD] = {person.pk: household.head for household in headed_households for person in household.chosen}
+
+    kin_prefixes = [prefix for prefix in prefixes if prefix != HEAD]
+    if not kin_prefixes:
+        return relatives
 
     everybody = {person.pk: person for household in households for person in household.members}
     sexes = _load_facts(opened, everybody.values(), {"sex"}, log=False)
     members = {pk: Member(pk, person.relation, sexes[pk]["sex"]) for pk, person in everybody.items()}
-    relatives = {}
     for household in households:
         housemates = [members[person.pk] for person in household.members] if household.has_head else []
-        for person in household.chosen:
+        for person, prefix in product(household.chosen, kin_prefixes):
             if relative := find_relative(prefix, members[person.pk], housemates):
-                relatives[person.pk] = everybody[relative.pk]
+                relatives[prefix][person.pk] = everybody[relative.pk]
     return relatives
 
 
@@ -257,12 +264,12 @@ def _add_values_of_relatives(
 ) -> None:
     """Add to each row the values of the resident's relatives, whose data the row then discloses too."""
     people = [subject.person for subject in subjects if subject.person]
-    for prefix in prefixes:
-        sources = _list_sources(opened, prefix)
-        if not sources:
-            continue
+    used_prefixes = [prefix for prefix in prefixes if _list_sources(opened, prefix)]
+    if not used_prefixes:
+        return
 
-        relatives = _find_relatives(opened, people, prefix)
+    for prefix, relatives in _find_relatives(opened, people, used_prefixes).items():
+        sources = _list_sources(opened, prefix)
         roll_values = _load_facts(opened, set(relatives.values()), _list_named_fact_keys(opened, sources), log=log)
         for person, subject in zip(people, subjects, strict=True):
             if relative := relatives.get(person.pk):
