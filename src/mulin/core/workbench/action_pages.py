@@ -50,7 +50,7 @@ class Action:
     back to the subject.
 
     `guard` is the check with which `run` itself begins. While it raises `Refusal`, the action is not offered, and a
-    page that is opened all the same, as for ticked rows, gives the reason in place of the button.
+    page that is opened all the same, as for ticked rows, gives the reason in place of the form.
     """
 
     label: Text
