@@ -156,6 +156,7 @@ def show_archive_class(request: Request, name: str) -> HttpResponse:
         _("提请销毁"),
         propose_archive_disposal,
         DisposalReasonForm,
+        guard=partial(archive_disposal.require_no_open_disposal_list, category),
         offered=expired_count > 0,
         note=_("须经另一位同事批准后才会销毁。") + limit_note,
         success=_("已提请销毁，待另一位同事审批。"),

@@ -369,6 +369,7 @@ def test_keeper_cannot_sign_end_or_void_their_own_lease(village):
     as_tenant = {"by": replace(make_viewer("secretary", village.place), name="荷香商店"), "now": timezone.now()}
     old_lease = village.record_earlier_lease("Z02")
     draft = village.create_lease("Z03")
+    village.pass_resolution(draft)
     with pytest.raises(Refusal, match="须由其他工作人员登记"):
         sign_village_contract(draft, **as_tenant)
 

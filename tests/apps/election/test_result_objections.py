@@ -248,3 +248,16 @@ def test_cancelling_is_not_offered_while_an_objection_awaits_its_answer(hall, wo
     result_objections.rule_on_result_objection(order=1, upheld=True, reason="已认定无效", **hall.how)
 
     assert "cancel" in read_offered_actions(office.get(record_url).text)
+
+
+def test_taking_office_is_not_offered_while_an_objection_awaits_its_answer(hall, world):
+    hall.nominate_seven().vote(DING_WINS)
+    result_objections.object_to_result(person=None, text="第七张念错了", **hall.how)
+    secretary = signed_in("gh-colleague", "secretary", world.gh)
+    record_url = f"/desk/elections/{hall.number}/"
+    assert "offices" not in read_offered_actions(secretary.get(record_url).text)
+    assert "对结果的异议尚未答复" in Page(secretary, f"{record_url}?do=offices").text
+
+    result_objections.rule_on_result_objection(order=1, upheld=False, reason="复核无误", **hall.how)
+
+    assert "offices" in read_offered_actions(secretary.get(record_url).text)

@@ -7,6 +7,7 @@ from datetime import timedelta
 
 import pytest
 from django.http import Http404
+from django.urls import reverse
 from django.utils import timezone
 
 from mulin.apps.mediation import actions, paper, queries
@@ -30,7 +31,7 @@ from tests.pending_notifications import (
     list_pending_texts,
     read_call_list,
 )
-from tests.staff_pages import read_filled_button, read_rows
+from tests.staff_pages import read_filled_button, read_offered_actions, read_rows
 
 SIGNED = {"draft": 1, "parties": [1, 2], "mediator": True, "stamped": True, "on": TODAY}
 DUE = TODAY + timedelta(days=20)  # the day by which the agreement is to be performed
@@ -387,8 +388,14 @@ def test_a_wrong_party_loses_the_file_and_gets_an_apology(case_args, wang):
     assert list(Party.objects.values_list("order", flat=True)) == [2, 3, 4]
 
 
-def test_a_partys_own_refusal_is_not_undone_by_a_worker(case_args, wang):
+def test_a_partys_own_refusal_is_not_undone_by_a_worker(case_args, wang, town):
+    client = sign_in_with_role("secretary", town.gh)
+    url = reverse("mediation:case", args=[case_args["number"]])
+    actions.record_party_consent(party=2, answer="private", **case_args)
+    assert "step_undone" in read_offered_actions(client.get(url).text)
+
     actions.record_party_consent(party=1, answer="no", **case_args | {"by": as_resident(wang)})
+    assert "step_undone" not in read_offered_actions(client.get(url).text)
 
     with pytest.raises(Refusal, match="本人作出的答复"):
-        actions.undo_last_mediation_step(step="party_answered:1", **case_args)
+        actions.undo_last_mediation_step(step="party_answered:2", **case_args)

@@ -362,6 +362,15 @@ def test_a_loss_counts_until_the_thing_turns_up(town: Town) -> None:
     assert loans.count_lendable_copies(book.item) == 1
 
 
+def test_a_loss_is_refused_once_a_colleague_has_taken_the_thing_back(town: Town) -> None:
+    book = town.add_item("老街")
+    loan = town.lend(book, town.world.wang).loan
+    town.return_copy(book)
+
+    assert refusal_of(lending.mark_loan_lost, loan=loan, **town.how) == "当前未借出，不能登记遗失。"
+    assert Copy.objects.get().state == "kept"
+
+
 def test_a_loan_is_late_from_the_day_after_its_due_day_and_is_followed_up_within_14_days(town: Town) -> None:
     town.lend(town.add_item("老街"), town.world.wang)  # due on 30 March
     town.set_clock("2027-03-03 10:00").lend(town.add_item("渡口"), town.world.li)  # due on 1 April

@@ -189,6 +189,15 @@ def test_child_cannot_borrow_a_vehicle_and_keeper_cannot_decide_own_request(town
         lending.lend_copy(copy=tricycle, person=town.keeper, station=town.village, override=True, **as_keeper)
 
 
+def test_declining_a_request_that_was_cancelled_meanwhile_is_refused(town: Town) -> None:
+    drill = town.add_item("电钻", town.village, kind="tool")
+    (loan,) = request_reservation(town, drill, town.world.wang, days=1)
+    waiting_list.cancel_loan_request(loan=loan, whole_series=True, **town.how)
+
+    with pytest.raises(Refusal, match="已不在等待中"):
+        reservations.decline_reservation(loan=loan, answer="要检修", **town.how)
+
+
 def test_tool_returned_broken_is_not_lent_and_its_photo_is_restricted(town: Town) -> None:
     drill = town.add_item("电钻", town.village, kind="tool")
     requested_loans = request_reservation(town, drill, town.world.wang, days=1)

@@ -41,6 +41,7 @@ from mulin.core.people.facts import catalogue
 from mulin.core.people.models import Handover, IdentityNumber, Person
 from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows, read_text
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.queries import record_statements
 
 JUNE = "说明：年龄算到2026年6月30日。"
@@ -206,7 +207,9 @@ def test_one_row_for_each_household(worker, roll):
     page = worker.upload(form)
 
     assert "请先选择人员" in page
-    assert worker.client.get(worker.url + "?do=download").status_code == 302
+    download_page = Page(worker.client, worker.url + "?do=download")
+    assert "请先选择人员" in download_page.text
+    assert "接收单位" not in download_page.text
 
     worker.do("who", marks=["mark.dibao"])
     worker.do("columns", **{"E 金额：统一填写的内容": "500"})

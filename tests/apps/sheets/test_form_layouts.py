@@ -83,7 +83,7 @@ def test_people_in_no_section_are_named_and_an_unclear_section_is_refused(worker
 
     page = upload("本月停发")
     assert "该表格分为多个部分（低保对象、本月停发）" in page
-    assert worker.client.get(worker.url + "?do=download").status_code == 302
+    assert "data-refusal>该表格分为多个部分" in worker.client.get(worker.url + "?do=download").text
 
 
 def test_a_protected_section_that_runs_out_of_rows_is_refused(worker):

@@ -404,10 +404,13 @@ def test_mutual_help_is_held_for_review(world: World) -> None:
         with pytest.raises(Refusal, match="其他同事"):
             claims.review_help_on_hold(row=help_session, accept=True, by=involved, now=later(days=5))
 
-    help_session = claims.review_help_on_hold(
-        row=help_session, accept=True, by=create_third_worker(world), now=later(days=5)
-    )
-    assert help_session.state == State.CREDITED
+    review = {"row": help_session, "by": create_third_worker(world), "now": later(days=5)}
+    assert claims.review_help_on_hold(accept=True, **review).state == State.CREDITED
+
+    # The same verdict again changes nothing, and the opposite one is not reported as saved.
+    assert claims.review_help_on_hold(accept=True, **review).state == State.CREDITED
+    with pytest.raises(Refusal, match="已被处理"):
+        claims.review_help_on_hold(accept=False, **review)
     assert build_card_statement(account).balance == 60
     assert not list_findings()
 

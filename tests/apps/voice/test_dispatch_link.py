@@ -275,6 +275,16 @@ def test_a_day_after_the_deadline_waits_for_the_community(
     assert ("想约在3月10日，等社区同意" in page.text) == bool(requested_day)
 
 
+def test_a_worker_records_that_a_unit_declined_after_it_came_to_look(world: World, number: str) -> None:
+    open_link(get_link(world.property)).press("约在这个时间", slot="other", day="2026-03-03")
+    desk = Page(signed_in("gh-worker", "worker", world.gh), f"/desk/matter/{number}/")
+
+    desk.follow("退单").press("退单", text="是市政的管道", told_by="负责人")
+
+    assert read_phase_and_deadline() == ("returned", date(2026, 3, 9))
+    assert_register_agrees()
+
+
 def test_an_appointment_taken_back_leaves_no_commitment_and_no_message(world: World, number: str) -> None:
     open_link(get_link(world.property)).press("约在这个时间", slot="other", day="2026-03-20").press("撤回")
 

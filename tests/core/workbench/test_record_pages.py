@@ -66,7 +66,9 @@ def test_action_that_is_no_longer_offered_redirects_with_a_message(worker: Clien
 
 def test_action_is_offered_only_while_its_guard_passes(worker: Client, url: str) -> None:
     assert "?do=forget" not in worker.get(url).text
-    assert worker.get(f"{url}?do=forget", follow=True).redirect_chain == [(url, 302)]
+    response = worker.get(f"{url}?do=forget", follow=True)
+    assert response.redirect_chain == [(url, 302)]
+    assert "当前无法“清除年份”：还没有登记年份。" in response.text
 
     worker.post(url, {"do": "year", "year": "1955"})
 

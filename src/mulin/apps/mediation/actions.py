@@ -338,7 +338,7 @@ def open_public_mediation_meeting(*, number: str, by: Viewer, now: datetime, key
     """Open a public meeting for a case whose parties all consent; its title names nobody."""
     with _case_transaction(number, by=by, now=now, key=key) as locked:
         case = locked.case
-        require(locked.state.public and case.phase in rules.UNSIGNED, _("须各方均同意公开，才能召开协调会。"))
+        rules.require_public_meeting_possible(locked.state)
         if case.meeting is None or case.meeting.state in (*queries.HELD_STATES, Meeting.State.CANCELLED):
             case.meeting = meetings.create_meeting(
                 title="协调会", place=case.place, procedure="mediation", by=by, now=now
@@ -467,20 +467,26 @@ def correct_mediation_party(
             locked.apply_entry(verb, {"party": party})
 
 
+def require_last_step_undoable(case: Case, state: rules.MediationState, last_step: EntryData) -> None:
+    """Refuse to take back a step of an erased case, or an answer that a party gave herself."""
+    rules.require_undoable_step(state)
+    require(
+        not last_step.payload.get("own") and last_step.actor.startswith("login:"),
+        _("这是当事人本人作出的答复，不能由社区撤销。"),
+    )
+    _require_not_erased(case)
+
+
 def undo_last_mediation_step(*, number: str, step: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Take back a wrongly recorded last step and erase its text; `step` is its `rules.format_step_key`."""
     with _case_transaction(number, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
 
-        _require_not_erased(locked.case)
         entries = rules.list_standing_entries(locked.writer.list_thread_entries(locked.thread))
         last_step = rules.find_last_step(entries)
         require(step == rules.format_step_key(entries), _("无法撤回：该操作已撤回，或已有后续操作。"))
-        require(
-            not last_step.payload.get("own") and last_step.actor.startswith("login:"),
-            _("这是当事人本人作出的答复，不能由社区撤销。"),
-        )
+        require_last_step_undoable(locked.case, locked.state, last_step)
 
         wrong_notifications = retracting.list_notifications_created_at(number, last_step.at)
         retracting.retract_notifications(

@@ -47,7 +47,7 @@ PHASES = {
 }
 ANSWERS = {"private": _("同意，不公开"), "public": _("同意，可以公开"), "no": _("不同意，终止调解")}
 UNSIGNED = ("asking", "talking", "drafted")
-ALLOWED_IN = {
+_ALLOWED_IN = {
     "party_answered": UNSIGNED,
     "party_added": UNSIGNED,
     "mediator_changed": UNSIGNED,
@@ -149,7 +149,6 @@ def _apply_party_consent_answer(state: MediationState, fact: Fact) -> MediationS
 
 
 def _apply_party_added(state: MediationState, _fact: Fact) -> MediationState:
-    require(len(state.parties) < MOST_PARTIES, _("名单人数过多，最多 %(most)s 人。") % {"most": MOST_PARTIES})
     order = state.last_party + 1
     return replace(state, parties=state.parties | {order}, last_party=order, perform_by=None)
 
@@ -180,7 +179,6 @@ def _apply_mediation_session_recorded(state: MediationState, fact: Fact) -> Medi
 
 def _apply_agreement_drafted(state: MediationState, fact: Fact) -> MediationState:
     day = date.fromisoformat(fact["perform_by"])
-    require(state.session_on, _("请先登记调解经过，再起草协议。"))
     require(state.session_on and day >= state.session_on, _("履行期限不能早于调解日期。"))
     return replace(state, draft_number=state.last_draft + 1, last_draft=state.last_draft + 1, perform_by=day)
 
@@ -225,16 +223,38 @@ _STEPS: dict[str, Callable[[MediationState, Fact], MediationState]] = {
 }
 
 
+def require_step_possible(state: MediationState, verb: str) -> None:
+    """Refuse a type of entry that a mediation's state rules out, whatever is typed for it."""
+    require(
+        state.phase in _ALLOWED_IN.get(verb, ()),
+        _("当前状态为“%(phase)s”，不能执行此操作。") % {"phase": PHASES[state.phase]},
+    )
+    if verb == "party_added":
+        require(len(state.parties) < MOST_PARTIES, _("名单人数过多，最多 %(most)s 人。") % {"most": MOST_PARTIES})
+    if verb == "agreement_drafted":
+        require(state.session_on, _("请先登记调解经过，再起草协议。"))
+
+
+def require_undoable_step(state: MediationState) -> MediationState:
+    """Return the state before the last step, refusing if no undo reaches it."""
+    if state.before_last_step is None:
+        raise Refusal(_("无法撤回：该操作已撤回，或已有后续操作。"))
+    return state.before_last_step
+
+
+def require_public_meeting_possible(state: MediationState) -> None:
+    """Refuse a public meeting unless all parties consent and nothing is signed yet."""
+    require(state.public and state.phase in UNSIGNED, _("须各方均同意公开，才能召开协调会。"))
+
+
 def apply_mediation_entry(state: MediationState, line: EntryData) -> MediationState:
     """Return a mediation's state after one more entry; raise `Refusal` if the entry is not allowed."""
     if line.verb == "redacted":
         return state
 
     if line.verb == "step_undone":
-        if state.before_last_step is None:
-            raise Refusal(_("无法撤回：该操作已撤回，或已有后续操作。"))
         # A draft's number stands on its printed copies, so it is not given again.
-        return replace(state.before_last_step, last_draft=state.last_draft)
+        return replace(require_undoable_step(state), last_draft=state.last_draft)
 
     typed_on = to_local_date(line.at)
     day = read_day_fact(line.payload) or typed_on
@@ -242,10 +262,7 @@ def apply_mediation_entry(state: MediationState, line: EntryData) -> MediationSt
         _require_possible_day(state, line)
         return MediationState(parties=frozenset({1, 2}), moved_on=day)
 
-    require(
-        state.phase in ALLOWED_IN.get(line.verb, ()),
-        _("当前状态为“%(phase)s”，不能执行此操作。") % {"phase": PHASES[state.phase]},
-    )
+    require_step_possible(state, line.verb)
     if line.verb not in _SELF_CHECKING:
         _require_possible_day(state, line)
 

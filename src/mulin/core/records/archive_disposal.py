@@ -66,14 +66,19 @@ def record_archives_due_for_disposal(*, now: datetime) -> None:
     )
 
 
+def require_no_open_disposal_list(category: retention.RetentionCategory) -> None:
+    """Refuse a second disposal list for a class of archives while one awaits approval or destruction."""
+    if Appraisal.objects.filter(kind=category.name, ended_at=None).exclude(agreed=False).exists():
+        raise Refusal(_("该类档案已有待处理的销毁清单。"))
+
+
 def create_disposal_list(*, kept: RetentionCategory, reason: str, by: Viewer, now: datetime) -> Appraisal:
     """Create a disposal list of the expired rows of an archive class, with the reason for destroying them."""
     if not by.can_somewhere(VERB) or not kept.archive:
         raise Http404
     if not reason.strip():
         raise Refusal(_("请填写鉴定意见，说明无需继续保存的理由。"))
-    if Appraisal.objects.filter(kind=kept.name, ended_at=None).exclude(agreed=False).exists():
-        raise Refusal(_("该类档案已有待处理的销毁清单。"))
+    require_no_open_disposal_list(kept)
 
     days = retention.get_retention_days(kept, on=to_local_date(now))
     labels = {_build_model_and_pk_key(row): get_disposal_list_label(row) for row in kept.due(now, days)[:MOST]}

@@ -133,8 +133,14 @@ def serve_record(
     if is_posted or action.is_offered or (action.offered and not action.in_menu):
         return serve_action(request, record, action, name)
 
-    messages.warning(request, _("当前无法“%(action)s”，可能已由同事处理，请查看最新状态。") % {"action": action.label})
+    messages.warning(request, _describe_unoffered_action(action))
     return redirect(record.url)
+
+
+def _describe_unoffered_action(action: Action) -> str:
+    if action.offered:
+        return _("当前无法“%(action)s”：%(why)s") % {"action": action.label, "why": action.refusal}
+    return _("当前无法“%(action)s”，可能已由同事处理，请查看最新状态。") % {"action": action.label}
 
 
 def render_record(

@@ -152,9 +152,13 @@ def _judge_proceedings(
     return replace(typed, title=procedure.title, votes=votes)
 
 
+def require_event_unplanned(event: Event) -> None:
+    """Refuse to delete an event that was planned in Mulin; only such an event has a page of its own."""
+    require(not event.own_url, _("该场次为事先安排，请在其详情页更正。"))
+
+
 def _withdraw_event(event: Event, writer: RegisterWriter) -> None:
-    was_planned = bool(event.own_url)  # only a planned event has a page of its own
-    require(not was_planned, _("该场次为事先安排，请在其详情页更正。"))
+    require_event_unplanned(event)
     get_event_source(event).withdraw(event, writer.by, writer.now)
 
     # Announcing the event without attendees takes back the hours of its volunteers.

@@ -18,6 +18,7 @@ from django.utils.translation import gettext as _
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Condition, Selection
+from mulin.core.places.actions import require_standing_place
 from mulin.core.places.desk import build_successor_link, get_editable_place_or_404, get_place_url
 from mulin.core.places.models import LEVEL, Kind, Place, PlaceChange
 from mulin.core.places.paths import get_community_path, get_parent_path, list_path_prefixes
@@ -128,11 +129,10 @@ def _build_change_actions(place: Place, viewer: Viewer) -> dict[str, Action]:
     if place.kind in COMMUNITIES and viewer.can(actions.PERMISSION, get_parent_path(place.path)):
         changes["merge"] = _build_merge_action(place, viewer)
 
+    require_standing = partial(require_standing_place, place)
     # The page lists them itself, each with its note.
     return {
-        name: replace(
-            action, offered=action.is_offered and not place.ended_on, in_menu=False, intro="places/touched.html"
-        )
+        name: replace(action, guard=require_standing, in_menu=False, intro="places/touched.html")
         for name, action in changes.items()
     }
 

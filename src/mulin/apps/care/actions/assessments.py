@@ -55,10 +55,15 @@ class HelperOffer:
     sex: str = ""
 
 
-def validate_assessment(person: Person, assessment_input: AssessmentInput, today: date) -> None:
-    """Refuse an incomplete or over-long needs assessment, or one of a person who has left."""
+def require_present_resident(person: Person) -> None:
+    """Refuse to assess the needs of a guest, or of somebody who has left."""
     require_not_departed(person)
     require(not person.guest, _("帮扶对象须为本辖区居民，请先登记居民档案。"))
+
+
+def validate_assessment(person: Person, assessment_input: AssessmentInput, today: date) -> None:
+    """Refuse an incomplete or over-long needs assessment, or one of a person who has left."""
+    require_present_resident(person)
     require(
         assessment_input.risk in RISKS and assessment_input.every in VISIT_INTERVALS, _("请选择关注等级和走访频次。")
     )

@@ -76,15 +76,20 @@ def open_emergency_access(*, person: Person, reason: str, by: Viewer, now: datet
     return emergency
 
 
+def require_not_own_access(emergency: Emergency, by: Viewer) -> None:
+    """Refuse to let a worker review an emergency access that she opened herself."""
+    if by.ref == emergency.opened_by:
+        why = _("不能复核自己的调阅，请交由他人复核。")
+        reviewer = describe_task_taker("care.emergency", emergency.uuid, emergency.person.place_path, hands_over=False)
+        raise Refusal(f"{why} {reviewer}")
+
+
 def review_emergency_access(*, emergency: Emergency, by: Viewer, now: datetime) -> None:
     """Record that a second person has reviewed the reason for an emergency access."""
     place_path = emergency.person.place_path
     if not Emergency.objects.filter(match_emergencies_in_review_scope(by), pk=emergency.pk).exists():
         require_permission_at(by, TRUST, place_path)
-    if by.ref == emergency.opened_by:
-        why = _("不能复核自己的调阅，请交由他人复核。")
-        reviewer = describe_task_taker("care.emergency", emergency.uuid, place_path, hands_over=False)
-        raise Refusal(f"{why} {reviewer}")
+    require_not_own_access(emergency, by)
 
     with transaction.atomic():
         Emergency.objects.filter(pk=emergency.pk, seen_at=None).update(seen_by=by.ref, seen_at=now)

@@ -16,7 +16,7 @@ from mulin.apps.care.actions.assessments import lock_people_for_care
 from mulin.apps.care.actions.care_thread import KIND
 from mulin.apps.care.actions.pair_resuming import restore_ended_pair
 from mulin.apps.care.actions.pairing import discard_pairing_run, lock_pair
-from mulin.apps.care.models import Ban, Helper, Pair, Run
+from mulin.apps.care.models import Assessment, Ban, Helper, Pair, Run
 from mulin.apps.care.policies import CARE_PERMISSION, TRUST
 from mulin.apps.care.rules.participants import is_actor_among_people
 from mulin.core import gate
@@ -96,21 +96,21 @@ def undo_helper_retirement(*, person: Person, by: Viewer, now: datetime) -> list
         return _restore_pairs(helper.pairs.filter(end=Pair.End.HELPER), helper.end_recorded_at, by, now)
 
 
-def require_care_resumable(person: Person, now: datetime) -> None:
-    """Refuse a resident who has left, or has withdrawn her consent to being cared for."""
+def require_care_resumable(person: Person, last_assessment: Assessment | None, now: datetime) -> Assessment:
+    """Return the assessment with which a person's care ended; refuse if it has not, or she has left or withdrawn."""
+    if last_assessment is None or last_assessment.end_recorded_at is None or person.assessments.filter(ended_at=None):
+        raise Refusal(_("无法撤回：该操作已撤回，或已有后续操作。"))
     require_not_departed(person)
     require(has_consented(person, Purpose.CARE, now=now), _("本人已撤回同意，须重新征得同意后登记。"))
+    return last_assessment
 
 
 def undo_end_of_care(*, person: Person, by: Viewer, now: datetime) -> list[str]:
     """Put a resident's last assessment in force again, unless she has withdrawn her consent."""
     with transaction.atomic():
         lock_people_for_care([person], by=by)
-        assessment = person.assessments.order_by("pk").last()
-        if assessment is None or assessment.end_recorded_at is None or person.assessments.filter(ended_at=None):
-            raise Refusal(_("无法撤回：该操作已撤回，或已有后续操作。"))
-        require_care_resumable(person, now)
+        assessment = require_care_resumable(person, person.assessments.order_by("pk").last(), now)
 
         person.assessments.filter(pk=assessment.pk).update(ended_at=None, end_recorded_at=None)
         pairs = person.care_pairs.filter(end__in=[Pair.End.HOME, Pair.End.CONSENT])
-        return _restore_pairs(pairs, assessment.end_recorded_at, by, now)
+        return _restore_pairs(pairs, assessment.end_recorded_at or now, by, now)

@@ -128,18 +128,24 @@ def end_visit(*, visit: Visit, outcome: str, by: Viewer, now: datetime) -> Visit
     return locked_visit
 
 
+def require_visit_left_open(visit: Visit, by: Viewer) -> datetime:
+    """Return when a visit began; refuse one that has ended, or that is the actor's own."""
+    require(not is_actor_among_people(by, visit.pair.helper.person), _("您本人的走访须由他人登记。"))
+    if visit.began_at is None or visit.ended_at is not None:
+        raise Refusal(_("这次走访已结束。"))
+    return visit.began_at
+
+
 def end_visit_retroactively(*, visit: Visit, left_at: datetime, outcome: str, by: Viewer, now: datetime) -> Visit:
     """Record afterwards when a helper who never checked out had left; a third person must still confirm."""
     with transaction.atomic():
         locked_visit = _lock_visit(visit, by)
-        require(not is_actor_among_people(by, locked_visit.pair.helper.person), _("您本人的走访须由他人登记。"))
-        if locked_visit.began_at is None or locked_visit.ended_at is not None:
-            raise Refusal(_("这次走访已结束。"))
+        began_at = require_visit_left_open(locked_visit, by)
 
-        require(locked_visit.began_at < left_at, _("离开时间不能早于到达时间。"))
+        require(began_at < left_at, _("离开时间不能早于到达时间。"))
         require(left_at <= now, _("服务尚未结束，请在结束后登记。"))
-        require(left_at - locked_visit.began_at <= MAX_VISIT_LENGTH, _("走访时长须在十分钟至八小时之间。"))
-        require_no_overlapping_visit(locked_visit, locked_visit.pair.helper_id, locked_visit.began_at, left_at)
+        require(left_at - began_at <= MAX_VISIT_LENGTH, _("走访时长须在十分钟至八小时之间。"))
+        require_no_overlapping_visit(locked_visit, locked_visit.pair.helper_id, began_at, left_at)
         _record_visit_end(locked_visit, outcome, left_at, by, now)
 
     return locked_visit

@@ -27,6 +27,7 @@ from mulin.apps.care.desk.call_back_part import parse_call_back_time
 from mulin.apps.care.desk.lists import build_place_filters
 from mulin.apps.care.forms.contacts import ContactForm, EmergencyAccessForm
 from mulin.apps.care.models import Ask, Contact, Emergency
+from mulin.apps.care.policies import match_emergencies_in_review_scope
 from mulin.apps.care.queries import contacts as queries
 from mulin.apps.care.queries.my_care import list_current_helpers
 from mulin.apps.care.queries.pairs import load_current_assessments
@@ -325,7 +326,10 @@ def show_emergency_access(request: Request, uuid: UUID) -> HttpResponse:
     action = Action(
         _("复核"),
         mark_reviewed,
-        offered=queries.select_emergency_accesses_to_review(viewer).filter(pk=access.pk).exists(),
+        guard=partial(emergency.require_not_own_access, access, viewer),
+        offered=Emergency.objects.filter(
+            match_emergencies_in_review_scope(viewer), pk=access.pk, seen_at=None
+        ).exists(),
         note=_("请确认您已了解本次调阅的事由。"),
         icon="check",
     )

@@ -243,7 +243,8 @@ def _build_follow_up_actions(request: Request, follow_up: FollowUp, now: datetim
             _("补记签退"),
             end_visit,
             LateCheckOutForm,
-            offered=is_uninvolved and visit.left_open,
+            guard=partial(visits.require_visit_left_open, visit, by),
+            offered=is_uninvolved,
             note=_("补记后须由其他同事核实。"),
         ),
         # The resident said by mistake that nobody had come, so the visit is put up for confirmation again.

@@ -81,8 +81,7 @@ def build_undo_end_actions(request: Request, person: Person, last_assessment: As
         "undo_manages": Action(
             _("撤销结束帮扶"),
             lambda _form: _warn_of_obstacles(request, mistaken_ends.undo_end_of_care(**arguments)),
-            guard=partial(mistaken_ends.require_care_resumable, person, arguments["now"]),
-            offered=bool(last_assessment and last_assessment.end_recorded_at),
+            guard=partial(mistaken_ends.require_care_resumable, person, last_assessment, arguments["now"]),
             note=note,
         ),
         "undo_leave": Action(

@@ -144,7 +144,8 @@ def _build_pair_actions(
 
     buttons = build_pair_buttons(request, pair, now)
     side_form = partial(PairSideForm, sides=sides)
-    undo_deadline = undo_window.find_undo_deadline(pair_resuming.find_voluntary_pair_end_time(pair), now)
+    ended_at = pair_resuming.find_voluntary_pair_end_time(pair)
+    undo_deadline = undo_window.find_undo_deadline(ended_at, now)
     plan_action = Action(
         _("安排走访"),
         save_planned_visit,
@@ -175,7 +176,7 @@ def _build_pair_actions(
         ),
         "back": replace(
             buttons["back"],
-            offered=bool(undo_deadline),
+            guard=partial(undo_window.require_undo_window, ended_at, now),
             note=_("已安排的走访将恢复。已收到结束通知的一方会收到更正通知。"),
         ),
         # Two people who have parted are not paired again until this is lifted.

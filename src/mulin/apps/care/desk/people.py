@@ -33,6 +33,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented
+from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_action, serve_record
@@ -100,7 +101,7 @@ def build_care_recipient_actions(request: Request, person: Person, assessment: A
             _("重新评估") if assessment and assessment.expires_on else _("登记帮扶需求"),
             save_assessment,
             build_form,
-            offered=person.left_on is None and not person.guest,
+            guard=partial(assessments.require_present_resident, person),
             note=_("仅负责帮扶的工作人员、本人及其帮扶人可见。"),
             success=_("已保存。如尚无帮扶人，请生成结对方案。"),
             button=_("保存评估"),
@@ -141,7 +142,7 @@ def _build_helper_actions(request: Request, person: Person, helper: Helper | Non
                 person=person, said=form.to_helper_offer(), by=by, now=now, **form.get_photo_kwargs()
             ),
             partial(HelperOfferForm, initial=initial),
-            offered=not person.has_stopped_taking_part,
+            guard=partial(require_not_departed, helper=person),
             note=_("照片仅结对居民可见。"),
             button=_("保存登记"),
             group=_("帮扶人"),

@@ -134,11 +134,17 @@ def draft_amendment(
         )
 
 
+def require_amendment_pending(pending: Amendment | None) -> None:
+    """Refuse a withdrawal when no amendment awaits a meeting's decision."""
+    require(pending, _("没有待表决的变更。"))
+
+
 def withdraw_amendment(*, contract: Contract, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Withdraw a contract's pending amendment. An applied one ends only when its resolution is revoked."""
     with books_transaction(contract.books, contract, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
-            require(drop_pending_amendment(locked, contract, why), _("没有待表决的变更。"))
+            require_amendment_pending(queries.find_pending_amendment(contract))
+            drop_pending_amendment(locked, contract, why)
 
 
 def _rebuild_rent_adjustments(lease: Contract) -> None:

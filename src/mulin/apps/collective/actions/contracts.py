@@ -273,10 +273,6 @@ def _has_conflicted_board_member_recused(contract: Contract) -> bool:
 
 def _approve_by_board_minutes(contract: Contract, minutes: str, minutes_on: date | None, today: date) -> date:
     """Set board minutes as a small contract's legal basis and return their date. The caller saves the contract."""
-    require(
-        is_small_contract(contract, LocalRule.get_in_force(today)),
-        _("该合同尚无生效决议，不能签订。请先提交会议表决。"),
-    )
     if not minutes or minutes_on is None or minutes_on > today:
         raise Refusal(_("小额合同须以理事会或业委会纪要为依据，请填写会议日期和纪要名称。"))
 
@@ -308,9 +304,13 @@ def _require_signing_approval(
     return approved_on
 
 
-def require_contract_signable(contract: Contract) -> None:
-    """Refuse to sign a contract that is not a draft."""
+def require_contract_signable(contract: Contract, today: date) -> None:
+    """Refuse to sign anything but a draft that a meeting has approved, or that is small enough for board minutes."""
     require(contract.state == State.DRAFT, _("该合同已签订或已作废。"))
+    require(
+        contract.in_force_on or is_small_contract(contract, LocalRule.get_in_force(today)),
+        _("该合同尚无生效决议，不能签订。请先提交会议表决。"),
+    )
 
 
 def sign_contract(
@@ -334,7 +334,7 @@ def sign_contract(
         if locked.is_replay:
             return
 
-        require_contract_signable(contract)
+        require_contract_signable(contract, locked.today)
         require_actor_not_tenant(contract, by)
         require(signed_on <= locked.today, _("签订日期不能晚于今天。"))
         require(starts_on >= contract.starts_on, _("起始日期不能早于草案中的日期。"))
@@ -410,15 +410,14 @@ def void_contract(*, contract: Contract, why: str, by: Viewer, now: datetime, ke
         locked.save_with_entry(contract, "contract_dropped")
 
 
-def drop_pending_amendment(locked: BooksTransaction, contract: Contract, reason: str) -> bool:
-    """Drop a contract's pending amendment; return whether there was one."""
+def drop_pending_amendment(locked: BooksTransaction, contract: Contract, reason: str) -> None:
+    """Drop a contract's pending amendment, if it has one."""
     amendment = queries.find_pending_amendment(contract)
     if amendment:
         amendment.state = Amendment.State.DROPPED
         amendment.dropped_why = reason[:_MAX_TEXT_LENGTH]
         amendment.save()
         locked.record_row_hashes(contract.thread, "amendment_dropped", [amendment], order=amendment.order, why=reason)
-    return amendment is not None
 
 
 def find_overlapping_lease(contract: Contract, ends_on: date) -> Contract | None:
@@ -443,6 +442,13 @@ def require_no_overlapping_lease(contract: Contract, ends_on: date) -> None:
         )
 
 
+def require_end_changeable(contract: Contract, today: date) -> None:
+    """Refuse to move the end of a contract that is not signed, or that ran its term a month ago or more."""
+    require(contract.state == State.SIGNED, _("终止日期须在租期内。"))
+    was_terminated = contract.ends_on != queries.get_agreed_end_date(contract)
+    require(was_terminated or contract.ends_on > rent.get_public_arrears_cutoff(today), _("终止日期不能早于一个月前。"))
+
+
 def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Make `on` a signed contract's last day. Rent is owed up to that day.
 
@@ -454,9 +460,10 @@ def terminate_contract(*, contract: Contract, on: date, why: str, by: Viewer, no
             return
 
         require_actor_not_tenant(contract, by)
+        require_end_changeable(contract, locked.today)
         old_end = contract.ends_on
         agreed_end = queries.get_agreed_end_date(contract)
-        is_within_term = contract.state == State.SIGNED and contract.starts_on <= on <= agreed_end
+        is_within_term = contract.starts_on <= on <= agreed_end
         require(is_within_term and on != old_end, _("终止日期须在租期内。"))
 
         # Backdating is limited to a month, so that it cannot make overdue rent disappear.

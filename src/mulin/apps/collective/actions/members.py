@@ -376,6 +376,12 @@ def _make_household_payee(books: Books, stake: Stake) -> list[Stake]:
     return former_payees
 
 
+def require_account_changeable(stake: Stake, by: Viewer) -> None:
+    """Refuse a bank account for a stake that no living member holds, or that is the actor's own."""
+    require(stake.kind == Stake.Kind.MEMBER, _("集体股和已故成员的份额不单独登记账号。"))
+    require_actor_not_member(stake, by)
+
+
 def set_bank_account(*, stake: Stake, account: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Set a member's bank account, or remove it if `account` is empty, and notify the member.
 
@@ -386,13 +392,12 @@ def set_bank_account(*, stake: Stake, account: str, by: Viewer, now: datetime, k
         if locked.is_replay:
             return
 
-        require(stake.kind == Stake.Kind.MEMBER, _("集体股和已故成员的份额不单独登记账号。"))
+        require_account_changeable(stake, by)
         is_in_household = bool(stake.household) and stake.ends_on is None
         becomes_payee = bool(account) and is_in_household and not stake.payee
         if account == stake.account and not becomes_payee:
             return
 
-        require_actor_not_member(stake, by)
         Stake.objects.filter(pk__in=[version.pk for version in _list_stake_history(stake)]).update(account=account)
         former_payees = _make_household_payee(locked.books, stake) if becomes_payee else []
         # `stake.account` still has the old value. That does no harm, because a row's hash leaves out the account.

@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import date, datetime
 
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from mulin.apps.collective import queries
 from mulin.apps.collective.actions.contracts import (
@@ -22,13 +23,16 @@ from mulin.core.gate import Viewer
 from mulin.core.records import money
 from mulin.core.refusals import require
 
+_ALREADY_BEGUN = gettext_lazy("合同已起租，请使用“提前终止”。")
 
-def require_start_recent(contract: Contract, today: date) -> None:
-    """Refuse to cancel a contract that began over a month ago.
+
+def require_contract_cancellable(contract: Contract, today: date) -> None:
+    """Refuse to cancel a contract that is not signed, began on the day of its signing, or began over a month ago.
 
     A backdated cancellation erases the rent that has fallen due since the start. Once the start is a month past, that
     rent is shown publicly as overdue, and only a meeting may waive it.
     """
+    require(contract.state == State.SIGNED and contract.starts_on != contract.signed_on, _ALREADY_BEGUN)
     require(contract.starts_on > rent.get_public_arrears_cutoff(today), _("起租已超过一个月，减免租金须经会议表决。"))
 
 
@@ -44,11 +48,10 @@ def cancel_contract_before_start(
             return
 
         require_actor_not_tenant(contract, by)
-        require(contract.state == State.SIGNED and on < contract.starts_on, _("合同已起租，请使用“提前终止”。"))
+        require_contract_cancellable(contract, locked.today)
+        require(on < contract.starts_on, _ALREADY_BEGUN)
         earliest_day = contract.signed_on or on
         require(earliest_day <= on <= locked.today, _("解除日期不能早于签订日期，也不能晚于今天。"))
-
-        require_start_recent(contract, locked.today)
 
         contract.state = State.DROPPED
         contract.why = why
@@ -93,6 +96,11 @@ def set_carried_over_arrears(
         locked.save_with_entry(contract, "arrears_set", was=old_arrears, fen=fen, why=why)
 
 
+def require_rent_overpaid(overpaid_fen: int) -> None:
+    """Refuse a refund to a tenant who has paid no more than is due."""
+    require(overpaid_fen > 0, _("没有多交的租金。如需减免租金，须经会议表决。"))
+
+
 def refund_rent(
     *,
     contract: Contract,
@@ -114,6 +122,7 @@ def refund_rent(
             queries.list_contract_instalments(contract), queries.get_rent_paid(contract)
         )
         max_fen = sum(instalment.fen for instalment in overpayments)
+        require_rent_overpaid(max_fen)
         require(
             0 < fen <= max_fen,
             _("退还金额不能超过多交的 %(most)s。如需减免租金，须经会议表决。") % {"most": format_yuan(max_fen)},

@@ -11,8 +11,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.collective import contract_forms, forms, queries
 from mulin.apps.collective.actions import amendments, contracts, rent_payments, settlements
 from mulin.apps.collective.desk import components
-from mulin.apps.collective.models import Amendment, Contract, LocalRule
-from mulin.apps.collective.rules import rent
+from mulin.apps.collective.models import Amendment, Contract
 from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.records import money
 from mulin.core.records.models import Money
@@ -28,12 +27,8 @@ def build_contract_actions(
     today = timezone.localdate()
     build_action = partial(components.build_form_action, request)
     is_draft = contract.state == Contract.State.DRAFT
+    needs_minutes = is_draft and not contract.in_force_on  # the board's, in place of a meeting's resolution
     is_signed = contract.state == Contract.State.SIGNED
-    is_approved = contract.in_force_on is not None
-    # A small contract needs only the board's minutes, not a meeting's resolution.
-    may_sign_by_minutes = (
-        is_draft and not is_approved and contracts.is_small_contract(contract, LocalRule.get_in_force(today))
-    )
 
     earliest_start = contract.starts_on
     if contract.in_force_on:
@@ -42,10 +37,9 @@ def build_contract_actions(
     return {
         "sign": build_action(
             _("登记签订"),
-            partial(contract_forms.SignForm, by_minutes=may_sign_by_minutes, initial={"starts_on": earliest_start}),
+            partial(contract_forms.SignForm, by_minutes=needs_minutes, initial={"starts_on": earliest_start}),
             partial(contracts.sign_contract, contract=contract),
-            guard=partial(contracts.require_contract_signable, contract),
-            offered=is_approved or may_sign_by_minutes,
+            guard=partial(contracts.require_contract_signable, contract, today),
             note=_("签订后开始计租。合同原件仅工作人员可见。"),
             icon="handshake",
         ),
@@ -92,18 +86,9 @@ def build_contract_change_actions(
     """Return the actions that change or correct a signed contract; `overpaid_fen` is the rent that may be refunded."""
     today = timezone.localdate()
     build_action = partial(components.build_form_action, request, group=_("变更和更正"))
-    is_signed = contract.state == Contract.State.SIGNED
     agreed_end = queries.get_agreed_end_date(contract)
     was_ended_early = agreed_end != contract.ends_on
     require_amendable = partial(amendments.require_contract_amendable, contract, pending_amendment)
-
-    # A termination or cancellation may be recorded after the day on which it happened, which erases the rent since
-    # then. Rent unpaid for a month is shown publicly as overdue and must not vanish, so backdating stops at a month.
-    month_ago = rent.get_public_arrears_cutoff(today)
-    may_change_end = was_ended_early or contract.ends_on >= month_ago
-    # A cancellation is dated from the day of signing to the day before the start. A contract that began on the day
-    # it was signed has no such day.
-    has_day_to_call_off = contract.starts_on != contract.signed_on
 
     correction_note = _("更正前后的日期和更正原因都会公开，租金将重新计算。如需撤销提前终止，请填写%(day)s。") % {
         "day": format_full_date(agreed_end)
@@ -116,7 +101,7 @@ def build_contract_change_actions(
             partial(contract_forms.RemissionForm, contract=contract),
             partial(amendments.draft_amendment, contract=contract, kind=Amendment.Kind.REMISSION),
             guard=require_amendable,
-            offered=contract.earns_rent and any(queries.list_contract_instalments(contract)),
+            offered=any(queries.list_contract_instalments(contract)),
             note=meeting_note,
             button=_("保存草案"),
             icon="scale",
@@ -134,7 +119,7 @@ def build_contract_change_actions(
             _("撤回减免或变更"),
             forms.PublicReasonForm,
             partial(amendments.withdraw_amendment, contract=contract),
-            offered=pending_amendment is not None,
+            guard=partial(amendments.require_amendment_pending, pending_amendment),
             note=_("草案和撤回原因均公开。"),
             icon="undo-2",
         ),
@@ -142,7 +127,7 @@ def build_contract_change_actions(
             _("更正终止日期") if was_ended_early else _("提前终止"),
             contract_forms.TerminateContractForm,
             partial(contracts.terminate_contract, contract=contract),
-            offered=is_signed and may_change_end,
+            guard=partial(contracts.require_end_changeable, contract, today),
             note=correction_note if was_ended_early else _("原因公开。租金计至终止日期，欠租继续保留。"),
             icon="circle-x",
         ),
@@ -150,8 +135,7 @@ def build_contract_change_actions(
             _("起租前解除"),
             contract_forms.CancelContractForm,
             partial(settlements.cancel_contract_before_start, contract=contract),
-            guard=partial(settlements.require_start_recent, contract, today),
-            offered=is_signed and has_day_to_call_off,
+            guard=partial(settlements.require_contract_cancellable, contract, today),
             note=_("原因公开，解除后不能恢复。不再计租，已收租金可退还。"),
             icon="circle-x",
         ),
@@ -159,7 +143,7 @@ def build_contract_change_actions(
             _("退还租金"),
             partial(contract_forms.RefundForm, initial={"fen": overpaid_fen}),
             partial(settlements.refund_rent, contract=contract),
-            offered=overpaid_fen > 0,
+            guard=partial(settlements.require_rent_overpaid, overpaid_fen),
             note=_("退款将记为支出并公开，原收款记录不变。如这笔退款已记为其他支出，请先冲销。"),
             icon="undo-2",
         ),

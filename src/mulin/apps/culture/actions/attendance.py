@@ -14,7 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction
 from mulin.apps.culture.actions.participants import get_or_create_participant
-from mulin.apps.culture.models import Occasion, Presence, SignUp
+from mulin.apps.culture.models import Activity, Occasion, Presence, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import attendance
 from mulin.apps.culture.queries.activities import ENTERED_AFTERWARDS
@@ -316,6 +316,18 @@ def describe_shift_confirmer(occasion: Occasion, shifts: Sequence[Presence]) -> 
     )
 
 
+def require_shifts_confirmable(
+    occasion: Occasion, unconfirmed_shifts: list[Presence], by: Viewer, now: datetime
+) -> list[Presence]:
+    """Return the shifts that the actor may confirm; refuse before the date is over, or if they are all her own."""
+    require(occasion.ends_at <= now, _("服务尚未结束，请在结束后登记。"))
+    others_shifts = list_shifts_to_confirm(occasion, unconfirmed_shifts, by)
+    if not others_shifts:
+        why = _("须由志愿者和记录人以外的人确认。")
+        raise Refusal(f"{why} {describe_shift_confirmer(occasion, unconfirmed_shifts)}")
+    return others_shifts
+
+
 def confirm_helper_shifts(
     *, number: str, order: int, by: Viewer, now: datetime, key: str = "", approves_hours: bool = False
 ) -> None:
@@ -327,14 +339,16 @@ def confirm_helper_shifts(
         if locked.is_replay or not unconfirmed_shifts:
             return
 
-        require(occasion.ends_at <= now, _("服务尚未结束，请在结束后登记。"))
-        others_shifts = list_shifts_to_confirm(occasion, unconfirmed_shifts, by)
-        if not others_shifts:
-            why = _("须由志愿者和记录人以外的人确认。")
-            raise Refusal(f"{why} {describe_shift_confirmer(occasion, unconfirmed_shifts)}")
-
+        others_shifts = require_shifts_confirmable(occasion, unconfirmed_shifts, by, now)
         approver = by.ref if approves_hours and by.grants else ""
         _send_shifts_to_timebank(locked, occasion, others_shifts, _get_timebank_actor_id(by), approver)
+
+
+def require_course_finished(activity: Activity) -> None:
+    """Refuse certificates for anything but a course or lecture whose rolls have all been entered."""
+    require(activity.traits.learning, _("只有课程和讲座可以开具学习证明。"))
+    unfinished_occasions = activity.occasions.filter(cancelled=False, rolled_at=None).exclude(ENTERED_AFTERWARDS)
+    require(not unfinished_occasions.exists(), _("还有课程未结束或点名册未录入，暂不能开具证明。"))
 
 
 def issue_course_certificates(
@@ -351,9 +365,7 @@ def issue_course_certificates(
             if not acts_for_person:
                 raise Http404
 
-        require(activity.traits.learning, _("只有课程和讲座可以开具学习证明。"))
-        unfinished_occasions = activity.occasions.filter(cancelled=False, rolled_at=None).exclude(ENTERED_AFTERWARDS)
-        require(not unfinished_occasions.exists(), _("还有课程未结束或点名册未录入，暂不能开具证明。"))
+        require_course_finished(activity)
         occasions_by_person = attendance.list_attended_occasions(activity, person)
         require(occasions_by_person, _("点名册中没有到课记录，无法开具证明。"))
 

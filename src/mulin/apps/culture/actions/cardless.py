@@ -18,6 +18,7 @@ from mulin import canon
 from mulin.apps.culture.actions import lottery, sign_ups
 from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction
 from mulin.apps.culture.actions.place_notices import notify_admitted_people
+from mulin.apps.culture.actions.sign_ups import require_sign_ups_taken
 from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries import cardless_review, sign_up_lists
@@ -126,7 +127,7 @@ def _require_sign_up_open(locked: ActivityTransaction, shift: Occasion | None) -
         require(not shift.cancelled, _("该场次已取消。"))
         require(locked.writer.now < shift.ends_at, _("该场次已结束。志愿者须事先报名才能计入服务时长。"))
     else:
-        require(locked.activity.traits.signs_up, _("本活动无需报名，可直接参加。"))
+        require_sign_ups_taken(locked.activity)
         require(locked.list_upcoming_occasions().exists(), _("该活动已结束或已取消。"))
 
     unverified_sign_ups = cardless_review.list_unverified_sign_ups(locked.writer.now).filter(

@@ -264,6 +264,11 @@ def has_dates_ahead(activity: Activity, now: datetime) -> bool:
     return Occasion.objects.filter(build_occasions_filter(activity), cancelled=False, ends_at__gt=now).exists()
 
 
+def require_activity_over(activity: Activity, now: datetime) -> None:
+    """Refuse to sum up an activity that still has a date ahead."""
+    require(not has_dates_ahead(activity, now), _("还有场次未结束，请在全部结束后填写。"))
+
+
 def report_activity_outcome(*, number: str, outcome: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Store the written outcome of a finished activity; the figures shown beside it are computed."""
     with activity_transaction(number, by=by, now=now, key=key) as locked:
@@ -271,7 +276,7 @@ def report_activity_outcome(*, number: str, outcome: str, by: Viewer, now: datet
             return
 
         activity = locked.activity
-        require(not has_dates_ahead(activity, now), _("还有场次未结束，请在全部结束后填写。"))
+        require_activity_over(activity, now)
 
         activity.outcome = clean_long_text(outcome, MAX_TEXT_LENGTH)
         require(activity.outcome, _("请填写内容。"))

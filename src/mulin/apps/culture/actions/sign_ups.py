@@ -370,6 +370,11 @@ def _link_or_save_parties(
     )
 
 
+def require_sign_ups_taken(activity: Activity) -> None:
+    """Refuse a sign-up for an activity to which people just come."""
+    require(activity.traits.signs_up, _("本活动无需报名，可直接参加。"))
+
+
 def sign_up_parties(
     *,
     number: str,
@@ -403,7 +408,7 @@ def sign_up_parties(
         if locked.earlier_result is not None:  # a repeated request
             return locked.earlier_result.split()
 
-        require(locked.activity.traits.signs_up, _("本活动无需报名，可直接参加。"))
+        require_sign_ups_taken(locked.activity)
         signed_at = to_act_moment(signed_on, now)
         is_upcoming = locked.list_upcoming_occasions().exists()
         if signed_at == now:
@@ -495,6 +500,12 @@ def _list_party_sign_ups_or_404(locked: ActivityTransaction, code: str) -> list[
     return [sign_up for sign_up in party if sign_up.state in ACTIVE]
 
 
+def require_seat_offered(party: Sequence[SignUp]) -> None:
+    """Refuse to accept a seat for a party that is offered none; `party` are its active sign-ups."""
+    require(party, _("已超过确认时间或已取消报名。如仍想参加，请重新报名。"))
+    require(any(sign_up.state == State.OFFERED for sign_up in party), _("该报名号尚未获得递补名额。"))
+
+
 def accept_offered_seat(*, number: str, code: str, by: Viewer, now: datetime, key: str = "") -> None:
     """Accept a seat in an activity that was offered from the waiting list."""
     with activity_transaction(number, by=by, now=now, key=key, check_permission=False) as locked:
@@ -508,8 +519,7 @@ def accept_offered_seat(*, number: str, code: str, by: Viewer, now: datetime, ke
 
         last_start = waiting_list_offers.find_last_occasion_start_time(locked.activity)
         require(last_start and now < last_start, _("活动已开始、结束或取消，无法再确认名额。"))
-        require(party, _("已超过确认时间或已取消报名。如仍想参加，请重新报名。"))
-        require(offered, _("该报名号尚未获得递补名额。"))
+        require_seat_offered(party)
 
         # `lost` marks those whom the draw left without a place, and `untold` those not yet told of an offer.
         SignUp.objects.filter(pk__in=[sign_up.pk for sign_up in offered]).update(
@@ -552,6 +562,15 @@ def _cancel_sign_ups(locked: ActivityTransaction, sign_ups: Sequence[SignUp]) ->
     lottery.advance_lottery(locked)
 
 
+def require_sign_up_cancellable(activity: Activity, sign_up: SignUp, now: datetime) -> None:
+    """Refuse to cancel a sign-up once its shift is over or served, or no date of the activity is left."""
+    if shift := sign_up.occasion:
+        is_over = shift.ends_at <= now or sign_up.presences.exists()
+    else:
+        is_over = not activity.occasions.filter(cancelled=False, ends_at__gt=now).exists()
+    require(not is_over, _("活动已结束，无需取消报名。"))
+
+
 def cancel_sign_up(*, number: str, code: str, by: Viewer, now: datetime, only: str = "", key: str = "") -> None:
     """Cancel a party's sign-up for an activity or shift.
 
@@ -568,12 +587,7 @@ def cancel_sign_up(*, number: str, code: str, by: Viewer, now: datetime, only: s
         if locked.is_replay or not party:
             return
 
-        shift = party[0].occasion
-        if shift:
-            is_over = shift.ends_at <= now or party[0].presences.exists()
-        else:
-            is_over = not locked.list_upcoming_occasions().exists()
-        require(not is_over, _("活动已结束，无需取消报名。"))
+        require_sign_up_cancellable(locked.activity, party[0], now)
         _cancel_sign_ups(locked, party)
 
 

@@ -265,7 +265,7 @@ def create_activity(request: Request) -> HttpResponse:
     )
 
 
-def _build_activity_actions(desk: ActivityDesk, slots_awaiting_roll: list[ProgrammeSlot]) -> dict[str, Action]:
+def _build_activity_actions(desk: ActivityDesk) -> dict[str, Action]:
     details = desk.file
     activity = details.row
     planning_action = partial(desk.build_action, group=_("活动安排"))
@@ -351,9 +351,8 @@ def _build_activity_actions(desk: ActivityDesk, slots_awaiting_roll: list[Progra
             ActivityActionForm,
             attendance.issue_course_certificates,
             then=lambda _proofs: desk.build_page_url("paper", "certificate"),
-            offered=bool(
-                activity.traits.learning and not details.open and details.outcome.came and not slots_awaiting_roll
-            ),
+            guard=partial(attendance.require_course_finished, activity),
+            offered=bool(details.outcome.came),
             note=_("为每位到课居民开具一份，学时按点名册计算。"),
             success="",
             icon="graduation-cap",
@@ -411,7 +410,7 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
         return redirect(writeup_url)
 
     slots_awaiting_roll = [slot for slot in details.slots if slot.awaits_roll_call and slot.row.ends_at <= details.now]
-    actions = _build_activity_actions(desk, slots_awaiting_roll)
+    actions = _build_activity_actions(desk)
     actions["places"] = add_dependency_check(request, actions["places"], activity)
     hint, next_step = _suggest_next_activity_step(desk, actions, slots_awaiting_roll)
 

@@ -20,7 +20,7 @@ from mulin.apps.culture.desk.activity_desk import ActivityDesk, list_activity_hi
 from mulin.apps.culture.forms import planning as forms
 from mulin.apps.culture.forms.sign_ups import AttendanceForm, ShiftSignUpForm
 from mulin.apps.culture.forms.step_form import ActivityActionForm
-from mulin.apps.culture.models import Activity, Occasion
+from mulin.apps.culture.models import Activity, Occasion, Presence
 from mulin.apps.culture.queries import activities
 from mulin.apps.culture.queries import attendance as attendance_queries
 from mulin.core import gate
@@ -32,7 +32,7 @@ from mulin.core.workbench import Action, Link, Record, choose_base_template, ser
 
 
 def _build_occasion_actions(
-    desk: ActivityDesk, occasion: Occasion, *, can_confirm_shifts: bool, can_add_helpers: bool
+    desk: ActivityDesk, occasion: Occasion, unconfirmed_shifts: list[Presence], *, can_add_helpers: bool
 ) -> dict[str, Action]:
     actions = {
         "roll": desk.build_action(
@@ -50,7 +50,10 @@ def _build_occasion_actions(
             _("确认服务时长"),
             ActivityActionForm,
             partial(attendance.confirm_helper_shifts, approves_hours=True),
-            offered=can_confirm_shifts,
+            guard=partial(
+                attendance.require_shifts_confirmable, occasion, unconfirmed_shifts, desk.request.viewer, desk.file.now
+            ),
+            offered=bool(unconfirmed_shifts),
             note=_("您将以本人名义证明以上志愿者已提供服务，时长随即转入爱心储蓄卡。"),
             intro="culture/confirm_intro.html",
             icon="shield-check",
@@ -144,7 +147,7 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
     actions = _build_occasion_actions(
         desk,
         occasion,
-        can_confirm_shifts=may_confirm and is_over,
+        unconfirmed_shifts,
         can_add_helpers=missing_helpers > 0 or accepts_paper_sign_ups,
     )
     hint, next_step = _suggest_next_occasion_step(

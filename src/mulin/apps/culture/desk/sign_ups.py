@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 from django.db.models import F, QuerySet
@@ -99,7 +100,7 @@ def _serve_party_sign_up_page(desk: ActivityDesk, party: sign_up_lists.SignUpPar
         "accept": Action(
             _("确认递补"),
             lambda _form: sign_ups.accept_offered_seat(**arguments),
-            offered=has_seat_offer,
+            guard=partial(sign_ups.require_seat_offered, party.active),
             note=_("请在本人答复参加后再确认。"),
             icon="check",
         ),
@@ -116,7 +117,8 @@ def _serve_party_sign_up_page(desk: ActivityDesk, party: sign_up_lists.SignUpPar
             _("退出报名"),
             lambda form: sign_ups.cancel_sign_up(only=form.cleaned_data.get("only", ""), **arguments),
             form=lambda *args: CancelSignUpForm(*args, party=party.active),
-            offered=bool(party.active) and details.open,  # `open`: some date is neither over nor cancelled
+            guard=partial(sign_ups.require_sign_up_cancellable, activity, head, details.now),
+            offered=bool(party.active),
             note=_("空出的名额将按候补顺序递补。此操作不可撤销。"),
             intro="culture/withdraw_intro.html",
             icon="log-out",
@@ -230,7 +232,8 @@ def list_activity_sign_ups(request: Request, number: str) -> HttpResponse:
         CounterSignUpForm,
         sign_ups.sign_up_party,
         then=lambda code: desk.build_page_url("sign_ups", do="come", last=code),
-        offered=activity.traits.signs_up and details.open,
+        guard=partial(sign_ups.require_sign_ups_taken, activity),
+        offered=details.open,
         note=_("只公开报名号，不公开姓名。"),
         intro="culture/come_intro.html",
         icon="plus",

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 from django.utils.translation import gettext as _
 
+from mulin.apps.culture.actions.planning import require_activity_over
 from mulin.apps.culture.actions.recording import sum_up_activity
 from mulin.apps.culture.desk.activity_desk import ActivityDesk
 from mulin.apps.culture.models import Occasion
@@ -58,7 +60,7 @@ def build_summary_action(desk: ActivityDesk) -> Action:
         _("填写活动总结"),
         save_summary,
         build_form,
-        offered=not desk.file.open,
+        guard=partial(require_activity_over, desk.file.row, now),
         button=_("保存记录"),
         icon="file-text",
         group=_("经费和总结"),

@@ -12,7 +12,7 @@ from mulin.apps.election.actions.election_transaction import ElectionTransaction
 from mulin.apps.election.actions.voters import MOBILE_BOX_CANCELLED_NOTICE
 from mulin.apps.election.models import Box, Custody, Election
 from mulin.apps.election.policies import may_oversee_election
-from mulin.apps.election.queries.election_file import compute_ballot_box_custody_digest
+from mulin.apps.election.queries.election_file import ElectionFile, compute_ballot_box_custody_digest
 from mulin.apps.election.queries.schedule import list_ballot_candidate_name_problems
 from mulin.apps.election.rules import ballot_marks, ballots, guards, voting
 from mulin.apps.election.rules.state import ElectionState
@@ -80,14 +80,23 @@ def remove_ballot_box(*, number: str, box: int, by: Viewer, now: datetime, key: 
         box_voters.update(box=None)
 
 
+def require_ballots_ready(file: ElectionFile) -> None:
+    """Refuse to print ballots before the voter list, the candidates and their names are settled."""
+    guards.require_step_possible(file.state, "ballots_printed")
+    name_problems = list_ballot_candidate_name_problems(file)
+    require(not name_problems, "".join(name_problems))
+
+    listed_count, _present_count = file.headcount
+    voting.require_voters_and_candidates_ready(file.state, listed_count)
+
+
 def record_ballots_printed(*, number: str, printed: int, by: Viewer, now: datetime, key: str = "") -> None:
     """Fix the names on the ballot and the number of ballots printed, which begins a vote."""
     with election_transaction(number, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
 
-        name_problems = list_ballot_candidate_name_problems(locked)
-        require(not name_problems, "".join(name_problems))
+        require_ballots_ready(locked)
 
         # Normally every listed voter needs a ballot. At a meeting only those who attend get one, so once sign-in has
         # begun, the minimum is the smallest turnout that makes the vote valid.
@@ -201,13 +210,21 @@ def record_ballot_box_opened(
                 locked.apply_entry("count_begun", {**_build_voter_attendance_payload(locked)})
 
 
+def require_count_can_begin(file: ElectionFile) -> None:
+    """Refuse to begin a count until every box is open and the voter list is in order."""
+    vote = voting.get_running_vote(file.state, "voting")
+    voting.require_all_boxes_open(file.state, vote)
+    listed_count, _present_count = file.headcount
+    ballots.require_voter_list_in_order(file.state, listed_count)
+
+
 def begin_ballot_count(*, number: str, mixed: bool, by: Viewer, now: datetime, key: str = "") -> None:
     """Accept the boxes' figures and begin the count, or void the vote if the figures require it."""
     with election_transaction(number, by=by, now=now, key=key) as locked:
         if locked.is_replay:
             return
 
-        voting.get_running_vote(locked.state, "voting")  # refuses unless a vote is in that phase
+        require_count_can_begin(locked)
         # Applying this entry checks the figures and voids the vote if they are faulty, as with too low a turnout.
         locked.apply_entry("count_begun", {**_build_voter_attendance_payload(locked)})
         was_vote_voided = not locked.state.running_vote

@@ -205,9 +205,7 @@ def announce_vote_result(
         if locked.is_replay:
             return
 
-        running_vote = voting.get_running_vote(locked.state, "counting")
-        obstacle = voting.describe_obstacle_to_announcing_result(running_vote)
-        require(not obstacle, obstacle)
+        running_vote = voting.require_finished_count(locked.state)
         vote, write_in_payloads = _settle_write_ins(locked, running_vote, joins=joins, women=women, barred=barred)
         if vote.recommending:  # a stray recommendation for another post does not put anybody forward for it
             sums = count.compute_vote_totals(locked, vote)

@@ -20,7 +20,7 @@ from mulin.apps.election.queries import schedule
 from mulin.apps.election.queries.election_file import ElectionFile, get_election_file_or_404
 from mulin.apps.election.queries.eligibility import list_obstacles_to_taking_office
 from mulin.apps.election.queries.schedule import CandidateRow
-from mulin.apps.election.rules import ballots, rules_text
+from mulin.apps.election.rules import ballots, guards, preparation, rules_text
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -159,7 +159,6 @@ def _build_nominate_one_action(desk: ElectionDesk) -> Action:
         forms.NominationForm,
         candidate_actions.nominate_candidate,
         guard=desk.build_guard("candidate_nominated"),
-        offered=election.state.open_seats > 0,
         note=_format_nomination_note(election),
         icon="plus",
     )
@@ -174,7 +173,6 @@ def _build_nominate_several_action(desk: ElectionDesk) -> Action:
         candidate_actions.nominate_several_candidates,
         then=election_page_url,
         guard=desk.build_guard("candidate_nominated"),
-        offered=election.state.open_seats > 0,
         note=_format_nomination_note(election) + _("如有人同名或互为近亲属，请在登记后点击姓名补充信息。"),
         fields="election/nominations_fields.html",
         icon="users-round",
@@ -238,14 +236,17 @@ def _get_candidate_or_404(election: ElectionFile, order: int) -> CandidateRow:
 
 
 def _build_check_action(desk: ElectionDesk, candidate: CandidateRow) -> Action:
+    def require_checkable() -> None:
+        guards.require_step_possible(desk.file.state, "candidate_checked")
+        preparation.require_candidate_unchecked(desk.file.state, str(candidate.record.order))
+
     return desk.build_action(
         _("登记资格审查"),
         forms.EligibilityCheckForm,
         candidate_actions.confirm_candidate_eligible,
         about=candidate.record,
         then=desk.build_page_url("candidates"),
-        guard=desk.build_guard("candidate_checked"),
-        offered=not (candidate.checked or candidate.withdrawal_reason),
+        guard=require_checkable,
         note=_format_check_note(desk.file),
         button=_("资格审查通过"),
         icon="shield-check",
@@ -268,13 +269,16 @@ def _build_edit_pledges_action(desk: ElectionDesk, candidate: CandidateRow) -> A
 
 
 def _build_withdraw_action(desk: ElectionDesk, candidate: CandidateRow) -> Action:
+    def require_withdrawable() -> None:
+        guards.require_step_possible(desk.file.state, "candidate_withdrew")
+        preparation.require_candidate_withdrawable(desk.file.state, str(candidate.record.order))
+
     return desk.build_action(
         _("退出或取消资格"),
         forms.WithdrawalForm,
         candidate_actions.withdraw_candidate,
         about=candidate.record,
-        guard=desk.build_guard("candidate_withdrew"),
-        offered=not candidate.withdrawal_reason,
+        guard=require_withdrawable,
         note=_(
             "原因会公开，此操作不可撤销。如在投票或计票期间退出，得票不再计入。如在当选后退出，票数不变，该名额空缺。"
         ),

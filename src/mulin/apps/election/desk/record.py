@@ -60,13 +60,10 @@ def list_ballot_posts_with_candidates(file: ElectionFile) -> list[tuple[str, int
     return posts
 
 
-def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, Action]:
+def _build_election_result_actions(desk: ElectionDesk) -> dict[str, Action]:
     state = desk.file.state
     group = _("选举安排")
     main_url = desk.build_page_url("keep")  # the election's main staff page
-    has_winners = any(state.seated.values())
-    awaits_further_vote = state.phase == "open"  # "open" means that a vote had a result but left seats open
-    may_install_with_vacancies = awaits_further_vote and has_winners and state.may_leave_vacant
 
     return {
         "notice": desk.build_notice_action(group=group),
@@ -86,7 +83,7 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
             results.announce_vote_result,
             parts=branch_parts.list_announcement_parts(desk.file, desk.request.viewer),
             then=main_url,
-            offered=step == "result",
+            guard=desk.build_guard("result_announced"),
             paper=_("各票箱的选票和计票单"),  # the form asks whether all these papers have been collected and typed in
             note=_("每人的得票数会立即公开，并记入公开台账。此后只能通过公开重新计票或认定无效来变更。"),
             icon="megaphone",
@@ -97,7 +94,7 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
             forms.InstallOfficersForm,
             results.install_elected_officers,
             then=main_url,
-            offered=step == "offices" or may_install_with_vacancies,
+            guard=desk.build_guard("offices_begun"),
             note=_("张贴后，上一届职务终止，新一届任期从今天算起；有完成时限的承诺将转为事项。"),
             intro="election/offices_intro.html",
             icon="users-round",
@@ -125,17 +122,11 @@ def _build_election_result_actions(desk: ElectionDesk, step: str) -> dict[str, A
     }
 
 
-def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> dict[str, Action]:
+def _build_voting_actions(desk: ElectionDesk, seats: list[Seat]) -> dict[str, Action]:
     state = desk.file.state
     day_url = desk.build_page_url("day")
     tables_url = desk.build_page_url("tables")
-    vote = state.running_vote
-    is_voting = vote is not None and vote.phase == "voting"
-    # `state.boxes` maps the number of every ballot box to whether it is mobile; any other box is a polling station.
-    # `vote.boxes` has only the boxes that have been opened.
-    all_boxes_open = vote is not None and vote.boxes.keys() == state.boxes.keys()
-
-    needs_boxes = vote is not None or state.open_seats > 0
+    needs_boxes = state.running_vote is not None or state.open_seats > 0
     if state.recommending:
         printing_note = _("推荐票列出已报名人员，并留有空行供推荐他人。确定后即可打印。")
     else:
@@ -144,11 +135,6 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
     def choose_url_after_box_opened() -> str:
         fresh_file = get_election_file_or_404(desk.file.number, desk.request.viewer)
         return tables_url if fresh_file.state.phase == "counting" else day_url
-
-    def require_countable() -> None:
-        if vote and not vote.original_vote_number:  # a recount uses the list of the first count
-            listed_count, _present_count = desk.file.headcount
-            ballots.require_voter_list_in_order(state, listed_count)
 
     def build_voting_action(*args: Any, then: str | Callable[[], str] = day_url, **options: Any) -> Action:
         return desk.build_action(*args, then=then, group=_("投票和计票"), **options)
@@ -176,8 +162,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("确定推荐票") if state.recommending else _("确定选票"),
             election_day_forms.PrintBallotsForm,
             ballot_boxes.record_ballots_printed,
-            guard=desk.build_guard("ballots_printed"),
-            offered=step == "ballots",
+            guard=partial(ballot_boxes.require_ballots_ready, desk.file),
             note=printing_note,
             intro="election/ballot_lines.html",
             icon="file-text",
@@ -186,7 +171,8 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             _("登记封箱或交接"),
             election_day_forms.CustodyForm,
             ballot_boxes.record_ballot_box_custody,
-            offered=not state.rules.in_hall and is_voting and not all_boxes_open,
+            guard=desk.build_guard("box_handed"),
+            offered=not state.rules.in_hall,
             note=_("封条号记入公开台账，开箱时须一致。"),
             icon="lock",
         ),
@@ -205,8 +191,7 @@ def _build_voting_actions(desk: ElectionDesk, step: str, seats: list[Seat]) -> d
             election_day_forms.BeginCountForm,
             ballot_boxes.begin_ballot_count,
             then=choose_url_after_box_opened,
-            guard=require_countable,
-            offered=is_voting and all_boxes_open,
+            guard=partial(ballot_boxes.require_count_can_begin, desk.file),
             note=_("确认后开始计票。如收回的票多于发出的票，或参加人数不足，本次投票无效。"),
             intro="election/papers_intro.html",
             icon="check",
@@ -312,5 +297,5 @@ def serve_election_staff_page_section(
         Link(_("预览公开页面"), desk.build_page_url("election"), "eye", group),
     ]
 
-    actions = _build_election_result_actions(desk, plan.step) | _build_voting_actions(desk, plan.step, seats)
+    actions = _build_election_result_actions(desk) | _build_voting_actions(desk, seats)
     return serve_record(desk.request, record, actions | contest_actions, next_step=next_step.target, links=links)

@@ -20,16 +20,15 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
     state = desk.file.state
     group = _("异议和纠正")
     is_higher_body = may_oversee_election(desk.request.viewer, desk.file.row)
-    require_authority = partial(require_higher_body_after_inauguration, state, is_higher_body=is_higher_body)
     offices_note = (
         _("新一届成员的职务立即终止，由上一届继续任职，直到确认新的选举结果。两届成员都会收到通知。")
         if state.begun_on
         else ""
     )
 
-    def require_recount_possible() -> None:
-        require_step_possible(state, "recount_ordered")
-        require_authority()
+    def require_step_within_authority(verb: str) -> None:
+        require_step_possible(state, verb)
+        require_higher_body_after_inauguration(state, is_higher_body=is_higher_body)
 
     actions = {
         "contest": desk.build_action(
@@ -48,8 +47,7 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.ResultRulingForm,
             result_objections.rule_on_result_objection,
             then=desk.build_page_url("keep"),
-            guard=require_authority,
-            offered=state.is_contested,
+            guard=partial(require_step_within_authority, "result_ruled"),
             note=_("结果和原因会公开，异议人会收到通知。如需重新计票或认定无效，请先在“更多操作”中办理，再答复。"),
             intro="election/ruling_intro.html",
             icon="scale",
@@ -60,8 +58,8 @@ def build_result_challenge_actions(desk: ElectionDesk) -> dict[str, Action]:
             forms.RecountForm,
             result_objections.order_recount,
             then=desk.build_page_url("tables"),
-            guard=require_recount_possible,
-            offered=bool(state.counted_votes) and not state.cancelled,
+            guard=partial(require_step_within_authority, "recount_ordered"),
+            offered=not state.cancelled,
             note=_("原因会公开，候选人会收到通知。原票数作废，与新票数一并公布。") + offices_note,
             icon="rotate-ccw",
             group=group,

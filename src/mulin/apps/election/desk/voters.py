@@ -80,14 +80,18 @@ def _is_voter_register_open(file: ElectionFile) -> bool:
 def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
     state = desk.file.state
     objections_url = desk.build_page_url("register", view="objections")
+
+    def require_objection_possible() -> None:
+        guards.require_step_possible(state, "list_objected")
+        guards.require_voter_register_changeable(state, timezone.now())
+
     return {
         "objection": desk.build_action(
             _("登记申诉"),
             forms.ObjectionForm,
             voters.object_to_voter_list,
             then=objections_url,
-            guard=_build_register_guard(desk.file),
-            offered=bool(state.objections_until),
+            guard=require_objection_possible,
             note=_("申诉内容不公开。须在规定期限内处理，全部处理后才能确定选票。"),
         ),
         "notice": desk.build_notice_action(),
@@ -107,7 +111,6 @@ def _build_voter_register_actions(desk: ElectionDesk) -> dict[str, Action]:
             voters.rule_on_voter_list_objection,
             then=objections_url,
             guard=desk.build_guard("list_ruled"),
-            offered=any(objection.upheld is None for objection in state.list_objections.values()),
             note=_("处理结果须张贴。如申诉成立，还须在选民名单中登记或删除该选民。"),
             intro="election/ruling_intro.html",
             icon="scale",

@@ -32,12 +32,21 @@ def _require_cancellable(state: ElectionState) -> None:
     require(not state.is_contested, _("对结果的异议尚未答复。"))
 
 
+def _require_objectable_voter_list(state: ElectionState) -> None:
+    require(state.objections_until, _("名单公布后才能申诉。"))
+
+
+def _require_open_list_objection(state: ElectionState) -> None:
+    require(any(objection.upheld is None for objection in state.list_objections.values()), _("该申诉已处理。"))
+
+
 def _require_ballots_unprinted(state: ElectionState) -> None:
     require(not state.running_vote, _("选票已印制，不能修改。如需修改，请先宣布本次投票作废。"))
 
 
 def _require_nominations_open(state: ElectionState) -> None:
     _require_ballots_unprinted(state)
+    require(state.open_seats, _("名额已选满。"))
     nominated_count = sum(not other.is_write_in for other in state.candidates.values())  # write-ins do not count
     require(nominated_count < _MAX_CANDIDATES, _("候选人数量已达上限。"))
 
@@ -66,6 +75,11 @@ def _require_ballots_printable(state: ElectionState) -> None:
     require(not all(state.boxes.values()), _("请先设置投票站。"))
 
 
+def _require_unopened_box(state: ElectionState) -> None:
+    vote = voting.get_running_vote(state, "voting")
+    require(vote.boxes.keys() != state.boxes.keys(), _("该票箱已开启。"))
+
+
 def _require_running_vote(state: ElectionState) -> None:
     voting.get_running_vote(state, "voting", "counting")
 
@@ -73,6 +87,12 @@ def _require_running_vote(state: ElectionState) -> None:
 def _require_room_for_table(state: ElectionState) -> None:
     vote = voting.get_running_vote(state, "voting", "counting")
     require(len(vote.tables) < _MAX_TABLES, _("计票桌数量已达上限。"))
+
+
+def _require_settled_winners(state: ElectionState) -> None:
+    require(not state.running_vote and any(state.seated.values()), _("暂无选举结果。"))
+    require(not state.open_seats or state.may_leave_vacant, _("尚有缺额，请先另行选举。"))
+    require(not state.is_contested, _("对结果的异议尚未答复。"))
 
 
 def _require_handover_pending(state: ElectionState) -> None:
@@ -83,8 +103,17 @@ def _require_counted_vote(state: ElectionState) -> None:
     require(state.counted_votes, _("暂无选举结果。"))
 
 
+def _require_contested_result(state: ElectionState) -> None:
+    require(state.is_contested, _("该异议已处理。"))
+
+
 def _require_between_votes(state: ElectionState) -> None:
     require(not state.running_vote, _("还有投票尚未产生结果，请先完成计票或宣布作废。"))
+
+
+def _require_result_to_recount(state: ElectionState) -> None:
+    _require_between_votes(state)
+    require(state.counted_votes, _("本次投票当前没有可重新计票的结果。"))
 
 
 def _require_result_to_annul(state: ElectionState) -> None:
@@ -92,9 +121,11 @@ def _require_result_to_annul(state: ElectionState) -> None:
     _require_between_votes(state)
 
 
-_GUARDS: dict[str, Callable[[ElectionState], None]] = {
+_GUARDS: dict[str, Callable[[ElectionState], object]] = {
     "election_moved": _require_movable,
     "election_cancelled": _require_cancellable,
+    "list_objected": _require_objectable_voter_list,
+    "list_ruled": _require_open_list_objection,
     "candidate_nominated": _require_nominations_open,
     "candidate_described": _require_ballots_unprinted,
     "candidate_checked": _require_eligibility_checks_open,
@@ -102,11 +133,15 @@ _GUARDS: dict[str, Callable[[ElectionState], None]] = {
     "box_added": _require_room_for_box,
     "box_removed": _require_boxes_unopened,
     "ballots_printed": _require_ballots_printable,
+    "box_handed": _require_unopened_box,
     "box_opened": _require_running_vote,
     "table_seated": _require_room_for_table,
+    "result_announced": voting.require_finished_count,
+    "offices_begun": _require_settled_winners,
     "work_handed_over": _require_handover_pending,
     "result_objected": _require_counted_vote,
-    "recount_ordered": _require_between_votes,
+    "result_ruled": _require_contested_result,
+    "recount_ordered": _require_result_to_recount,
     "election_annulled": _require_result_to_annul,
 }
 

@@ -217,10 +217,16 @@ def _require_most_recommended_nominee_first(state: ElectionState, key: str) -> N
         require(not is_passed_over, _("还有得票更多的人选未审查。请按得票顺序确定；不符合条件的，请先取消资格。"))
 
 
+def require_candidate_unchecked(state: ElectionState, key: str) -> None:
+    """Refuse to check the eligibility of a candidate who has passed the check or withdrawn."""
+    candidate = state.candidates[key]
+    require(not candidate.checked and not candidate.withdrawn, _("该候选人已审查或已退出。"))
+
+
 def apply_candidate_found_eligible(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
     """Mark a candidate as having passed the eligibility check."""
+    require_candidate_unchecked(state, fact["key"])
     candidate = state.candidates[fact["key"]]
-    require(not candidate.checked and not candidate.withdrawn, _("该候选人已审查或已退出。"))
     is_repeated_check = candidate.needs_recheck
     if state.rules.nomination == "vote" and not state.decided_votes and not is_repeated_check:
         _require_most_recommended_nominee_first(state, fact["key"])
@@ -240,22 +246,28 @@ def apply_eligibility_check_cancelled(state: ElectionState, fact: Fact, _at: dat
     )
 
 
+def require_candidate_withdrawable(state: ElectionState, key: str) -> None:
+    """Refuse to withdraw a candidate twice, or a winner while a further vote is running."""
+    require(not state.candidates[key].withdrawn, _("该候选人已退出。"))
+
+    # `post.held` are the winners of earlier votes. The printed ballot offers only the seats that they left open, so
+    # one of them cannot give up a seat until this vote has ended.
+    if vote := state.running_vote:
+        was_elected_earlier = any(key in post.held for post in vote.ballot.posts)
+        require(not was_elected_earlier, _("请在本次投票产生结果后再登记。"))
+
+
 def apply_candidate_withdrawn(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Withdraw a candidate, striking the name on a printed ballot and voiding the vote if too few remain.
 
     Once a box is open the vote stands; otherwise a loser could undo it by withdrawing.
     """
+    require_candidate_withdrawable(state, fact["key"])
     candidate = state.candidates[fact["key"]]
     vote = state.running_vote
-    require(not candidate.withdrawn, _("该候选人已退出。"))
     new_state = _replace_candidate(state, fact["key"], replace(candidate, withdrawn=fact["reason"]))
     if vote is None:
         return new_state
-
-    # `post.held` are the winners of earlier votes. The printed ballot offers only the seats that they left open, so
-    # one of them cannot give up a seat until this vote has ended.
-    was_elected_earlier = any(fact["key"] in post.held for post in vote.ballot.posts)
-    require(not was_elected_earlier, _("请在本次投票产生结果后再登记。"))
 
     ballot = replace(vote.ballot, struck=vote.ballot.struck | {fact["key"]})
     vote = replace(vote, ballot=ballot)
@@ -283,16 +295,13 @@ def apply_ballot_box_removed(state: ElectionState, fact: Fact, _at: datetime) ->
 
 def apply_winners_took_office(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record that the elected take office, once the result is posted and uncontested."""
-    require(not state.running_vote and any(state.seated.values()), _("暂无选举结果。"))
     require(state.find_first_posting_date("result") and "result" not in state.outdated_notices, _("请先张贴选举结果。"))
     if state.open_seats:
-        require(state.may_leave_vacant, _("尚有缺额，请先另行选举。"))
         require(fact["vacant"], _("尚有缺额，请另行选举，或勾选“缺额以后补选”。"))
 
     seated_keys = {key for keys in state.seated.values() for key in keys}
     are_relatives_seated = any(seated_keys.issuperset(pair) for pair in state.relatives)
     require(not are_relatives_seated, _("当选人员中有近亲属，任职前须有一人退出。"))
-    require(not state.is_contested, _("对结果的异议尚未答复。"))
     return replace(state, begun_on=read_day_fact(fact) or to_local_date(at), approved_by=fact.get("approved_by", ""))
 
 

@@ -70,14 +70,18 @@ def _has_printed_names(ballot: tally.Ballot, fact: Fact) -> bool:
     return all(sorted(post.names) == sorted(fact["names"][post.key]) for post in ballot.posts)
 
 
-def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
-    """Begin a vote with the number of ballots printed and the names in the entry's order."""
-    entitled_count = fact["listed"]
+def require_voters_and_candidates_ready(state: ElectionState, entitled_count: int) -> None:
+    """Refuse to begin a vote while something is wrong with the voter list or the candidates."""
     obstacles = [
         *ballots.list_voter_list_obstacles(state, entitled_count),
         *ballots.list_candidate_problems_blocking_vote(state),
     ]
     require(not obstacles, "".join(obstacles))
+
+
+def apply_ballots_printed(state: ElectionState, fact: Fact, _at: datetime) -> ElectionState:
+    """Begin a vote with the number of ballots printed and the names in the entry's order."""
+    require_voters_and_candidates_ready(state, fact["listed"])
 
     ballot = ballots.build_next_ballot(state)
     if not _has_printed_names(ballot, fact):
@@ -192,6 +196,12 @@ def _compute_recount_turnout(state: ElectionState, recount: Vote, *, is_at_meeti
     return compute_turnout_and_faults(state, recount, entitled=recount.entitled, present=present)
 
 
+def require_all_boxes_open(state: ElectionState, vote: Vote) -> None:
+    """Refuse to count while a ballot box is still closed; a recount has the boxes of the original vote."""
+    is_recount = bool(vote.original_vote_number)
+    require(is_recount or vote.boxes.keys() == state.boxes.keys(), _("还有票箱未开启。"))
+
+
 def apply_ballot_count_begun(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Start the count once all boxes are open, or void the vote if its turnout figures are faulty.
 
@@ -199,7 +209,7 @@ def apply_ballot_count_begun(state: ElectionState, fact: Fact, at: datetime) -> 
     """
     vote = get_running_vote(state, "voting", "counting")
     is_recount = bool(vote.original_vote_number)
-    require(is_recount or vote.boxes.keys() == state.boxes.keys(), _("还有票箱未开启。"))
+    require_all_boxes_open(state, vote)
     _require_ballots_accounted_for(vote)
 
     signed_in_count = fact["present"]  # None unless the election is held at a meeting
@@ -288,6 +298,14 @@ def describe_obstacle_to_announcing_result(vote: Vote) -> str:
     return ""
 
 
+def require_finished_count(state: ElectionState) -> Vote:
+    """Return the vote being counted, refusing unless its result can be announced."""
+    vote = get_running_vote(state, "counting")
+    obstacle = describe_obstacle_to_announcing_result(vote)
+    require(not obstacle, obstacle)
+    return vote
+
+
 def pool_small_counting_tables(vote: Vote) -> list[tuple[int, ...]]:
     """Group the counting tables for publication: each alone, but a small one with the next smallest."""
     # A pile is a number of ballots and the tables that counted them; the smallest pile comes first.
@@ -350,8 +368,6 @@ def _date_announcement(state: ElectionState, fact: Fact, at: datetime) -> dateti
 def apply_result_announced(state: ElectionState, fact: Fact, at: datetime) -> ElectionState:
     """Record a vote's published totals and compute the winners from them; no entry stores the winners."""
     vote = get_running_vote(state, "counting")
-    obstacle = describe_obstacle_to_announcing_result(vote)
-    require(not obstacle, obstacle)
 
     # A pile is the published totals of one counting table, or of several small ones together.
     vote = replace(vote, piles=tuple(map(_parse_table_group_totals, fact["piles"])))

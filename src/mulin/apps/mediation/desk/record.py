@@ -200,14 +200,7 @@ def create_mediation_case(request: Request) -> HttpResponse:
 def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
     state = file.state
     number = file.case.thread.number
-    offered_names = {name for name, phases in rules.ALLOWED_IN.items() if state.phase in phases}
-    if not state.session_on:
-        offered_names.discard("agreement_drafted")
-    if state.before_last_step:
-        offered_names.add("step_undone")
-    # `state.public` means that all parties consent to a public meeting.
-    if state.public and state.phase in rules.UNSIGNED and by.can("meeting.call", file.case.place.path):
-        offered_names.add("public")
+    may_call_meeting = by.can("meeting.call", file.case.place.path)
 
     parties = [
         (party.order, format_name_with_departure(file.format_party_label(party), party.person))
@@ -224,6 +217,11 @@ def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
     _day, description, party_names = list(file.history())[file.lines.index(last_step)]
     undo_note = str(STEPS["step_undone"].note) % {"step": f"{party_names} {description}".strip()}
 
+    own_guards = {
+        "step_undone": partial(actions.require_last_step_undoable, file.case, state, last_step),
+        "public": partial(rules.require_public_meeting_possible, state),
+    }
+
     def run_case_action(step: CaseAction, form: Form) -> None:
         step.run(number=number, **_build_action_arguments(form, by))
 
@@ -234,7 +232,8 @@ def _build_case_actions(file: CaseFile, by: Viewer) -> dict[str, Action]:
             step.label,
             partial(run_case_action, step),
             partial(step.form, parties=parties, initial=dict(initial)),
-            offered=name in offered_names,
+            guard=own_guards.get(name, partial(rules.require_step_possible, state, name)),
+            offered=name != "public" or may_call_meeting,
             note=undo_note if name == "step_undone" else step.note,
             icon=step.icon,
             group=_("办理"),

@@ -159,12 +159,18 @@ def _solve_siting_study(
     return solution.answer, siting_proof.pack_siting_proof(solution.problem, solution.plan), {"sites": sites}
 
 
-def require_study_publishable(study: Study) -> None:
+def require_enough_people(study: Study) -> None:
     """Refuse to publish a result for fewer than ten people, which would let readers tell who they are."""
     if study.answer:
         people_count = json.loads(study.answer)["after"]["people"]
         message = _("测算涉及的居民不足十人，公开后可能识别出个人，因此不能公开。")
         require(people_count >= rules.MIN_PEOPLE_TO_PUBLISH, message)
+
+
+def require_study_publishable(study: Study) -> None:
+    """Refuse to publish a study that has no result yet, is public already, or concerns too few residents."""
+    rules.compute_next_siting_study_state(study.thread.state, f"{study.thread.kind}_{rules.SHOWN}")
+    require_enough_people(study)
 
 
 def publish_siting_study(*, number: str, by: Viewer, now: datetime) -> Study:

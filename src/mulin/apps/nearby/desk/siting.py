@@ -249,7 +249,7 @@ def _build_siting_study_staff_page(study: Study) -> Record:
         return _build_staff_study_context(study, timezone.now()) | {
             "job": None if study.answer else _find_siting_study_job(number),
             **_build_rerun_context(study, timezone.now()),
-            "publishing_refusal": find_refusal(partial(siting.require_study_publishable, study)),
+            "publishing_refusal": find_refusal(partial(siting.require_enough_people, study)),
             "key": _get_form_token_maker(),
             "state": rules.STATES[study.thread.state],
             "history": partial(build_register_timeline, study.thread, STEPS),
@@ -277,7 +277,7 @@ def _build_siting_study_actions(viewer: Viewer, study: Study) -> dict[str, Actio
             _("公开结果"),
             lambda _form: siting.publish_siting_study(number=number, by=viewer, now=now),
             guard=partial(siting.require_study_publishable, study),
-            offered=bool(study.answer) and not study.thread.public and gate.has_permission(viewer, "show", study),
+            offered=gate.has_permission(viewer, "show", study),
             note=_("公开后所有人均可查看，并记入公开台账，不能撤回。"),
             success=_("已公开。"),
             icon="megaphone",

@@ -61,6 +61,11 @@ def _set_audience_of_chosen_photos(issue: Issue, audience: str) -> None:
     Attachment.objects.filter(uuid__in=files, role=CHOSEN_PHOTO).update(audience=audience)
 
 
+def require_proof_ready(issue: Issue) -> None:
+    """Refuse to publish an issue unless its proof (`sheet`) was laid out from the latest version (`fresh`)."""
+    require(issue.fresh and bytes(issue.sheet), _("版面尚未排好。"))
+
+
 def require_no_own_rewrite(issue: Issue, by: Viewer) -> None:
     """Refuse to let somebody publish an issue in which a text of her own stands."""
     own_slot = issue.slots.filter(written_by=by.ref).exclude(stands=None).first()
@@ -106,8 +111,7 @@ def publish_newspaper_issue(*, uuid: UUID, version: int, by: Viewer, now: dateti
         if issue.version != version:
             raise Changed(_("本期内容已被他人修改，请查看最新版面后再出版。"))
 
-        # `sheet` is the proof's PDF, and `fresh` says that it was laid out from the latest version.
-        require(issue.fresh and bytes(issue.sheet), _("版面尚未排好。"))
+        require_proof_ready(issue)
         _require_newspaper_ready_to_print(issue, by, now)
 
         pdfs = {Output.Kind.PAPER: bytes(issue.sheet), Output.Kind.LARGE: large_print_pdf}

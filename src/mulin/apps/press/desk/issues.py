@@ -261,6 +261,11 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
     undo_note = _("出版后十分钟内可撤回，之后只能刊登更正。如有人撤回同意，仍可删除其照片和姓名。")
     relayout_note = _("将重新排版，各稿件的设置保留。")
 
+    def require_publishable() -> None:
+        require_unprinted()
+        issue_publishing.require_proof_ready(issue)
+        issue_publishing.require_no_own_rewrite(issue, request.viewer)
+
     def save_issue_settings(seed: int, form: IssueSettingsForm) -> None:
         actions.update_newspaper_issue_settings(
             shape=form.to_issue_settings(seed),
@@ -276,8 +281,7 @@ def _build_issue_actions(request: Request, issue: Issue) -> dict[str, Action]:
                 version=form.cleaned_data["version"] or 0, **action_kwargs
             ),
             partial(PrintIssueForm, initial={"version": issue.version}, pieces=issue.pieces),
-            guard=partial(issue_publishing.require_no_own_rewrite, issue, request.viewer),
-            offered=issue.state == Issue.State.PROOF,
+            guard=require_publishable,
             note=f"{audience_note} {undo_note}",
             icon="newspaper",
             success=published_message,

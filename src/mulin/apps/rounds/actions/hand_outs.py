@@ -17,6 +17,7 @@ from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.actions.rounds import MAX_ROUND_DURATION, validate_handler
 from mulin.apps.rounds.models import HandOut, Round, Stop
 from mulin.apps.rounds.queries.stops import STAYING
+from mulin.apps.rounds.rules.progress import require_running
 from mulin.apps.rounds.tasks import list_stop_task_hashes
 from mulin.core.access.models import Login, TakenTask
 from mulin.core.dates import to_local_date
@@ -53,8 +54,14 @@ def compute_next_hand_out_number(round_: Round) -> int:
     return (find_last_hand_out_number(round_) or planned_count) + 1
 
 
-def _validate_terms(round_: Round, terms: HandOutTerms, by: Viewer, today: date) -> None:
+def require_rows_contactable(round_: Round) -> None:
+    """Refuse a round of visits or calls for a table that has ended, or whose rows cannot be handed out."""
+    require_running(round_)
     require(can_hand_out(round_), _("本表不能安排上门或电话联系。"))
+
+
+def _validate_terms(round_: Round, terms: HandOutTerms, by: Viewer, today: date) -> None:
+    require_rows_contactable(round_)
     require(terms.way in WAYS, _("请从列表中选择。"))
     require(today <= terms.due_on <= today + MAX_ROUND_DURATION, _("完成期限须在今天起一年以内。"))
 

@@ -17,7 +17,7 @@ from mulin.core.gate import Viewer
 from mulin.core.refusals import require
 
 
-def can_match_row(stop: Stop) -> bool:
+def _can_match_row(stop: Stop) -> bool:
     """Return whether a row's target may be set, or corrected as long as nothing of the row has reached a record."""
     if stop.is_unmatched:
         return True
@@ -29,8 +29,13 @@ def can_match_row(stop: Stop) -> bool:
     return not (has_effects or stop.attempts.filter(from_table=False).exists() or stop.replies.exists())
 
 
+def require_row_matchable(stop: Stop) -> None:
+    """Refuse to give a row another target once something was recorded about its present one."""
+    require(_can_match_row(stop), _("该行已有联系记录或改动过档案，不能改为其他对象。"))
+
+
 def _set_target(stop: Stop, target: Target) -> None:
-    require(can_match_row(stop), _("该行已有联系记录或改动过档案，不能改为其他对象。"))
+    require_row_matchable(stop)
     require(target.path.startswith(stop.round.place_path), _("该对象不属于本社区。"))
 
     columns = {"person": target.person_id, "place": target.place_id, "household": target.household_id}

@@ -298,10 +298,16 @@ def update_round(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime)
             publish_event(FormRoundExtended(locked_round.form_url, terms.due_on + FILE_KEPT_AFTER_DEADLINE, now))
 
 
+def require_round_of_calls(round_: Round) -> None:
+    """Refuse to turn calls into visits in a round that has ended, or that is one of visits already."""
+    require_running(round_)
+    require(round_.way == Round.Way.CALL, _("该任务已改为上门。"))
+
+
 def turn_calls_into_visits(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime) -> None:
     """Turn a round of calls into one of visits, for those who were not reached."""
     with transaction.atomic():
-        require(lock_table(round_, by).way == Round.Way.CALL, _("该任务已改为上门。"))
+        require_round_of_calls(lock_table(round_, by))
         Round.objects.filter(pk=round_.pk, kind=Round.Kind.CALL).update(kind=Round.Kind.VISIT)
         update_round(round_=round_, terms=replace(terms, way=Round.Way.VISIT), by=by, now=now)
 

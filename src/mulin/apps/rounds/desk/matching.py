@@ -10,7 +10,7 @@ from typing import Any
 from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.matching import can_match_row, match_rows
+from mulin.apps.rounds.actions.matching import match_rows, require_row_matchable
 from mulin.apps.rounds.desk.typed_targets import is_round_of_places, resolve_target
 from mulin.apps.rounds.forms.imports import MatchForm
 from mulin.apps.rounds.forms.rounds import TargetForm
@@ -44,17 +44,20 @@ def _build_match_form(round_: Round, viewer: Viewer, now: datetime, *form_data: 
 def build_match_action(round_: Round, viewer: Viewer, now: datetime, stop: Stop | None = None) -> Action:
     """Return the action that sets or corrects one row's target, or that asks about all unmatched rows."""
     match = partial(match_rows, round_=round_, by=viewer, now=now)
-    guard = partial(require_running, round_)
     if stop is None:
         return Action(
             _("与档案匹配"),
             lambda form: match(targets=form.read_targets()),
             partial(_build_match_form, round_, viewer, now),
-            guard=guard,
+            guard=partial(require_running, round_),
             offered=_select_unmatched_stops(round_, viewer).exists(),
             note=_("此处只列出档案中有相近记录的行。其他未匹配的行，请先新增居民或门牌，或打开该行手动匹配。"),
             button=_("保存"),
         )
+
+    def require_matchable() -> None:
+        require_running(round_)
+        require_row_matchable(stop)
 
     is_place = is_round_of_places(round_)
     return Action(
@@ -63,8 +66,7 @@ def build_match_action(round_: Round, viewer: Viewer, now: datetime, stop: Stop 
         partial(
             TargetForm, is_place=is_place, typed=stop.typed_door if is_place else stop.typed_name or stop.typed_door
         ),
-        guard=guard,
-        offered=can_match_row(stop),
+        guard=require_matchable,
         note=_("本行已填写的内容保留，不改动居民档案。"),
         button=_("保存"),
     )

@@ -116,8 +116,8 @@ def _build_editing_actions(round_: Round, viewer: Viewer, now: datetime, waiting
                 terms=_read_edited_terms(round_, form), now=now, **action_kwargs
             ),
             form=partial(_build_visit_form, round_, viewer, now),
-            guard=partial(require_running, round_),
-            offered=takes_targets and waiting > 0 and round_.way == Round.Way.CALL,
+            guard=partial(actions.require_round_of_calls, round_),
+            offered=takes_targets and waiting > 0,
             note=_("尚未联系上的将改为上门，电话记录保留。"),
         ),
         "template": Action(

@@ -527,15 +527,23 @@ def record_return_condition(
         recheck_item_reservations(loan.item, now)
 
 
+def require_loan_losable(loan: Loan) -> None:
+    """Refuse to record the loss of what is not on loan, as when a colleague has just taken it back."""
+    require(loan.state == State.OUT, _("当前未借出，不能登记遗失。"))
+
+
 def mark_loan_lost(*, loan: Loan, by: Viewer, now: datetime, on: date | None = None) -> None:
     """Record a borrowed copy as lost; the loss is counted but has no consequence for the borrower."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now)
-        if loan.state == State.OUT:
-            lost_at = compute_act_moment(on, since=loan.out_at or now, now=now)
-            copy_id = loan.copy_id or 0  # the 0 only satisfies the type checker, and matches no copy
-            Copy.objects.filter(pk=copy_id).update(state=Copy.State.LOST, box=None)
-            close_loan(loan, State.LOST, now)
-            _date_loan_end_back(loan, gettext_noop("遗失日期"), lost_at, by, now)
-            reminders.withdraw_loan_reminder(loan, now)
-            recheck_item_reservations(loan.item, now)
+        if loan.state == State.LOST:
+            return
+        require_loan_losable(loan)
+
+        lost_at = compute_act_moment(on, since=loan.out_at or now, now=now)
+        copy_id = loan.copy_id or 0  # the 0 only satisfies the type checker, and matches no copy
+        Copy.objects.filter(pk=copy_id).update(state=Copy.State.LOST, box=None)
+        close_loan(loan, State.LOST, now)
+        _date_loan_end_back(loan, gettext_noop("遗失日期"), lost_at, by, now)
+        reminders.withdraw_loan_reminder(loan, now)
+        recheck_item_reservations(loan.item, now)

@@ -21,6 +21,7 @@ from mulin.apps.sharing.actions.waiting_list import (
     lock_loan,
     require_may_request_loan,
     require_no_competing_request,
+    require_request_waiting,
 )
 from mulin.apps.sharing.models import OPEN_STATES, WAITING_STATES, Item, ItemKind, Loan
 from mulin.apps.sharing.queries import loans
@@ -367,12 +368,18 @@ def _list_waiting_reservation_dates(loan: Loan) -> QuerySet[Loan]:
     return Loan.objects.filter(series=loan.series, state__in=WAITING_STATES).order_by("starts_at")
 
 
+def require_reservation_declinable(loan: Loan) -> None:
+    """Refuse to decline a hold on a book, or a request that has ended or been handed over."""
+    require(not loan.item.is_book, _("图书预约无需审核。"))
+    require_request_waiting(loan)
+
+
 def decline_reservation(*, loan: Loan, answer: str, by: Viewer, now: datetime) -> None:
     """Decline a request's open dates, or else revoke its approved ones, with a reason the borrower reads."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now)
         require(collapse_whitespace(answer), _("请填写原因，申请人可以看到。"))
-        require(not loan.item.is_book, _("图书预约无需审核。"))
+        require_reservation_declinable(loan)
 
         declined_dates = list(_list_waiting_reservation_dates(loan).filter(state=loan.state))
         # A keeper who has asked for the same dates personally must not be the one to turn a rival down.
@@ -381,10 +388,16 @@ def decline_reservation(*, loan: Loan, answer: str, by: Viewer, now: datetime) -
             declined.answer = collapse_whitespace(answer)
             close_loan(declined, State.MISSED, now, Why.DECLINED)
 
-        if declined_dates:
-            if not _list_waiting_reservation_dates(loan).exists():
-                notices.withdraw_loan_notices(loan, now)
-            notices.notify_borrower(declined_dates[0], notices.MISSED, now, by=by)
+        if not _list_waiting_reservation_dates(loan).exists():
+            notices.withdraw_loan_notices(loan, now)
+        notices.notify_borrower(declined_dates[0], notices.MISSED, now, by=by)
+
+
+def require_weekly_dates(loan: Loan) -> QuerySet[Loan]:
+    """Return the dates of a weekly reservation that are still to come, refusing if there are none."""
+    weekly_dates = _list_waiting_reservation_dates(loan).exclude(confirm_by=None)
+    require(weekly_dates.exists(), _("已没有后续预约，请重新预约。"))
+    return weekly_dates
 
 
 def confirm_weekly_reservation(*, loan: Loan, by: Viewer, now: datetime) -> date:
@@ -392,10 +405,9 @@ def confirm_weekly_reservation(*, loan: Loan, by: Viewer, now: datetime) -> date
     with transaction.atomic():
         loan = lock_loan(loan, by, now, allow_borrower=True)
         confirm_by = to_local_date(now) + QUARTER
-        weekly_dates = _list_waiting_reservation_dates(loan).exclude(confirm_by=None)
+        weekly_dates = require_weekly_dates(loan)
         if weekly_dates.filter(reminded=True).exists():
             notices.withdraw_loan_notices(loan, now)
 
-        confirmed_count = weekly_dates.update(confirm_by=confirm_by, reminded=False, untold=False)
-        require(confirmed_count, _("已没有后续预约，请重新预约。"))
+        weekly_dates.update(confirm_by=confirm_by, reminded=False, untold=False)
     return confirm_by

@@ -280,6 +280,12 @@ def require_no_competing_request(ended_loans: list[Loan], by: Viewer, now: datet
     )
 
 
+def require_request_waiting(*dates: Loan) -> None:
+    """Refuse to cancel or decline a request unless one of these dates still waits for an answer or a handover."""
+    is_waiting = any(request.state in WAITING_STATES for request in dates)
+    require(is_waiting, _("该申请已不在等待中，未能取消。请刷新页面查看。"))
+
+
 def cancel_loan_request(*, loan: Loan, by: Viewer, now: datetime, whole_series: bool = False) -> None:
     """Cancel one date of a loan request, or with `whole_series` every date that is still to come.
 
@@ -290,7 +296,8 @@ def cancel_loan_request(*, loan: Loan, by: Viewer, now: datetime, whole_series: 
         waiting_dates = Loan.objects.filter(series=loan.series, state__in=WAITING_STATES)
         dates_to_cancel = list(waiting_dates if whole_series else waiting_dates.filter(pk=loan.pk))
         # A request that is dropped already is as the user wants it, as after a second press.
-        require(dates_to_cancel or loan.state == State.DROPPED, _("该申请已不在等待中，未能取消。请刷新页面查看。"))
+        if loan.state != State.DROPPED:
+            require_request_waiting(*dates_to_cancel)
         if not is_actor_this_person(loan.person, by):
             require_no_competing_request(dates_to_cancel, by, now)
 

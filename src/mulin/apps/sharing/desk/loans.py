@@ -25,7 +25,7 @@ from mulin.apps.sharing.forms import (
     ReturnConditionForm,
     ReturnForm,
 )
-from mulin.apps.sharing.models import WAITING_STATES, Copy, ItemKind, Loan
+from mulin.apps.sharing.models import Copy, ItemKind, Loan
 from mulin.apps.sharing.queries import loans, scanning
 from mulin.apps.sharing.rules.lending_terms import get_requested_loan_period
 from mulin.core import gate, storage
@@ -178,7 +178,7 @@ def _build_hand_over_form(loan: Loan, *form_args: Any) -> HandOverForm:
 def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekly: bool) -> dict[str, Action]:
     """Build the actions available on a loan before the item is handed over."""
     action_kwargs: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
-    is_waiting = loan.state in WAITING_STATES
+    require_waiting = partial(waiting_list.require_request_waiting, loan)
     is_reserved_by_date = not loan.item.is_book
     on_behalf_group = _("代借用人办理")
 
@@ -214,14 +214,15 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
             _("不同意借用"),
             lambda form: reservations.decline_reservation(**form.cleaned_data, **action_kwargs),
             DeclineReasonForm,
-            offered=is_waiting and is_reserved_by_date,
+            guard=partial(reservations.require_reservation_declinable, loan),
             note=_("将通知借用人并告知原因。"),
             icon="circle-x",
         ),
         "confirm": Action(
             _("确认继续使用"),
             confirm_reservation,
-            offered=is_waiting and bool(loan.confirm_by),
+            guard=partial(reservations.require_weekly_dates, loan),
+            offered=weekly,
             success="",
             icon="check",
             group=on_behalf_group,
@@ -230,7 +231,7 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
         "give_up": Action(
             _("取消本次预约"),
             lambda _form: waiting_list.cancel_loan_request(whole_series=False, **action_kwargs),
-            offered=is_waiting,
+            guard=require_waiting,
             icon="x",
             group=on_behalf_group,
             note=_("取消后不能恢复，该预约将让给下一位申请人。"),
@@ -238,7 +239,8 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
         "give_up_all": Action(
             _("取消全部预约"),
             lambda _form: waiting_list.cancel_loan_request(whole_series=True, **action_kwargs),
-            offered=is_waiting and weekly,
+            guard=require_waiting,
+            offered=weekly,
             icon="x",
             group=on_behalf_group,
             note=_("后续预约将全部取消，不能恢复。"),
@@ -298,7 +300,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
             _("登记遗失"),
             lambda form: lending.mark_loan_lost(**action_kwargs, **form.cleaned_data),
             LossForm,
-            offered=is_out,
+            guard=partial(lending.require_loan_losable, loan),
             icon="circle-help",
             note=_("登记遗失仅用于统计，不要求赔偿。找回后扫码即可恢复。"),
         ),

@@ -10,6 +10,7 @@ from datetime import date, datetime
 from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets.actions.fills import confirm_proposed_setup, remember_form_setup
 from mulin.apps.sheets.models import Answer, Collection, Fill
@@ -26,12 +27,19 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.records import idempotency
 from mulin.core.refusals import require
 
+_NOT_BLANK = gettext_lazy("该文件可能含有居民信息或数据，不能下发。请上传空白表。")
+
+
+def require_shareable_table(fill: Fill, opened: OpenForm) -> None:
+    """Refuse to send out an upload that may name people (`sealed`), or a form that is filled in once per person."""
+    require(not fill.sealed, _NOT_BLANK)
+    require(opened.layout is not None, _("一人一表的表格无法汇总，不能下发。"))
+
 
 def _require_mergeable_form(fill: Fill, opened: OpenForm) -> None:
-    """Require a blank worksheet that every community can fill; a `sealed` file names people."""
-    require(not fill.sealed and not opened.came_filled, _("该文件可能含有居民信息或数据，不能下发。请上传空白表。"))
-    has_table = opened.layout is not None  # without one, it is a form of labelled blanks, filled in once per person
-    require(has_table, _("一人一表的表格无法汇总，不能下发。"))
+    """Require a blank worksheet that every community can fill."""
+    require_shareable_table(fill, opened)
+    require(not opened.came_filled, _NOT_BLANK)
     if opened.setup.mode == RowMode.COUNTS:
         _require_grids_with_community(opened)
 

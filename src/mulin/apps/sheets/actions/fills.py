@@ -44,7 +44,6 @@ from mulin.core.people.encryption import encrypt_file
 from mulin.core.people.models import Person
 from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.places.models import Place
-from mulin.core.refusals import require
 from mulin.engines.workbook import empty_form
 
 FORGET = "forget"  # the answer that the choices are for this one file
@@ -252,7 +251,7 @@ def hand_over_filled_form(
     # There are two logs. `log=True` records that the worker has read sensitive values, and `log_form_handover` below
     # records to whom they were given.
     plan = compute_form_fill_values(opened, log=True)
-    require(not plan.refusal, plan.refusal)
+    plan.require_fillable()
     other_sheets = plan_other_sheets(opened, log=True)
 
     # A form without a table describes one person or record, so each row of the plan gets its own copy. The exception

@@ -84,7 +84,7 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
     # `log` records the reading of sensitive values in the access log. For a file that the community completed, they
     # are read now and stored. Otherwise they are read, and logged, when the office downloads the joined file.
     plan = compute_form_fill_values(opened, log=opened.setup.is_submission)
-    require(not plan.refusal, plan.refusal)
+    plan.require_fillable()
 
     # The office receives the values of the plan, and all that the community typed itself.
     blank = submissions.open_collected_form(fill.collection, by, now)
@@ -210,7 +210,7 @@ def _load_community_rows(blank: OpenForm, fill: Fill) -> list[PlannedRow]:
         opened = replace(blank, setup=setup, place=fill.place)
         reported_people = list_people_in_filled_form(fill, blank.viewer)
         plan = compute_form_fill_values(opened, log=True, reported=reported_people)
-        require(not plan.refusal, plan.refusal)
+        plan.require_fillable()
         return plan.rows
 
     require(blank.viewer.can(SENSITIVE, fill.place_path), _("社区报送的表格可能含有敏感信息，您无权查看。"))

@@ -233,7 +233,7 @@ class FillPage:
                 needs_confirmation=bool(self.questions),
                 old_format=self.setup.old_format,
             ),
-            offered=not self.plan.refusal,
+            guard=self.plan.require_fillable,
             success="",
             note=handover_note if self.names_people else "",
             intro="sheets/confirm.html",
@@ -251,7 +251,7 @@ class FillPage:
             _("报送街道"),
             self.submit_to_office,
             partial(FileRecipientForm, names_people=False, needs_confirmation=bool(self.questions)),
-            offered=not self.plan.refusal,
+            guard=self.plan.require_fillable,
             success=_("已报送。"),
             note=note,
             intro="sheets/confirm.html",
@@ -263,14 +263,11 @@ class FillPage:
         if self.setup.others:
             note += _("仅收集工作表“%(sheet)s”。") % {"sheet": self.opened.parsed.sheet}
 
-        # The uploaded file itself is sent out, not the filled one that `names_people` describes. An upload that may
-        # contain personal data is stored encrypted (`sealed`), and must not go to other communities.
-        is_shareable_table = not self.fill.sealed and self.opened.layout is not None
         return Action(
             _("下发给社区"),
             self.send,
             SendToCommunitiesForm,
-            offered=is_shareable_table,
+            guard=partial(collections.require_shareable_table, self.fill, self.opened),
             success=_("已下发。"),
             note=note,
             intro="sheets/confirm.html",

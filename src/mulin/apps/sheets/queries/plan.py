@@ -121,6 +121,11 @@ class FillPlan:
     counted_changes: list[CountedChange] = field(default_factory=list)  # its figures of population change
     is_empty: bool = False  # nothing would be written but serial numbers and the names of places
 
+    def require_fillable(self) -> None:
+        """Refuse to hand out or submit a form into which nothing can be filled yet."""
+        if self.refusal:
+            raise Refusal(self.refusal)
+
     def select_residents(self, opened: OpenForm) -> tuple[list[Person], set[Person]]:
         """Note the form's selection; return who meets it, and for whom the roll lacks the data to say."""
         selection = opened.selection

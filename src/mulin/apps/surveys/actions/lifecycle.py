@@ -224,7 +224,7 @@ def _stop_collecting_answers(survey: Survey, writer: RegisterWriter, *, publishe
         "refused": response_counts.refused,
     }
     if publishes:
-        require(not response_counts.too_few, _("答卷太少，无法公布结果。"))
+        survey_queries.require_enough_answers(response_counts)
         payload["publishes"] = True
 
     writer.add_entry(survey.thread, "survey_closed", payload, on_behalf_of="")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from functools import partial
+from functools import cache, partial
 from typing import Any
 
 from django import forms
@@ -156,8 +156,13 @@ def build_survey_actions(request: Request, survey: Survey) -> dict[str, Action]:
     number = survey.thread.number
     by = request.viewer
     now = timezone.now()
-    too_few = survey.state != Survey.State.DRAFT and survey_queries.count_survey_responses(survey).too_few
+    count_responses = cache(partial(survey_queries.count_survey_responses, survey))
+    too_few = survey.state != Survey.State.DRAFT and count_responses().too_few
     can_reopen = bool(survey_queries.find_reopen_deadline(survey, now))
+
+    def require_publishable(state: Survey.State) -> None:
+        lifecycle.require_survey_state(survey, state)
+        survey_queries.require_enough_answers(count_responses())
 
     def finalize_closing(_form: object) -> str:
         lifecycle.finalize_survey_closing(number=number, by=by, now=now)
@@ -189,8 +194,7 @@ def build_survey_actions(request: Request, survey: Survey) -> dict[str, Action]:
         "finish": Action(
             _("结束并公布结果"),
             lambda _form: lifecycle.close_survey(number=number, publishes=True, by=by, now=now),
-            guard=partial(lifecycle.require_survey_state, survey, Survey.State.OPEN),
-            offered=not too_few,
+            guard=partial(require_publishable, Survey.State.OPEN),
             note=_("十分钟内可撤销，之后结果自动对所有人公开，不能撤回。如需先看结果，请使用“结束回收”。"),
             paper=_("各社区的纸质问卷"),
             success=_("已结束回收。"),
@@ -214,8 +218,8 @@ def build_survey_actions(request: Request, survey: Survey) -> dict[str, Action]:
         "publish": Action(
             _("公布结果"),
             lambda _form: lifecycle.publish_survey_results(number=number, by=by, now=now),
-            guard=partial(lifecycle.require_survey_state, survey, Survey.State.CLOSED),
-            offered=not can_reopen and not too_few,
+            guard=partial(require_publishable, Survey.State.CLOSED),
+            offered=not can_reopen,
             note=_("公布后所有人可见，并记入公开台账，不能撤回。"),
             success=_("已公布。"),
             icon="send",

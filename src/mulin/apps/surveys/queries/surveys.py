@@ -210,18 +210,23 @@ def build_enough_answers_filter(survey: str = "pk") -> Q:
     return Q(Exists(answers.filter(stratum="")[offset:])) | Q(Exists(answers.exclude(stratum="")[offset:]))
 
 
-def compute_survey_results(survey: Survey) -> dict[str, Any]:
-    """Compute a survey's publishable results: the sample with margins of error, other answers separately."""
-    sample_answers, weighting = weight_sample_answers(survey)
-    other_answers = [_build_answer_for_tabulation(answer) for answer in list_valid_answers(survey).filter(stratum="")]
-    if max(len(sample_answers), len(other_answers)) < survey_results.MIN_CELL_SIZE:
+def require_enough_answers(response_counts: ResponseCounts) -> None:
+    """Refuse results from so few answers that they would show who answered what."""
+    if response_counts.too_few:
         raise Refusal(
             _("答卷不足 %(n)s 份，为保护作答人隐私，不统计也不公布结果。") % {"n": survey_results.MIN_CELL_SIZE}
         )
 
+
+def compute_survey_results(survey: Survey) -> dict[str, Any]:
+    """Compute a survey's publishable results: the sample with margins of error, other answers separately."""
+    response_counts = count_survey_responses(survey)
+    require_enough_answers(response_counts)
+
+    sample_answers, weighting = weight_sample_answers(survey)
+    other_answers = [_build_answer_for_tabulation(answer) for answer in list_valid_answers(survey).filter(stratum="")]
     questions = [question for question in list_survey_questions(survey) if question.kind != TEXT]
     groups = {"age": lambda answer: answer.age, "place": lambda answer: answer.place}
-    response_counts = count_survey_responses(survey)
     sources = sorted({f"{figure.source}（{figure.starts_on}）" for figure in list_population_figures(survey)})
     apart_count = len(other_answers)
     if 0 < apart_count < survey_results.MIN_CELL_SIZE:

@@ -454,14 +454,21 @@ def approve_help_batch(
     return refusals
 
 
+def require_hold_reviewable(help_session: Help, by: Viewer) -> None:
+    """Refuse a second review unless the credit is on hold and the actor had no part in it."""
+    require(help_session.state == State.HELD, _("该记录已被处理，请刷新页面。"))
+    require_uninvolved_approver(help_session, by)
+
+
 def review_help_on_hold(*, row: Help, accept: bool, by: Viewer, now: datetime) -> Help:
     """Grant or void a time-bank credit that was put on hold, after a second review by somebody uninvolved."""
     with transaction.atomic():
         row = lock_help_session(row, by, MANAGE_HOURS_PERMISSION)
-        if row.state != State.HELD:
+        decided_state = State.CREDITED if accept else State.REFUSED
+        if row.state == decided_state:
             return row
 
-        require_uninvolved_approver(row, by)
+        require_hold_reviewable(row, by)
         verdict = "yes" if accept else "no"
         command = Command(
             key=f"{row.key}:{verdict}",
@@ -472,7 +479,7 @@ def review_help_on_hold(*, row: Help, accept: bool, by: Viewer, now: datetime) -
             approved_by=get_actor_ledger_id(by),
         )
         post_ledger_commands([command], now=now)
-        row.state = State.CREDITED if accept else State.REFUSED
+        row.state = decided_state
         row.decided_at = now
         row.save(update_fields=["state", "decided_at"])
         if not accept:

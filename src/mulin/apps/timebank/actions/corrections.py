@@ -84,9 +84,7 @@ def correct_help_people(*, row: Help, helper: Person, recipient: Person | None, 
 
 def _reopen_help_for_correction(help_session: Help, by: Viewer, now: datetime) -> None:
     """Reverse a session's hours and put it back to "given", recorded by the actor. The caller saves the row."""
-    require(help_session.state in RECORDED, _("该记录目前不能更正。"))
-    require_uninvolved_worker(by, help_session.place_path, help_session.helper, help_session.served)
-    require_may_end_objection(help_session, by)
+    require_help_correctable(help_session, by)
 
     reverse_help_credit(help_session, by, now)
     notices.notify_help_parties(help_session, notices.CORRECTED, now)
@@ -103,15 +101,12 @@ def _reopen_help_for_correction(help_session: Help, by: Viewer, now: datetime) -
     help_session.answer = ""
 
 
-def may_correct_help(help_session: Help, by: Viewer) -> bool:
-    """Return whether the actor may correct recorded help: neither a party nor the one who approved its hours."""
-    if help_session.state not in RECORDED:
-        return False
-    if help_session.objected_at is not None:
-        return may_answer_objection(help_session, by)
-
-    parties = {help_session.helper, help_session.served}
-    return not is_viewer_among_participants(by, parties | {help_session.approver})
+def require_help_correctable(help_session: Help, by: Viewer) -> None:
+    """Refuse a correction before the help is recorded, and to its parties and whoever approved it."""
+    require(help_session.state in RECORDED, _("该记录目前不能更正。"))
+    require_uninvolved_worker(by, help_session.place_path, help_session.helper, help_session.served)
+    require_may_end_objection(help_session, by)
+    _require_not_approver(help_session, by)
 
 
 def may_answer_objection(help_session: Help, by: Viewer) -> bool:
@@ -138,8 +133,7 @@ def require_may_end_objection(help_session: Help, by: Viewer) -> None:
         require_impartial_worker(help_session, by)
 
 
-def reverse_help_credit(help_session: Help, by: Viewer, now: datetime) -> None:
-    """Reverse or void whatever the ledger holds for a session of help. The caller saves the row."""
+def _require_not_approver(help_session: Help, by: Viewer) -> None:
     if help_session.state in {State.CREDITED, State.HELD}:
         require_second_person(
             by,
@@ -149,6 +143,12 @@ def reverse_help_credit(help_session: Help, by: Viewer, now: datetime) -> None:
             why=_("该记录由您审核，请交由其他同事更正。"),
             hands_over=False,
         )
+
+
+def reverse_help_credit(help_session: Help, by: Viewer, now: datetime) -> None:
+    """Reverse or void whatever the ledger holds for a session of help. The caller saves the row."""
+    _require_not_approver(help_session, by)
+    if help_session.state in {State.CREDITED, State.HELD}:
         post_ledger_commands([_build_undo_command(help_session, by, now)], now=now)
 
     # A ledger key can be used only once. `minutes` is set when the help is approved and sent to the ledger, and stays

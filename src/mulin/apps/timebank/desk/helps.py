@@ -184,7 +184,7 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
     action_kwargs: dict[str, Any] = {"row": help_session, "by": request.viewer, "now": now}
     state = help_session.state
     require_approvable = partial(claims.require_help_approvable, help_session, request.viewer)
-    require_reviewer = partial(claims.require_uninvolved_approver, help_session, request.viewer)
+    require_reviewer = partial(claims.require_hold_reviewable, help_session, request.viewer)
     slip_form_class = LateHelpSlipForm if _is_past_recording_deadline(help_session, now) else HelpSlipForm
     credit_note = _("时长将记入志愿者的储蓄卡。入账后如发现有误，须办理更正。")
 
@@ -228,7 +228,7 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
             _("确认服务属实"),
             lambda _form: confirm_and_credit(),
             guard=partial(helping.require_help_confirmable, help_session, request.viewer),
-            offered=not _is_barred_from_next_step(help_session, request.viewer),
+            offered=not is_viewer_among_participants(request.viewer, {help_session.served}),
             icon="check",
             note=_("请先向服务对象核实。确认后时长随即入账。"),
             success="",
@@ -256,7 +256,6 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
             _("复核通过"),
             lambda _form: claims.review_help_on_hold(accept=True, **action_kwargs),
             guard=require_reviewer,
-            offered=state == State.HELD,
             note=credit_note,
             icon="check",
         ),
@@ -264,7 +263,6 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
             _("复核不通过"),
             lambda _form: claims.review_help_on_hold(accept=False, **action_kwargs),
             guard=require_reviewer,
-            offered=state == State.HELD,
             icon="circle-x",
             note=_("本次服务不计时长，并通知志愿者。"),
         ),
@@ -296,7 +294,7 @@ def _build_help_workflow_actions(request: Request, help_session: Help, now: date
 
 def _build_help_correction_actions(viewer: Viewer, help_session: Help, now: datetime) -> dict[str, Action]:
     action_kwargs: dict[str, Any] = {"row": help_session, "by": viewer, "now": now}
-    may_correct = corrections.may_correct_help(help_session, viewer)
+    require_correctable = partial(corrections.require_help_correctable, help_session, viewer)
     group = _("异议与更正")
     names = {
         "helper": help_session.helper.name if help_session.helper else "",
@@ -342,7 +340,7 @@ def _build_help_correction_actions(viewer: Viewer, help_session: Help, now: date
             _("更正时间"),
             save_corrected_help_times,
             with_staff_labels(partial(HelpTimesForm.for_help, help_session)),
-            offered=may_correct,
+            guard=require_correctable,
             icon="pencil-line",
             group=group,
             note=_("已入账的时长将全额冲回，更正后重新确认、审核。"),
@@ -352,7 +350,7 @@ def _build_help_correction_actions(viewer: Viewer, help_session: Help, now: date
             _("更正人员"),
             correct_helper_and_recipient,
             with_staff_labels(partial(HelpPeopleForm, initial=names)),
-            offered=may_correct,
+            guard=require_correctable,
             icon="user-round",
             group=group,
             note=_("已入账的时长将全额冲回，更正后重新确认、审核。公开台账将记录本次更正，不显示姓名。"),

@@ -30,8 +30,8 @@ from mulin.apps.voice.queries.timeline import describe_voice_entry
 from mulin.apps.voice.rules import corrections
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED, Corrected, Step
 from mulin.apps.voice.rules.deadlines import add_time_allowance
+from mulin.apps.voice.rules.guards import require_urgency_correctable
 from mulin.apps.voice.rules.state import (
-    LIVE,
     MatterState,
     Phase,
     UndoableAnswer,
@@ -164,7 +164,7 @@ def correct_matter_urgency(
             return locked.matter
         entries = locked.writer.list_thread_entries(locked.matter.thread)
         correcting.require_unchanged(entries, based_on)
-        require(locked.state.phase in LIVE, _("该事项不在办理中，无需更正紧急程度。"))
+        require_urgency_correctable(locked.state)
 
         old_class = deadlines.get_matter_response_class(locked)
         new_class = deadlines.get_response_class_on_date(klass, to_local_date(now))

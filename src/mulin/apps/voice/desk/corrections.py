@@ -22,14 +22,14 @@ from mulin.apps.voice.queries.calling import find_departed_speaker, find_person_
 from mulin.apps.voice.queries.response_classes import list_response_class_choices
 from mulin.apps.voice.rules import corrections as rules
 from mulin.apps.voice.rules.corrections import Corrected, Step
-from mulin.apps.voice.rules.state import LIVE
+from mulin.apps.voice.rules.guards import require_urgency_correctable
 from mulin.core import gate
 from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.access_log import log_person_access
 from mulin.core.records.models import Attachment
 from mulin.core.records.writing import EntryData, load_thread_entries
-from mulin.core.refusals import Changed
+from mulin.core.refusals import Changed, find_refusal
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, Link
 from mulin.core.workbench.action_pages import get_requested_action
@@ -159,7 +159,7 @@ def _build_urgency_part(matter: Matter, arguments: dict[str, Any]) -> Part:
             "系统将通知承办单位和反映人。"
         ),
         values={"klass": matter.klass},
-        offered=matter.phase in LIVE,
+        offered=not find_refusal(partial(require_urgency_correctable, matter)),
         edits=True,
     )
 

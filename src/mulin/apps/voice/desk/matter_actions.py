@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime
-from functools import partial
+from functools import cached_property, partial
 from typing import Any
 
 from django.contrib import messages
@@ -28,8 +28,8 @@ from mulin.apps.voice.forms.intake import build_public_textarea_form
 from mulin.apps.voice.forms.reminders import EndSupervisionForm, SuperviseForm, UrgeForm
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.matters import find_matter_by_number, has_only_resolved_commitments
-from mulin.apps.voice.rules.guards import require_matter_unfinished, require_step_possible
-from mulin.apps.voice.rules.matter import LIVE, Phase, compute_matter_state_from_entries
+from mulin.apps.voice.rules import guards
+from mulin.apps.voice.rules.matter import LIVE, MatterState, Phase, compute_matter_state_from_entries
 from mulin.core import gate
 from mulin.core.i18n.date_formats import format_deadline
 from mulin.core.places.queries import is_community_alone
@@ -164,12 +164,28 @@ class MatterActions:
 
     def _build_guard(self, verb: str) -> Callable[[], None]:
         """Return the check that the rules make before they accept an entry of this type."""
-        return partial(require_step_possible, self.matter, verb)
+        return partial(guards.require_step_possible, self.matter, verb)
 
-    def _require_extension_reviewer(self) -> None:
-        """Fold the entries for the action's guard, because the row does not say which units have been involved."""
-        if state := compute_matter_state_from_entries(load_thread_entries(self.matter.thread)):
-            matters.require_extension_reviewer(state, self.viewer)
+    @cached_property
+    def _state(self) -> MatterState:
+        """The matter's folded state, for the guards that ask what its row does not say."""
+        state = compute_matter_state_from_entries(load_thread_entries(self.matter.thread))
+        assert state is not None  # noqa: S101  a row is created only with an `opened` entry
+        return state
+
+    def _require_extension_reviewable(self) -> None:
+        guards.require_extension_requested(self._state)
+        matters.require_extension_reviewer(self._state, self.viewer)
+
+    def _require_plannable(self) -> None:
+        guards.require_step_possible(self.matter, "milestone")
+        # If a meeting's resolution imposed all the open commitments, the unit may record milestones towards them.
+        if not has_only_resolved_commitments(self.matter):
+            guards.require_no_open_commitment(self._state)
+
+    def _require_declinable(self) -> None:
+        unit_actions.require_unit_to_return_to(self.matter)
+        guards.require_matter_declinable(self._state)
 
     def _build_supervision_actions(self) -> Actions:
         is_watched = bool(getattr(self.matter, "watched", False))  # annotated by `find_matter_by_number`
@@ -192,7 +208,7 @@ class MatterActions:
                 _("结束督办"),
                 self._run_with_all_fields(reminders.end_matter_supervision),
                 EndSupervisionForm,
-                offered=is_watched,
+                guard=partial(guards.require_matter_supervised, is_watched=is_watched),
                 icon="eye-off",
             ),
         }
@@ -243,8 +259,7 @@ class MatterActions:
                 _("审核延期"),
                 review_extension,
                 partial(matter_forms.build_extension_review_form, matter),
-                guard=self._require_extension_reviewer,
-                offered=matter.proposal is not None,  # `proposal`: the requested later deadline
+                guard=self._require_extension_reviewable,
                 note=_("审核意见将公开，反映人将收到通知。已有的逾期记录保留。"),
                 intro="voice/extension_request.html",
                 fields="voice/extension_fields.html",
@@ -335,7 +350,7 @@ class MatterActions:
             _("办结"),
             finish_matter,
             partial(matter_forms.build_commitment_delivery_form, self.matter, self.viewer),
-            guard=partial(require_matter_unfinished, self.matter),
+            guard=partial(guards.require_matter_unfinished, self.matter),
             note=_("照片和结果将公开，是否解决由居民确认。"),
             icon="circle-check",
             group=self.unit_group,
@@ -377,9 +392,6 @@ class MatterActions:
     def _build_defer_or_decline_actions(self) -> Actions:
         matter = self.matter
         unit_action = partial(Action, group=self.unit_group)
-        # A unit that has committed itself to a date cannot swap that for a plan, and must ask for an extension. If a
-        # meeting's resolution imposed all the open commitments, it may still record milestones towards them.
-        may_plan = matter.phase != Phase.PROMISED or has_only_resolved_commitments(matter)
         return {
             "plan": unit_action(
                 _("列入计划"),
@@ -387,8 +399,7 @@ class MatterActions:
                     unit_actions.set_next_milestone, "text", "due", "later", "key", relayed=True
                 ),
                 partial(matter_forms.build_next_milestone_form, matter),
-                guard=self._build_guard("milestone"),
-                offered=may_plan,
+                guard=self._require_plannable,
                 note=_("短期内无法办结时，请填写下一步安排和日期。填写的内容将公开，事项仍需继续办理。"),
                 icon="clipboard-list",
             ),
@@ -408,8 +419,7 @@ class MatterActions:
                     relayed=read_who_answered_and_when(form.cleaned_data),
                 ),
                 build_public_textarea_form(_("退单理由（公开）")),
-                guard=partial(unit_actions.require_unit_to_return_to, matter),
-                offered=matter.phase in {Phase.ASKED, Phase.ACCEPTED},
+                guard=self._require_declinable,
                 note=_("退单后，事项将退回等待重新派单，办理时限不变。"),
                 icon="undo-2",
             ),

@@ -14,7 +14,7 @@ from mulin.apps.voice.desk import matter_forms
 from mulin.apps.voice.desk.dispatch_text import build_dispatch_text_action
 from mulin.apps.voice.forms import matter_handling
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.rules.guards import require_step_possible
+from mulin.apps.voice.rules.guards import require_several_voices, require_step_possible
 from mulin.apps.voice.rules.matter import Phase
 from mulin.core.records.numbering import parse_register_number
 from mulin.core.refusals import FieldRefusal
@@ -85,7 +85,8 @@ def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, A
             _("拆分"),
             run_with_all_fields(matter_merging.split_matter),
             partial(matter_forms.build_matter_split_form, matter),
-            offered=matter.voice_count > 1 and not is_merged,
+            guard=partial(require_several_voices, matter.voice_count),
+            offered=not is_merged,
             note=_("勾选的诉求将成为新事项，单独编号。"),
             icon="split",
         ),
@@ -93,7 +94,7 @@ def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, A
             _("移出诉求"),
             unlink_voice,
             partial(matter_forms.build_voice_unlink_form, matter),
-            offered=matter.voice_count > 1,
+            guard=partial(require_several_voices, matter.voice_count),
             note=_("移出的诉求将恢复为待受理。"),
             icon="minus",
         ),

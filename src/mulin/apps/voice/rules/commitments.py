@@ -15,7 +15,7 @@ from datetime import datetime
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.rules.guards import require_matter_unfinished
+from mulin.apps.voice.rules.guards import require_extension_requested, require_matter_unfinished
 from mulin.apps.voice.rules.pausing import NO_PAUSE
 from mulin.apps.voice.rules.state import (
     CommitmentState,
@@ -119,7 +119,7 @@ def _extend_all_open_commitments(state: MatterState) -> MatterState:
 
 def apply_extension_approved(state: MatterState, entry: EntryData) -> MatterState:
     """Make the requested later date the due date of a commitment or plan."""
-    require(state.latest_requested_day, _("没有待审核的延期申请。"))
+    require_extension_requested(state)
     is_for_plan_milestone = state.phase is Phase.PLANNED
     if is_for_plan_milestone and state.proposed_day:
         return replace(state, due=end_of_day(state.proposed_day), proposed_day=None)
@@ -133,7 +133,7 @@ def apply_extension_approved(state: MatterState, entry: EntryData) -> MatterStat
 
 def apply_extension_refused(state: MatterState, entry: EntryData) -> MatterState:
     """Drop the requested later date, keeping the promised one."""
-    require(state.latest_requested_day, _("没有待审核的延期申请。"))
+    require_extension_requested(state)
     if entry.payload.get("id"):
         commitment = _get_open_commitment(state, entry)
         state = _replace_commitment(state, replace(commitment, requested_due=None))

@@ -14,7 +14,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.rules import assistance
 from mulin.apps.voice.rules.handovers import HANDOVER_PHASES
-from mulin.apps.voice.rules.state import ANSWERING, JUDGING, LIVE, Phase
+from mulin.apps.voice.rules.state import ANSWERING, JUDGING, LIVE, MatterState, Phase
 from mulin.core.refusals import require
 
 # By type of entry: the phases in which it may be written, and the refusal in any other.
@@ -76,3 +76,33 @@ def require_step_possible(matter: _MatterStanding, verb: str) -> None:
 def require_matter_unfinished(matter: _MatterStanding) -> None:
     """Refuse to finish a matter on which no unit is working any more."""
     require(matter.phase in LIVE, _("该事项已不在办理中，无需办结。"))
+
+
+def require_urgency_correctable(matter: _MatterStanding) -> None:
+    """Refuse to change the response class of a matter on which no unit is working any more."""
+    require(matter.phase in LIVE, _("该事项不在办理中，无需更正紧急程度。"))
+
+
+def require_several_voices(voice_count: int) -> None:
+    """Refuse to take a matter's last voice out of it."""
+    require(voice_count > 1, _("事项须至少保留一条诉求。如不再需要，请合并到其他事项。"))
+
+
+def require_matter_supervised(*, is_watched: bool) -> None:
+    """Refuse to end a supervision (督办) that is not running."""
+    require(is_watched, _("该事项未在督办中。"))
+
+
+def require_matter_declinable(state: MatterState) -> None:
+    """Refuse to decline a matter unless its unit has promised nothing, or only to come and look."""
+    require(state.can_be_declined, _("该事项已作出承诺，不能退单。请申请延期，或说明无法办理的原因。"))
+
+
+def require_no_open_commitment(state: MatterState) -> None:
+    """Refuse to swap a promised date for a plan."""
+    require(not state.open_commitments, _("该事项已作出承诺，不能再列入计划。如需更多时间，请申请延期。"))
+
+
+def require_extension_requested(state: MatterState) -> None:
+    """Refuse the review of an extension that nobody has asked for."""
+    require(state.latest_requested_day, _("没有待审核的延期申请。"))

@@ -18,6 +18,7 @@ from mulin.apps.voice.rules import (
     assistance,
     commitments,
     corrections,
+    guards,
     handovers,
     pausing,
     rounds,
@@ -26,7 +27,6 @@ from mulin.apps.voice.rules import (
     tickets,
     unit_answers,
 )
-from mulin.apps.voice.rules.guards import require_step_possible
 from mulin.apps.voice.rules.handovers import HANDOVER_PHASES
 from mulin.apps.voice.rules.pausing import NO_PAUSE
 from mulin.apps.voice.rules.state import (
@@ -143,7 +143,7 @@ def _apply_evaluator_flags_changed(state: MatterState, entry: EntryData) -> Matt
 def _apply_voice_unlinked(state: MatterState, entry: EntryData) -> MatterState:
     voice = entry.payload["voice"]
     require(voice in state.voices, _("该诉求不属于本事项。"))
-    require(len(state.voices) > 1, _("事项须至少保留一条诉求。如不再需要，请合并到其他事项。"))
+    guards.require_several_voices(len(state.voices))
     # A voice that has evaluated stays, or unlinking could be used to remove a negative evaluation.
     is_undoing_merge = "back_to" in entry.payload
     require(
@@ -187,7 +187,7 @@ def _apply_matter_accepted(state: MatterState, entry: EntryData) -> MatterState:
 
 
 def _apply_matter_declined(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.can_be_declined, _("该事项已作出承诺，不能退单。请申请延期，或说明无法办理的原因。"))
+    guards.require_matter_declinable(state)
     returned = replace(state, phase=Phase.RETURNED, holder=entry.payload["back_to"])
     if state.phase is not Phase.PROMISED:
         return returned
@@ -226,7 +226,7 @@ def _apply_milestone_set(state: MatterState, entry: EntryData) -> MatterState:
     if is_under_resolution:
         return _apply_milestone_under_resolution(state, entry)
 
-    require(not state.open_commitments, _("该事项已作出承诺，不能再列入计划。如需更多时间，请申请延期。"))
+    guards.require_no_open_commitment(state)
     named_day = parse_entry_date(payload["due"])
     needs_approval = "until" in payload
     deadline_day = parse_entry_date(payload["until"]) if needs_approval else named_day
@@ -362,7 +362,7 @@ def _apply_supervision_started(state: MatterState, entry: EntryData) -> MatterSt
 
 
 def _apply_supervision_ended(state: MatterState, entry: EntryData) -> MatterState:
-    require(state.watched, _("该事项未在督办中。"))
+    guards.require_matter_supervised(is_watched=state.watched)
     return replace(state, watched=False)
 
 
@@ -524,7 +524,7 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
         return state
     _require_entry_in_order(state, entry)
     if state is not None:
-        require_step_possible(state, entry.verb)
+        guards.require_step_possible(state, entry.verb)
 
     # These entries amend an earlier step. Their transitions return the complete state, with its clock and rounds.
     if entry.verb in _AMENDING_EVENT_TYPES:

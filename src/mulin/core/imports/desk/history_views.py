@@ -125,7 +125,6 @@ def _build_import_context(source: Import, request: Request) -> dict[str, Any]:
         "undone_by": actor_names.get(source.undone_by, ""),
         "problems": problems,
         "page": Paginator(problems, PAGE_SIZE).get_page(request.GET.get("page")),
-        "undoable": _is_undoable(source),
         "workbook": workbook,
         "next_steps": [link for link in next_step_links if link],
         "days": undo_values.get_undo_period_days(now),
@@ -134,30 +133,27 @@ def _build_import_context(source: Import, request: Request) -> dict[str, Any]:
     }
 
 
-def _is_undoable(source: Import) -> bool:
-    return source.state in undoing.UNDOABLE_STATES and undoing.has_rows_to_revert(source)
-
-
 @declare_page_access(signed_in=True, post=True)
 def show_import(request: Request, uuid: UUID) -> HttpResponse:
     """Show one import: its counts, its rejected rows, and anything that an undo could not reverse."""
     source = gate.get_visible_or_404(Import.objects.all(), request.viewer, "read", uuid=uuid)
+    action = Action(
+        _("撤销本次导入"),
+        lambda _form: _undo_now_or_in_background(source, request.viewer),
+        guard=partial(undoing.require_undo_period_running, source, timezone.now()),
+        offered=source.state in undoing.UNDOABLE_STATES and bool(source.new or source.changed),
+        intro="imports/undo.html",
+        note=_("撤销后如需恢复，须重新导入文件。"),
+        success="",
+        icon="undo-2",
+    )
     record = Record(
         title=source.name or IMPORT_TYPES[source.kind].title,
         url=request.path,
         parent=Link(TITLE, reverse("imports:past")),
         template="imports/one.html",
         facts="imports/facts.html",
-        context=partial(_build_import_context, source, request),
-    )
-    action = Action(
-        _("撤销本次导入"),
-        lambda _form: _undo_now_or_in_background(source, request.viewer),
-        offered=_is_undoable(source),
-        intro="imports/undo.html",
-        note=_("撤销后如需恢复，须重新导入文件。"),
-        success="",
-        icon="undo-2",
+        context=lambda: _build_import_context(source, request) | {"undoable": action.is_offered},
     )
     upload_link = Link(_("继续导入"), reverse(f"imports:{source.kind}"), "upload")
     return serve_record(request, record, {"undo": action}, links=[upload_link])

@@ -55,6 +55,13 @@ def has_rows_to_revert(source: Import) -> bool:
     return source.made.exists() or source.changes.exists()
 
 
+def require_undo_period_running(source: Import, now: datetime) -> None:
+    """Refuse to undo an import once retention has deleted the record of what it wrote."""
+    wrote_rows = source.new or source.changed
+    if wrote_rows and not has_rows_to_revert(source):
+        raise Refusal(_("已超过 %(days)s 天，无法撤销。") % {"days": get_undo_period_days(now)})
+
+
 def begin_import_undo(source: Import, *, by: Viewer, now: datetime) -> bool:
     """Mark an import as being undone; return False if that has already begun or finished."""
     if by.ref != SYSTEM.ref:
@@ -67,10 +74,7 @@ def begin_import_undo(source: Import, *, by: Viewer, now: datetime) -> bool:
         if locked_import.state not in UNDOABLE_STATES:
             return False
 
-        # Retention deletes the record of what an import wrote when the undo period ends.
-        wrote_rows = locked_import.new or locked_import.changed
-        if wrote_rows and not has_rows_to_revert(locked_import):
-            raise Refusal(_("已超过 %(days)s 天，无法撤销。") % {"days": get_undo_period_days(now)})
+        require_undo_period_running(locked_import, now)
 
         locked_import.layouts.all().delete()  # its choices may be why it is undone
         locked_import.state = Import.State.UNDOING

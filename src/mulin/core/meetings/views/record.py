@@ -21,10 +21,12 @@ from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.meetings import pre_meeting_input, queries, rules
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.rules.material import list_items_awaiting_material
+from mulin.core.meetings.rules.preconditions import require_meeting_not_over
 from mulin.core.meetings.rules.procedure_text import summarize_procedure
 from mulin.core.meetings.views.history import MEETING_HEADINGS, Heading, build_thread_timeline
 from mulin.core.meetings.views.listing import TITLE, build_meeting_status_cell
 from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
+from mulin.core.refusals import find_refusal
 from mulin.core.registry import Registry
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Link, Record, build_due_cell, serve_record
@@ -175,7 +177,7 @@ def _list_work_log_links(meeting: Meeting, state: rules.MeetingState, now: datet
 
 
 def _is_meeting_upcoming_or_open(progress: queries.MeetingProgress) -> bool:
-    return progress.state.phase not in {*rules.HELD_PHASES, rules.MeetingPhase.CANCELLED}
+    return find_refusal(partial(require_meeting_not_over, progress.state)) is None
 
 
 def _find_material_step(meeting: Meeting, state: rules.MeetingState) -> MeetingNextStep | None:

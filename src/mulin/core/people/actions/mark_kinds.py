@@ -129,15 +129,20 @@ def add_resident_column(
     return kind
 
 
-def _lock_resident_mark_kind(kind: MarkKind) -> MarkKind:
-    current = MarkKind.objects.select_for_update().filter(pk=kind.pk, retired_at=None).first()
-    if current is None:
+def require_kind_unretired(kind: MarkKind | None) -> MarkKind:
+    """Return a kind of mark, refusing one that was withdrawn, rejected or retired."""
+    if kind is None or kind.retired_at:
         raise Refusal(_("该标签已撤回、驳回或停用。"))
-    return current
+    return kind
 
 
-def require_not_proposer(kind: MarkKind, by: Viewer) -> None:
-    """Refuse to let a worker approve the kind of mark that she proposed."""
+def _lock_resident_mark_kind(kind: MarkKind) -> MarkKind:
+    return require_kind_unretired(MarkKind.objects.select_for_update().filter(pk=kind.pk).first())
+
+
+def require_kind_approvable(kind: MarkKind, by: Viewer) -> None:
+    """Refuse to approve a retired kind of mark, or one that the worker proposed herself."""
+    require_kind_unretired(kind)
     require(kind.proposed_by != by.ref, _("不能审核自己提交的标签。"))
 
 
@@ -146,7 +151,7 @@ def approve_resident_mark_kind(*, kind: MarkKind, by: Viewer, now: datetime) -> 
     require_permission_at(by, APPROVE, kind.place_path)
     with transaction.atomic():
         current = _lock_resident_mark_kind(kind)
-        require_not_proposer(current, by)
+        require_kind_approvable(current, by)
         if not current.approved_by:
             current.approved_at = current.approved_at or now
             current.approved_by = by.ref

@@ -227,8 +227,8 @@ def _build_resident_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[st
         kind_actions["approve"] = Action(
             _("审核通过"),
             lambda _form: actions.approve_resident_mark_kind(kind=kind, by=viewer, now=now),
-            guard=partial(actions.require_not_proposer, kind, viewer),
-            offered=awaits_approval and not kind.retired_at,
+            guard=partial(actions.require_kind_approvable, kind, viewer),
+            offered=awaits_approval,
             note=_(
                 "请确认该标签确为工作所需，且不涉及宗教信仰、疾病诊断、违法犯罪和信访。通过后即可使用，并写入隐私说明。"
             ),
@@ -248,7 +248,7 @@ def _build_resident_mark_kind_actions(kind: MarkKind, viewer: Viewer) -> dict[st
         kind_actions["retire"] = Action(
             label,
             lambda _form: actions.retire_resident_mark_kind(kind=kind, by=viewer, now=now),
-            offered=not kind.retired_at,
+            guard=partial(actions.require_kind_unretired, kind),
             note=note,
             icon="x",
         )

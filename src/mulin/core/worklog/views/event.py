@@ -88,7 +88,7 @@ def _build_delete_action(request: Request, event: Event) -> Action:
     return Action(
         _("删除"),
         delete_event,
-        offered=not event.own_url,  # only an event that was planned in Mulin has a page of its own
+        guard=partial(actions.require_event_unplanned, event),
         note=_("将删除该记录及其参加人员名单、照片和签到表，30 天内可在工作台账中恢复。由该记录转成的诉求不受影响。"),
         success=_("已删除。"),
         button=_("确认删除"),

@@ -21,7 +21,7 @@ from mulin.apps.sheets.queries.plan import CellDifference, FillPlan
 from mulin.apps.sheets.rules.setup import EMPTY, TABLE, TYPED, RowMode, Slot
 from mulin.core.people.access_log import log_person_access
 from mulin.core.people.models import Person
-from mulin.core.refusals import catch_refusal, require
+from mulin.core.refusals import catch_refusal
 from mulin.engines.workbook import Filled
 
 
@@ -52,7 +52,7 @@ class FillPreview:
     def _write_trial_file(self) -> Filled:
         """Return the filled file, or refuse with the reason why it cannot be written."""
         plan = self.plan
-        require(not plan.refusal, plan.refusal)
+        plan.require_fillable()
         if not self.opened.layout:  # each row would be a copy of the whole file; the preview needs only one
             plan = replace(plan, rows=plan.rows[:1])
         return write_filled_file(self.opened, plan)
