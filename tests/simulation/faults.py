@@ -78,6 +78,16 @@ EXEMPTIONS = (
             "(meetings:.*|voice:rules .*) source",
         ),
     ),
+    Exemption(
+        "its page has left her list, was hers only for that step, or shows it once a job has run",
+        {Promise.SHOWN},
+        (
+            "timebank:(desk refuse|applications decline) why",
+            "data_protection:sheet decide note",
+            "nearby:new_centre source",
+        ),
+    ),
+    Exemption("a job ends between the two pages", {Promise.SAME}, ("upkeep tab .*",)),
     Exemption("the repeat makes a draft", {Promise.ONCE}, (r"sheets:\w+ upload", "sheets:again")),
     Exemption(
         "the refusal says what to do first",
@@ -90,6 +100,10 @@ EXEMPTIONS = (
         {Promise.DEAD},
         ("rounds:reply_by_link", "voice:say", "sheets:fill download", "collective:members admit"),
     ),
+    Exemption(
+        "a name that is typed for a barcode is kept as an unknown code", {Promise.DEAD}, ("sharing:stocktake scan",)
+    ),
+    Exemption("a mandatory report may be about somebody who has died", {Promise.DEAD}, ("reporting:new",)),
     Exemption("a pasted name that matches nobody waits as 未匹配", {Promise.DEAD}, (r"rounds:new \w+",)),
     Exemption(
         "the day that counts is the record's own, which the form does not show",

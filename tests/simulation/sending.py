@@ -123,7 +123,10 @@ def send_and_check(community: Community, press: Press, *, is_fresh: bool) -> Non
     _forget_dead_with_namesakes(community, press)
     if death in community.account.deaths and press.writes and not _adds_earlier_row(press, death):
         new_links = tables.count_links_to_person(death.person_id) - links_before
-        if new_links or any(death.name in write.values for write in press.writes):
+        del new_links["notifications_notification.person_id"]  # held, in case the death is taken back
+        has_namesake = tables.filter_rows("people.Person", name=death.name).exclude(pk=death.person_id).exists()
+        is_name_stored = any(death.name in write.values for write in press.writes)
+        if new_links or (is_name_stored and not has_namesake):
             community.report(Promise.DEAD, press.name, f"{death.name}, dead since {death.day}, is in {[*new_links]}")
 
     is_paper = not press.answer.html  # each copy of a paper is a new one, and is recorded as such
@@ -207,7 +210,7 @@ def _find_named_dead(community: Community, press: Press) -> Death | None:
     """Return a dead resident whom a form is about to name for a later day, with nobody having been asked about it."""
     values = press.values
     sent_text = repr(values)
-    if "confirmed:" in sent_text or "new:" in sent_text:
+    if "confirmed:" in sent_text or "new:" in sent_text or press.typed.get("outsider"):
         return None
 
     chosen_labels = [
