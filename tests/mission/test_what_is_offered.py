@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from mulin.apps.care.models import Assessment
+from mulin.apps.care.models import Assessment, Pair
 from mulin.apps.press.models import Issue
 from mulin.apps.voice.models import Voice
 from mulin.core.access.models import RoleGrant
+from mulin.core.groups.models import Group
 from mulin.core.jobs.models import Job
 from mulin.core.meetings.models import Attendance, Listed
 from mulin.core.people.models import Person
@@ -124,6 +125,28 @@ def test_a_sign_in_is_deleted_from_a_meeting_that_was_written_up(small_site: Ins
     form = small_site.open(f"/desk/meetings/{seat.meeting.thread.number}/seat/{seat.uuid}/who/?do=strike", SECRETARY)
 
     assert "已删除贺敏的签到。" in form.submit().text
+
+
+def test_a_stand_in_cannot_be_asked_for_a_helper_who_is_not_away(small_site: Installation) -> None:
+    paste_pairs(small_site, "高立群 钱美芳 2021年3月")
+
+    page = small_site.open(f"/desk/care/pairs/{Pair.objects.get().uuid}/stand-in/", WORKER)
+
+    assert "该帮扶人未请假，无需替班。" in page.text
+    assert "安排替班" not in list_buttons(page)
+
+
+def test_a_serving_member_has_no_button_to_leave_the_roll(small_site: Installation) -> None:
+    committee = Group.objects.get(kind="committee")
+    offices = small_site.open(f"/desk/groups/{committee.uuid}/offices/?do=give", SECRETARY)
+    offices.submit(who="贺敏", title="委员", starts_on="2026-01-01")
+    form = small_site.open("/desk/meetings/new/?all=1", SECRETARY).submit(way="delegates", title="例会")
+    meeting = form.press("保存并公布", starts_at="2026-12-20T09:00", room="会议室")
+
+    page = meeting.open(f"roll/{Listed.objects.get(name='贺敏').uuid}/off/")
+
+    assert "贺敏 仍在任，是本会议的组成人员" in page.text
+    assert list_buttons(page) == []
 
 
 def test_care_that_she_no_longer_consents_to_is_not_offered_for_resuming(small_site: Installation) -> None:

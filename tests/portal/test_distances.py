@@ -412,6 +412,7 @@ def test_the_yearly_survey_cannot_be_reworded_aimed_or_asked_again(world: World)
             action(**facts)
 
     # Before the sample is drawn.
+    assert_refused("请先抽样", lifecycle.require_survey_openable, survey=survey)
     assert_refused("不能修改", lifecycle.add_survey_question, asked=Question("", "scale", "满意吗"), **acting)
     assert_refused("不能修改", lifecycle.remove_survey_question, question="q3", **acting)
     assert_refused("不能修改", editing.move_question_up, question="q3", **acting)

@@ -134,6 +134,18 @@ def test_the_supervisor_enters_the_votes_of_a_handed_appraisal(town):
     assert list(Rating.objects.values_list("fit", "unfit")) == [(4, 2)]
 
 
+def test_the_supervisor_of_a_handed_vote_is_not_led_to_the_staffs_papers(town):
+    sitting = open_appraisal(town, appoint_supervisor(town.gh))
+    url = reverse("meetings:keep", args=[sitting.how["number"]])
+    supervisor = sign_in_with_role("supervisor", town.gh)
+    secretarys_page = Page(sign_in_with_role("secretary", town.gh), url)
+
+    hand_over(secretarys_page, "supervisor")
+
+    assert "发言条" in secretarys_page.text
+    assert "发言条" not in Page(supervisor, url).text
+
+
 def test_a_reminder_returns_each_period_and_stays_when_it_is_missed(town):
     # It is 24 November 2026. A community's representatives meet every half-year, and a village's every quarter.
     # Periods are counted from January. A meeting is due by the end of the period after that of the last meeting.

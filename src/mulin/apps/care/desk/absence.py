@@ -22,7 +22,7 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.forms.act_day import ActDayForm
 from mulin.core.people.rules.presence import require_not_departed
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, get_posted_action, serve_action
 
@@ -105,12 +105,9 @@ def choose_stand_in(request: Request, uuid: UUID) -> HttpResponse:
         )
         return reverse("care:pair", args=[stand_in_pair.uuid])
 
-    if not pair.helper.away_until:
-        note = _("该帮扶人未请假，无需替班。")
-    elif candidates:
-        note = _("双方同意后开始替班。")
-    else:
-        note = _("暂无空闲的帮扶人，请先登记新的帮扶人。")
+    def require_candidates() -> None:
+        require(pair.helper.away_until, _("该帮扶人未请假，无需替班。"))
+        require(candidates, _("暂无空闲的帮扶人，请先登记新的帮扶人。"))
 
     shown_candidates = candidates[:ROWS]
     choices = [(str(candidate.helper.uuid), _describe_stand_in_candidate(candidate)) for candidate in shown_candidates]
@@ -120,7 +117,8 @@ def choose_stand_in(request: Request, uuid: UUID) -> HttpResponse:
         partial(
             StandInForm, choices=choices, offers_extra=any(candidate.is_at_capacity for candidate in shown_candidates)
         ),
-        note=note,
+        guard=require_candidates,
+        note=_("双方同意后开始替班。"),
         success=_("已保存。下一步：征求双方意见。"),
     )
     return serve_action(request, build_pair_action_page_header(pair, viewer), action)

@@ -43,6 +43,7 @@ from mulin.core.meetings.views.page_context import get_managed_meeting_or_404
 from mulin.core.meetings.views.record import MeetingNextStep, MeetingRecordExtension, build_meeting_subject
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, serve_action
+from mulin.core.workbench.handing_over import find_step_side
 from mulin.core.worklog.queries import list_rating_totals
 
 # A subject usually passes through three meetings: it is discussed at a talk or a hearing, decided at a council, and
@@ -296,9 +297,12 @@ def build_meeting_page_additions(request: Request, meeting: Meeting) -> MeetingR
         later_actions = {name: action for name, action in later_actions.items() if name == "carry"}
 
     opinion_links = [opinions_link] if follow_up.opinions else []
+    side = find_step_side(request)
+    is_taker = side is not None and side.is_taker  # she may record the vote, but not print the staff's papers
+    printout_links = [] if is_taker else _list_printout_links(follow_up)
     return MeetingRecordExtension(
         actions={**vote_actions, "ratings": ratings, **later_actions},
-        links=opinion_links + _list_printout_links(follow_up),
+        links=opinion_links + printout_links,
         turn=next_step,
         template="deliberation/results.html",
         context={"held": follow_up},

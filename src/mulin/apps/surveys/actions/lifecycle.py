@@ -174,9 +174,10 @@ def compute_text_sha256(text: str) -> str:
 
 
 def require_survey_openable(survey: Survey) -> None:
-    """Refuse to open a survey that is no draft, or has no questions."""
+    """Refuse to open a survey that is no draft, has no questions, or is the yearly one and has no sample yet."""
     require_survey_state(survey, Survey.State.DRAFT)
     require(survey_queries.list_survey_questions(survey), _("暂无题目。"))
+    require(survey.frame_counts or not survey.yearly, _("一年一问只调查样本户，请先抽样。"))
 
 
 def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
@@ -187,7 +188,6 @@ def open_survey(*, number: str, by: Viewer, now: datetime) -> Survey:
         questions = survey_queries.list_survey_questions(survey)
 
         has_sample = bool(survey.frame_counts)  # empty until the sample is drawn
-        require(has_sample or not survey.yearly, _("一年一问只调查样本户，请先抽样。"))
         if not has_sample and any(question.kind == BUDGET for question in questions):
             raise Refusal(
                 _("问卷含预算分配题，只统计样本户，请先抽样。如需调查所有住户，请在“抽样”中选择“调查全部住户”。")

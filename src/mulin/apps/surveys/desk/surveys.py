@@ -285,8 +285,8 @@ def _build_survey_links(survey: Survey, *, runs: bool) -> dict[str, Link]:
     return links
 
 
-def _choose_next_step_of_draft(survey: Survey, actions: dict[str, Action], links: dict[str, Link]) -> str | Link:
-    if not actions["open"].is_offered:
+def _choose_next_step_of_draft(survey: Survey, links: dict[str, Link]) -> str | Link:
+    if not survey_queries.list_survey_questions(survey):
         return "add"
     return "open" if survey.frame_counts else links["sample"]
 
@@ -298,7 +298,7 @@ def _choose_next_step(survey: Survey, actions: dict[str, Action], links: dict[st
     if not actions:  # the viewer does not run the survey
         return ""
     if survey.state == Survey.State.DRAFT:
-        return _choose_next_step_of_draft(survey, actions, links)
+        return _choose_next_step_of_draft(survey, links)
     if survey.state == Survey.State.OPEN:
         return "close" if survey.closes_on < to_local_date(timezone.now()) else ""
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from datetime import date
+from datetime import date, datetime
 from typing import TYPE_CHECKING
 from uuid import UUID
 
@@ -96,8 +96,8 @@ def require_eligible_voter(person: Person, *, path: str, age: int, day: date, of
         raise AgeUnclear(_("%(name)s 今年满 %(age)s 周岁，请核实是否已过生日。") % placeholders)
 
 
-def _get_meeting_day(locked: MeetingTransaction) -> date:
-    return to_local_date(locked.state.starts_at or locked.writer.now)
+def _get_meeting_day(state: rules.MeetingState, now: datetime) -> date:
+    return to_local_date(state.starts_at or now)
 
 
 def _get_procedure(locked: MeetingTransaction) -> Procedure:
@@ -106,7 +106,7 @@ def _get_procedure(locked: MeetingTransaction) -> Procedure:
 
 def require_present_at_meeting(locked: MeetingTransaction, *people: Person | None) -> None:
     """Ask about attendees who had died or moved away by the meeting's day."""
-    require_present(*people, on=_get_meeting_day(locked), by=locked.writer.by)
+    require_present(*people, on=_get_meeting_day(locked.state, locked.writer.now), by=locked.writer.by)
 
 
 def require_voting_eligibility(
@@ -120,28 +120,33 @@ def require_voting_eligibility(
 
     if capacity in ELIGIBLE[procedure.eligible] and capacity not in EX_OFFICIO:
         path = state.part or state.place  # `part`: the village group, compound or building that meets
-        require_eligible_voter(person, path=path, age=procedure.least_age, day=_get_meeting_day(locked), of_age=of_age)
+        require_eligible_voter(
+            person,
+            path=path,
+            age=procedure.least_age,
+            day=_get_meeting_day(locked.state, locked.writer.now),
+            of_age=of_age,
+        )
 
 
-def _list_ex_officio_members(locked: MeetingTransaction) -> tuple[list[ServingMember], str]:
+def _list_ex_officio_members(state: rules.MeetingState, now: datetime) -> tuple[list[ServingMember], str]:
     """Return the members who belong to a meeting by their office or membership, and the capacity they attend in."""
-    state = locked.state
-    eligible = _get_procedure(locked).eligible
+    eligible = (state.procedure or rules.NO_PROCEDURE).eligible
     if eligible in _rolls:
         capacity, list_members = _rolls[eligible]
-        members = list_members(state.convenor, _get_meeting_day(locked)) if state.convenor else []
+        members = list_members(state.convenor, _get_meeting_day(state, now)) if state.convenor else []
         return members, capacity
 
     if eligible in BY_OFFICE:
         group_kind, capacity = BY_OFFICE[eligible]
-        return list_serving_members(group_kind, state.place, _get_meeting_day(locked)), capacity
+        return list_serving_members(group_kind, state.place, _get_meeting_day(state, now)), capacity
 
     return [], ""
 
 
 def sync_ex_officio_roll(locked: MeetingTransaction) -> None:
     """Add a meeting's ex officio members to its roll, and strike those of a previously chosen procedure."""
-    members, capacity = _list_ex_officio_members(locked)
+    members, capacity = _list_ex_officio_members(locked.state, locked.writer.now)
     for line_uuid, line in locked.state.roll.items():
         is_from_other_procedure = line.capacity in EX_OFFICIO and line.capacity != capacity
         if is_from_other_procedure and not locked.state.sitting_seats:  # only while nobody has signed in
@@ -167,10 +172,10 @@ def _add_missing_members_to_roll(locked: MeetingTransaction, members: list[Servi
         Listed.objects.bulk_create(new_lines)
 
 
-def require_removable_from_roll(locked: MeetingTransaction, line: Listed | None) -> None:
+def require_removable_from_roll(state: rules.MeetingState, line: Listed | None, now: datetime) -> None:
     """Refuse to strike a serving member off a meeting's roll, which would lower the quorum."""
     if line is not None and line.capacity in EX_OFFICIO:
-        members, _capacity = _list_ex_officio_members(locked)
+        members, _capacity = _list_ex_officio_members(state, now)
         is_serving = any(member.is_same_person(line.person_id, line.name) for member in members)
         require(not is_serving, _("%(name)s 仍在任，是本会议的组成人员，不能移出名单。") % {"name": line.name})
 
@@ -203,7 +208,10 @@ def _share_household_in_member_list(locked: MeetingTransaction, absent: ServingM
         return False
 
     proxy = ServingMember(proxy_seat.person, proxy_seat.name)
-    return any(matcher(convenor, _get_meeting_day(locked), absent, proxy) for matcher in _households.values())
+    return any(
+        matcher(convenor, _get_meeting_day(locked.state, locked.writer.now), absent, proxy)
+        for matcher in _households.values()
+    )
 
 
 def _share_door_and_household(person: Person | None, other: Person | None) -> bool:

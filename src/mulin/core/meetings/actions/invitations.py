@@ -183,7 +183,7 @@ def remove_from_meeting_roll(*, number: str, listed: uuid.UUID, by: Viewer, now:
     with meeting_transaction(number, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
             line = Listed.objects.filter(meeting=locked.meeting, uuid=listed).select_related("person").first()
-            eligibility.require_removable_from_roll(locked, line)
+            eligibility.require_removable_from_roll(locked.state, line, now)
             locked.apply_entry("struck_off", {"listed": str(listed)})
 
             if line and line.person:

@@ -22,13 +22,14 @@ from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.groups import queries as groups
 from mulin.core.meetings import actions, queries, rules
+from mulin.core.meetings.actions.eligibility import require_removable_from_roll
 from mulin.core.meetings.forms.preparation import AddToRollForm, PublishNameForm
 from mulin.core.meetings.models import ERASED_NAME, Capacity, Listed, Meeting
 from mulin.core.meetings.queries.preparation import list_previous_meeting_roll
+from mulin.core.meetings.rules.preconditions import require_meeting_not_over
 from mulin.core.meetings.rules.procedure import ELIGIBLE
 from mulin.core.meetings.table import build_roll_export_rows
 from mulin.core.meetings.views.page_context import (
-    build_preparation_guard,
     get_managed_meeting_or_404,
     list_groups_in_meeting_area,
 )
@@ -161,9 +162,20 @@ def _build_remove_from_roll_action(request: Request, number: str, lines: Sequenc
             for line in lines:
                 actions.remove_from_meeting_roll(number=number, listed=line.uuid, by=by, now=now)
 
-    guard = build_preparation_guard(get_managed_meeting_or_404(request, number))
+    meeting = get_managed_meeting_or_404(request, number)
+
+    def require_removable() -> None:
+        state = queries.load_meeting_state(meeting)
+        require_meeting_not_over(state)
+        for line in lines:
+            require_removable_from_roll(state, line, timezone.now())
+
     return Action(
-        _("移出名单"), remove_people, guard=guard, note=_("应到人数和法定人数会重新计算。"), success=_("已移出名单。")
+        _("移出名单"),
+        remove_people,
+        guard=require_removable,
+        note=_("应到人数和法定人数会重新计算。"),
+        success=_("已移出名单。"),
     )
 
 
