@@ -17,6 +17,7 @@ from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.core.dates import ZONE
 from tests.apps.voice.test_tickets import WORDING
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.world import World, build_jpeg
 
 pytestmark = pytest.mark.django_db
@@ -147,3 +148,15 @@ def test_exports_mask_a_confidential_caller_in_the_words(world: World) -> None:
 
     for path in ("/desk/voices/", "/desk/tickets/"):
         assert "***（***）反映井盖响" in worker.get(path, {"save": "csv"}).getvalue().decode()
+
+
+def test_the_receipt_is_printed_although_the_hotlines_deadline_had_passed(world: World) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+    resident = Client()
+    Page(resident, "/say/").submit(words="井盖半夜响", community=world.gh.pk)
+    number = Voice.objects.get().thread.number
+    last_month = timezone.localdate() - timedelta(days=30)
+    ticket = worker.post(f"/desk/voice/{number}/", {"do": "ticket", "ticket": "B4686", "due_on": str(last_month)})
+    assert ticket.status_code == 302
+
+    assert resident.get(f"/said/{number}/slip.pdf")["Content-Type"] == "application/pdf"
