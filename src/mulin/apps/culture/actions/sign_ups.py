@@ -27,7 +27,7 @@ from mulin.apps.culture.actions.participants import (
     resolve_sign_up_companion,
 )
 from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
-from mulin.apps.culture.models import Activity, SignUp
+from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.queries import sign_up_lists
 from mulin.apps.culture.queries.activities import ACTIVE
@@ -439,6 +439,17 @@ def sign_up_party(
     return sign_up_parties(number=number, parties=[party], by=by, now=now, key=key, **options)[0]
 
 
+def require_shift_joinable(occasion: Occasion, now: datetime, *, is_from_paper: bool) -> None:
+    """Refuse helpers for a cancelled date, or for a past one unless they had signed up on paper."""
+    require(not occasion.cancelled, _("该场次已取消。"))
+    require(is_from_paper or now < occasion.ends_at, _("该场次已结束。志愿者须事先报名才能计入服务时长。"))
+
+
+def require_room_for_helpers(open_places: int, helper_count: int = 1) -> None:
+    """Refuse more helpers than a date still wants."""
+    require(helper_count <= open_places, _("该场次志愿者已招满，感谢您的支持，请选择其他场次。"))
+
+
 def sign_up_helpers(
     *,
     number: str,
@@ -461,8 +472,7 @@ def sign_up_helpers(
             return locked.earlier_result.split()
 
         occasion = locked.get_occasion(order)
-        require(not occasion.cancelled, _("该场次已取消。"))
-        require(signed_on or now < occasion.ends_at, _("该场次已结束。志愿者须事先报名才能计入服务时长。"))
+        require_shift_joinable(occasion, now, is_from_paper=bool(signed_on))
 
         roster = _SignUpRoster(locked, occasion.pk)
         open_places = occasion.helpers_wanted - roster.size
@@ -478,7 +488,7 @@ def sign_up_helpers(
                 sign_up.signed_at = signed_at
 
         codes = [roster.add_party([sign_up]) for sign_up in shift_sign_ups]
-        require(len(shift_sign_ups) <= open_places, _("该场次志愿者已招满，感谢您的支持，请选择其他场次。"))
+        require_room_for_helpers(open_places, len(shift_sign_ups))
         periods = [
             availability.BusyPeriod(sign_up.person_id, occasion.starts_at, occasion.ends_at)
             for sign_up in shift_sign_ups

@@ -32,8 +32,14 @@ from mulin.core.workbench import Action, Link, Record, choose_base_template, ser
 
 
 def _build_occasion_actions(
-    desk: ActivityDesk, occasion: Occasion, unconfirmed_shifts: list[Presence], *, can_add_helpers: bool
+    desk: ActivityDesk, occasion: Occasion, unconfirmed_shifts: list[Presence], open_places: int
 ) -> dict[str, Action]:
+    def require_helper_wanted() -> None:
+        sign_ups.require_room_for_helpers(open_places)
+        # Helpers may have signed up on paper in time, so a worker can still enter them after the date is over.
+        may_enter_paper = paper_sign_ups.may_enter_paper_sign_ups(desk.file.row, desk.request.viewer)
+        sign_ups.require_shift_joinable(occasion, desk.file.now, is_from_paper=may_enter_paper)
+
     actions = {
         "roll": desk.build_action(
             _("更正点名册") if occasion.rolled_at else _("录入点名册"),
@@ -62,7 +68,7 @@ def _build_occasion_actions(
             _("登记志愿者"),
             ShiftSignUpForm,
             sign_ups.sign_up_helpers,
-            offered=can_add_helpers,
+            guard=require_helper_wanted,
             note=_("志愿者姓名不公开。"),
             icon="hand-heart",
         ),
@@ -140,16 +146,9 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
     open_places = occasion.helpers_wanted - len(helpers)
     is_understaffed = takes_place and open_places > 0
     missing_helpers = open_places if is_understaffed and not is_over else 0
-    # Helpers may have signed up on paper in time, so a worker can still enter them after the date is over.
-    accepts_paper_sign_ups = is_understaffed and paper_sign_ups.may_enter_paper_sign_ups(activity, viewer)
 
     may_confirm = bool(attendance.list_shifts_to_confirm(occasion, unconfirmed_shifts, viewer))
-    actions = _build_occasion_actions(
-        desk,
-        occasion,
-        unconfirmed_shifts,
-        can_add_helpers=missing_helpers > 0 or accepts_paper_sign_ups,
-    )
+    actions = _build_occasion_actions(desk, occasion, unconfirmed_shifts, open_places)
     hint, next_step = _suggest_next_occasion_step(
         awaits_roll=actions["roll"].is_offered and not occasion.rolled_at,
         has_unconfirmed_shifts=bool(unconfirmed_shifts),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Mapping, Sequence
-from datetime import datetime
+from datetime import date, datetime
 
 from django.conf import settings
 from django.db import transaction
@@ -88,6 +88,14 @@ def _hash_sampling_frame(frame: dict[str, list[str]]) -> str:
     )
 
 
+def require_sample_drawable(survey: Survey) -> date:
+    """Return the day on which the sampling method was announced; refuse before that, and after the draw."""
+    require_sample_undrawn(survey)
+    if not survey.seed or survey.seed_on is None:
+        raise Refusal(_("请先公布抽样办法，次日再抽样。"))
+    return survey.seed_on
+
+
 def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
     """Draw the announced sample of households and return its size.
 
@@ -96,17 +104,15 @@ def draw_survey_sample(*, number: str, by: Viewer, now: datetime) -> int:
     """
     with write_to_register(by=by, now=now) as writer:
         survey = lock_survey(number, by)
-        require_sample_undrawn(survey)
-        if not survey.seed or survey.seed_on is None:
-            raise Refusal(_("请先公布抽样办法，次日再抽样。"))
+        announced_on = require_sample_drawable(survey)
 
-        sealed_day = Day.objects.filter(date=survey.seed_on).first()
+        sealed_day = Day.objects.filter(date=announced_on).first()
         frame = sampling_frame.build_sampling_frame(survey.place_path, last=survey.frame_last)
         sizes = sampling_frame.get_stratum_sample_sizes(survey)
         # Asking every household leaves nothing to chance, so it need not wait for the day's code.
         asks_everybody = sum(sizes.values()) >= sum(len(households) for households in frame.values())
         if sealed_day is None and not asks_everybody:
-            raise Refusal(_("%(day)s的校验码今晚封存，明天即可抽样。") % {"day": format_short_date(survey.seed_on)})
+            raise Refusal(_("%(day)s的校验码今晚封存，明天即可抽样。") % {"day": format_short_date(announced_on)})
 
         day_code = sealed_day.code if sealed_day else ""
         drawn_by_stratum = sample.draw(frame, sizes, f"{survey.seed}\n{day_code}")

@@ -88,7 +88,6 @@ def _build_sampling_actions(request: Request, survey: Survey) -> dict[str, Actio
     by = request.viewer
     now = timezone.now()
     require_undrawn = partial(sampling.require_sample_undrawn, survey)
-    was_announced_before_today = survey.seed_on is not None and survey.seed_on < to_local_date(now)
 
     def run_sampling(draw_sample: Callable[..., int], _form: object) -> str:
         drawn_count = draw_sample(number=number, by=by, now=now)
@@ -107,8 +106,8 @@ def _build_sampling_actions(request: Request, survey: Survey) -> dict[str, Actio
         "draw": Action(
             _("按公布的办法抽样"),
             partial(run_sampling, sampling.draw_survey_sample),
-            guard=require_undrawn,
-            offered=was_announced_before_today,
+            guard=partial(sampling.require_sample_drawable, survey),
+            offered=survey.seed_on != to_local_date(now),  # the draw uses that day's code, which is sealed at night
             note=_("抽样后名单不能更换。"),
             success="",
         ),
