@@ -61,7 +61,8 @@ def read_closed_month(community: Community) -> dict[str, object]:
     month = community.today.replace(day=1) - timedelta(days=1)
     if month < FIRST_DAY.date():
         return {}
-    if community.request(SECRETARY, f"/office/month/{month:%Y-%m}/month.json").status != 200:
+    report = community.request(SECRETARY, f"/office/month/{month:%Y-%m}/month.json")
+    if report.status != 200 or report.html:  # a secretary who is signed out gets the sign-in page
         return {}
 
     figures = {}

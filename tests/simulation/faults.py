@@ -49,7 +49,7 @@ EXEMPTIONS = (
     Exemption(
         "she was asked about an unknown name, and skipped it or chose a resident",
         {Promise.STORED},
-        (r"culture:\w+ come others", r"\w+:paste_(sign_ups|roll) text", "timebank:find balances holder-N"),
+        (r"culture:\w+ come others", r"\w+:paste_(sign_ups|roll|helpers) text", "timebank:find balances holder-N"),
     ),
     Exemption("she took the resident off the note, and so her rows", {Promise.KEPT}, (r"diary:write row\S+",)),
     Exemption(
@@ -82,7 +82,7 @@ EXEMPTIONS = (
         "its page has left her list, was hers only for that step, or shows it once a job has run",
         {Promise.SHOWN},
         (
-            "timebank:(desk refuse|applications decline) why",
+            "timebank:(desk refuse|applications? decline) why",
             "data_protection:sheet decide note",
             "nearby:new_centre source",
         ),
@@ -108,7 +108,7 @@ EXEMPTIONS = (
     Exemption(
         "the day that counts is the record's own, which the form does not show",
         {Promise.DEAD},
-        ("voice:who", "deliberation:wrong_seat", "election:many voters"),
+        ("voice:who", "deliberation:wrong_seat", "election:many voters", "meetings:roll add", "timebank:help people"),
     ),
     Exemption("a report drawn from a note bears the note's day", {Promise.CLOSED}, ("diary:entry draw",)),
     Exemption(
@@ -121,6 +121,11 @@ EXEMPTIONS = (
             r"reporting_\w+\.words_id",
             "the name of a confidential caller",
         ),
+    ),
+    Exemption(
+        "the secretary may not read it, so the erasure only counts it",
+        {Promise.ERASED},
+        ("a name in another community's table",),
     ),
     Exemption("a community leaves with all its data", {Promise.PRIVATE}, ("a withdrawn number on full_export_file",)),
 )
