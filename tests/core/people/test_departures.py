@@ -181,6 +181,31 @@ def test_what_her_proxy_agreed_to_still_counts_when_the_proxy_is_gone(world, by_
     assert queries.list_delegates(world.wang, "photo", on=today) == []
 
 
+@pytest.mark.parametrize(("role", "died"), [("principal", True), ("delegate", True), ("delegate", False)])
+def test_a_delegation_typed_after_a_departure_does_not_outlast_it(world, by_and_now, today, role, died):
+    people = {"principal": world.wang, "delegate": world.li}
+    left_on = today - 5 * A_DAY
+    people[role] = actions.record_departure(person=people[role], died=died, on=left_on, **by_and_now)
+    terms = {"purposes": ["voice"], "starts_on": SINCE, **people, **by_and_now}
+
+    for ends_on in (None, left_on + A_DAY):
+        with pytest.raises(Refusal, match="请填写结束日期"):
+            actions.create_delegation(ends_on=ends_on, **terms)
+
+    actions.create_delegation(ends_on=left_on, **terms)
+    assert list(checks.run_integrity_checks()) == []
+
+
+def test_whoever_has_moved_away_may_still_have_a_delegate(world, by_and_now, today):
+    principal = actions.record_departure(person=world.wang, on=today - 5 * A_DAY, **by_and_now)
+
+    delegation = actions.create_delegation(
+        principal=principal, delegate=world.li, purposes=["voice"], starts_on=SINCE, **by_and_now
+    )
+
+    assert delegation.ends_on is None
+
+
 def test_nobody_who_is_gone_gets_a_card(world, by_and_now):
     departed_person = actions.record_departure(person=world.li, **by_and_now)
     with pytest.raises(Refusal, match=r"已迁出.+无法办理"):

@@ -11,10 +11,12 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_full_date
+from mulin.core.people.changes.departures import has_died
 from mulin.core.people.declarations.life_events import build_delegate_vacancy_key
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Delegation, Person, Purpose
-from mulin.core.people.rules.presence import require_present
+from mulin.core.people.rules.presence import describe_departure, require_present
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import Refusal
 
@@ -34,6 +36,17 @@ def validate_date_range(starts_on: date, ends_on: date | None) -> None:
             raise Refusal(_("日期的年份有误：%(day)s。") % {"day": day})
     if ends_on is not None and ends_on < starts_on:
         raise Refusal(_("结束日期不能早于开始日期。"))
+
+
+def _require_end_by_departure(person: Person, starts_on: date, ends_on: date | None) -> None:
+    """Refuse a delegation that outlasts a departure which would have ended it, had it been recorded first."""
+    if person.left_on is None:
+        return
+
+    last_day = max(starts_on, person.left_on)
+    if ends_on is None or ends_on > last_day:
+        message = _("%(departure)s请填写结束日期，最迟为%(day)s。如档案有误，请先更正。")
+        raise Refusal(message % {"departure": describe_departure(person), "day": format_full_date(last_day)})
 
 
 def create_delegation(
@@ -56,6 +69,9 @@ def create_delegation(
         raise Refusal(_("请选择委托事项。"))
     validate_date_range(starts_on, ends_on)
     require_present(principal, delegate, on=starts_on, by=by)
+    _require_end_by_departure(delegate, starts_on, ends_on)
+    if principal.left_on and has_died(principal):  # whoever has only moved away may still send a delegate
+        _require_end_by_departure(principal, starts_on, ends_on)
 
     # If an earlier delegate died or moved away, staff were given a task to find a new one. This closes that task.
     fill_vacancy(build_delegate_vacancy_key(principal))
