@@ -141,7 +141,7 @@ def test_listed_goods_are_paid_once_and_only_with_free_hours(small_site: Install
     assert "卡内须保留 3 小时" in buy(small_site).text
     assert list_balances() == [300]
 
-    assert "可由桂明月" in card.follow("冲正").send().text
+    assert "可由桂明月" in card.follow("冲正").text
     assert "更正退回 · 大米（2 份） +5 小时" in open_card(small_site, SECRETARY).follow("冲正").submit().text
     assert list_balances() == [600]
     assert "大米 2 小时 30 分钟 0 桂花社区" in small_site.open("/desk/hours/goods/", WORKER).text
