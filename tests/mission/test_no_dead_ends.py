@@ -204,7 +204,7 @@ def test_the_supervisor_reverses_what_one_entered_on_the_others_card(small_site:
     holder = carry_two_hours("许志远")
     Login.objects.filter(username=WORKER).update(resident=holder.person)
     card = small_site.open(reverse("timebank:account", args=[holder.person.uuid]), WORKER)
-    assert "可通过“交给他人办理”交给马凤仙。" in card.follow("冲正").send().text
+    assert "可通过“交给他人办理”交给马凤仙。" in card.follow("冲正").text
 
     hand_over(card, SUPERVISOR)
     step = open_only_task(small_site, SUPERVISOR, "steps.handed")
