@@ -18,7 +18,7 @@ from mulin import canon
 from mulin.apps.culture.actions import lottery, sign_ups
 from mulin.apps.culture.actions.locking import ActivityTransaction, activity_transaction
 from mulin.apps.culture.actions.place_notices import notify_admitted_people
-from mulin.apps.culture.actions.sign_ups import require_sign_ups_taken
+from mulin.apps.culture.actions.sign_ups import require_shift_joinable, require_sign_ups_taken
 from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
 from mulin.apps.culture.models import Activity, Occasion, SignUp
 from mulin.apps.culture.queries import cardless_review, sign_up_lists
@@ -124,8 +124,7 @@ def admit_pending_sign_ups(locked: ActivityTransaction, shift: Occasion | None) 
 
 def _require_sign_up_open(locked: ActivityTransaction, shift: Occasion | None) -> None:
     if shift:
-        require(not shift.cancelled, _("该场次已取消。"))
-        require(locked.writer.now < shift.ends_at, _("该场次已结束。志愿者须事先报名才能计入服务时长。"))
+        require_shift_joinable(shift, locked.writer.now, is_from_paper=False)
     else:
         require_sign_ups_taken(locked.activity)
         require(locked.list_upcoming_occasions().exists(), _("该活动已结束或已取消。"))

@@ -137,11 +137,12 @@ def _build_import_context(source: Import, request: Request) -> dict[str, Any]:
 def show_import(request: Request, uuid: UUID) -> HttpResponse:
     """Show one import: its counts, its rejected rows, and anything that an undo could not reverse."""
     source = gate.get_visible_or_404(Import.objects.all(), request.viewer, "read", uuid=uuid)
+    wrote_rows = bool(source.new or source.changed) or undoing.has_rows_to_revert(source)
     action = Action(
         _("撤销本次导入"),
         lambda _form: _undo_now_or_in_background(source, request.viewer),
         guard=partial(undoing.require_undo_period_running, source, timezone.now()),
-        offered=source.state in undoing.UNDOABLE_STATES and bool(source.new or source.changed),
+        offered=source.state in undoing.UNDOABLE_STATES and wrote_rows,
         intro="imports/undo.html",
         note=_("撤销后如需恢复，须重新导入文件。"),
         success="",

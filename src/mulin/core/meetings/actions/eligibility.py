@@ -100,8 +100,8 @@ def _get_meeting_day(state: rules.MeetingState, now: datetime) -> date:
     return to_local_date(state.starts_at or now)
 
 
-def _get_procedure(locked: MeetingTransaction) -> Procedure:
-    return locked.state.procedure or rules.NO_PROCEDURE
+def _get_procedure(state: rules.MeetingState) -> Procedure:
+    return state.procedure or rules.NO_PROCEDURE
 
 
 def require_present_at_meeting(locked: MeetingTransaction, *people: Person | None) -> None:
@@ -114,7 +114,7 @@ def require_voting_eligibility(
 ) -> None:
     """Check the residence and age of a person who is listed or signed in with a vote."""
     state = locked.state
-    procedure = _get_procedure(locked)
+    procedure = _get_procedure(locked.state)
     if not person or not procedure.least_age:
         return
 
@@ -131,7 +131,7 @@ def require_voting_eligibility(
 
 def _list_ex_officio_members(state: rules.MeetingState, now: datetime) -> tuple[list[ServingMember], str]:
     """Return the members who belong to a meeting by their office or membership, and the capacity they attend in."""
-    eligible = (state.procedure or rules.NO_PROCEDURE).eligible
+    eligible = _get_procedure(state).eligible
     if eligible in _rolls:
         capacity, list_members = _rolls[eligible]
         members = list_members(state.convenor, _get_meeting_day(state, now)) if state.convenor else []
@@ -189,7 +189,7 @@ def require_proxy_from_household(
     `proxy` is the uuid of the proxy's `Attendance`. No age is checked here: the proxy must be signed in as a voting
     member (`STAKEHOLDER`), and the collective puts only adults on that roll.
     """
-    if _get_procedure(locked).eligible != "stakeholders":
+    if _get_procedure(locked.state).eligible != "stakeholders":
         return
 
     seat = Attendance.objects.filter(meeting=locked.meeting, uuid=proxy, capacity=Capacity.STAKEHOLDER).first()
@@ -225,7 +225,7 @@ def find_office_holder_roll_line(
     locked: MeetingTransaction, office: Office | None, roll: Iterable[Listed]
 ) -> Listed | None:
     """Find the roll line of a person signing in by office at a meeting made up of office holders."""
-    if office is None or _get_procedure(locked).eligible not in BY_OFFICE:
+    if office is None or _get_procedure(locked.state).eligible not in BY_OFFICE:
         return None
     if office.person_id:
         return next((line for line in roll if line.person_id == office.person_id), None)
