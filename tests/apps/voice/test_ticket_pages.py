@@ -159,4 +159,5 @@ def test_the_receipt_is_printed_although_the_hotlines_deadline_had_passed(world:
     ticket = worker.post(f"/desk/voice/{number}/", {"do": "ticket", "ticket": "B4686", "due_on": str(last_month)})
     assert ticket.status_code == 302
 
+    assert "社区最迟" not in resident.get(f"/said/{number}/").text
     assert resident.get(f"/said/{number}/slip.pdf")["Content-Type"] == "application/pdf"

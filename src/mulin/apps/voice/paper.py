@@ -153,14 +153,6 @@ def build_receipt_url(request: HttpRequest, number: str) -> str:
     return to_public_url(request.build_absolute_uri(reverse("voice:slip_door", query={"number": number})))
 
 
-def _find_promised_day(voice: Voice) -> date | None:
-    """Return the day that a receipt promises; none if a hotline's deadline had passed before the voice was recorded."""
-    if voice.reply_promised_by is None:
-        return None
-    day = to_deadline_day(voice.reply_promised_by)
-    return day if day >= to_local_date(voice.recorded_at) else None
-
-
 def render_receipts_pdf(request: HttpRequest, slips: Sequence[Receipt], paper: str) -> HttpResponse:
     """Render receipts as a PDF for an 80 mm roll, or in A5, two to a page."""
     communities = {place.path: place for place in list_communities(ended=True)}
@@ -178,7 +170,7 @@ def render_receipts_pdf(request: HttpRequest, slips: Sequence[Receipt], paper: s
                 community=place.title if place else "",
                 heard=to_local_date(voice.heard_at),
                 recorded=to_local_date(voice.recorded_at),
-                answer_by=_find_promised_day(voice),
+                answer_by=to_deadline_day(voice.reply_promised_by) if voice.reply_promised_by else None,
                 phone=choose_duty_phone(place, subdistrict),
                 link=build_receipt_url(request, voice.thread.number),
                 about=subject_lines[voice.pk][:_MAX_RECEIPT_TEXT_LENGTH],

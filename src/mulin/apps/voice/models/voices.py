@@ -297,7 +297,10 @@ class Voice(models.Model):
         """Return the deadline that the speaker is told, which is past a holiday even if the hotline's is not."""
         if self.due_at is None or self.danger:  # "by tomorrow" would tell somebody in danger to wait
             return None
-        return get_cached_calendar().postpone_deadline(self.due_at)
+
+        promised_by = get_cached_calendar().postpone_deadline(self.due_at)
+        # A hotline's deadline may have passed before the voice was recorded.
+        return promised_by if promised_by > self.recorded_at else None
 
     def cap_at_hotline_deadline(self, end: datetime) -> datetime:
         """Return the earlier of the given deadline and the hotline's."""
