@@ -35,6 +35,7 @@ RELEASE = "075de2e"
 FORMAT_2 = "6feeeaf0"
 FORMAT_3 = "613e4a60"
 FORMAT_4 = "5373f1d3e"
+FORMAT_5 = "1e18c5b63"
 KEPT_ROW_QUERIES = (
     "SELECT seq, hash FROM records_entry",
     "SELECT id, text FROM records_sealed",
@@ -194,6 +195,7 @@ def test_the_oldest_database_upgrades_and_its_backup_restores_with_keys_of_today
         pytest.param(FORMAT_2, marks=pytest.mark.postgresql),
         pytest.param(FORMAT_3, marks=pytest.mark.once),
         pytest.param(FORMAT_4, marks=pytest.mark.once),
+        pytest.param(FORMAT_5, marks=pytest.mark.once),
     ],
 )
 def test_a_released_database_upgrades_and_verifies(commit: str, tmp_path: Path) -> None:
@@ -208,7 +210,7 @@ def test_a_released_database_upgrades_and_verifies(commit: str, tmp_path: Path) 
 
 @pytest.mark.once
 @pytest.mark.django_db  # for the cached tables
-@pytest.mark.parametrize("commit", [FORMAT_2, FORMAT_3, FORMAT_4])
+@pytest.mark.parametrize("commit", [FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5])
 def test_a_released_backup_restores_and_verifies(commit: str, tmp_path: Path) -> None:
     """Its later keys file was written after one survey answer was erased."""
     recorded_home = unpack_archive(commit, tmp_path)
@@ -237,7 +239,7 @@ def test_the_earlier_migrations_still_make_the_tables_of_the_oldest_database(tmp
 
 
 @pytest.mark.once
-@pytest.mark.parametrize("commit", [FIRST, RELEASE, FORMAT_2, FORMAT_3, FORMAT_4])
+@pytest.mark.parametrize("commit", [FIRST, RELEASE, FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5])
 def test_an_old_set_opens_and_its_keys_name_models_of_today(commit: str, tmp_path: Path) -> None:
     """Rows of a model that a restore looks for under another name would not be erased again."""
     unpack_archive(commit, tmp_path)
