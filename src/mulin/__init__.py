@@ -2,6 +2,6 @@
 
 from mulin import former
 
-__version__ = "0.5.0"
+__version__ = "0.6.0.dev0"
 
 former.install_import_hook()
