@@ -140,7 +140,6 @@ NO_POLICY = {
     "reports.MonthSubmission": "the figures of a month; its pages ask for the verb and the place",
     "rounds.HandOut": "reached only from its table or its stops, which have policies",
     "rounds.Attempt": "reached only from its stop, which has a policy",
-    "rounds.Doubt": "reached only from its table, which has a policy",
     "rounds.Photo": "reached only from its stop, which has a policy",
     "rounds.Answer": "reached only from its stop, which has a policy",
     "voice.Round": "reached only from its matter, which has a policy",

@@ -171,7 +171,6 @@ OPEN = {
     "voice.Posted.attributes": "not plain text",
     "surveys.SurveyAnswer.values": "figures",
     "rounds.Answer.report_number": "a reference number",
-    "rounds.Doubt.wording": "a title, purpose or column of a table, which its residents read too",
     "people.ContactRecord.source": "the name of an app",
     "sheets.Listed.written": "keyed digests",
     "rounds.Stop.prefilled": "keys of questions",

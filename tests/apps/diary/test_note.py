@@ -12,7 +12,7 @@ from time_machine import TimeMachineFixture
 
 from mulin.apps.care.models import Ask, Contact, FollowUp
 from mulin.apps.diary.forms import NoteForm
-from mulin.apps.diary.models import DiaryEntry, DiaryPhoto
+from mulin.apps.diary.models import DiaryAddition, DiaryEntry, DiaryPhoto
 from mulin.apps.diary.personal_data import DiaryEntryData
 from mulin.apps.rounds.models import Answer
 from mulin.apps.voice.models import Voice
@@ -107,18 +107,27 @@ def test_a_note_goes_with_its_person_and_not_to_the_next_tenant(street: NewStree
         assert "欠了房租" not in record
 
 
-def test_a_forbidden_topic_never_reaches_colleagues(street: NewStreet) -> None:
-    forbidden = "她是基督徒"
-    shared_note = write(street, door="高立群")
-    refused_pages = [
-        write(street, door="高立群", text=forbidden),
-        shared_note.open("?do=add").send(text=forbidden),
-        shared_note.open("?do=change").send(text=forbidden),
-        write(street, door="高立群", text=forbidden, private="on").follow("设为同事可见").send(),
-    ]
+@pytest.mark.parametrize("words", ["心脏病犯了，喘不上气，家里没人", "心脏病"])
+def test_a_call_for_help_raises_its_alarm_whatever_it_names(street: NewStreet, words: str) -> None:
+    note = street.open(NOTE, "worker")
+    note.send(door="高立群", text=words, **note.choose("上门", "急需帮助"))
 
-    assert all("居民档案不得登记" in page.text for page in refused_pages)
-    assert DiaryEntry.objects.get(is_shared=True).text == WORDS
+    assert DiaryEntry.objects.get(is_shared=True).text == words
+    assert [name for name, _cause in list_urgent_tasks(street)] == ["高立群"]
+
+
+def test_a_shared_note_on_a_forbidden_topic_is_saved_with_advice(street: NewStreet) -> None:
+    note = write(street, door="高立群", text="她是基督徒，周日不在家")
+    assert "记录涉及宗教信仰" in note.text
+
+    note.open("?do=change").send(text="她是基督徒，周日上午不在家")
+    note.open("?do=add").send(text="儿子刑满释放了，想找工作")
+    write(street, door="高立群", text="高血压的药快吃完了", private="on").follow("设为同事可见").send()
+
+    record = open_record(street, "高立群").text
+    assert "她是基督徒，周日上午不在家" in record
+    assert "高血压的药快吃完了" in record
+    assert DiaryAddition.objects.get().text == "儿子刑满释放了，想找工作"
 
 
 def test_her_copy_leaves_out_a_note_that_became_a_confidential_request(street: NewStreet) -> None:

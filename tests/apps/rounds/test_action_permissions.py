@@ -17,7 +17,6 @@ from mulin.apps.rounds.actions import (
     cells,
     columns,
     corrections,
-    doubts,
     hand_outs,
     imports,
     matching,
@@ -56,13 +55,9 @@ def start_round(s: Scene, kind: str) -> Round:
     return round_
 
 
-@who_may({doubts.settle_doubts: WORKER})
-def test_reviewing(s: Scene) -> None:
-    terms = build_terms(s, [RoundQuestion("escort", "text", "陪同看病")])
-    targets = TargetList(Round.Target.PEOPLE, [build_target(s)])
-    (round_,) = rounds.create_rounds(kind="table", terms=terms, targets=targets, by=s.worker, now=s.now)
-
-    s.do(doubts.settle_doubts, round_=round_, passed=[round_.doubts.get().uuid], refused=[], by=s.colleague)
+@who_may({rounds.mark_table_seen: "marks.approve"})
+def test_seeing_a_new_table(s: Scene) -> None:
+    s.do(rounds.mark_table_seen, round_=start_round(s, "welfare"), by=s.secretary)
 
 
 @who_may(

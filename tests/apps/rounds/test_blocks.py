@@ -9,7 +9,7 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
-from mulin.apps.rounds.models import Answer, Doubt, Stop
+from mulin.apps.rounds.models import Answer, Stop
 from mulin.apps.rounds.queries.import_plan import RowChange
 from mulin.apps.rounds.queries.targets import list_person_targets
 from mulin.apps.rounds.rules.questions import RoundQuestion
@@ -96,7 +96,6 @@ def test_an_undo_brings_back_no_erased_name_and_skips_no_review(log: Page) -> No
 
     assert outcomes[1] == {"error": "相关内容此后又被修改，无法恢复原值。"}
     assert list_cells() == ["某人", "陪同看病"]
-    assert Doubt.objects.get().answer.value == "陪同看病"
 
 
 def test_a_new_free_row_is_dated_today(log: Page) -> None:

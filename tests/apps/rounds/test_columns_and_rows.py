@@ -10,7 +10,7 @@ import pytest
 from django.db import connection
 from django.utils import timezone
 
-from mulin.apps.rounds.actions.answers import AnswerInput
+from mulin.apps.rounds.actions.answers import AnswerInput, mark_emergency
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit
 from mulin.apps.rounds.actions.columns import ColumnChange, add_column, delete_column, restore_column, update_column
 from mulin.apps.rounds.actions.replies import confirm_reply, receive_reply
@@ -318,20 +318,43 @@ def test_an_option_fires_once_in_a_row_and_a_later_tick_only_if_asked(worker: di
     assert count_alarms() == 2
 
 
-def test_a_refused_subject_holds_up_neither_a_call_for_help_nor_a_danger(worker: dict[str, Any]) -> None:
+def test_a_sentence_on_a_forbidden_topic_is_stored_whole(worker: dict[str, Any]) -> None:
     table = create_table(REMARK, GAS)
-    with pytest.raises(Refusal, match="不得记录"):
-        record_visit(worker, {"gas": AnswerInput("软管老化", "刑满释放")})
-    with pytest.raises(Refusal, match="不得记录"):
-        update_row(stop=get_stop("高立群"), answers=build_answers(remark="信基督教，老上访户"), **worker)
+    remarks = record_visit(worker, {"gas": AnswerInput("正常", "他有糖尿病，看不清阀门")})
+    assert Answer.objects.get().note == "他有糖尿病，看不清阀门"
+    assert "“燃气情况”涉及疾病诊断" in remarks
 
-    answers = build_answers(remark="精神分裂症，没人做饭", gas="要人来")
-    receive_reply(round_=table, name="高立群", door="3-101", answers=answers, now=NOW)
-    confirm_reply(reply=Reply.objects.get(needs_help=True), **worker)
-    assert (read_cells()["remark"], count_alarms()) == ("（已略去），没人做饭", 1)
+    update_row(stop=get_stop("高立群"), answers=build_answers(remark="周日去做礼拜，下午在家"), **worker)
+    assert read_cells()["remark"] == "周日去做礼拜，下午在家"
+
+    answers = build_answers(remark="我有高血压")
+    receive_reply(round_=table, name="高立群", door="3-101", answers=answers, now=timezone.now())
+    confirm_reply(reply=Reply.objects.get(), **worker)
+    assert read_cells()["remark"] == "我有高血压"
 
     record_visit(worker, build_answers(remark="精神分裂症老人屋里煤气味很重"))
-    assert (read_cells()["remark"], Voice.objects.get().danger) == ("（已略去）", "gas")
+    assert (read_cells()["remark"], Voice.objects.get().danger) == ("精神分裂症老人屋里煤气味很重", "gas")
+
+
+@pytest.mark.parametrize("way", ["door", "row", "reply"])
+def test_a_bare_word_is_refused_but_holds_up_no_call_for_help(worker: dict[str, Any], way: str) -> None:
+    table = create_table(REMARK, GAS)
+
+    def send(answers: dict[str, AnswerInput]) -> None:
+        if way == "door":
+            record_visit(worker, mark_emergency(table.questions, answers))
+        elif way == "row":
+            update_row(stop=get_stop("高立群"), answers=answers, **worker)
+        else:
+            receive_reply(round_=table, name="高立群", door="3-101", answers=answers, now=NOW)
+            confirm_reply(reply=Reply.objects.get(), **worker)
+
+    with pytest.raises(Refusal, match="不得记录疾病诊断"):
+        send(build_answers(remark="糖尿病", gas="正常"))
+
+    send(build_answers(remark="糖尿病", gas="要人来"))
+    assert count_alarms() == 1
+    assert set(Answer.objects.values_list("value", flat=True)) == {"（已略去）", "要人来"}
 
 
 def test_rows_that_name_a_resident_follow_her_merge_copy_and_erasure(worker: dict[str, Any]) -> None:

@@ -64,6 +64,7 @@ def test_a_merged_amount_counts_once() -> None:
 
 def test_a_name_is_kept_without_a_refused_subject() -> None:
     assert clean_row_label("老周（基督教徒）") == "老周"
+    assert clean_row_label("老周（有心脏病，敲门要轻）") == "老周（有心脏病，敲门要轻）"
 
 
 def test_equal_rows_are_paired_first_and_rivals_not_at_all() -> None:

@@ -13,7 +13,7 @@ from django.urls import reverse
 from django.utils import timezone
 from openpyxl import Workbook, load_workbook
 
-from mulin.apps.rounds.models import Answer, Doubt, Round, Stop
+from mulin.apps.rounds.models import Answer, Round, Stop
 from mulin.apps.rounds.rules.column_types import YES_NO
 from mulin.apps.rounds.rules.questions import dump_questions
 from mulin.core.access.viewers import build_login_viewer
@@ -303,9 +303,19 @@ def test_an_identity_number_decides_among_namesakes(street: NewStreet) -> None:
     assert read_rows() == ["王建国3幢401", "贺敏3幢102"]
 
 
-def test_doubtful_words_go_to_a_second_person(street: NewStreet) -> None:
-    assert "另一位同事复核" in create(paste(street, "姓名\t备注\n贺敏\t陪同看病\n段建军\t少盐")).text
-    assert Doubt.objects.get().answer.value == "陪同看病"
+def test_sentences_on_a_forbidden_topic_are_imported_whole_and_become_no_options(street: NewStreet) -> None:
+    preview = paste(street, "姓名\t备注\n贺敏\t有糖尿病，少糖\n段建军\t有糖尿病，少糖\n陆文华\t有糖尿病，少糖")
+    create(preview)
+
+    assert [row.partition("|")[2] for row in read_rows()] == ["有糖尿病，少糖"] * 3
+    assert [(column.kind, column.options) for column in Round.objects.get().questions] == [("text", ())]
+
+
+def test_only_a_list_of_residents_loses_a_column_on_a_forbidden_topic(street: NewStreet) -> None:
+    assert "登记表不得询问宗教信仰" in paste(street, "姓名\t宗教活动\n贺敏\t每周\n段建军\t每月").text
+
+    create(paste(street, "宗教场所\t灭火器\n东街礼堂\t4\n西街小庙\t2"))
+    assert [column.label for column in Round.objects.get().questions] == ["宗教场所", "灭火器"]
 
 
 def test_a_sheet_for_each_building_becomes_one_table_in_the_year_she_chooses(street: NewStreet) -> None:

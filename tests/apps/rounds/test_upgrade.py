@@ -9,8 +9,10 @@ from __future__ import annotations
 from hashlib import sha256
 from importlib import import_module
 
+import pytest
 from django.apps import apps
 from django.db import connection
+from django.db.migrations.loader import MigrationLoader
 from django.utils import timezone
 
 from mulin.apps.rounds.models import Round, Stop
@@ -64,6 +66,25 @@ def test_an_earlier_note_counts_for_its_author_only(street: NewStreet) -> None:
     assert read_last_visit(street, "高立群", "worker") == "今天"
     assert read_last_visit(street, "高立群", "secretary") == "无走访记录"
     assert list_urgent_tasks(street) == []
+
+
+@pytest.mark.both_databases
+def test_a_table_whose_review_was_open_goes_to_the_secretary(street: NewStreet) -> None:
+    waiting, passed, _plain = (
+        Round.objects.create(kind="table", title=title, place_path="BG/GH/", made_at=NOW)
+        for title in ("陪同看病", "视力矫正", "春节走访")
+    )
+    with connection.cursor() as cursor:
+        cursor.execute("CREATE TABLE rounds_doubt (round_id bigint, passed_by text)")
+        cursor.execute("INSERT INTO rounds_doubt VALUES (%s, ''), (%s, 'login:x')", [waiting.pk, passed.pk])
+
+    name = "0015_tables_seen_by_the_secretary"
+    earlier_apps = MigrationLoader(None).project_state(("rounds", name)).apps
+    migration = import_module(f"mulin.apps.rounds.migrations.{name}")
+    migration.suggest_tables_under_review(earlier_apps, connection.schema_editor())
+
+    secretary = build_login_viewer(street.logins["secretary"], today=NOW.date())
+    assert [task.text for task in list_open_tasks(secretary, now=timezone.now(), only="rounds.new")] == ["陪同看病"]
 
 
 def test_a_call_stays_with_the_worker_who_had_taken_it(street: NewStreet) -> None:

@@ -130,10 +130,16 @@ def test_two_heads_at_a_door_are_two_households(street, table):
     ]
 
 
-def test_a_remark_about_a_diagnosis_is_named_and_not_stored(street):
-    preview = preview_list(street, "姓名,门牌,备注\n甄一心,3-901,有高血压\n")
+def test_a_remark_that_mentions_a_diagnosis_is_stored(street):
+    import_list(street, "姓名,门牌,备注\n甄一心,3-901,有高血压，药在床头\n")
 
-    assert "无法导入：有高血压" in preview.text
+    assert list(read_columns("甄一心").values()) == ["有高血压，药在床头"]
+
+
+def test_a_bare_diagnosis_is_named_and_not_stored(street):
+    preview = preview_list(street, "姓名,门牌,备注\n甄一心,3-901,高血压\n")
+
+    assert "无法导入：高血压" in preview.text
     preview = preview.submit(**preview.choose("继续导入，忽略这些内容"), do="check")
     finish_import(preview)
     assert read_columns("甄一心") == {}

@@ -1,10 +1,10 @@
-"""Which words are refused, which go to a second person, and which pass. The examples are model-labelled."""
+"""Which words name a forbidden topic, and which texts are nothing else. The examples are model-labelled."""
 
 from __future__ import annotations
 
 import pytest
 
-from mulin.core.people.rules.forbidden_topics import find_topic_sign
+from mulin.core.people.rules.forbidden_topics import find_bare_forbidden_topic, find_forbidden_topic
 
 
 @pytest.mark.parametrize(
@@ -20,24 +20,50 @@ from mulin.core.people.rules.forbidden_topics import find_topic_sign
         ("都好。" * 60 + "老上访户", "信访情况"),
     ],
 )
-def test_a_plain_word_is_refused(text: str, topic: str) -> None:
-    assert find_topic_sign(text) == (topic, True)
+def test_a_plain_word_is_found(text: str, topic: str) -> None:
+    assert find_forbidden_topic(text) == topic
 
 
 @pytest.mark.parametrize(
-    ("text", "topic"),
+    "text",
     [
-        ("陪同看病", "疾病诊断"),
-        ("视力矫正", "违法犯罪记录"),
-        ("改在晚上访问", "信访情况"),
-        ("常去教堂", "宗教信仰"),
-        ("在监狱", "违法犯罪记录"),
+        "两癌筛查",
+        "大病保险",
+        "白天主要联系人",
+        "微信教学",
+        "老伴病故",
+        "陪同看病",
+        "视力矫正",
+        "晚上访问方便",
+        "教堂路",
+        "",
     ],
 )
-def test_a_word_with_an_innocent_use_is_doubtful(text: str, topic: str) -> None:
-    assert find_topic_sign(text) == (topic, False)
-
-
-@pytest.mark.parametrize("text", ["两癌筛查", "大病保险", "白天主要联系人", "微信教学", "礼拜三在家", "老伴病故", ""])
 def test_services_and_everyday_words_pass(text: str) -> None:
-    assert find_topic_sign(text) is None
+    assert find_forbidden_topic(text) == ""
+
+
+@pytest.mark.parametrize(
+    ("value", "topic"),
+    [
+        ("基督教", "宗教信仰"),
+        ("（基督教徒）", "宗教信仰"),
+        ("道教", "宗教信仰"),
+        ("糖尿病。", "疾病诊断"),
+        ("高血压、糖尿病", "疾病诊断"),
+        ("乳腺癌", "疾病诊断"),
+        ("严重精神障碍患者", "疾病诊断"),
+        ("刑满释放人员", "违法犯罪记录"),
+        ("老上访户", "信访情况"),
+    ],
+)
+def test_a_value_that_only_names_a_topic_is_bare(value: str, topic: str) -> None:
+    assert find_bare_forbidden_topic(value) == topic
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["心脏病犯了", "脑梗了", "有高血压", "确诊肺癌", "患有糖尿病", "糖尿病，缺药", "她信佛", "两癌筛查", "老人", ""],
+)
+def test_a_sentence_is_never_bare(text: str) -> None:
+    assert find_bare_forbidden_topic(text) == ""

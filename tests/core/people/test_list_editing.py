@@ -63,10 +63,13 @@ def test_a_cell_that_a_colleague_changed_shows_both_values(street):
 
 
 def test_a_cell_refuses_what_the_roll_does_not_record(street):
-    result = save_cell(open_list(street), "贺敏", "mark.remark", "有高血压")
+    result = save_cell(open_list(street), "贺敏", "mark.remark", "高血压")
 
     assert result == {"error": "居民档案不得登记疾病诊断。"}
     assert not Mark.objects.exists()
+
+    save_cell(open_list(street), "贺敏", "mark.remark", "有高血压，晚上访问方便")
+    assert Mark.objects.get().value == "有高血压，晚上访问方便"
 
 
 def test_a_cell_of_another_community_or_of_the_dead_cannot_be_changed(street):

@@ -320,7 +320,7 @@ def test_a_column_that_was_edited_counts_before_the_record(street: NewStreet) ->
 
 @pytest.mark.parametrize(
     "cell",
-    ["低保", "[1]", '[{""标签"": ""低保"", ""止"": ""明年""}]', '[{""标签"": ""备注"", ""内容"": ""患有癌症""}]'],
+    ["低保", "[1]", '[{""标签"": ""低保"", ""止"": ""明年""}]', '[{""标签"": ""备注"", ""内容"": ""癌症""}]'],
 )
 def test_a_damaged_record_is_asked_about(street: NewStreet, cell: str) -> None:
     table = f'姓名,门牌,标签记录\n甄大海,3-501,"{cell}"\n'

@@ -9,7 +9,6 @@ from datetime import UTC, date, datetime, timedelta
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
-from mulin.core.people.rules.marks import find_forbidden_topic_in_text
 from mulin.core.refusals import Refusal
 
 EDIT_WINDOW = timedelta(days=1)
@@ -27,13 +26,6 @@ def clean_entry_text(text: str) -> str:
     if not cleaned_text:
         raise Refusal(_("请填写情况记录。"))
     return cleaned_text
-
-
-def require_shareable(*texts: str) -> None:
-    """Refuse to put a forbidden topic on a resident's record, where colleagues read it."""
-    for text in texts:
-        if topic := find_forbidden_topic_in_text(text):
-            raise Refusal(_("居民档案不得登记%(subject)s。请删去相关内容，或设为“仅自己可见”。") % {"subject": topic})
 
 
 def compute_text_digest(text: str) -> str:

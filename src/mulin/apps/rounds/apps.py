@@ -14,14 +14,13 @@ class RoundsConfig(AppConfig):
         """Register the policies, tasks, history, retention and the filling of forms' gaps."""
         from mulin.apps.rounds import history, policies, results, retention, roll_imports, tasks
         from mulin.apps.rounds.actions import answers, following, note_attempts
-        from mulin.apps.rounds.desk import doubts, form_rounds, note_part
+        from mulin.apps.rounds.desk import form_rounds, note_part
         from mulin.core import events
         from mulin.core.people import note_parts
 
         policies.register_policies()
         results.register_results()
         tasks.register_tasks()
-        doubts.register_review_task()
         retention.register_renewal_task()
         history.register_history()
         form_rounds.register_gap_filler()

@@ -63,6 +63,8 @@ class Round(models.Model):
         BUILDINGS = "buildings", _("幢楼")
         FREE = "free", pgettext_lazy("unit of counting", "条")
 
+    IMPERSONAL_TARGETS = (Target.SHOPS, Target.BUILDINGS, Target.FREE)
+
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     kind = models.CharField(max_length=10, choices=CurrentChoices(Kind))
     title = models.CharField(max_length=40)
@@ -71,6 +73,7 @@ class Round(models.Model):
     handler = models.CharField(max_length=60, blank=True)
     made_at = models.DateTimeField()
     made_by = models.CharField(max_length=60)
+    is_new_to_secretary = models.BooleanField(_("待书记查看"), default=False, db_default=False)
     closed_at = models.DateTimeField(null=True, blank=True)
     target = models.CharField(
         max_length=10, choices=CurrentChoices(Target), default=Target.PEOPLE, db_default=Target.PEOPLE
@@ -129,7 +132,7 @@ class Round(models.Model):
     @property
     def visits_residents(self) -> bool:
         """Whether the targets are residents or their homes, so that somebody can be met in person."""
-        return self.target not in {self.Target.SHOPS, self.Target.BUILDINGS, self.Target.FREE}
+        return self.target not in self.IMPERSONAL_TARGETS
 
     @property
     def missed_label(self) -> str:
@@ -428,24 +431,6 @@ class Answer(models.Model):
 
     class Meta:
         indexes = [models.Index(fields=["shown_in", "question", "number"], name="answer_in_cell")]
-
-
-class Doubt(models.Model):
-    """Words that may touch a forbidden topic, for a second person to read.
-
-    They are in an `answer`, in the typed name or door of an unmatched `stop`, or are the table's `wording`.
-    """
-
-    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
-    round = models.ForeignKey(Round, models.CASCADE, related_name="doubts", verbose_name=_("登记表"))
-    answer = models.OneToOneField(
-        Answer, models.CASCADE, null=True, blank=True, related_name="+", verbose_name=_("填写内容")
-    )
-    stop = models.ForeignKey(Stop, models.CASCADE, null=True, blank=True, related_name="+", verbose_name=_("所在行"))
-    wording = models.TextField(_("名称、用途或列"), blank=True)
-    made_at = models.DateTimeField()
-    made_by = models.CharField(max_length=60)
-    passed_by = models.CharField(_("复核人"), max_length=60, blank=True)
 
 
 class Photo(models.Model):

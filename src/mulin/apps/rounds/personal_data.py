@@ -145,7 +145,7 @@ def describe_traces(
 class StopData(PersonalModel[Stop]):
     model = Stop
     links = (DormantLink("person", "an open stop leaves its round, and one with answers stays"),)
-    includes = ("rounds.Attempt", "rounds.Photo", "rounds.Doubt")
+    includes = ("rounds.Attempt", "rounds.Photo")
     kept_because = gettext_lazy("这是全户共同的记录，已删除您的姓名，其余内容到期后删除")
     kept_when = Q(person=None, typed_name="")
     # A person has only one stop on a round, so the stops that `_join_stops` has emptied stay with the duplicate.

@@ -1,4 +1,4 @@
-"""Tasks of rounds: open stops, answers that differ from the roll, and residents' own answers.
+"""Tasks of rounds: open stops, answers that differ from the roll, residents' own answers, and new tables.
 
 A `TaskType` takes a name, a title, the permission needed, and a function that returns one row for each task.
 
@@ -26,6 +26,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.rounds.models import ROUND_PERMISSION, Reply, Round, Stop
+from mulin.apps.rounds.queries.new_tables import select_new_tables
 from mulin.apps.rounds.queries.stops import (
     LISTED,
     SETTLED,
@@ -42,6 +43,7 @@ from mulin.core.access.task_assignment import (
 )
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.people.models import APPROVE
 from mulin.core.places.grids import GridMap
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import tasks
@@ -222,6 +224,18 @@ def register_tasks() -> None:
             icon="door-open",
             suggestion=True,
             **STOP_COLUMNS | {"by": "noted_by"},
+        ),
+        TaskType(
+            "rounds.new",
+            _("查看新建的登记表"),
+            APPROVE,
+            lambda viewer, _now: select_new_tables(viewer),
+            day="made_at",
+            text="title",
+            key="uuid",
+            url=_build_round_url,
+            icon="list-checks",
+            suggestion=True,
         ),
         TaskType(
             "rounds.reply",

@@ -59,7 +59,7 @@ PRACTICES = (
         purpose=_("自己建表登记各类事务，名单随居民档案更新，可上门或电话填写。"),
         needs=NEEDS_RESIDENT_LIST,
         names=("rounds",),
-        lasting=("rounds.conflict", "rounds.doubt", "rounds.reply"),
+        lasting=("rounds.conflict", "rounds.reply"),
         at_start=True,
     ),
     _build_switchable_feature(

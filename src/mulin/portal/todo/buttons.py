@@ -46,7 +46,7 @@ _VERBS_AND_TYPES = (
             "practices.request press.review press.proof records.approve sharing.asked"
         ),
     ),
-    (pgettext_lazy("task", "复核"), "care.emergency press.unreviewed rounds.doubt"),
+    (pgettext_lazy("task", "复核"), "care.emergency press.unreviewed"),
     (pgettext_lazy("task", "确认"), "culture.hours resolutions.force rounds.reply rounds.renewal"),
     (pgettext_lazy("task", "导入"), "culture.paste"),
     (

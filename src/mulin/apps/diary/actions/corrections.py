@@ -22,8 +22,6 @@ from mulin.core.refusals import require
 def set_note_sharing(*, uuid: UUID, is_shared: bool, by: Viewer) -> None:
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
-        if is_shared:
-            rules.require_shareable(entry.text, entry.door, *entry.additions.values_list("text", flat=True))
         entry.is_shared = is_shared
         entry.save(update_fields=["is_shared"])
 

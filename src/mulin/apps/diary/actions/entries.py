@@ -130,9 +130,6 @@ def save_diary_entry(*, note: DiaryInput, by: Viewer, now: datetime) -> DiaryEnt
     if not by.can("voice.record", note.community.path):
         raise Http404
 
-    if note.is_shared:
-        rules.require_shareable(text, note.door)
-
     door, place = _resolve_sent_address(note, text, by)
     with transaction.atomic():
         try:
@@ -335,9 +332,6 @@ def update_diary_entry(
         if seen and seen != rules.compute_text_digest(entry.text):
             raise Refusal(_("该日记刚在其他设备上修改过，本次未保存。请打开查看后再修改。"))
 
-        if entry.is_shared:
-            rules.require_shareable(cleaned_text, door)
-
         earlier_versions = _list_stored_version_ids(entry)
         former_place = entry.place
         if heard_at != entry.heard_at.replace(second=0, microsecond=0):  # the form shows minutes
@@ -392,8 +386,6 @@ def append_to_diary_entry(*, uuid: UUID, text: str, by: Viewer, now: datetime, k
     cleaned_text = rules.clean_entry_text(text)
     with transaction.atomic():
         entry = lock_own_diary_entry(uuid, by=by)
-        if entry.is_shared:
-            rules.require_shareable(cleaned_text)
         if idempotency.claim_form_token(key, now=now) is None:
             DiaryAddition.objects.create(entry=entry, text=cleaned_text, at=now)
             search.refresh_search_index(DIARY, [entry.pk])

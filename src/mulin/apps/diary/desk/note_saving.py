@@ -26,6 +26,7 @@ from mulin.core.parsing import parse_uuid
 from mulin.core.people.changes.contacts import Finding
 from mulin.core.people.models import Person
 from mulin.core.people.note_parts import SentNote, note_sent
+from mulin.core.people.rules.forbidden_topics import find_forbidden_topic
 from mulin.core.people.rules.presence import require_present
 from mulin.core.places.queries import find_successor_on
 from mulin.core.records import idempotency
@@ -122,6 +123,13 @@ def _describe_contact(entry: DiaryEntry, note: DiaryInput, form: NoteForm) -> st
     return _("已记为：%(names)s，%(result)s。") % values
 
 
+def _advise_on_sharing(entry: DiaryEntry) -> str:
+    topic = find_forbidden_topic(entry.text) if entry.is_shared else ""
+    if not topic:
+        return ""
+    return _("记录涉及%(subject)s，如同事无需了解，可设为仅自己可见。") % {"subject": topic}
+
+
 def _store_note(note: DiaryInput, form: NoteForm, by: Viewer, now: datetime) -> SavedNote:
     entry = actions.save_diary_entry(note=note, by=by, now=now)
     if form.cleaned_data["result"] and not form.is_released and not entry.people.exists():
@@ -144,7 +152,8 @@ def _store_note(note: DiaryInput, form: NoteForm, by: Viewer, now: datetime) -> 
     else:
         warning = describe_unreported_danger(entry.text, entry.place.path)
         url = reverse("diary:entry", args=[entry.uuid])
-    return SavedNote(_join_sentences(*sentences, warning), url, is_warning=bool(warning))
+    closing_sentence = warning or _advise_on_sharing(entry)
+    return SavedNote(_join_sentences(*sentences, closing_sentence), url, is_warning=bool(warning))
 
 
 def _save_released_note(note: DiaryInput, form: NoteForm, by: Viewer, now: datetime) -> SavedNote:

@@ -15,7 +15,6 @@ from uuid import UUID
 from django.utils import translation
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.doubts import flag_doubtful_answers
 from mulin.apps.rounds.actions.roll_updates import RollField
 from mulin.apps.rounds.models import Answer, Attempt, Channel, Photo, Round, Stop
 from mulin.apps.rounds.queries.named_people import NamedPerson, find_named_people
@@ -25,7 +24,7 @@ from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, find_yearless
 from mulin.apps.rounds.rules.column_types import DATE, HAS_PHOTO, PERSON, PHOTO, compute_number
 from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, NOTHING, UNCHANGED, RoundQuestion
-from mulin.apps.rounds.rules.typed_texts import mask_secret_numbers, omit_refused_subjects, require_allowed_subject
+from mulin.apps.rounds.rules.typed_texts import explain_refused_value, mask_secret_numbers
 from mulin.apps.rounds.sealing import seal_value
 from mulin.core import events
 from mulin.core.danger.advice import ADVICE
@@ -36,12 +35,14 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.fact_editing import is_editable_fact, mask_fact_text, parse_fact_text
 from mulin.core.people.facts import Fact, FactType
+from mulin.core.people.rules.forbidden_topics import find_forbidden_topic
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.queries import find_latest_successor
 from mulin.core.questions import TEXT
 from mulin.core.records.attachments import sanitize_upload
 from mulin.core.refusals import Refusal, catch_refusal, require
 
+OMITTED = "（已略去）"
 SAID_NOTHING = (NOTHING, "无")  # two ways to type that there is none, such as no telephone
 
 
@@ -118,25 +119,17 @@ def _tells_of_emergency(question: RoundQuestion, given: AnswerInput) -> bool:
 
 
 def mark_emergency(questions: Iterable[RoundQuestion], answers: Mapping[str, AnswerInput]) -> dict[str, AnswerInput]:
-    """Mark all answers of a form if one calls for help or tells of a danger, so that no subject holds them up."""
+    """Mark all answers of a form if one calls for help or tells of a danger, so that no bare word holds them up."""
     answered_questions = [question for question in questions if question.key in answers]
     is_emergency = any(_tells_of_emergency(question, answers[question.key]) for question in answered_questions)
     return {key: replace(given, is_emergency=is_emergency) for key, given in answers.items()}
 
 
-def screen_answer(question: RoundQuestion, given: AnswerInput, *, may_refuse: bool) -> AnswerInput:
-    """Refuse an answer on a refused subject, or return it without those words if it must not be lost."""
-    # An option was checked with its column.
-    is_typed = not question.list_chosen_options(given.value)
-    value = omit_refused_subjects(given.value) if is_typed else given.value
-    screened = replace(given, value=value, note=omit_refused_subjects(given.note))
-
-    is_refusable = screened != given and may_refuse and not given.is_emergency
-    if is_refusable and not _tells_of_emergency(question, given):
-        require_allowed_subject(given.note)
-        require_allowed_subject(given.value)
-    # The roll must not get a shortened value; it refuses the whole one by its own rules.
-    return replace(screened, value=given.value) if question.fact else screened
+def can_send_back(question: RoundQuestion, given: AnswerInput) -> bool:
+    """Return whether a refused answer may hold up its form. A bare forbidden topic never holds up an emergency."""
+    if not explain_refused_value(given.value):
+        return True
+    return not (given.is_emergency or _tells_of_emergency(question, given))
 
 
 def _sanitize_photo(upload: bytes) -> bytes:
@@ -191,33 +184,37 @@ class AnswerWriter:
 
     def prepare(self, question: RoundQuestion, answer_input: AnswerInput, at: datetime) -> PreparedAnswer:
         """Check an answer for `store_answers`; a fact goes into the roll already."""
-        answer = Answer(attempt=self.attempt, question=question.key, at=at)
+        answer = Answer(attempt=self.attempt, question=question.key, note=_clean_note(answer_input.note), at=at)
         photo = b""
         try:
-            screened = screen_answer(question, answer_input, may_refuse=self.strict)
-            answer.note = _clean_note(screened.note)
-            if screened != answer_input:
-                remark = _("“%(question)s”中有不得登记的内容，已略去，其余照常保存。")
-                self.remarks.append(remark % {"question": question.title})
-
-            if question.kind == PHOTO and screened.photo:
-                photo = _sanitize_photo(screened.photo)
+            if question.kind == PHOTO and answer_input.photo:
+                photo = _sanitize_photo(answer_input.photo)
                 answer.value = HAS_PHOTO
             else:
-                self._set_value(question, answer, screened)
+                self._set_value(question, answer, answer_input)
         except Refusal as refusal:
-            if self.strict:
+            if self.strict and can_send_back(question, answer_input):
                 raise AnswerRefusal(self.stop_uuid, question.key, str(refusal)) from refusal
-            answer.value = _clean_note(omit_refused_subjects(answer_input.value))
+            answer.value = OMITTED if explain_refused_value(answer_input.value) else _clean_note(answer_input.value)
             answer.state = Answer.State.REFUSED
             answer.problem = _clean_note(str(refusal))
             self.remarks.append(_("“%(question)s”保存失败，已列入待办。") % {"question": question.title})
 
         self._set_call_for_help(question, answer)
-        # Words on a refused subject are read too, and whoever must deal with a danger gets them whole.
+        self._advise_on_topic(question, answer)
+
+        # A refused word is read too, and whoever must deal with a danger gets it.
         heard_value = _clean_note(answer_input.value) if question.kind == TEXT and not question.fact else answer.value
-        heard = replace(answer_input, value=heard_value, note=_clean_note(answer_input.note))
+        heard = replace(answer_input, value=heard_value, note=answer.note)
         return PreparedAnswer(self, question, answer, heard, _read_danger_in_answer(question, heard), photo)
+
+    def _advise_on_topic(self, question: RoundQuestion, answer: Answer) -> None:
+        if not self.attempt.stop.round.visits_residents:
+            return
+
+        if topic := find_forbidden_topic(f"{answer.value}，{answer.note}"):
+            remark = _("“%(question)s”涉及%(subject)s，请只保留工作必需的内容。")
+            self.remarks.append(remark % {"question": question.title, "subject": topic})
 
     def _add_missing_year(self, question: RoundQuestion, typed: str, at: datetime) -> str:
         day = find_yearless_day(question, typed, to_local_date(at))
@@ -254,7 +251,7 @@ class AnswerWriter:
         answer.person = named.person
         # A resident reads her own answer again, and must not learn from it whose a telephone number is.
         if self.attempt.channel != Channel.MESSAGE:
-            answer.value = omit_refused_subjects(named.text)
+            answer.value = named.text
         if named.remark:
             self.remarks.append(named.remark)
 
@@ -436,13 +433,7 @@ class PreparedAnswer:
 
 def store_answers(prepared_answers: Sequence[PreparedAnswer]) -> None:
     """Save what one person has entered into one table, and act on it; the writers get the remarks."""
-    if not prepared_answers:
-        return
-
-    answers = Answer.objects.bulk_create(prepared.answer for prepared in prepared_answers)
-    writer = prepared_answers[0].writer
-    writer.remarks += flag_doubtful_answers(writer.attempt.stop.round, answers, writer.by.ref, writer.now)
-
+    Answer.objects.bulk_create(prepared.answer for prepared in prepared_answers)
     for prepared in prepared_answers:
         if prepared.photo:
             Photo.objects.create(answer=prepared.answer, content=prepared.photo)

@@ -18,7 +18,6 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.cells import require_editable_cell
 from mulin.apps.rounds.actions.corrections import delete_emptied_table_attempts, describe_kept_reports, find_roll_field
-from mulin.apps.rounds.actions.doubts import flag_doubtful_answers
 from mulin.apps.rounds.actions.locks import lock_table_rows
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.actions.roll_updates import RollField, is_edit_superseded, read_given_text
@@ -74,8 +73,8 @@ def _deserialize_rows(rows: Rows) -> list[Any]:
     return [row.object for row in serializers.deserialize("python", distinct_rows)]
 
 
-def _bring_back_answers(rows: Rows) -> list[Answer]:
-    """Put answers in force again, and return those that had been deleted.
+def _bring_back_answers(rows: Rows) -> None:
+    """Put answers in force again.
 
     One that was only replaced keeps what an erasure or a merge has made of it since.
     """
@@ -88,7 +87,6 @@ def _bring_back_answers(rows: Rows) -> list[Answer]:
         raise Changed(_("相关内容此后又被修改，无法恢复原值。"))
 
     bulk_save_locked_rows(answers, ["replaced"])
-    return deleted_answers
 
 
 def _list_states(answers: Rows) -> list[tuple[int, str]]:
@@ -164,9 +162,7 @@ def _restore_answers(cells: Sequence[tuple[EditedCell, StopProgress]], by: Viewe
 
     # They still know their reports, so that none is registered twice.
     Answer.objects.filter(pk__in=replaced_ids).update(replaced=True)
-    if deleted_answers := _bring_back_answers(removed_rows):  # their doubts went with them
-        _cell, progress = cells[0]
-        flag_doubtful_answers(progress.stop.round, deleted_answers, by.ref, now)
+    _bring_back_answers(removed_rows)
     return remarks
 
 

@@ -15,7 +15,6 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.answers import AnswerWriter
-from mulin.apps.rounds.actions.doubts import flag_doubtful_wording
 from mulin.apps.rounds.actions.locks import lock_running_table, lock_stop_ids, lock_table
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Round, Stop
@@ -80,10 +79,9 @@ def _select_answers(round_: Round, key: str) -> QuerySet[Answer]:
     return Answer.objects.filter(attempt__stop__round=round_, question=key)
 
 
-def _store_columns(round_: Round, questions: Sequence[RoundQuestion], by: Viewer, now: datetime) -> None:
+def _store_columns(round_: Round, questions: Sequence[RoundQuestion]) -> None:
     require(len(questions) <= MOST_COLUMNS, _("每张登记表最多 %(n)s 列。") % {"n": MOST_COLUMNS})
     Round.objects.filter(pk=round_.pk).update(stored_questions=dump_questions(questions))
-    flag_doubtful_wording(Round.objects.get(pk=round_.pk), by.ref, now)
 
 
 def _refresh_rows(round_: Round, now: datetime) -> None:
@@ -96,7 +94,7 @@ def _refresh_rows(round_: Round, now: datetime) -> None:
 
 def _clean_column(round_: Round, question: RoundQuestion, by: Viewer) -> RoundQuestion:
     other_columns = _list_other_columns(round_, question.key)
-    validate_question(question, other_columns)
+    validate_question(question, other_columns, of_residents=round_.visits_residents)
     if not question.fact:
         return question
 
@@ -119,7 +117,7 @@ def add_column(*, round_: Round, change: ColumnChange, by: Viewer, now: datetime
 
         questions = list(table.questions)
         questions.insert(len(questions) if change.position is None else change.position, question)
-        _store_columns(table, questions, by, now)
+        _store_columns(table, questions)
         if not question.optional:
             _refresh_rows(table, now)
 
@@ -188,7 +186,7 @@ def _update_column_of_table(table: Round, change: ColumnChange, by: Viewer, now:
 
     questions = _list_other_columns(table, new.key)
     questions.insert(table.questions.index(old) if change.position is None else change.position, new)
-    _store_columns(table, questions, by, now)
+    _store_columns(table, questions)
 
     empties_cells = "" in change.moves.values()
     regroups_cells = changes_values and bool(new.unfinished or new.receipts)
@@ -239,7 +237,7 @@ def delete_column(*, round_: Round, key: str, by: Viewer, now: datetime, with_ce
                 column = DeletedColumn(replace(question, key=deleted_key), key, table.questions.index(question))
                 _store_deleted_columns(table, [column, *table.deleted_columns.values()])
 
-            _store_columns(table, _list_other_columns(table, key), by, now)
+            _store_columns(table, _list_other_columns(table, key))
             _refresh_rows(table, now)
 
 
@@ -259,7 +257,7 @@ def _forget_deleted_column(table: Round, key: str) -> None:
     _store_deleted_columns(table, [column for column in table.deleted_columns.values() if column.question.key != key])
 
 
-def _restore_column_of_table(table: Round, key: str, by: Viewer, now: datetime) -> None:
+def _restore_column_of_table(table: Round, key: str, now: datetime) -> None:
     question, former_key, position = table.deleted_columns[key]
     questions = list(table.questions)
     for other in questions:
@@ -270,7 +268,7 @@ def _restore_column_of_table(table: Round, key: str, by: Viewer, now: datetime) 
     restored_key = key.replace(DELETED_PREFIX, "q") if find_column(table, former_key) else former_key
     _select_answers(table, key).update(question=restored_key)
     questions.insert(position, replace(question, key=restored_key))
-    _store_columns(table, questions, by, now)
+    _store_columns(table, questions)
     _forget_deleted_column(table, key)
     _refresh_rows(table, now)
 
@@ -282,7 +280,7 @@ def restore_column(*, round_: Round, key: str, by: Viewer, now: datetime) -> Non
         require_running(tables[tables.index(round_)])
         for table in tables:
             if table.closed_at is None:
-                _restore_column_of_table(table, key, by, now)
+                _restore_column_of_table(table, key, now)
 
 
 def wipe_column(*, round_: Round, key: str, by: Viewer, now: datetime) -> None:

@@ -15,7 +15,6 @@ from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.corrections import delete_emptied_table_attempts
-from mulin.apps.rounds.actions.doubts import flag_doubtful_answers, flag_doubtful_lines, flag_doubtful_wording
 from mulin.apps.rounds.actions.locks import lock_running_table, lock_stop_ids, lock_table
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.actions.rounds import RoundTerms, build_stop, create_rounds, require_room
@@ -31,7 +30,6 @@ from mulin.apps.rounds.rules.progress import require_running
 from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions, validate_questions
 from mulin.core.db.bulk_insert import insert_rows
 from mulin.core.gate import Viewer
-from mulin.core.people.rules.forbidden_topics import find_topic_sign
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records import idempotency
 from mulin.core.records.locking import lock_row_or_404
@@ -84,21 +82,14 @@ def _build_attempt(stop_id: int, by: Viewer, now: datetime) -> Attempt:
     )
 
 
-def _create_stops(round_: Round, rows: Sequence[RowChange], by: Viewer, now: datetime) -> list[Stop]:
+def _create_stops(round_: Round, rows: Sequence[RowChange], now: datetime) -> list[Stop]:
     # By `changed_at`, `undo_update` knows the rows that an update has added.
     stops = [build_stop(round_, row.target, changed_at=now) for row in rows if row.stop_id is None]
-    Stop.objects.bulk_create(stops)
-    flag_doubtful_lines(round_, stops, by.ref, now)
-    return stops
-
-
-def _find_doubtful_values(rows: Sequence[RowChange]) -> set[str]:
-    values = {cell.value for row in rows for cell in row.cells}
-    return {value for value in values if not value.isascii() and find_topic_sign(value)}
+    return Stop.objects.bulk_create(stops)
 
 
 def _write_batch(round_: Round, rows: Sequence[RowChange], by: Viewer, now: datetime) -> list[Attempt]:
-    new_stops = iter(_create_stops(round_, rows, by, now))
+    new_stops = iter(_create_stops(round_, rows, now))
     stop_ids = [row.stop_id or next(new_stops).pk for row in rows]
     _select_changed_answers(rows, _withdraws_value).update(replaced=True, shown_in=None)
 
@@ -119,18 +110,11 @@ def _write_batch(round_: Round, rows: Sequence[RowChange], by: Viewer, now: date
     return attempts
 
 
-def _write_rows(
-    round_: Round, rows: Sequence[RowChange], doubtful_values: set[str], by: Viewer, now: datetime
-) -> list[Attempt]:
-    all_attempts = []
+def _write_rows(round_: Round, rows: Sequence[RowChange], by: Viewer, now: datetime) -> list[Attempt]:
+    attempts = []
     for start in range(0, len(rows), _BATCH_ROWS):
-        batch = rows[start : start + _BATCH_ROWS]
-        attempts = _write_batch(round_, batch, by, now)
-
-        values = doubtful_values.intersection(cell.value for row in batch for cell in row.cells)
-        flag_doubtful_answers(round_, Answer.objects.filter(attempt__in=attempts, value__in=values), by.ref, now)
-        all_attempts += attempts
-    return all_attempts
+        attempts += _write_batch(round_, rows[start : start + _BATCH_ROWS], by, now)
+    return attempts
 
 
 def import_table(
@@ -146,7 +130,6 @@ def import_table(
     """Create a table with these rows in their order. It puts nothing on anybody's walk."""
     require_permission_at(by, ROUND_PERMISSION, community_path)
     require_room(len(rows))
-    doubtful_values = _find_doubtful_values(rows)
 
     with transaction.atomic():
         if earlier_uuid := idempotency.claim_form_token(key, now=now):
@@ -155,7 +138,7 @@ def import_table(
         targets = TargetList(target_kind, [], communities=[community_path])
         terms = replace(terms, way=Round.Way.NONE)
         [round_] = create_rounds(kind=Round.Kind.TABLE, terms=terms, targets=targets, by=by, now=now)
-        _write_rows(round_, rows, doubtful_values, by, now)
+        _write_rows(round_, rows, by, now)
         idempotency.store_form_token_result(key, str(round_.uuid))
     return round_
 
@@ -188,8 +171,6 @@ def update_table(
     key: str = "",
 ) -> list[Attempt]:
     """Add `questions` to a table, and write rows that were computed from `round_` as it was loaded."""
-    doubtful_values = _find_doubtful_values(rows)
-
     with transaction.atomic():
         locked_round = lock_table(round_, by)
         if idempotency.claim_form_token(key, now=now) is not None:
@@ -201,11 +182,10 @@ def update_table(
 
         if questions:
             all_questions = [*round_.questions, *questions]
-            validate_questions(all_questions)
+            validate_questions(all_questions, of_residents=round_.visits_residents)
             locked_round.stored_questions = dump_questions(all_questions)
             locked_round.save(update_fields=["stored_questions"])
-            flag_doubtful_wording(locked_round, by.ref, now)
-        return _write_rows(locked_round, rows, doubtful_values, by, now)
+        return _write_rows(locked_round, rows, by, now)
 
 
 def undo_update(*, round_: Round, updated_at: datetime, by: Viewer, now: datetime) -> None:

@@ -44,7 +44,6 @@ def _set_target(stop: Stop, target: Target) -> None:
     require(not is_taken, message % {"name": stop.typed_name or stop.typed_door or stop.person or stop.place})
 
     Stop.objects.filter(pk=stop.pk).update(**columns, typed_name="", typed_door="", noted_place=None, change="")
-    stop.round.doubts.filter(stop=stop).delete()
 
 
 def match_rows(*, round_: Round, targets: Mapping[Stop, Target], by: Viewer, now: datetime) -> None:

@@ -6,12 +6,13 @@ A round is a list of targets to visit and ask. A stop is one of them: a person, 
 from __future__ import annotations
 
 from collections.abc import Mapping
+from dataclasses import replace
 from datetime import datetime
 
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.answers import AnswerInput, AnswerRefusal, clean_answer, join_answer_words, screen_answer
+from mulin.apps.rounds.actions.answers import AnswerInput, AnswerRefusal, can_send_back, clean_answer, join_answer_words
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit
 from mulin.apps.rounds.actions.rounds import add_stop
 from mulin.apps.rounds.models import ROUND_PERMISSION, Channel, Reply, Round, Stop
@@ -47,14 +48,14 @@ def _match_stop(round_: Round, name: str, door: str, now: datetime) -> Stop | No
 
 
 def _validate_answers(round_: Round, answers: Mapping[str, AnswerInput], *, needs_help: bool) -> None:
-    """Raise `AnswerRefusal` for the first answer that cannot be taken; no subject holds up a call for help."""
+    """Raise `AnswerRefusal` for the first answer that cannot be taken; no bare word holds up a call for help."""
     facts = get_asked_facts(round_.questions)
     for question in round_.questions:
         if question.key in answers:
+            given = replace(answers[question.key], is_emergency=needs_help)
             with catch_refusal() as caught:
-                screened = screen_answer(question, answers[question.key], may_refuse=not needs_help)
-                clean_answer(question, facts.get(question.fact), screened.value)
-            if caught.refusal:
+                clean_answer(question, facts.get(question.fact), given.value)
+            if caught.refusal and can_send_back(question, given):
                 raise AnswerRefusal(round_.uuid, question.key, caught.why)
 
 

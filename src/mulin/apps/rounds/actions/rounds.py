@@ -16,21 +16,27 @@ from uuid import uuid4
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.doubts import flag_doubtful_lines, flag_doubtful_wording
 from mulin.apps.rounds.actions.locks import lock_running_table, lock_stop_ids, lock_table
 from mulin.apps.rounds.actions.projection import refresh_stops
 from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Round, Stop
+from mulin.apps.rounds.queries.new_tables import list_secretary_paths
 from mulin.apps.rounds.queries.stops import LISTED, MOST_STOPS
 from mulin.apps.rounds.queries.targets import Target, TargetList
 from mulin.apps.rounds.rules.kinds import PERIODS, TEMPLATES
 from mulin.apps.rounds.rules.progress import require_running
-from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions, require_no_ethnic_group, validate_questions
+from mulin.apps.rounds.rules.questions import (
+    RoundQuestion,
+    dump_questions,
+    explain_refused_wording,
+    require_no_ethnic_group,
+    validate_questions,
+)
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.dates import add_months, to_local_date
 from mulin.core.events import FormRoundExtended, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people.facts.dwellings import DOOR_USE
-from mulin.core.people.rules.marks import find_forbidden_topic_in_text
+from mulin.core.people.models import APPROVE
 from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.actions import clean_place_name
 from mulin.core.places.models import Place
@@ -65,15 +71,16 @@ class RoundTerms:
     checks_safety: bool | None = None
 
 
-def require_permitted_wording(*texts: str) -> None:
-    """Refuse a name or purpose with a subject that no table may have."""
-    subject = find_forbidden_topic_in_text("。".join(texts))
-    require(not subject, _("登记表不得询问%(subject)s。") % {"subject": subject})
-    require_no_ethnic_group(*texts)
+def require_permitted_title(title: str, target_kind: str) -> None:
+    """Refuse a title that selects people by a forbidden topic or by their ethnic group."""
+    if target_kind not in Round.IMPERSONAL_TARGETS:
+        reason = explain_refused_wording(title)
+        require(not reason, reason)
+    require_no_ethnic_group(title)
 
 
 def _validate_columns(questions: Sequence[RoundQuestion], target_kind: str) -> None:
-    validate_questions(questions)
+    validate_questions(questions, of_residents=target_kind not in Round.IMPERSONAL_TARGETS)
     if target_kind == Round.Target.PEOPLE:
         return
 
@@ -90,7 +97,8 @@ def _clean_terms(terms: RoundTerms, target_kind: str) -> dict[str, Any]:
     """Return the columns that a round's terms give, refusing a subject that no round may have."""
     title = clean_place_name(terms.title, LONGEST_TITLE)
     purpose = clean_place_name(terms.purpose, LONGEST_PURPOSE)
-    require_permitted_wording(title, purpose)
+    require_permitted_title(title, target_kind)
+    require_no_ethnic_group(purpose)
     require(terms.keep_months in PERIODS and terms.way in {"", *Round.Way.values}, _("请从列表中选择。"))
 
     columns: dict[str, Any] = {
@@ -168,7 +176,6 @@ def _create_stops(round_: Round, targets: Sequence[Target]) -> None:
             stop.place = community
 
     Stop.objects.bulk_create(stops)
-    flag_doubtful_lines(round_, stops, round_.made_by, round_.made_at)
 
 
 def _build_address_key(target: Target) -> tuple[Any, ...]:
@@ -242,10 +249,10 @@ def create_rounds(
                 form_url=form_url,
                 made_at=now,
                 made_by=by.ref,
+                is_new_to_secretary=community_path not in list_secretary_paths(by),
                 **columns,
             )
             _create_stops(round_, own_targets)
-            flag_doubtful_wording(round_, by.ref, now)
             rounds.append(round_)
         idempotency.store_form_token_result(key, str(rounds[0].uuid))
     return rounds
@@ -292,10 +299,15 @@ def update_round(*, round_: Round, terms: RoundTerms, by: Viewer, now: datetime)
             _replace_questions(locked_round, terms.questions)
         if changes_questions or terms.way not in {"", locked_round.way}:
             refresh_stops(locked_round.stops.exclude(outcome="").values_list("pk", flat=True), now)
-        flag_doubtful_wording(Round.objects.get(pk=round_.pk), by.ref, now)
 
         if locked_round.form_url and terms.due_on and terms.due_on > (locked_round.due_on or today):
             publish_event(FormRoundExtended(locked_round.form_url, terms.due_on + FILE_KEPT_AFTER_DEADLINE, now))
+
+
+def mark_table_seen(*, round_: Round, by: Viewer) -> None:
+    """Note that the secretary has seen a new table."""
+    require_permission_at(by, APPROVE, round_.place_path)
+    Round.objects.filter(pk=round_.pk).update(is_new_to_secretary=False)
 
 
 def require_round_of_calls(round_: Round) -> None:

@@ -12,7 +12,6 @@ from django.utils.translation import gettext as _
 from mulin.apps.rounds.actions.answers import AnswerInput, mark_emergency
 from mulin.apps.rounds.actions.cells import TypedCell, set_answers
 from mulin.apps.rounds.actions.corrections import describe_kept_reports
-from mulin.apps.rounds.actions.doubts import flag_doubtful_lines
 from mulin.apps.rounds.actions.locks import lock_running_table, lock_stop, lock_table
 from mulin.apps.rounds.actions.rounds import add_stop, require_room
 from mulin.apps.rounds.models import Round, Stop
@@ -61,9 +60,7 @@ def add_row(
 
         require_running(table)
         stop = _create_stop(table, target or Target(table.place_path), by)
-        remarks = flag_doubtful_lines(table, [stop], by.ref, now)
-        remarks += update_row(stop=stop, answers=answers, by=by, now=now)
-    return list(dict.fromkeys(remarks))
+        return update_row(stop=stop, answers=answers, by=by, now=now)
 
 
 def add_free_rows(*, round_: Round, count: int, by: Viewer) -> list[Stop]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from django.db import transaction
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.rounds import LONGEST_TITLE, require_permitted_wording
+from mulin.apps.rounds.actions.rounds import LONGEST_TITLE, require_permitted_title
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, SavedTemplate
 from mulin.apps.rounds.queries.targets import RESIDENT_TARGETS
 from mulin.apps.rounds.rules.conditions import dump_conditions
@@ -20,9 +20,9 @@ from mulin.core.refusals import require
 _PLACE_FACTS = ("community", "compound", "building", "grid")
 
 
-def _clean_title(typed_title: str, place_path: str, template_id: int | None = None) -> str:
+def _clean_title(typed_title: str, target_kind: str, place_path: str, template_id: int | None = None) -> str:
     title = clean_place_name(typed_title, LONGEST_TITLE)
-    require_permitted_wording(title)
+    require_permitted_title(title, target_kind)
 
     namesake_ids = SavedTemplate.objects.filter(place_path=place_path, title=title).values_list("pk", flat=True)
     require(set(namesake_ids) <= {template_id}, _("本社区已有同名模板，请换一个名称。"))
@@ -43,7 +43,7 @@ def save_template(*, round_: Round, title: str, is_shared: bool, by: Viewer) -> 
     require_permission_at(by, ROUND_PERMISSION, round_.place_path)
     with transaction.atomic():
         return SavedTemplate.objects.create(
-            title=_clean_title(title, round_.place_path),
+            title=_clean_title(title, round_.target, round_.place_path),
             place_path=round_.place_path,
             is_shared=is_shared,
             target=round_.target,
@@ -61,7 +61,7 @@ def update_template(*, template: SavedTemplate, title: str, is_shared: bool, by:
     """Rename a template, and share it or stop sharing it."""
     require_permission_at(by, ROUND_PERMISSION, template.place_path)
     with transaction.atomic():
-        cleaned_title = _clean_title(title, template.place_path, template.pk)
+        cleaned_title = _clean_title(title, template.target, template.place_path, template.pk)
         SavedTemplate.objects.filter(pk=template.pk).update(title=cleaned_title, is_shared=is_shared)
 
 

@@ -6,6 +6,7 @@ from collections import Counter, defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import cached_property
+from itertools import filterfalse, islice
 from typing import Any
 
 from django.db.models import Count
@@ -20,6 +21,7 @@ from mulin.apps.rounds.rules.questions import DECLINED, RoundQuestion
 from mulin.core.access.grid_workers import get_grid_worker_names
 from mulin.core.dates import to_local_date
 from mulin.core.people.access_log import log_person_access
+from mulin.core.people.rules.forbidden_topics import find_forbidden_topic
 from mulin.core.places.grids import NO_GRID, get_grid_title
 from mulin.core.web.charts import render_meter
 from mulin.core.workbench.action_pages import Text
@@ -85,16 +87,20 @@ def _build_count(
 
 
 def list_value_counts(table: TableQuery, facet: Facet) -> list[RowCount]:
-    """Count a column's values under the other filters: its options in order, then the commonest others."""
+    """Count a column's values under the other filters: its options in order, then the commonest others.
+
+    A cell that names a forbidden topic is counted only under 其他, which is no filter.
+    """
     numbers = Counter[str]()
     for (_round_id, value), number in facet.count_rows(table.filter_stops(but=facet.filter)).items():
         numbers[value] += number
 
     options = [value for value in facet.choices if numbers[value] or len(facet.choices) <= MOST_VALUES]
     typed_values = sorted(numbers.keys() - {*options, DECLINED, BLANK}, key=lambda value: (-numbers[value], value))
+    listed_values = islice(filterfalse(find_forbidden_topic, typed_values), MOST_VALUES)
     last_values = [value for value in (DECLINED, BLANK) if numbers[value]]
     ticked = table.form.cleaned_data.get(facet.values_parameter, [])
-    values = dict.fromkeys([*options, *typed_values[:MOST_VALUES], *last_values, *ticked])
+    values = dict.fromkeys([*options, *listed_values, *last_values, *ticked])
 
     counts = []
     for value in values:

@@ -23,6 +23,7 @@ from mulin.apps.rounds.rules.questions import DECLINED, DECLINED_OR_UNSURE, Roun
 from mulin.core import parsing
 from mulin.core.forms.fields import DayField
 from mulin.core.people.facts.criteria import describe_range
+from mulin.core.people.rules.forbidden_topics import find_forbidden_topic
 from mulin.core.questions import MANY, ONE, TEXT
 from mulin.core.records.search import contains_all_search_words
 from mulin.core.workbench.action_pages import Text
@@ -37,8 +38,10 @@ class _ValuesField(forms.MultipleChoiceField):
     """The values that a column is filtered by; a text column can hold any."""
 
     def valid_value(self, value: str) -> bool:
-        """Accept every text that a cell could hold, except a declined answer."""
-        return value != DECLINED and "\x00" not in value
+        """Accept an option or any text that a cell could hold, except a declined answer and a forbidden topic."""
+        if value == DECLINED or "\x00" in value:
+            return False
+        return super().valid_value(value) or not find_forbidden_topic(value)
 
 
 def _to_number(bound: date | Decimal | int) -> int:
@@ -140,7 +143,8 @@ class Facet:
     def _build_fields(self) -> dict[str, forms.Field]:
         values_name, words_name, low_name, high_name = self.parameters
         errors = {"invalid_choice": _("不能按此项筛选。")}
-        fields: dict[str, forms.Field] = {values_name: _ValuesField(required=False, error_messages=errors)}
+        values_field = _ValuesField(choices=list(self.choices.items()), required=False, error_messages=errors)
+        fields: dict[str, forms.Field] = {values_name: values_field}
         if self.kind in RANGE_TYPES:
             fields[low_name] = self._build_bound_field(_("从"))
             fields[high_name] = self._build_bound_field(_("到"))

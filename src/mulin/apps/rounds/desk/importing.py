@@ -148,8 +148,6 @@ class ImportPreview:
         messages.success(self.request, _("此前已提交，未重复导入。") if is_repeated else _("已导入，未改动居民档案。"))
         if self.round and find_last_update_time(round_) == self.now:
             messages.info(self.request, _("如更新有误，可在“用 Excel 更新本表”页面撤销。"))
-        if round_.doubts.filter(made_at=self.now).exists():
-            messages.warning(self.request, _("所填内容可能涉及不得登记的信息，将由另一位同事复核。"))
         return redirect("rounds:round", round_.uuid)
 
     def _log_shown_rows(self, plan: UpdatePlan) -> None:

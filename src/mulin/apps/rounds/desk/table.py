@@ -20,12 +20,12 @@ from mulin.apps.rounds.actions.attempts import record_stop_met, record_stop_outc
 from mulin.apps.rounds.actions.corrections import withdraw_attempt
 from mulin.apps.rounds.actions.following import follows_roll
 from mulin.apps.rounds.actions.hand_outs import can_hand_out
+from mulin.apps.rounds.actions.rounds import mark_table_seen
 from mulin.apps.rounds.desk.cards import list_cards
 from mulin.apps.rounds.desk.column_menus import build_unhide_action, serve_column_menu
 from mulin.apps.rounds.desk.columns import MET, ROW_EXPORT, RoundColumns, name_outcomes
 from mulin.apps.rounds.desk.counts import CountStrip
 from mulin.apps.rounds.desk.deleted_columns import build_deleted_column_actions
-from mulin.apps.rounds.desk.doubts import build_review_action
 from mulin.apps.rounds.desk.hand_outs import build_hand_back_action, build_hand_out_action, redirect_to_walk
 from mulin.apps.rounds.desk.matching import build_match_action
 from mulin.apps.rounds.desk.printed_list import render_printed_list
@@ -39,6 +39,7 @@ from mulin.apps.rounds.forms.rounds import StopOutcomeForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
 from mulin.apps.rounds.queries.cells import TooManyRows
 from mulin.apps.rounds.queries.doors import read_channel, read_day
+from mulin.apps.rounds.queries.new_tables import select_new_tables
 from mulin.apps.rounds.queries.stops import load_progress
 from mulin.apps.rounds.queries.targets import describe_rule
 from mulin.core import gate, parsing
@@ -73,6 +74,7 @@ AGAIN = "again"
 WALK = "walk"
 PRINT = "print"
 MATCH = "match"  # takes one ticked row, else all unmatched ones
+FORMER_REVIEW = "review"  # earlier versions sent a colleague here to read doubtful words
 
 
 class RoundPage:
@@ -121,6 +123,14 @@ class RoundPage:
             note=_("已完成的对象不受影响。"),
         )
 
+    def _build_seen_action(self) -> Action:
+        new_tables = select_new_tables(self.viewer).filter(pk=self.round.pk)
+        return Action(
+            _("已阅"),
+            lambda _form: mark_table_seen(round_=self.round, by=self.viewer),
+            offered=self.round.is_new_to_secretary and new_tables.exists(),
+        )
+
     def _build_actions(self) -> dict[str, Action]:
         """Return the actions on the whole table; the script's requests for cells and rows need none."""
         if self.table.is_joined or self.action_name in {SAVE_CELLS, LIST_KEYS, SHOW_ROWS}:
@@ -129,7 +139,7 @@ class RoundPage:
         arguments = (self.round, self.viewer, self.now)
         totals = self.table.totals
         return {
-            "review": build_review_action(*arguments),
+            "seen": self._build_seen_action(),
             MATCH: build_match_action(*arguments),
             "unhide": build_unhide_action(self.table),
             **build_deleted_column_actions(*arguments),
@@ -214,7 +224,7 @@ class RoundPage:
             menu.append(("?changes=1", _("名单变动")))
 
         actions = self.listing.actions
-        offered_names = [name for name, action in actions.items() if action.is_offered and name != "add"]
+        offered_names = [name for name, action in actions.items() if action.is_offered and name not in {"add", "seen"}]
         return menu + [(table.build_url({"do": name}), actions[name].label) for name in offered_names]
 
     def build_context(self) -> dict[str, object]:
@@ -353,6 +363,8 @@ def show_round(request: Request, uuid: UUID) -> HttpResponse:
     """Show a round's table or its sheet for printing, or serve one of its actions."""
     round_ = gate.get_visible_or_404(Round.objects.all(), request.viewer, "read", uuid=uuid)
     page = RoundPage(request, round_, timezone.now())
+    if page.action_name == FORMER_REVIEW:
+        return redirect(request.path)
     if request.method == "POST" and "stop" in request.GET:
         return page.submit_outcome()
     if "assess" in request.GET:

@@ -18,6 +18,7 @@ from mulin.apps.rounds.rules.column_changes import VERSION_LENGTH, compute_colum
 from mulin.apps.rounds.rules.column_types import TYPE_LABELS, YES_NO, YES_NO_OPTIONS
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, RoundQuestion, translate_wording
 from mulin.core.people.facts import Fact
+from mulin.core.people.rules.forbidden_topics import find_forbidden_topic
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.questions import LONGEST_LABEL, MANY, MOST_OPTIONS, ONE, TEXT
 
@@ -248,7 +249,8 @@ class ColumnForm(forms.Form):
         question = self.build_question()
         if values["kind"] == ONE and not question.options and not self.stored_options:
             # A filled column that becomes a choice has its options already.
-            options = tuple(value for value in self.value_counts if value not in DECLINED_OR_UNSURE)
+            answers = [value for value in self.value_counts if value not in DECLINED_OR_UNSURE]
+            options = tuple(value for value in answers if not find_forbidden_topic(value))
             question = replace(question, options=options)
 
         return ColumnChange(

@@ -23,8 +23,9 @@ from mulin.apps.rounds.queries.named_people import find_named_people
 from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, asks_for_birth
 from mulin.apps.rounds.rules.column_types import DATE, PERSON, PHOTO, TYPE_LABELS, YES_NO
-from mulin.apps.rounds.rules.imported_cells import ColumnValues, explain_refused_text, list_options, read_column
+from mulin.apps.rounds.rules.imported_cells import ColumnValues, list_options, read_column
 from mulin.apps.rounds.rules.questions import MOST_COLUMNS, RoundQuestion
+from mulin.apps.rounds.rules.typed_texts import explain_refused_value
 from mulin.apps.rounds.rules.yearless_days import YearSpan, list_year_spans, propose_year_span
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.gate import Viewer
@@ -35,6 +36,7 @@ from mulin.core.people.matching.mention import Mention
 from mulin.core.people.matching.resolver import Scope
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.rules.choices import DoorUse
+from mulin.core.people.rules.forbidden_topics import find_forbidden_topic
 from mulin.core.people.rules.phone import mask_phone
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
@@ -168,11 +170,24 @@ class ImportPlan:
         if column.role != column.proposed_role or self._memory.recall(column.heading, column.role):
             column.is_sure = True
 
+    def _get_settled_target(self) -> str:
+        """Return what a row stands for, or "" if that must be guessed from the columns."""
+        target = self.choices.get("target")
+        return str(target) if target in Round.Target.values else ""
+
+    def _may_list_residents(self, columns: Sequence[FileColumn]) -> bool:
+        if target := self._get_settled_target():
+            return target not in Round.IMPERSONAL_TARGETS
+        return any(column.role in roles.IDENTIFYING_ROLES for column in columns)
+
     @cached_property
     def columns(self) -> list[FileColumn]:
         """The sheet's columns with their chosen roles."""
         staff = list_grid_worker_candidates([self.community.path], self.day)[self.community.path]
         columns = roles.propose_columns(self.sheet, self.scope, set(staff.values()))
+        if self._may_list_residents(columns):
+            roles.refuse_forbidden_columns(columns)
+
         for column in columns:
             self._choose_role(column)
             if column.role == roles.DOOR:
@@ -205,8 +220,8 @@ class ImportPlan:
         return self._matches_by_kind[target_kind]
 
     def _choose_target(self) -> str:
-        if self.choices.get("target") in Round.Target.values:
-            return str(self.choices["target"])
+        if target := self._get_settled_target():
+            return target
 
         # What begins with a day is a log, in which somebody may come up again.
         if next((column.role for column in self.columns if column.role != roles.SKIP), "") == DATE:
@@ -327,7 +342,8 @@ class ImportPlan:
     def _list_values(self, column: FileColumn, question: RoundQuestion, content: ColumnValues) -> list[PreviewValue]:
         """List a choice column's commonest texts, those that are no option first, each with the option it becomes."""
         counts = Counter(filter(None, content.values))
-        texts = sorted(counts, key=lambda text: (text not in content.misfits, -counts[text]))
+        texts = [text for text in counts if not find_forbidden_topic(text)]
+        texts.sort(key=lambda text: (text not in content.misfits, -counts[text]))
 
         present_codes = {code: codes[0] for codes in map(_list_value_codes, question.options) for code in codes}
         values = []
@@ -415,7 +431,7 @@ class ImportPlan:
     def _explain_matching_cell(self, role: str, cell: SheetCell, row: ListedRow) -> str:
         if role == roles.IDENTITY:  # its fault would quote the number
             return _("号码已损坏，未用于匹配。") if cell.fault else ""
-        if reason := cell.fault or explain_refused_text(cell.text):
+        if reason := cell.fault or explain_refused_value(cell.text):
             return reason
 
         if role != roles.NAME or self.target != Round.Target.PEOPLE or row.match is None or row.candidates:

@@ -10,7 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.rules.column_types import CHOICE_TYPES, DATE, MONEY, PERSON, YES_NO
 from mulin.apps.rounds.rules.imported_cells import clean_cell_text, is_true_of_most, propose_type, sample_texts
-from mulin.apps.rounds.rules.questions import RoundQuestion, explain_refused_subject
+from mulin.apps.rounds.rules.questions import RoundQuestion, explain_refused_subject, explain_refused_wording
 from mulin.apps.rounds.rules.typed_texts import mask_secret_numbers
 from mulin.core.imports.roll.columns import PERSON_FIELDS
 from mulin.core.people.matching.resolver import Scope
@@ -58,7 +58,7 @@ def _explain_refusal(column: FileColumn) -> str:
     # 是否带身份证 holds no number, but a few repeated account numbers are no options.
     has_digits = any(character.isdecimal() for text in column.samples for character in text)
     kind = ONE if column.proposed_type in CHOICE_TYPES and not has_digits else TEXT
-    return explain_refused_subject(RoundQuestion("", kind, column.heading))
+    return explain_refused_subject(RoundQuestion("", kind, column.heading), of_residents=False)
 
 
 def _build_column(sheet: Sheet, index: int) -> FileColumn:
@@ -132,6 +132,15 @@ def _find_door_column(columns: Sequence[FileColumn], within: str) -> None:
         if column.role in {TEXT, ONE} and is_true_of_most(column.samples[:_ADDRESSES_TRIED], is_door):
             column.role = DOOR
             return
+
+
+def refuse_forbidden_columns(columns: Sequence[FileColumn]) -> None:
+    """Leave out the columns that a table of residents may not have."""
+    for column in columns:
+        if reason := explain_refused_wording(column.heading):
+            column.refusal = reason
+            column.role = SKIP
+            column.is_sure = False
 
 
 def propose_columns(sheet: Sheet, scope: Scope, staff_names: Collection[str]) -> list[FileColumn]:

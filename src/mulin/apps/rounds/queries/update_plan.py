@@ -80,7 +80,7 @@ class UpdatePlan(ImportPlan):
         listed_people = [stop.person for stop in stops if stop.person and stop.pk in self._writable_ids]
         self.scope = Scope(viewer, round_.place_path, preferred=listed_people)
 
-    def _choose_target(self) -> str:
+    def _get_settled_target(self) -> str:
         return self.round.target
 
     def list_roles(self, column: FileColumn) -> dict[str, object]:

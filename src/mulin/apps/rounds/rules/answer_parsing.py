@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.rounds.rules.column_types import DATE, MONEY, NUMBER_LIMIT, NUMBER_SCALE, PERSON, PHOTO, format_number
 from mulin.apps.rounds.rules.option_lists import SEPARATOR, find_spelled_out_options
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, RoundQuestion
-from mulin.apps.rounds.rules.typed_texts import require_allowed_subject, require_no_card_number
+from mulin.apps.rounds.rules.typed_texts import explain_refused_value, require_no_card_number
 from mulin.core import parsing
 from mulin.core.parsing.days import parse_month_and_day
 from mulin.core.parsing.numerals import parse_number
@@ -68,7 +68,8 @@ def parse_free_text(typed: str) -> str:
     """Return a typed text as a table may keep it, or raise `Refusal`."""
     text = clean_unencrypted_text(typed, LONGEST_ANSWER)
     require_no_card_number(text)
-    require_allowed_subject(text)
+    if reason := explain_refused_value(text):
+        raise Refusal(reason)
     return text
 
 

@@ -23,9 +23,10 @@ from mulin.apps.rounds.rules.column_types import (
 )
 from mulin.apps.rounds.rules.option_lists import SEPARATOR, find_spelled_out_options, split_options
 from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, RoundQuestion
-from mulin.apps.rounds.rules.typed_texts import mask_secret_numbers, require_allowed_subject
+from mulin.apps.rounds.rules.typed_texts import explain_refused_value, mask_secret_numbers
 from mulin.apps.rounds.rules.yearless_days import YearSpan, complete_days
 from mulin.core.parsing.days import parse_month_and_day
+from mulin.core.people.rules.forbidden_topics import find_forbidden_topic
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.questions import MANY, MOST_OPTIONS, NUMBER, ONE, TEXT
 from mulin.core.refusals import Refusal, require
@@ -41,6 +42,7 @@ _CODE = re.compile(r"0\d+|\d{8,}")  # as a number it would lose its zeros, or be
 _YEAR_AND_MONTH = re.compile(r"(?:19|20)\d\d\.(?:0?[1-9]|1[0-2])")
 _DOTTED_DAY = re.compile(r"(?:[1-9]|1[0-2])\.[1-3]?\d")
 _CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f]")
+_FIRST_WORD = re.compile(r"[\w·#-]+")
 _TWO_DECIMALS = re.compile(r".*\.\d\d")
 _YUAN = re.compile("[¥￥]|(?<![单万千亿])元")
 _QUANTITY = re.compile(r"(-?[\d,.]+) ?([^\W\da-zA-Z十百千万亿多余半]{1,3}|kg|[㎡%])")  # 2袋, but not 2万
@@ -53,28 +55,21 @@ def require_row_count(count: int) -> None:
     require(count <= MOST_ROWS, _("每张登记表最多 %(n)s 行，请拆分后再导入。") % {"n": MOST_ROWS})
 
 
-def explain_refused_text(text: str) -> str:
-    """Return why no table may hold a text, or ""."""
-    try:
-        require_allowed_subject(text)
-    except Refusal as refusal:
-        return str(refusal)
-    return ""
-
-
 def clean_cell_text(text: str) -> str:
     """Return a cell's text on one line, with identity and card numbers masked."""
     return mask_secret_numbers(collapse_whitespace(_CONTROL_CHARACTER.sub(" ", text)))
 
 
 def clean_row_label(text: str) -> str:
-    """Return a written name or door without the words that no table may hold."""
+    """Return a written name or door without a bare forbidden topic after it, as in 老周（基督教徒）."""
     label = clean_cell_text(text)[:LONGEST_ROW_LABEL]
-    if not explain_refused_text(label):
-        return label
+    if explain_refused_value(label):
+        return ""
 
-    allowed_words = " ".join(word for word in re.findall(r"[\w-]+", label) if not explain_refused_text(word))
-    return "" if explain_refused_text(allowed_words) else allowed_words
+    first_word = _FIRST_WORD.match(label)
+    if first_word and explain_refused_value(label[first_word.end() :]) and not find_forbidden_topic(first_word[0]):
+        return first_word[0]
+    return label
 
 
 def _parse_fitting_value(question: RoundQuestion, text: str) -> str | None:
@@ -171,7 +166,8 @@ def propose_type(heading: str, cells: Sequence[SheetCell]) -> str:
     are_repeated = len(distinct_texts) <= filled_count * 2 // 3 or bool(distinct_texts & TICKS)
     are_few = are_repeated and 0 < len(distinct_texts) <= _MOST_PROPOSED_OPTIONS
     are_short = all(len(text) <= _LONGEST_PROPOSED_OPTION for text in distinct_texts)
-    return ONE if are_few and are_short else TEXT
+    may_be_options = are_few and are_short and not any(map(find_forbidden_topic, distinct_texts))
+    return ONE if may_be_options else TEXT
 
 
 def list_options(kind: str, cells: Sequence[SheetCell]) -> tuple[str, ...]:
@@ -183,7 +179,7 @@ def list_options(kind: str, cells: Sequence[SheetCell]) -> tuple[str, ...]:
     counts = Counter[str]()
     for written_text, count in Counter(cell.text for cell in cells).items():
         text = OPTIONS_BY_MARK[written_text] if written_text in marks else clean_cell_text(written_text)
-        if text and text not in DECLINED_OR_UNSURE and not explain_refused_text(text):
+        if text and text not in DECLINED_OR_UNSURE and not find_forbidden_topic(text):
             counts.update(dict.fromkeys(split_options(text) if kind == MANY else [text], count))
     return tuple(option for option, _count in counts.most_common(MOST_OPTIONS))
 
@@ -201,7 +197,7 @@ def _read_text(question: RoundQuestion, written_text: str) -> _Reading:
 
     value = _parse_fitting_value(question, text)
     is_free_text = value is None or question.kind in {TEXT, PERSON}
-    if is_free_text and (reason := explain_refused_text(text)):
+    if is_free_text and (reason := explain_refused_value(text)):
         return _Reading("", warning=_("不导入。%(reason)s") % {"reason": reason})
 
     was_masked = text.count("*") > written_text.count("*")

@@ -15,7 +15,7 @@ from mulin.apps.rounds.rules.consequences import TICK_FIELDS, Consequence
 from mulin.apps.rounds.rules.option_lists import list_stored_options
 from mulin.core.danger.work_reports import read_danger_in_work_report
 from mulin.core.people.rules.choices import ETHNICITIES
-from mulin.core.people.rules.marks import find_forbidden_topic_in_text
+from mulin.core.people.rules.forbidden_topics import find_forbidden_topic
 from mulin.core.questions import LONGEST_LABEL, MANY, MOST_OPTIONS, NUMBER, TEXT, Question
 from mulin.core.refusals import Refusal, require
 
@@ -158,28 +158,36 @@ def tells_ethnic_group(question: RoundQuestion) -> bool:
     return question.fact == "ethnicity" or _has_group_option(question) or bool(_ETHNIC_GROUP.search(question.label))
 
 
-def explain_refused_subject(question: RoundQuestion) -> str:
-    """Return why a question may not be asked at a door, or ""."""
+def explain_refused_wording(*texts: str) -> str:
+    """Return why a table of residents or their homes may not have such a title, column or option, or ""."""
+    topic = next(filter(None, map(find_forbidden_topic, texts)), "")
+    return _("登记表不得询问%(subject)s。") % {"subject": topic} if topic else ""
+
+
+def explain_refused_subject(question: RoundQuestion, *, of_residents: bool = True) -> str:
+    """Return why a question may not be asked, or ""; forbidden topics are refused only in a table `of_residents`."""
     if question.fact:  # residents' records have that field already
         return ""
-    if subject := find_forbidden_topic_in_text("。".join(question.texts)):
-        return _("登记表不得询问%(subject)s。") % {"subject": subject}
+    if of_residents and (reason := explain_refused_wording(*question.texts)):
+        return reason
     if question.kind in {TEXT, NUMBER, PHOTO} and _SECRET_NUMBER_WORDS.search(question.label):
         return _("证件号码和银行账号必须加密保存。")
     return ""
 
 
-def validate_questions(questions: Sequence[RoundQuestion]) -> None:
+def validate_questions(questions: Sequence[RoundQuestion], *, of_residents: bool = True) -> None:
     """Refuse the first question that may not be asked, with its title before the reason."""
     require(len(questions) <= MOST_COLUMNS, _("每张登记表最多 %(n)s 列。") % {"n": MOST_COLUMNS})
     for position, question in enumerate(questions):
         try:
-            validate_question(question, earlier_questions=questions[:position])
+            validate_question(question, earlier_questions=questions[:position], of_residents=of_residents)
         except Refusal as refusal:
             raise Refusal(_("%(act)s：%(subject)s") % {"act": question.title, "subject": refusal}) from refusal
 
 
-def validate_question(question: RoundQuestion, earlier_questions: Sequence[RoundQuestion]) -> None:
+def validate_question(
+    question: RoundQuestion, earlier_questions: Sequence[RoundQuestion], *, of_residents: bool = True
+) -> None:
     """Refuse a question that may not be asked, or not beside the others."""
     require(question.kind in TYPE_LABELS, _("请从列表中选择。"))
     require(question.label.strip(), _("请填写列名。"))
@@ -196,5 +204,5 @@ def validate_question(question: RoundQuestion, earlier_questions: Sequence[Round
     # A tick sets the rows with its option apart: in the filters, on 待办 or among the requests.
     if question.consequences and tells_ethnic_group(question):
         raise Refusal(_("登记表不得按民族筛选对象。此列的列名或选项涉及民族，请取消各选项后的勾选。"))
-    if reason := explain_refused_subject(question):
+    if reason := explain_refused_subject(question, of_residents=of_residents):
         raise Refusal(reason)

@@ -15,7 +15,7 @@ from typing import NamedTuple
 from mulin.core.people.actions.marks import LONGEST_VALUE
 from mulin.core.people.models import Mark, MarkKind
 from mulin.core.people.queries.personal_details import clean_unencrypted_text
-from mulin.core.people.rules.marks import require_no_forbidden_topic
+from mulin.core.people.rules.marks import require_no_bare_forbidden_topic
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.refusals import Refusal
 
@@ -64,7 +64,7 @@ def _parse_record(fields: dict[str, str]) -> ImportedMark:
     if not name or "" < ends_on < starts_on or (is_past and not ends_on):
         raise ValueError(fields)
 
-    require_no_forbidden_topic(value)
+    require_no_bare_forbidden_topic(value)
     value = clean_unencrypted_text(value, LONGEST_VALUE)
     return ImportedMark(
         name, applies=True, value=value, starts_on=starts_on, ends_on=ends_on, is_past=is_past, checked_on=checked_on

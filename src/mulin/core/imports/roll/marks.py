@@ -44,7 +44,7 @@ from mulin.core.people.models import MarkKind
 from mulin.core.people.queries import mark_kinds
 from mulin.core.people.queries.mark_kinds import BUILTIN_COLUMNS
 from mulin.core.people.queries.personal_details import clean_unencrypted_text
-from mulin.core.people.rules.marks import require_no_forbidden_topic
+from mulin.core.people.rules.marks import require_no_bare_forbidden_topic
 from mulin.core.people.rules.phone import split_off_phone
 from mulin.core.refusals import Refusal, catch_refusal, require
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS
@@ -130,7 +130,7 @@ def _parse_resident_mark_details(name: str, text: str) -> ImportedMark:
 
 
 def _clean_resident_mark_value(text: str) -> str:
-    require_no_forbidden_topic(text)
+    require_no_bare_forbidden_topic(text)
     return clean_unencrypted_text(text, LONGEST_VALUE)
 
 

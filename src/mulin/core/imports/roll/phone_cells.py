@@ -12,7 +12,7 @@ from mulin.core.imports.roll.mark_records import ImportedMark
 from mulin.core.imports.roll.marks import MARKS, load_imported_resident_marks
 from mulin.core.people.models import SENSITIVE
 from mulin.core.people.queries.mark_kinds import BUILTIN_COLUMNS, CONTACT, CONTACT_PHONE
-from mulin.core.people.rules.marks import require_no_forbidden_topic
+from mulin.core.people.rules.marks import require_no_bare_forbidden_topic
 from mulin.core.people.rules.phone import list_noted_phones
 from mulin.core.refusals import catch_refusal
 from mulin.core.spreadsheet import SheetRow
@@ -23,7 +23,7 @@ def _add_emergency_contact(draft: ImportDraft, line: SheetRow, number: str, note
     marks = load_imported_resident_marks(draft.get_row_text(line, MARKS))
     values = {BUILTIN_COLUMNS[CONTACT].name: note, BUILTIN_COLUMNS[CONTACT_PHONE].name: number}
     with catch_refusal() as attempt:
-        require_no_forbidden_topic(note)
+        require_no_bare_forbidden_topic(note)
     may_store = get_viewer_for_resident_lookups(draft.by).can_somewhere(SENSITIVE)
     if attempt.refusal or not may_store or any(mark.name in values for mark in marks):
         return False

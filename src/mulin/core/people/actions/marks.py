@@ -18,7 +18,7 @@ from mulin.core.people.models import SENSITIVE, Edit, Mark, MarkKind, Person
 from mulin.core.people.queries import mark_kinds
 from mulin.core.people.queries.mark_kinds import get_resident_mark_kinds_by_code, list_mark_kinds_for_places
 from mulin.core.people.queries.personal_details import clean_unencrypted_text
-from mulin.core.people.rules.marks import require_no_forbidden_topic
+from mulin.core.people.rules.marks import require_no_bare_forbidden_topic
 from mulin.core.people.rules.phone import clean_phone_number, split_off_phone
 from mulin.core.places.permission import require_permission_at
 from mulin.core.refusals import Refusal, require
@@ -29,7 +29,7 @@ LONGEST_VALUE = 200
 def clean_resident_mark_detail(kind: MarkKind, text: str) -> str:
     """Validate and normalise the detail text of a mark on a resident's record."""
     value = clean_unencrypted_text(text, LONGEST_VALUE)
-    require_no_forbidden_topic(value)
+    require_no_bare_forbidden_topic(value)
     if kind.type == MarkKind.Type.PHONE:
         value = clean_phone_number(value)
     require(value or kind.is_flag, _("请填写“%(name)s”的内容。") % {"name": kind.title})

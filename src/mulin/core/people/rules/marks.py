@@ -7,9 +7,9 @@ import re
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.core.people.rules.forbidden_topics import find_topic_sign
+from mulin.core.people.rules.forbidden_topics import find_bare_forbidden_topic, find_forbidden_topic
 from mulin.core.places.normalization import build_name_key
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, require
 
 _STORED_ELSEWHERE = (
     (
@@ -22,16 +22,18 @@ _STORED_ELSEWHERE = (
 )
 
 
-def find_forbidden_topic_in_text(text: str) -> str:
-    """Return the topic that must not be recorded, such as religion, which a text plainly names; else ""."""
-    sign = find_topic_sign(text)
-    return sign.topic if sign and sign.is_plain else ""
+def _refuse_topic(topic: str) -> None:
+    require(not topic, _("居民档案不得登记%(subject)s。") % {"subject": topic})
 
 
 def require_no_forbidden_topic(text: str) -> None:
-    """Refuse a text about a forbidden topic; a doubtful one too, since no second person reads the roll's values."""
-    if sign := find_topic_sign(text):
-        raise Refusal(_("居民档案不得登记%(subject)s。") % {"subject": sign.topic})
+    """Refuse the name or purpose of a tag if it names a forbidden topic."""
+    _refuse_topic(find_forbidden_topic(text))
+
+
+def require_no_bare_forbidden_topic(value: str) -> None:
+    """Refuse a value on a resident's record that only names a forbidden topic; a sentence passes."""
+    _refuse_topic(find_bare_forbidden_topic(value))
 
 
 def require_mark_not_duplicating_field(name: str) -> None:
