@@ -94,6 +94,19 @@ def test_undo_is_refused_if_the_helper_is_full_by_now(world: World, ended_pair: 
         pair_resuming.undo_pair_end(pair=ended_pair, by=world.worker, now=later(minutes=2))
 
 
+def test_a_visit_at_the_very_minute_of_the_end_is_cancelled_and_awaits_no_slip(world: World, pair: Pair) -> None:
+    visit = plan_hour_visit(pair, world.worker)
+    as_worker = {"pair": pair, "by": world.worker, "now": visit.starts_at}
+
+    pair_ending.end_pair(side="home", **as_worker)
+
+    pair.refresh_from_db()
+    assert (pair.had_ended_by(visit.starts_at), pair.visits.get().state) == (True, "cancelled")
+
+    pair_resuming.undo_pair_end(**as_worker)
+    assert pair.visits.get().state == "planned"
+
+
 def test_an_end_typed_late_lies_on_its_day_and_is_undone_from_its_typing(world: World, pair: Pair) -> None:
     plan_hour_visit(pair, world.worker, days=9)
     as_worker = {"pair": pair, "by": world.worker, "now": later(days=8)}

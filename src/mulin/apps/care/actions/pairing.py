@@ -450,8 +450,8 @@ def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False, on:
     """End a pair, cancel its coming visits and notify both sides; the helper loses access to it at once.
 
     `parted` records that one side wanted the end, so that the two people are not proposed to each other again.
-    Planned visits whose time has passed are kept, because their paper report may still be handed in. Only this
-    pair ends: the pair of a stand-in who covers it stays open.
+    Planned visits that were to begin before the end are kept, because their paper report may still be handed in. Only
+    this pair ends: the pair of a stand-in who covers it stays open.
 
     `on` is the day of the end, if that is typed afterwards. A pair that began later than that ends as it began.
     """
@@ -472,7 +472,7 @@ def close_pair(pair: Pair, end: str, now: datetime, *, parted: bool = False, on:
     if pair.extra:
         _give_back_extra_capacity(pair)
 
-    upcoming_visits = pair.visits.filter(Q(state=Visit.State.BEGUN) | Q(state=Visit.State.PLANNED, starts_at__gt=now))
+    upcoming_visits = pair.visits.filter(Q(state=Visit.State.BEGUN) | Q(state=Visit.State.PLANNED, starts_at__gte=now))
     notices.notify_visits_called_off(
         upcoming_visits.select_related("pair__person", "pair__helper__person").order_by("pk"), now
     )
