@@ -37,7 +37,7 @@ TOGETHER = {
     "tests/operations/test_migrating.py": "migrating",
 }
 # Each of their tests builds its own data.
-ALONE = {"tests/project/test_url_access_by_role.py", "tests/demo/test_unusual_build_dates.py"}
+ALONE = {"tests/project/test_url_access_by_role.py"}
 LONGEST = (
     "the pages",
     "the walk",
@@ -52,7 +52,6 @@ LONGEST = (
     "tests/trust/test_database_restart.py",
     "tests/operations/test_restore.py",
     "tests/project/test_package.py",
-    "tests/demo/test_unusual_build_dates.py",
     "tests/apps/voice/test_random_action_sequences.py",
     "tests/operations/serving/test_killed_server.py",
     "tests/project/test_url_access_by_role.py",

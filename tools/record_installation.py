@@ -23,13 +23,13 @@ from tests.cluster import binaries, cluster  # noqa: E402
 
 SETUP = "from mulin.operations.django_setup import prepare; prepare()\n"
 BUILD = """
-import datetime, sys
+import sys
 from django.core.management import call_command
 from mulin.core.records import attachments
 from mulin.demo import build
 attachments.MAX_LONG_EDGE = 32  # photos would be half of the archive
 call_command("migrate", verbosity=0)
-options = build.DemoOptions(datetime.date(2026, 12, 1), residents=int(sys.argv[1]), communities=sys.argv[2:])
+options = build.DemoOptions(residents=int(sys.argv[1]), communities=sys.argv[2:])
 build.seed_database(options)
 """
 BACK_UP = """
@@ -37,7 +37,7 @@ import datetime, pathlib, shutil, sys
 from mulin.apps.surveys.models import SurveyAnswer
 from mulin.operations.backup.creation import create_backup_set
 from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
-shelf, now = BackupFolder(pathlib.Path(sys.argv[1])), datetime.datetime(2026, 12, 1, 18, tzinfo=datetime.UTC)
+shelf, now = BackupFolder(pathlib.Path(sys.argv[1])), datetime.datetime(2026, 12, 16, 18, tzinfo=datetime.UTC)
 create_backup_set(shelf, BackupRetention(), now=now)
 SurveyAnswer.objects.filter(survey__closed_at=None).latest("pk").delete()
 shutil.rmtree(create_backup_set(shelf, BackupRetention(), now=now + datetime.timedelta(days=1)).folder)

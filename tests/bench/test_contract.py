@@ -180,6 +180,7 @@ def test_a_given_database_is_used_only_if_it_is_empty_or_a_demo(
     # `set_up_django_in_folder` sets environment variables. It gets a copy, so that they do not reach other tests.
     monkeypatch.setattr(os, "environ", dict(os.environ))
     monkeypatch.setattr("django.setup", lambda: None)  # the test's own database stands for the given one
+    monkeypatch.setattr("mulin.demo.clock.restart_demo_clock", lambda: None)  # nor must the demo's clock
     url = "postgresql:///given"
 
     # An empty database is used; one with a town in it is refused.

@@ -7,7 +7,7 @@ measure `ratio_to_list` is the page's time divided by that of a plain list, and 
 
 from __future__ import annotations
 
-from datetime import date
+from typing import Any
 
 import pytest
 
@@ -17,9 +17,9 @@ from mulin.bench.pages import measuring, routes, thread_clones
 from mulin.bench.pages.town import SEED, TownSize
 from mulin.core.records import checks
 from mulin.demo import build
+from mulin.demo.clock import END
 from tests.queries import MOST_REPEATS, no_query_per_row
 
-TODAY = date(2026, 11, 24)
 TINY = TownSize(residents=150, matters=60)
 PAGES_THAT_MUST_BE_MEASURED = {
     "home",
@@ -43,11 +43,12 @@ REPEATS_BY_PAGE = {"desk_secretary": 4, "desk_office": 4}
 
 
 @pytest.fixture
-def town(requests_inside: None, monkeypatch: pytest.MonkeyPatch) -> None:
+def town(requests_inside: None, monkeypatch: pytest.MonkeyPatch, time_machine: Any) -> None:
+    time_machine.move_to(END.timestamp())
     monkeypatch.setattr("mulin.bench.pages.rounds.STOP_COUNT", 60)
     monkeypatch.setattr("mulin.bench.pages.rounds.TABLE_ROWS", 8)
     monkeypatch.setattr("mulin.bench.pages.rounds.SMALL_TABLE_ROWS", 2)
-    build.seed_database(build.DemoOptions(TODAY, seed=SEED, residents=TINY.residents, communities=("GH",)))
+    build.seed_database(build.DemoOptions(seed=SEED, residents=TINY.residents, communities=("GH",)))
 
 
 def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) -> None:

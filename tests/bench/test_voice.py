@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 import pytest
 
 from mulin.apps.voice.models import Matter, Voice
 from mulin.bench import Options, contract, voice
 from mulin.core.records import checks
+from mulin.demo.clock import END
 
 
 def strip_size(figure_name: str) -> str:
@@ -17,7 +20,8 @@ def strip_size(figure_name: str) -> str:
 
 @pytest.mark.soak
 @pytest.mark.usefixtures("requests_inside")  # keeps the test's database connection open across the bench's requests
-def test_a_crowd_is_whole_and_everything_is_measured() -> None:
+def test_a_crowd_is_whole_and_everything_is_measured(time_machine: Any) -> None:
+    time_machine.move_to(END.timestamp())
     figures = list(voice.bench_voices_at_growing_sizes((150, 400), Options(quick=True)))
 
     assert Voice.objects.count() > 400

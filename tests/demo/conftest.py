@@ -2,24 +2,26 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import Any
 
 import pytest
 from django.conf import settings as plain_settings
 from django.core.cache import cache
 from django.db import connections
-from django.utils import timezone
 from pytest_django.plugin import DjangoDbBlocker
 
-from mulin.core.dates import to_local_date
 from mulin.demo import build, routine_repairs, stories, year
+from mulin.demo.clock import END
 from mulin.project.settings import build_database_settings
+from tests.demo.running_command import build_environment, set_clock_to
 
-TODAY = to_local_date(timezone.now())  # as in `make demo`, so that code reading the clock sees the demo's day
-SMALL_DEMO_OPTIONS = build.DemoOptions(TODAY, seed=3, residents=220, communities=("HB", "CP"))
+SMALL_DEMO_OPTIONS = build.DemoOptions(seed=3, residents=220, communities=("HB", "CP"))
 
 
 @dataclass(frozen=True)
@@ -61,19 +63,22 @@ def use_demo_home(home: Home) -> Iterator[None]:
 
 @pytest.fixture(scope="session")
 def demo_home(tmp_path_factory: pytest.TempPathFactory, django_db_blocker: DjangoDbBlocker) -> Home:
-    """The whole demo, verified, in a folder of its own."""
+    """The demo as `mulin demo` builds it, verified, in a folder of its own. The machine's date is years ahead."""
     folder = tmp_path_factory.mktemp("demo")
+    environment = build_environment(folder) | set_clock_to("2032-02-29T23:40")
+    subprocess.run([sys.executable, "-m", "mulin", "demo", "--no-serve"], env=environment, check=True)
+
     home = Home(folder / "mulin.sqlite3", folder / "files")
     with django_db_blocker.unblock(), use_demo_home(home):
-        demo_info = build.build_demo(build.DemoOptions(TODAY, showcase=True))
-    return Home(home.database, home.files, demo_info)
+        return replace(home, built=build.find_installed_demo())
 
 
 @pytest.fixture
 def demo(
-    demo_home: Home, django_db_blocker: DjangoDbBlocker, _files_in_a_folder_of_their_own: None
+    demo_home: Home, django_db_blocker: DjangoDbBlocker, time_machine: Any, _files_in_a_folder_of_their_own: None
 ) -> Iterator[build.DemoInfo]:
-    """Run the test in the shared demo. Writes persist, so a test may write nothing but sessions."""
+    """Run the test in the shared demo, at its moment. Writes persist, so a test may write nothing but sessions."""
+    time_machine.move_to(END.timestamp())
     with django_db_blocker.unblock(), use_demo_home(demo_home):
         assert demo_home.built is not None
         yield demo_home.built

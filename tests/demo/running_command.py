@@ -5,13 +5,16 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
+from datetime import datetime
 from pathlib import Path
 
 import pytest
 
+from mulin.core.dates import ZONE
 from tests.ports import find_free_port
 
 # Builds one community. Before the year it waits for a file in the home folder, and fails if that file has a text.
@@ -54,6 +57,12 @@ def build_environment(home: Path, mode: str = "demo") -> dict[str, str]:
         "MULIN_MODE": mode,
         "DJANGO_SETTINGS_MODULE": "mulin.project.settings",
     }
+
+
+def set_clock_to(moment: str) -> dict[str, str]:
+    """Return the variable with which a started process finds the machine's clock at a moment of Shanghai."""
+    seconds_from_now = datetime.fromisoformat(moment).replace(tzinfo=ZONE).timestamp() - time.time()
+    return {"MULIN_TEST_AHEAD": str(float(os.environ["MULIN_TEST_AHEAD"]) + seconds_from_now)}
 
 
 @dataclass

@@ -5,8 +5,8 @@ from __future__ import annotations
 from mulin.apps.reports.actions.topics import cluster_recent_voices
 from mulin.apps.reports.models import Brief
 from mulin.apps.voice.models import Matter
-from mulin.core.dates import start_of_day
 from mulin.demo import briefs, build, stories, year
+from mulin.demo.clock import END
 
 MOST_ACTIONS = 60
 
@@ -17,7 +17,7 @@ def test_each_seeded_burst_becomes_a_hot_topic(demo: build.DemoInfo) -> None:
     All voices (residents' reports) of a burst are linked to one matter. Clustering goes by their words and not by these
     links, so a topic is allowed to miss one voice of its burst, but it must hold no other voice.
     """
-    groups, voices, _place_names = cluster_recent_voices(start_of_day(demo.today) + year.MORNING)
+    groups, voices, _place_names = cluster_recent_voices(END)
     hottest_groups = groups[:3]
     other_groups = groups[3:]
     bursts = stories.parse_demo_story_file(year.EVERYDAY / "bursts.toml")

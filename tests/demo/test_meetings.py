@@ -5,12 +5,13 @@ from __future__ import annotations
 from mulin.apps.deliberation.models import Appraisal, Duty, Motion, Resolution
 from mulin.apps.deliberation.rules import room
 from mulin.apps.voice.models import Matter, Voice
-from mulin.core.dates import start_of_day, to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.meetings import queries as meetings
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.rules import NO_PROCEDURE, list_meeting_action_violations
 from mulin.core.records.writing import load_thread_entries
-from mulin.demo import build, year
+from mulin.demo import build
+from mulin.demo.clock import END
 from mulin.demo.context import get_story_reference_number
 
 
@@ -115,7 +116,7 @@ def test_every_count_of_the_year_comes_out_the_same_by_plain_arithmetic(demo: bu
 
 def test_a_council_can_be_held_today_and_a_talk_is_still_to_come(demo: build.DemoInfo) -> None:
     _election, council, talk = Meeting.objects.filter(state="noticed").order_by("starts_at").select_related("thread")
-    now = start_of_day(demo.today) + year.MORNING
+    now = END
     state = meetings.load_meeting_state(council)
 
     assert to_local_date(council.starts_at) == demo.today  # type: ignore[arg-type]

@@ -5,15 +5,16 @@ from __future__ import annotations
 import re
 import shutil
 from collections import Counter
-from datetime import timedelta
+from datetime import datetime, timedelta
 from pathlib import Path
+from typing import Any
 
 import pytest
 from django.test import Client
 from django.utils import timezone
 from pytest_django.plugin import DjangoDbBlocker
 
-from mulin.apps.care.models import Visit
+from mulin.apps.care.models import FollowUp, Visit
 from mulin.apps.culture.models import Activity
 from mulin.apps.press.models import Issue
 from mulin.apps.reports.queries.overview import compute_overview
@@ -30,7 +31,8 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.records.tasks import list_open_tasks
 from mulin.core.worklog.queries import list_events
 from mulin.core.worklog.sources import EventQuery
-from mulin.demo import build, english, newspaper_issues, year
+from mulin.demo import build, english, newspaper_issues
+from mulin.demo.clock import END
 from mulin.demo.context import get_story_reference_number
 from tests.demo.conftest import Home, use_demo_home
 
@@ -128,16 +130,40 @@ def test_the_buildings_of_the_community_that_one_enters_are_full(demo: build.Dem
 
 
 @pytest.mark.parametrize(
-    ("username", "max_tasks", "max_overdue"), [("gh-worker", 85, 7), ("gh-property", 8, 2), ("office-1", 180, 20)]
+    ("username", "max_tasks", "max_overdue"), [("gh-worker", 85, 7), ("gh-property", 8, 2), ("office-1", 210, 20)]
 )
 def test_a_morning_has_few_tasks_and_fewer_overdue(
     demo: build.DemoInfo, username: str, max_tasks: int, max_overdue: int
 ) -> None:
     viewer = build_login_viewer(Login.objects.get(username=username), today=demo.today)
-    tasks = list_open_tasks(viewer, now=start_of_day(demo.today) + year.MORNING)
+    tasks = list_open_tasks(viewer, now=END)
 
     assert 3 <= len(tasks) <= max_tasks
     assert sum(task.due < demo.today for task in tasks) <= max_overdue
+
+
+def list_overdue_types(username: str, now: datetime) -> list[str]:
+    viewer = build_login_viewer(Login.objects.get(username=username), today=now.date())
+    tasks = list_open_tasks(viewer, now=now)
+    return [task.kind.name for task in tasks if task.due < now.date() or (task.ends and task.ends <= now)]
+
+
+@pytest.mark.usefixtures("demo")
+def test_the_first_screens_show_a_well_run_community(settings: Any) -> None:
+    settings.MULIN_MODE = "demo"
+    # The demo leaves a few tasks overdue on purpose, to show how they look.
+    most_overdue = {"gh-worker": 4, "gh-secretary": 4, "gh-property": 1, "office-1": 9, "callback": 0, "steward": 0}
+    for username, limit in most_overdue.items():
+        overdue_types = list_overdue_types(username, END)
+        assert len(overdue_types) <= limit, (username, overdue_types)
+
+    (alarm,) = FollowUp.objects.filter(kind=FollowUp.Kind.NOT_MET, done_at=None)
+    assert END - timedelta(minutes=30) <= alarm.raised_at <= END
+    assert "care.danger" not in list_overdue_types("gh-worker", END)
+    assert "voice.waiting" not in list_overdue_types("office-1", END + timedelta(hours=8))
+
+    work_log = Client().post("/tour/", {"stop": "log"}, follow=True)
+    assert len(work_log.context["page"]) >= 4
 
 
 def test_the_communities_plan_the_first_visits_of_new_pairs(demo: build.DemoInfo) -> None:

@@ -7,14 +7,13 @@ is a problem that was opened from such reports.
 from __future__ import annotations
 
 from collections import Counter
-from datetime import timedelta
+from datetime import UTC, date, datetime, timedelta
 from typing import NamedTuple
 
 import pytest
 from django.apps import apps
 from django.core.management.color import no_style
 from django.db import connection
-from django.utils import timezone
 from pytest_django.plugin import DjangoDbBlocker
 
 from mulin.apps.care.models import FollowUp, Helper, Pair, Visit
@@ -34,8 +33,9 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.records import checks
 from mulin.core.records.models import Attachment, Day, Entry, Measured
 from mulin.demo import build, diaries, hotline, year
+from mulin.demo.clock import END
 from mulin.operations.tick import run_minute_tick
-from tests.demo.conftest import SMALL_DEMO_OPTIONS, TODAY, Home, use_demo_home
+from tests.demo.conftest import SMALL_DEMO_OPTIONS, Home, use_demo_home
 from tests.portal import indicator_recount
 
 
@@ -113,11 +113,9 @@ def test_demo_passes_the_integrity_checks(demo: build.DemoInfo) -> None:
 
 
 def test_every_day_until_yesterday_is_sealed(demo: build.DemoInfo) -> None:
-    """`TODAY` is the day on which the test run began, and for which the demo is built. A run may pass midnight."""
-    today = to_local_date(timezone.now())
     days = list(Day.objects.order_by("date").values_list("date", flat=True))
 
-    assert TODAY - timedelta(days=1) <= days[-1] < max(TODAY, today)
+    assert days[-1] == date(2026, 12, 15)
     assert days == [days[0] + timedelta(days=step) for step in range(len(days))]
     assert len(days) >= 365
 
@@ -125,7 +123,7 @@ def test_every_day_until_yesterday_is_sealed(demo: build.DemoInfo) -> None:
 def test_time_only_goes_forward(demo: build.DemoInfo) -> None:
     moments = list(Entry.objects.order_by("seq").values_list("at", flat=True))
     assert moments == sorted(moments)
-    assert to_local_date(moments[-1]) <= max(TODAY, to_local_date(timezone.now()))
+    assert moments[-1] <= datetime(2026, 12, 16, 2, tzinfo=UTC)
 
 
 def test_something_waits_at_every_stage(demo: build.DemoInfo) -> None:
@@ -207,7 +205,7 @@ def _read_head() -> Head:
 
 @pytest.fixture(scope="module")
 def head_of_separate_build(tmp_path_factory: pytest.TempPathFactory, django_db_blocker: DjangoDbBlocker) -> Head:
-    """The end of the register that the same seed and day gave in a file of its own."""
+    """The end of the register that the same seed gave in a file of its own."""
     folder = tmp_path_factory.mktemp("another")
     with django_db_blocker.unblock(), use_demo_home(Home(folder / "mulin.sqlite3", folder / "files")):
         build.build_demo(SMALL_DEMO_OPTIONS)
@@ -230,7 +228,7 @@ def _unused_sequences(db: None) -> None:
 @pytest.mark.postgresql
 @pytest.mark.usefixtures("_unused_sequences")
 def test_it_can_be_built_into_the_database_of_the_run(head_of_separate_build: Head) -> None:
-    """And the same seed and day give the same register, on SQLite and on PostgreSQL."""
+    """And the same seed give the same register, on SQLite and on PostgreSQL."""
     assert build.is_database_empty()
 
     demo_info = build.seed_database(SMALL_DEMO_OPTIONS)
@@ -240,7 +238,7 @@ def test_it_can_be_built_into_the_database_of_the_run(head_of_separate_build: He
     assert head_of_separate_build.seq > 200
 
     entry_count = Entry.objects.count()
-    run_minute_tick(start_of_day(TODAY) + year.MORNING)
+    run_minute_tick(END)
     assert Entry.objects.count() == entry_count  # what falls due was done already; doing it again changes nothing
     assert Matter.objects.filter(outcome=Outcome.SOLVED).count() >= 3
 
@@ -255,7 +253,7 @@ def test_an_interrupted_build_leaves_postgresql_empty(monkeypatch: pytest.Monkey
     monkeypatch.setattr(build, "migrate_database", lambda: None)  # the database of the run has its tables
     monkeypatch.setattr(year, "seed_demo_year", interrupt)
     with pytest.raises(KeyboardInterrupt):
-        build.build_demo(build.DemoOptions(TODAY, residents=60, communities=("CP",)))
+        build.build_demo(build.DemoOptions(residents=60, communities=("CP",)))
 
     assert build.is_database_empty()
 
@@ -267,4 +265,4 @@ def test_a_build_that_does_not_verify_fails_loudly(monkeypatch: pytest.MonkeyPat
     monkeypatch.setattr(checks, "run_integrity_checks", lambda: iter([finding]))
     monkeypatch.setattr(year, "seed_demo_year", lambda *_args, **_words: None)
     with pytest.raises(build.DemoIsWrong, match="#1"):
-        build.seed_database(build.DemoOptions(TODAY, residents=60, communities=("CP",)))
+        build.seed_database(build.DemoOptions(residents=60, communities=("CP",)))

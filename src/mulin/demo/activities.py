@@ -22,8 +22,8 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.records import money
 from mulin.core.records.writing import write_to_register
-from mulin.core.refusals import Refusal
 from mulin.demo import stories
+from mulin.demo.clock import TODAY
 from mulin.demo.context import DemoContext
 from mulin.demo.schedule import YEAR, get_demo_date
 
@@ -68,7 +68,7 @@ class ActivitySeeder:
             for person in stage.people.values()
             if person.place_path.startswith(self.place.path) and person.birth_year
         ]
-        residents_with_ages = [(stage.today.year - (person.birth_year or 0), person) for person in residents]
+        residents_with_ages = [(TODAY.year - (person.birth_year or 0), person) for person in residents]
         self.old = [person for age, person in residents_with_ages if 58 <= age <= 84]
         self.young = [person for age, person in residents_with_ages if 18 <= age <= 30]
 
@@ -86,7 +86,7 @@ class ActivitySeeder:
 
     def get_demo_datetime(self, day: int, hour: float = 0) -> datetime:
         """Return the datetime of an hour on a numbered day of the demo year."""
-        return start_of_day(get_demo_date(self.stage.today, day)) + timedelta(hours=hour)
+        return start_of_day(get_demo_date(day)) + timedelta(hours=hour)
 
     def build_action_kwargs(self, activity: Activity, now: datetime) -> dict[str, Any]:
         """Return the keyword arguments common to all activity actions, and add one to the demo's action count."""
@@ -135,11 +135,10 @@ class ActivitySeeder:
         if not helpers:
             return []
 
-        try:
+        with self.stage.skip_if_refused():
             sign_ups.sign_up_helpers(order=order, people=helpers, **self.build_action_kwargs(activity, now))
-        except Refusal:
-            return []
-        return helpers
+            return helpers
+        return []
 
     def _confirm_shifts_as_second_worker(self, activity: Activity, now: datetime) -> None:
         second_worker = self.stage.staff.get_worker(HOME, turn=1)
@@ -340,7 +339,7 @@ class ActivitySeeder:
 
         yield (now := self.get_demo_datetime(first_day, 19))
         dates.move_or_cancel_activity_day(
-            day=get_demo_date(self.stage.today, first_day + 1),
+            day=get_demo_date(first_day + 1),
             why="预报全天大雨",
             **self.build_action_kwargs(festival, now),
         )

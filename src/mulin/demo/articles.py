@@ -91,7 +91,7 @@ class ArticleSeeder:
     def __init__(self, stage: DemoContext, raw: dict[str, Any], turn: int) -> None:
         self.stage = stage
         self.raw = raw
-        self.day = get_demo_date(stage.today, raw["day"])
+        self.day = get_demo_date(raw["day"])
         code = raw["community"]
         if code:
             self.place = stage.places.communities[code]
@@ -110,7 +110,7 @@ class ArticleSeeder:
         if isinstance(until, str):  # a weekday
             last_day = compute_next_weekday(until, self.day)
         elif until:
-            last_day = get_demo_date(self.stage.today, until)
+            last_day = get_demo_date(until)
 
         vocabulary = article_display.build_markup_vocabulary(self.place.path)
         text = fill_figure_titles(fill_article_placeholders(raw["text"], self.day), vocabulary)

@@ -24,6 +24,7 @@ from mulin.core.people.models import Person
 from mulin.core.records import money
 from mulin.core.records.writing import write_to_register
 from mulin.demo import stories
+from mulin.demo.clock import TODAY
 from mulin.demo.context import DemoContext
 from mulin.demo.schedule import YEAR, get_demo_date
 
@@ -46,7 +47,6 @@ SPENT = {
     REGISTERED: ("急救培训的讲课费", 800_00),
 }
 TEN_AM = timedelta(hours=10)
-_TUESDAY = 1
 
 
 @cache
@@ -58,7 +58,7 @@ def _group_adults_by_community(stage: DemoContext) -> dict[str, list[Person]]:
     """Return residents aged 31 to 79 by community code, and all of them under the empty code."""
     adults: dict[str, list[Person]] = {"": []}
     for (home, _name), person in stage.people.items():
-        if person.birth_year and 30 < stage.today.year - person.birth_year < 80:
+        if person.birth_year and 30 < TODAY.year - person.birth_year < 80:
             community_code, _space, _door = home.partition(" ")
             adults.setdefault(community_code, []).append(person)
             adults[""].append(person)
@@ -146,7 +146,7 @@ def _seed_association_events(stage: DemoContext) -> Timeline:
         if name in associations_by_name
     ]
 
-    yield (now := start_of_day(get_demo_date(stage.today, 120)) + TEN_AM)
+    yield (now := start_of_day(get_demo_date(120)) + TEN_AM)
     day = to_local_date(now)
     sums = [
         (
@@ -161,13 +161,13 @@ def _seed_association_events(stage: DemoContext) -> Timeline:
     ]
     money.record_money_for_threads(sums, by=office, now=now)
 
-    yield (now := start_of_day(get_demo_date(stage.today, 280)) + TEN_AM)
+    yield (now := start_of_day(get_demo_date(280)) + TEN_AM)
     dormant = associations_by_name.get(DORMANT)
     if dormant and dormant.state == associations_rules.FILED:
         reason = "拉琴的师傅去外地带孙子了，开春再排。"
         associations.suspend_or_close_association(number=dormant.number, why=reason, for_good=False, by=office, now=now)
 
-    yield (now := start_of_day(get_demo_date(stage.today, YEAR - 1)) + timedelta(hours=16))
+    yield (now := start_of_day(get_demo_date(YEAR - 1)) + timedelta(hours=16))
     with write_to_register(by=office, now=now):
         for association, _description, _fen in purchases:
             associations.post_annual_account(
@@ -192,8 +192,7 @@ def _seed_choir_rehearsals(stage: DemoContext) -> Timeline:
     if choir is None:
         return
 
-    days_since_tuesday = (stage.today.weekday() - _TUESDAY) % 7 or 7  # on a Tuesday, last week's
-    first_tuesday = stage.today - timedelta(days=days_since_tuesday, weeks=7)
+    first_tuesday = TODAY - timedelta(days=1, weeks=7)
     mornings = [start_of_day(first_tuesday + timedelta(weeks=week)) + timedelta(hours=9) for week in range(12)]
     worker = stage.staff.get_worker("GH", turn=1)
     rng = random.Random(CHOIR)
@@ -226,8 +225,8 @@ def _seed_choir_rehearsals(stage: DemoContext) -> Timeline:
 
 def _seed_annual_financial_reports(stage: DemoContext) -> Timeline:
     """Publish last year's accounts on 1 January for every association that must publish them."""
-    year = stage.today.year
-    yield (now := min(start_of_day(date(year, 1, 1)) + timedelta(hours=7), stage.end))
+    year = TODAY.year
+    yield (now := start_of_day(date(year, 1, 1)) + timedelta(hours=7))
     due_associations = Association.objects.filter(queries.build_annual_account_due_filter(year - 1)).order_by("pk")
     for number in due_associations.values_list("thread__number", flat=True):
         associations.post_annual_account(
@@ -239,7 +238,7 @@ def _seed_annual_financial_reports(stage: DemoContext) -> Timeline:
 def _seed_published_lessons(stage: DemoContext) -> Timeline:
     writer = stage.staff.get_office_member(turn=1)
     for raw in sorted(_load_association_data()["lesson"], key=lambda lesson: lesson["day"]):
-        yield (now := start_of_day(get_demo_date(stage.today, raw["day"])) + TEN_AM)
+        yield (now := start_of_day(get_demo_date(raw["day"])) + TEN_AM)
         course: Activity | None = None
         if "course" in raw:
             course = Activity.objects.filter(title__startswith=raw["course"]).order_by("pk").last()
@@ -257,7 +256,7 @@ def _seed_praise_article(stage: DemoContext, raw: dict[str, Any]) -> Timeline:
     worker = stage.staff.get_worker(code, turn=0)
     speaker, *_others, praised_person = _group_adults_by_community(stage)[code]
 
-    yield (now := start_of_day(get_demo_date(stage.today, raw["day"])) + TEN_AM)
+    yield (now := start_of_day(get_demo_date(raw["day"])) + TEN_AM)
     receipt = intake.record_voice(
         words=raw["words"], kind="praise", channel="counter", place=speaker.place,
         speaker=intake.Speaker(person=speaker), by=worker, now=now,

@@ -5,7 +5,6 @@
 
 from __future__ import annotations
 
-import calendar
 import random
 import tomllib
 from collections.abc import Iterator
@@ -30,6 +29,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
 from mulin.core.places.open_days import OpenDays
 from mulin.core.places.queries import get_community_path
+from mulin.demo.clock import TODAY
 from mulin.demo.context import DemoContext
 from mulin.demo.names import MEN, NameGenerator
 from mulin.demo.schedule import get_demo_date
@@ -78,7 +78,7 @@ class LendingSeeder:
         self.stations: dict[str, Station] = {}
         self.adults: dict[str, list[Person]] = {}
         for person in stage.people.values():
-            if person.birth_year and 25 < stage.today.year - person.birth_year < 85:
+            if person.birth_year and 25 < TODAY.year - person.birth_year < 85:
                 self.adults.setdefault(_get_community_code(person.place_path), []).append(person)
 
     def pick_adult(self, code: str) -> Person:
@@ -142,7 +142,7 @@ class LendingSeeder:
             shelf_titles = [title.format(subject) for subject in subjects.split() for title in titles.split()]
             for order, title in enumerate(shelf_titles, 1):
                 author = names.pick_full_name(1960, woman=order % 2 == 0)
-                year = self.stage.today.year - self.chance.randint(1, 25)
+                year = TODAY.year - self.chance.randint(1, 25)
                 details = ItemDetails(
                     title, author=author, publisher="百果书社", year=year, call_number=f"{shelf_number}/{order}"
                 )
@@ -243,9 +243,7 @@ class LendingSeeder:
 
     def seed_reservations(self, now: datetime) -> None:
         """Seed two approved reservations between town and village, and two competing for a tricycle."""
-        # The first Saturday that is at least two days away, and so follows a Thursday.
-        days_to_thursday = (calendar.THURSDAY - self.stage.today.weekday()) % 7
-        saturday = self.stage.today + (days_to_thursday + 2) * DAY
+        saturday = TODAY + 3 * DAY
         choir = Group.objects.filter(kind="association", name__contains="合唱").order_by("pk").first()
 
         rehearsals = RequestedPeriod(saturday, saturday, begins=time(14), ends=time(16), weeks=20)
@@ -305,12 +303,12 @@ def seed_lending(stage: DemoContext, communities: set[str]) -> Iterator[datetime
         return
 
     seeder = LendingSeeder(stage)
-    yield (now := start_of_day(get_demo_date(stage.today, OPENED)) + timedelta(hours=9))
+    yield (now := start_of_day(get_demo_date(OPENED)) + timedelta(hours=9))
     seeder.open_stations(now)
     books = seeder.build_book_lines()
     _items, copies = cataloguing.add_copies_to_catalogue(
         lines=[*books[NEW:], *seeder.build_equipment_lines()], by=SYSTEM, now=now
     )
 
-    yield (now := min(start_of_day(stage.today) + timedelta(hours=7), stage.end))
+    yield (now := start_of_day(TODAY) + timedelta(hours=7))
     seeder.seed_current_state(copies, books[:NEW], now)

@@ -51,15 +51,15 @@ def seed_briefings_on_matters(stage: DemoContext) -> Iterator[datetime]:
     As a timeline, it yields the moment of its next step and is resumed when the demo's clock gets there.
     """
     deputy = stage.staff.viewers[DEPUTY]
-    now = get_demo_datetime(stage.today, day=290, hour=10)
+    now = get_demo_datetime(day=290, hour=10)
     yield now
     number = _publish_demo_briefing(stage, LIGHTS, deputy, now)
     if number:
-        now = get_demo_datetime(stage.today, day=318, hour=10, minute=40)
+        now = get_demo_datetime(day=318, hour=10, minute=40)
         yield now
         brief.record_brief_answer(number=number, text=ANSWER, on=to_local_date(now), by=deputy, now=now)
         stage.action_count += 1
 
-    now = get_demo_datetime(stage.today, day=355, hour=10, minute=30)
+    now = get_demo_datetime(day=355, hour=10, minute=30)
     yield now
     _publish_demo_briefing(stage, STREETS, stage.staff.get_office_member(turn=0), now)

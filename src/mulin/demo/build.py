@@ -15,7 +15,6 @@ from django.conf import settings
 from django.db import connection, connections, transaction
 
 from mulin.core import gc_tuning
-from mulin.core.dates import start_of_day
 from mulin.core.indicators.compute import store_monthly_indicators
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
@@ -40,6 +39,7 @@ from mulin.demo import (
     year,
 )
 from mulin.demo.attention import settle_old_attention_marks
+from mulin.demo.clock import END, TODAY, hold_clock_at_end
 from mulin.demo.context import DemoContext
 from mulin.demo.dispatches import settle_unanswered_dispatches
 from mulin.demo.neighbourhood import DemoPlaces
@@ -67,13 +67,11 @@ class DemoOptions:
     `residents`, and the everyday questions and repairs that make each month as busy as the last.
     """
 
-    today: date
     seed: int = SEED
     residents: int = RESIDENTS
     communities: Collection[str] | None = None
     verify: bool = True
     showcase: bool = False
-    end: datetime | None = None  # the moment of `today` at which the history ends, by default 7:30
 
 
 @dataclass(frozen=True)
@@ -84,11 +82,12 @@ class DemoInfo:
     seed: int
     residents: int
     actions: int
+    skipped: int = 0  # filler steps that the rules refused
 
     @property
     def text(self) -> str:
         """The JSON form in which the demo's date, seed and size are stored."""
-        return json.dumps([self.today.isoformat(), self.seed, self.residents, self.actions])
+        return json.dumps([self.today.isoformat(), self.seed, self.residents, self.actions, self.skipped])
 
 
 def find_installed_demo() -> DemoInfo | None:
@@ -101,8 +100,8 @@ def find_demo_info() -> DemoInfo | None:
     text = Once.objects.filter(key=BUILT_KEY).values_list("result", flat=True).first()
     if not text:
         return None
-    day, seed, residents, actions = json.loads(text)
-    return DemoInfo(date.fromisoformat(day), seed, residents, actions)
+    day, *numbers = json.loads(text)  # an older demo has no count of skipped steps
+    return DemoInfo(date.fromisoformat(day), *numbers)
 
 
 def is_database_empty() -> bool:
@@ -140,7 +139,7 @@ def _create_residents(
     demo_places: DemoPlaces, story_list: Sequence[stories.Story], options: DemoOptions, now: datetime
 ) -> dict[tuple[str, str], Person]:
     """Create all residents, and return those who take part in the year: everybody but the showcase's neighbours."""
-    this_year = options.today.year
+    this_year = TODAY.year
     households = people.generate_households(
         demo_places.town,
         list(stories.list_non_anonymous_story_voices(story_list)),
@@ -173,10 +172,10 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         The register, or something else, does not verify.
 
     """
-    start = year.compute_setup_time(options.today)
+    start = year.compute_setup_time()
     selected_stories = list_selected_demo_stories(options)
     preload_slow_libraries()  # loading them draws random bytes, which must not come out of the repeatable ones
-    with use_seeded_urandom(f"{options.seed} {options.today} {options.residents}"):
+    with hold_clock_at_end(), use_seeded_urandom(f"{options.seed} {TODAY} {options.residents}"):
         progress("楼栋和居民 · buildings and residents", 3)
         town = layout.generate_town_layout(options.seed)
         demo_places = neighbourhood.create_demo_places(town)
@@ -186,8 +185,7 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         progress("单位和账号 · units and accounts", 8)
         groups = units.create_demo_units(demo_places, start)
         demo_staff = staff.create_demo_staff(demo_places, groups, now=start)
-        end = options.end or start_of_day(options.today) + year.MORNING
-        stage = DemoContext(places=demo_places, people=residents, staff=demo_staff, today=options.today, end=end)
+        stage = DemoContext(places=demo_places, people=residents, staff=demo_staff)
         stage.action_count += 2 * len(stage.staff.viewers)  # each login counts as created and given its role
         stage.action_count += units.seed_report_routing_rules(
             demo_places, groups, by=stage.staff.get_office_member(0), now=start
@@ -202,14 +200,14 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
 
         year.seed_demo_year(stage, selected_stories, showcase=options.showcase, progress=report_month_progress)
 
-        info = DemoInfo(options.today, options.seed, Person.objects.count(), stage.action_count)
-        now = stage.end
+        info = DemoInfo(TODAY, options.seed, Person.objects.count(), stage.action_count, stage.skipped_count)
+        now = END
         progress("档案和台账 · records and work log", 84)
         personal_details.seed_resident_details(stage, seed=options.seed, now=now)
         if options.showcase:
             community = demo_places.communities[people.SHOWCASE_COMMUNITY]
             worker = stage.staff.get_worker(people.SHOWCASE_COMMUNITY, turn=0)
-            population.seed_population_changes(community, worker, start=start, today=options.today, seed=options.seed)
+            population.seed_population_changes(community, worker, start=start, seed=options.seed)
             info = replace(info, residents=Person.objects.count())
         settle_old_attention_marks(now)
         settle_unanswered_dispatches(now)
@@ -222,7 +220,9 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
 
     if options.verify:
         progress("核对数据 · verifying", 97)
-        if findings := list(checks.run_integrity_checks()):
+        with hold_clock_at_end():
+            findings = list(checks.run_integrity_checks())
+        if findings:
             raise DemoIsWrong("\n".join(f"{finding.where}: {finding.what}" for finding in findings[:20]))
 
     progress("保存数据 · saving", 99)

@@ -25,6 +25,7 @@ from mulin.core.groups.actions import add_group_member, create_group
 from mulin.core.groups.models import GroupKind
 from mulin.core.notifications import private_notices
 from mulin.core.people.models import Person
+from mulin.demo.clock import TODAY
 from mulin.demo.context import DemoContext
 from mulin.demo.portraits import render_portrait
 from mulin.demo.rounds import FIRST_ROUND, LAST_ROUND, LAST_ROUND_DUE, ROUND_INTERVAL_DAYS, VisitScheduler
@@ -40,7 +41,7 @@ PILOT_VOLUNTEER_ENROLMENT_DAY = YEAR - 30
 OTHERS_ENROLMENT_DAY = YEAR - 18  # the communities that are no pilots begin
 DAYS_UNTIL_ANSWERS = 3  # until the letters are back
 DAYS_UNTIL_FIRST_VISITS = 4  # from then until the first visits are agreed on
-EARLIEST_LEAVING_DAY = 45
+HELPER_LEAVING_DAY = 150  # 15 May
 CONTACT_REQUEST_DAY = YEAR - 60  # residents ask a contact to get in touch
 SLOW_COMMUNITIES = {"HT", "PP"}  # where a contact request took three days to answer
 OLD_AGE = 75
@@ -94,14 +95,6 @@ def apportion_total(total: int, sizes: Sequence[int]) -> list[int]:
         apportioned = cumulative_share
 
     return parts
-
-
-def compute_helper_leaving_day(today: date) -> int:
-    """Return the demo day on which one helper leaves: the latest 15 May, but not before `EARLIEST_LEAVING_DAY`."""
-    may_15 = date(today.year, 5, 15)
-    if may_15 > today:
-        may_15 = may_15.replace(year=today.year - 1)
-    return max(EARLIEST_LEAVING_DAY, YEAR - (today - may_15).days)
 
 
 def accept_proposed_pairs(scheduler: VisitScheduler, pairs: Sequence[Pair], now: datetime) -> None:
@@ -164,7 +157,7 @@ class PairingSeeder(VisitScheduler):
             self._schedule_enrolment(OTHERS_ENROLMENT_DAY + turn % 2, turn, kinds=["party", "volunteer"])
 
         if community == PILOT_COMMUNITIES[0]:
-            self.schedule_on_day(compute_helper_leaving_day(stage.today), time(8), self._seed_helper_leaving)
+            self.schedule_on_day(HELPER_LEAVING_DAY, time(8), self._seed_helper_leaving)
         else:
             self.schedule_on_day(YEAR - 1, time(17, turn), self.finish_follow_ups)
 
@@ -210,7 +203,7 @@ class PairingSeeder(VisitScheduler):
         )
 
     def _compute_age(self, person: Person) -> int:
-        return self.stage.today.year - (person.birth_year or self.stage.today.year)
+        return TODAY.year - (person.birth_year or TODAY.year)
 
     def _take_people_by_age(self, count: int, *age_conditions: Callable[[int], bool]) -> list[Person]:
         """Take up to `count` unassigned people, trying the age conditions in order."""
@@ -329,7 +322,7 @@ class PairingSeeder(VisitScheduler):
         self.stage.action_count += 2
 
         # Outside the first pilot, only the urgent few of the recent pairs begin now; the office starts the rest.
-        is_recent = to_local_date(now) >= get_demo_date(self.stage.today, PILOT_VOLUNTEER_ENROLMENT_DAY)
+        is_recent = to_local_date(now) >= get_demo_date(PILOT_VOLUNTEER_ENROLMENT_DAY)
         if is_recent and self.community != PILOT_COMMUNITIES[0]:
             pairs = pairs[: math.ceil(len(pairs) / PAIRS_PER_URGENT_PAIR)]
         self.schedule_at(now + timedelta(days=DAYS_UNTIL_ANSWERS), partial(self._start_agreed_care_pairs, run, pairs))

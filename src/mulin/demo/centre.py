@@ -156,19 +156,19 @@ def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterat
 def _seed_resolution(stage: DemoContext, council: MeetingSeeder, motion: UUID) -> Iterator[datetime]:
     """Post the resolution of the council's motion, put it in force, and report its duty as done."""
     by = council.by
-    yield (now := start_of_day(get_demo_date(stage.today, POSTING_DAY)) + timedelta(hours=10))
+    yield (now := start_of_day(get_demo_date(POSTING_DAY)) + timedelta(hours=10))
     resolution = deliberation.create_resolution(number=council.number, motion=motion, by=by, now=now)
     resolution_number = resolution.thread.number
-    due = get_demo_date(stage.today, IN_FORCE_DAY + DAYS)
+    due = get_demo_date(IN_FORCE_DAY + DAYS)
     deliberation.add_resolution_duty(
         number=resolution_number, owner=stage.staff.groups[OFFICE], what=DUTY_TEXT, due=due, by=by, now=now
     )
     deliberation.post_resolution(number=resolution_number, where=NOTICE_LOCATION, by=by, now=now)
     council.post_drafted_minutes(now, signed=council.seats)
 
-    yield (now := start_of_day(get_demo_date(stage.today, IN_FORCE_DAY)) + timedelta(hours=10))
+    yield (now := start_of_day(get_demo_date(IN_FORCE_DAY)) + timedelta(hours=10))
     deliberation.put_resolution_in_force(number=resolution_number, by=by, now=now)
-    yield (now := start_of_day(get_demo_date(stage.today, APPROVAL_DAY)) + timedelta(hours=15))
+    yield (now := start_of_day(get_demo_date(APPROVAL_DAY)) + timedelta(hours=15))
     duty = resolution.duties.get().uuid
     text = "立项批了，批文和图纸贴在社区门口；招标的日子定了另贴。"
     deliberation.record_duty_done(number=resolution_number, duty=duty, text=text, by=by, now=now)

@@ -189,7 +189,7 @@ def seed_facility_events(stage: DemoContext, communities: set[str]) -> Iterator[
     """Run the scheduled facility events in order, one after another from 10:00 on their days."""
     for minute, (day, action) in enumerate(FacilitySchedule(stage, communities).list_scheduled_actions()):
         # The running index is added as minutes, so events of the same day keep their order.
-        now = start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=10, minutes=minute)
+        now = start_of_day(get_demo_date(day)) + timedelta(hours=10, minutes=minute)
         yield now
         action(now=now)
         stage.action_count += 1

@@ -30,6 +30,7 @@ from mulin.core.places.models import Place
 from mulin.core.records import money
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
+from mulin.demo.clock import TODAY
 from mulin.demo.context import DemoContext
 from mulin.demo.meeting_seeder import MeetingSeeder, sample_adult_residents
 from mulin.demo.pictures import get_demo_photo
@@ -96,7 +97,7 @@ def _get_notice_photo() -> bytes:
 
 
 def _get_datetime_days_ago(stage: DemoContext, days_ago: int, hour: int = 10) -> datetime:
-    return start_of_day(stage.today - timedelta(days=days_ago)) + timedelta(hours=hour)
+    return start_of_day(TODAY - timedelta(days=days_ago)) + timedelta(hours=hour)
 
 
 def _build_secretary_kwargs(stage: DemoContext, code: str, now: datetime) -> dict[str, Any]:
@@ -128,20 +129,20 @@ def _subtract_years(day: date, years: int) -> date:
     return add_months(day, -years * 12)
 
 
-def _choose_latest_rent_day(today: date, code: str, order: int) -> date:
+def _choose_latest_rent_day(code: str, order: int) -> date:
     """Return the latest anniversary of a lease, on which its yearly rent fell due."""
     # The asset's position and the first letter of the community's code scatter the days, the same way in every build.
     usual_days_ago = 20 + (order * 37 + ord(code[0])) % 100  # 20 to 119
-    return today - timedelta(days=OVERDUE_RENT_DAYS.get((code, order), usual_days_ago))
+    return TODAY - timedelta(days=OVERDUE_RENT_DAYS.get((code, order), usual_days_ago))
 
 
-def _choose_lease_terms(today: date, code: str, order: int, spec: AssetSpec) -> _LeaseTerms:
+def _choose_lease_terms(code: str, order: int, spec: AssetSpec) -> _LeaseTerms:
     """Return a lease's start, length and rent. All but three leases run for five years and are in their third."""
-    latest_rent_day = _choose_latest_rent_day(today, code, order)
+    latest_rent_day = _choose_latest_rent_day(code, order)
     usual_yearly_fen = _compute_usual_yearly_fen(code, spec)
 
     if (code, spec.name) == ("HT", "老厂房"):  # has run out, and was let for a quarter of the usual rent
-        expired_on = today - timedelta(days=29)
+        expired_on = TODAY - timedelta(days=29)
         return _LeaseTerms(starts_on=_subtract_years(expired_on, 20), years=20, yearly_fen=30_000_00)
 
     if (code, spec.name) == ("HT", "村口 3 号店面"):  # let cheaply, with ten of its 18 years to go
@@ -149,7 +150,7 @@ def _choose_lease_terms(today: date, code: str, order: int, spec: AssetSpec) -> 
         return _LeaseTerms(starts_on=_subtract_years(latest_rent_day, 8), years=18, yearly_fen=cheap_yearly_fen)
 
     if (code, spec.name) == ("ZW", "村口 1 号店面"):  # is about to run out
-        expires_on = today + timedelta(days=60)
+        expires_on = TODAY + timedelta(days=60)
         return _LeaseTerms(starts_on=_subtract_years(expires_on, 3), years=3, yearly_fen=usual_yearly_fen)
 
     return _LeaseTerms(starts_on=_subtract_years(latest_rent_day, 2), years=5, yearly_fen=usual_yearly_fen)
@@ -157,7 +158,7 @@ def _choose_lease_terms(today: date, code: str, order: int, spec: AssetSpec) -> 
 
 def _build_lease(stage: DemoContext, code: str, order: int, spec: AssetSpec, village_name: str) -> Contract:
     """Build the lease of one line of an asset table; `order` is the line's position in it."""
-    terms = _choose_lease_terms(stage.today, code, order, spec)
+    terms = _choose_lease_terms(code, order, spec)
 
     # `ground` is the legal basis. A lease with rent was signed earlier, with no resolution on record (`BEFORE`), and
     # its tenant was `found` by negotiation. Land without rent is contracted to the village's own households.
@@ -168,7 +169,7 @@ def _build_lease(stage: DemoContext, code: str, order: int, spec: AssetSpec, vil
         starts_on=terms.starts_on,
         ends_on=rent.compute_term_end(terms.starts_on, terms.years),
         yearly=terms.yearly_fen,
-        counts_from=stage.today - timedelta(days=OPENED_DAYS_AGO),
+        counts_from=TODAY - timedelta(days=OPENED_DAYS_AGO),
     )
 
 
@@ -231,7 +232,7 @@ def _open_collective_account_books(stage: DemoContext, code: str, now: datetime)
 
 def _build_stakes(stage: DemoContext, village: Place) -> list[Stake]:
     """Build the shares of a reform six years ago: for everybody born before it, and for the collective itself."""
-    reform_day = date(stage.today.year - 6, 1, 1)
+    reform_day = date(TODAY.year - 6, 1, 1)
     residents = Person.objects.filter(place_path__startswith=village.path, left_on=None)
     # Each door is one household. A resident whose place is the village itself has no door, and so no household.
     doors = dict.fromkeys(residents.exclude(place=village).order_by("pk").values_list("place_path", flat=True))
@@ -292,9 +293,9 @@ def _choose_posting_day(stage: DemoContext, quarter_end: date) -> date:
     """Return the day on which a quarter's statement is posted: normally three days after the quarter's end."""
     usual_day = quarter_end + timedelta(days=3)
     # A timeline's steps must be in time order and in the past, and the step before the statements is the spending.
-    spending_day = stage.today - timedelta(days=SPENDING_DAYS_AGO)
+    spending_day = TODAY - timedelta(days=SPENDING_DAYS_AGO)
     earliest_day = spending_day + rent.DAY
-    yesterday = stage.today - rent.DAY
+    yesterday = TODAY - rent.DAY
     return min(max(usual_day, earliest_day), yesterday)
 
 
@@ -318,7 +319,7 @@ def seed_collective_account_books(stage: DemoContext, code: str) -> Timeline:
     ]
     bookkeeping.record_income_and_spending(books=books, sums=money_lines, **_build_secretary_kwargs(stage, code, now))
 
-    yesterday = stage.today - rent.DAY
+    yesterday = TODAY - rent.DAY
     opened_on = to_local_date(_get_datetime_days_ago(stage, OPENED_DAYS_AGO))
     first_day, last_day = rent.get_accounting_period(opened_on, months=3)
     while first_day <= yesterday:
@@ -367,7 +368,7 @@ def seed_unapproved_lease(stage: DemoContext) -> Timeline:
 
     signing_kwargs: dict[str, Any] = {
         "signed_on": today,
-        "starts_on": stage.today + timedelta(days=40),
+        "starts_on": TODAY + timedelta(days=40),
         "paper": _get_notice_photo(),
         **action_kwargs,
     }
@@ -443,7 +444,7 @@ def _draft_payout_plan(stage: DemoContext, books: Books, now: datetime, action_k
         fen=168_000_00,
         reserve=33_600_00,
         welfare=16_800_00,
-        pay_on=stage.today - timedelta(days=_CARRIED_OUT_DAYS_AGO),
+        pay_on=TODAY - timedelta(days=_CARRIED_OUT_DAYS_AGO),
         **action_kwargs,
     )
     member_statement = statements.create_member_statement(books=books, **action_kwargs)
@@ -492,7 +493,7 @@ def _carry_out_resolutions(
         resolution = deliberation.put_resolution_in_force(number=number, **action_kwargs)
         duties.append((number, resolution.duties.get().uuid))
 
-    day = stage.today - timedelta(days=_CARRIED_OUT_DAYS_AGO)
+    day = TODAY - timedelta(days=_CARRIED_OUT_DAYS_AGO)
     contracts.sign_contract(
         contract=new_lease, signed_on=day, starts_on=starts_on, paper=_get_notice_photo(), **action_kwargs
     )

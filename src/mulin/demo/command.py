@@ -113,7 +113,7 @@ def _serve_while_building(args: argparse.Namespace) -> int:
     """Serve the tour at once, and the demo from the same server when it is built; return only if the build fails."""
     from django.db import connections
 
-    from mulin.demo import builder, newspaper_issues
+    from mulin.demo import builder, clock, newspaper_issues
     from mulin.demo.early_tour import BuildState
     from mulin.operations.serving import one_process, ports, web
 
@@ -136,6 +136,7 @@ def _serve_while_building(args: argparse.Namespace) -> int:
             time.sleep(FAILURE_SHOWN_SECONDS)
         return error.exit_status
 
+    clock.restart_demo_clock()  # this process still has the clock of what was here before
     if args.newspapers:
         state.stage = "印制社区报 · printing newspapers"
         print_line(newspaper_issues.print_year_of_issues(site))
@@ -176,16 +177,10 @@ def _follow_builder(args: argparse.Namespace, state: BuildState) -> None:
 
 
 def _build_demo(args: argparse.Namespace, progress: Progress) -> None:
-    from django.utils import timezone
+    from mulin.demo import build, clock, pictures
 
-    from mulin.core.dates import to_local_date
-    from mulin.demo import build, pictures, year
-
-    end_time = year.compute_demo_end_time(timezone.now())
     # A demo that is served is verified by its worker at once, as last night's job.
     options = build.DemoOptions(
-        to_local_date(end_time),
-        end=end_time,
         seed=args.seed,
         residents=args.residents,
         verify=args.no_serve,
@@ -197,6 +192,7 @@ def _build_demo(args: argparse.Namespace, progress: Progress) -> None:
         build.build_demo(options, progress=progress)
     except build.DemoIsWrong as error:
         raise NotReady(f"演示数据未通过核对。 The demo data failed verification.\n{error}") from error
+    clock.restart_demo_clock()
 
 
 @contextmanager
@@ -220,10 +216,15 @@ def _report_build_in_terminal(*, verified: bool) -> Iterator[Progress]:
 def _describe_new_demo(info: DemoInfo, seconds: float, *, verified: bool) -> str:
     chinese_verdict = "核对无误，" if verified else ""
     english_verb = "Built and verified" if verified else "Built"
-    return (
+    line = (
         f"演示数据已生成：{info.residents} 位居民，{info.actions} 次操作，{chinese_verdict}用时 {seconds:.0f} 秒。\n"
         f"{english_verb}: {info.residents} residents, {info.actions} actions, {seconds:.0f} s."
     )
+    if info.skipped:
+        line += (
+            f"\n跳过了 {info.skipped} 个不合规则的步骤。 Steps skipped because the rules refused them: {info.skipped}."
+        )
+    return line
 
 
 def _draw_progress_bar(stage: str, hundredths: int) -> None:
@@ -236,13 +237,10 @@ def _draw_progress_bar(stage: str, hundredths: int) -> None:
 def _describe_existing_demo(demo_info: DemoInfo, args: argparse.Namespace) -> str:
     from django.utils import timezone
 
-    from mulin.core.dates import to_local_date
     from mulin.demo.build import RESIDENTS, SEED
-    from mulin.demo.year import compute_demo_end_time
 
-    line = f"演示数据生成于 {demo_info.today}。 Built on {demo_info.today}."
-    if demo_info.today < to_local_date(compute_demo_end_time(timezone.now())):
-        line += "\n更新到今天：mulin demo --fresh brings the demo up to date."
+    today = timezone.localdate()
+    line = f"演示中的今天是 {today}。 In the demo, today is {today}.\n重新开始：mulin demo --fresh starts it anew."
 
     requested_options = (args.seed, args.residents)
     default_options = (SEED, RESIDENTS)

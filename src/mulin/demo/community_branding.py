@@ -46,7 +46,7 @@ def seed_branding_and_signs(stage: DemoContext, communities: set[str]) -> Iterat
     town = stage.places.town
     codes = [code for code in HUES_AND_MOTIFS if code in communities]
     for minute, code in enumerate(codes):
-        now = start_of_day(get_demo_date(stage.today, CHOSEN)) + timedelta(hours=9, minutes=minute)
+        now = start_of_day(get_demo_date(CHOSEN)) + timedelta(hours=9, minutes=minute)
         yield now
         plan = town.get_community_layout(code).plan
         hue, motif = HUES_AND_MOTIFS[code]
@@ -58,7 +58,7 @@ def seed_branding_and_signs(stage: DemoContext, communities: set[str]) -> Iterat
         stage.action_count += 1
 
     for minute, code in enumerate(codes):
-        now = start_of_day(get_demo_date(stage.today, SIGNS)) + timedelta(hours=9, minutes=minute)
+        now = start_of_day(get_demo_date(SIGNS)) + timedelta(hours=9, minutes=minute)
         yield now
         place = stage.places.communities[code]
         by = stage.staff.get_worker(code, 0)

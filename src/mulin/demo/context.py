@@ -2,30 +2,42 @@
 
 from __future__ import annotations
 
+import logging
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, field
-from datetime import date, datetime
 
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.records.models import Once
+from mulin.core.refusals import Refusal
 from mulin.demo.neighbourhood import DemoPlaces
 from mulin.demo.staff import DemoStaff
 from mulin.demo.stories import StoryVoice
 
 FORM_KEY_PREFIX = "demo"
+log = logging.getLogger(__name__)
 
 
 @dataclass
 class DemoContext:
-    """The places, residents and staff of a demo build; `end` is the moment of `today` at which its history ends."""
+    """The places, residents and staff of a demo build."""
 
     places: DemoPlaces
     people: dict[tuple[str, str], Person]
     staff: DemoStaff
-    today: date
-    end: datetime
     cards: dict[tuple[str, str], Viewer] = field(default_factory=dict)
     action_count: int = 0
+    skipped_count: int = 0
+
+    @contextmanager
+    def skip_if_refused(self) -> Iterator[None]:
+        """Count a filler step that the rules refuse, and go on: nobody has tried other seeds and sizes."""
+        try:
+            yield
+        except Refusal as refusal:
+            log.info("a step of the demo was skipped: %s", refusal)
+            self.skipped_count += 1
 
     def get_speaker(self, story_voice: StoryVoice) -> Person:
         """Return the resident who makes a given report (voice) in a demo story."""

@@ -78,7 +78,7 @@ class DiarySeeder:
 
     def _get_diary_entry_datetime(self, raw: dict[str, Any], days: int) -> datetime:
         """Return the time of a diary entry, or 17:40 the given number of days later."""
-        day = get_demo_date(self.stage.today, raw["day"] + days)
+        day = get_demo_date(raw["day"] + days)
         time_of_day = time(17, 40) if days else time.fromisoformat(raw["time"])
         return datetime.combine(day, time_of_day, tzinfo=ZONE)
 

@@ -21,6 +21,7 @@ from mulin.core.people.models import Household
 from mulin.core.places import actions as places
 from mulin.core.places.models import Estate, Kind, Place
 from mulin.core.places.queries import get_community_path
+from mulin.demo.clock import TODAY
 from mulin.demo.context import DemoContext
 from mulin.demo.schedule import get_demo_date
 
@@ -115,7 +116,7 @@ def seed_yearly_surveys(stage: DemoContext) -> Iterator[datetime]:
     """Seed both yearly surveys, unless the demo has too few households."""
     by = stage.staff.get_office_member(0)
     for turn, day in enumerate(DAYS):
-        yield (now := start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=9))
+        yield (now := start_of_day(get_demo_date(day)) + timedelta(hours=9))
         household_count = Household.objects.count()
         if household_count < MIN_HOUSEHOLDS:
             return
@@ -152,12 +153,12 @@ def _classify_estates(stage: DemoContext, now: datetime) -> None:
 
 def seed_monthly_indicators(stage: DemoContext) -> Iterator[datetime]:
     """Classify the housing estates, then store each month's indicators as the nightly job would, except the last's."""
-    first_day = get_demo_date(stage.today, 0)
+    first_day = get_demo_date(0)
     yield (now := start_of_day(first_day) + timedelta(hours=9))
     _classify_estates(stage, now)
 
     month = shift_month(first_day, 1)
-    while month < shift_month(stage.today, 0):
+    while month < shift_month(TODAY, 0):
         yield (now := start_of_day(month) + timedelta(minutes=30))
         # Called directly, because no job worker runs while the demo is built.
         compute.store_monthly_indicators(now=now)

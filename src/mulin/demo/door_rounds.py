@@ -17,6 +17,7 @@ from mulin.apps.rounds.rules.kinds import TEMPLATES
 from mulin.apps.rounds.rules.questions import DECLINED, UNCHANGED, UNSURE, RoundQuestion
 from mulin.core.dates import start_of_day
 from mulin.core.questions import ONE
+from mulin.demo.clock import TODAY
 from mulin.demo.context import DemoContext
 from mulin.demo.schedule import YEAR, get_demo_date, get_demo_datetime
 
@@ -45,7 +46,7 @@ def _answer_stop(stop: Stop, turn: int) -> StopInput:
 def seed_door_rounds(stage: DemoContext, code: str) -> None:
     """Start both rounds in a community the day before, and answer most doors."""
     worker = stage.staff.get_worker(code, 0)
-    yesterday = get_demo_datetime(stage.today, YEAR - 1, hour=8)
+    yesterday = get_demo_datetime(YEAR - 1, hour=8)
     targets = find_targets(Round.Target.PEOPLE, VERY_OLD, [stage.places.communities[code].path], worker, yesterday)
     if not targets.targets:
         return
@@ -58,7 +59,7 @@ def seed_door_rounds(stage: DemoContext, code: str) -> None:
     )
     rounds = []
     for kind, title, purpose, questions, days in plans:
-        terms = RoundTerms(title=title, purpose=purpose, questions=questions, due_on=stage.today + timedelta(days=days))
+        terms = RoundTerms(title=title, purpose=purpose, questions=questions, due_on=TODAY + timedelta(days=days))
         rounds += create_rounds(kind=kind, terms=terms, targets=targets, by=worker, now=yesterday)
 
     doors = group_stops_by_door(Stop.objects.filter(round__in=rounds).select_related(*RELATED))
@@ -82,7 +83,7 @@ def seed_household_round(stage: DemoContext, code: str) -> Iterator[datetime]:
     clock resumes it at that time, so that the steps of all timelines run in the order of their dates.
     """
     worker = stage.staff.get_worker(code, 0)
-    evenings = [start_of_day(get_demo_date(stage.today, day)) + timedelta(hours=17) for day in HOUSEHOLD_VISIT_DAYS]
+    evenings = [start_of_day(get_demo_date(day)) + timedelta(hours=17) for day in HOUSEHOLD_VISIT_DAYS]
 
     yield (now := evenings[0] - timedelta(days=1))
     targets = find_targets(Round.Target.HOUSEHOLDS, "", [stage.places.communities[code].path], worker, now)

@@ -16,6 +16,7 @@ from mulin.core.people.queries import mark_kinds
 from mulin.core.people.rules.ages import compute_age
 from mulin.core.people.rules.choices import DoorUse, HukouKind
 from mulin.core.places.models import Place
+from mulin.demo.clock import TODAY
 from mulin.demo.context import DemoContext
 
 OLD_AGE = 75
@@ -46,12 +47,12 @@ def seed_dwellings(
     rng = random.Random(f"{seed} contacts")
     marks = []
     for person in chain.from_iterable(homes):
-        is_old = (compute_age(person, stage.today) or 0) >= OLD_AGE
+        is_old = (compute_age(person, TODAY) or 0) >= OLD_AGE
         if is_old and person.place_path.startswith(path):
             marks += _build_contact_marks(person, rng)
 
     for mark in marks:
-        set_resident_mark_reviewed(mark, mark_kinds.BUILTIN_COLUMNS[mark.kind], worker, stage.today)
+        set_resident_mark_reviewed(mark, mark_kinds.BUILTIN_COLUMNS[mark.kind], worker, TODAY)
     Mark.objects.bulk_create(marks)
 
 

@@ -22,9 +22,9 @@ from mulin.core.meetings.rules import SIGN_IN_LEAD_TIME
 from mulin.core.people.models import Person
 from mulin.core.records.writing import write_to_register
 from mulin.demo import names
+from mulin.demo.clock import END, TODAY
 from mulin.demo.context import DemoContext
 from mulin.demo.meeting_seeder import NOTICE_LOCATION, MeetingSeeder
-from mulin.demo.schedule import choose_todays_meeting_start
 from mulin.engines import tally
 
 VILLAGE = "ZW"
@@ -61,8 +61,8 @@ COMMUNITY_CANDIDATES: Sequence[CandidateSpec] = (
 
 def _list_one_adult_per_door(stage: DemoContext, code: str) -> list[Person]:
     """Return one adult per door, so that no election worker lives with a candidate."""
-    year = stage.today.year
-    adults = list_adult_residents(stage.places.communities[code].path, stage.today)
+    year = TODAY.year
+    adults = list_adult_residents(stage.places.communities[code].path, TODAY)
     adults = adults.filter(birth_year__range=(year - 68, year - 28))
 
     adults_by_door = {person.place_id: person for person in adults.select_related("place").order_by("pk")}
@@ -227,7 +227,7 @@ def _add_village_ballot_boxes(election: Election, action_kwargs: dict[str, Any],
 def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
     """Seed a direct village election with a voter list objection, proxies, stations and a mobile box."""
     people = _list_one_adult_per_door(stage, VILLAGE)
-    starts_at = start_of_day(stage.today - timedelta(days=2)) + timedelta(hours=8)
+    starts_at = start_of_day(TODAY - timedelta(days=2)) + timedelta(hours=8)
     if len(people) < FEWEST_DOORS:
         return
 
@@ -249,7 +249,7 @@ def seed_village_election(stage: DemoContext) -> Iterator[datetime]:
 
     yield (now := now + timedelta(days=10))
     omitted_voter = people[-1]
-    adults = list(list_adult_residents(place.path, stage.today).order_by("pk"))
+    adults = list(list_adult_residents(place.path, TODAY).order_by("pk"))
     voters.register_voters(
         people=[adult for adult in adults if adult != omitted_voter], ground="hukou", now=now, **action_kwargs
     )
@@ -305,7 +305,7 @@ def seed_election_today(stage: DemoContext, now: datetime) -> None:
     election = scheduling.open_election(
         group=stage.staff.groups[f"{COMMUNITY}:committee"],
         code="representatives",
-        starts_at=choose_todays_meeting_start(now),
+        starts_at=END,
         room="桂花新村居民议事厅",
         deputies=0,
         members=4,
@@ -317,7 +317,7 @@ def seed_election_today(stage: DemoContext, now: datetime) -> None:
         _nominate_candidates(stage, election, people, COMMUNITY_CANDIDATES, action_kwargs)
         for kind, days in (("day", 30), ("list", 21), ("candidates", 5), ("voting", 3)):
             scheduling.post_election_notices(
-                kind=kind, on=stage.today - timedelta(days=days), where=NOTICE_LOCATION, **action_kwargs
+                kind=kind, on=TODAY - timedelta(days=days), where=NOTICE_LOCATION, **action_kwargs
             )
 
     if election.meeting:

@@ -37,7 +37,7 @@ HIGHLIGHTED = re.compile(r"(?<=>)[^<>]*(?:<mark>[^<]*</mark>[^<]*)+")
 SHORTENED = re.compile(f"(?:(?<=“)|(?=[{HAN}]))([^“”…]{{12,}})…")
 # The description of a matter that an election has made of a candidate's commitment; the commitment follows.
 PLEDGE = re.compile(f"(?:副?主任|委员)(?P<name>[{HAN}·]+)在选举（(?P<election>[-A-Z0-9]+)）时的承诺：")
-# The notices' dates depend on the day the demo is built: 1月3日星期日上午八点半开始.
+# A notice's date is filled in when it is seeded: 1月3日星期日上午八点半开始.
 DATED = re.compile(r"(?<!\d)(?P<month>[1-9]|1[0-2])月(?P<day>\d+)日星期(?P<weekday>[一二三四五六日])(?P<text>\S+)")
 CHINESE = re.compile(f"[{HAN}]")
 

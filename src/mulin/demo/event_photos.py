@@ -85,15 +85,15 @@ def hold_event_files(title: str, day: date, token: str, by: Viewer, now: datetim
 
 
 def seed_event_photos(stage: DemoContext) -> Iterator[datetime]:
-    """Add a photo to each meeting and activity held in the last weeks, every four weeks until last night.
+    """Add a photo to each meeting and activity held in the last weeks, every four weeks until this morning.
 
     As a timeline, it yields the moment of its next step and is resumed when the demo's clock gets there.
     """
     office = stage.staff.get_office_member(turn=0)
-    upload_days_from_the_last = range(YEAR - 1, 0, -UPLOAD_INTERVAL_DAYS)
+    upload_days_from_the_last = range(YEAR, 0, -UPLOAD_INTERVAL_DAYS)
     for day in reversed(upload_days_from_the_last):
-        today = get_demo_date(stage.today, day)
-        now = start_of_day(today) + timedelta(hours=22)
+        today = get_demo_date(day)
+        now = start_of_day(today) + timedelta(hours=9, minutes=30)  # after yesterday's attendance was typed in
         yield now
 
         # A week more, for events whose attendance was typed in after the last upload.

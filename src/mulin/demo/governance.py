@@ -15,6 +15,7 @@ from mulin.core.groups.models import GroupKind
 from mulin.core.meetings.queries.electorate import list_adult_residents
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
+from mulin.demo.clock import TODAY
 from mulin.demo.context import DemoContext
 
 COMMITTEE = {"GH": ("闻秋实", "常守义", "宁小禾", "习长青", "晏如意", "居安"), "HT": ("莫知秋", "时有年")}
@@ -25,7 +26,7 @@ TOPICS = {"GH": "修改居民公约里养狗的规定", "HT": "荷塘的租金�
 
 def seed_self_government(stage: DemoContext, now: datetime) -> None:
     """Seed residents' governing bodies and a mandate, with a demand and a mediation left for the demo's user."""
-    starts_on = stage.today - timedelta(days=300)
+    starts_on = TODAY - timedelta(days=300)
     for code, count in REPRESENTATIVES.items():
         place = stage.places.communities[code]
         action_kwargs: dict[str, Any] = {"by": stage.staff.viewers[f"{code.lower()}-secretary"], "now": now}
@@ -54,7 +55,7 @@ def seed_self_government(stage: DemoContext, now: datetime) -> None:
                     group=group, title=gettext_noop("委员"), holder_name=name, starts_on=starts_on, **action_kwargs
                 )
 
-        people = _choose_representatives(place, stage.today, count)
+        people = _choose_representatives(place, TODAY, count)
         for person in people:
             add_group_member(group=delegates, person=person, on=starts_on, **action_kwargs)
 

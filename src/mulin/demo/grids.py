@@ -65,4 +65,4 @@ def seed_grids_and_saved_lists(stage: DemoContext, now: datetime) -> None:
             create_saved_view(name=name, path=reverse("people:list"), query=query, by=viewer)
 
     seed_door_rounds(stage, HOME)
-    seed_own_tables(stage.places.communities[HOME].path, worker, get_demo_datetime(stage.today, YEAR - 1, hour=16))
+    seed_own_tables(stage.places.communities[HOME].path, worker, get_demo_datetime(YEAR - 1, hour=16))

@@ -9,9 +9,9 @@ from typing import NamedTuple
 from mulin.apps.voice.actions import evaluations, matters, tickets, unit_actions
 from mulin.apps.voice.actions.photos import Photo
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
+from mulin.demo.clock import END, TODAY
 from mulin.demo.context import DemoContext
 from mulin.demo.pictures import get_demo_photo
-from mulin.demo.schedule import count_back_daytime
 from mulin.demo.staff import CALLBACK
 
 COMMUNITY = "GH"
@@ -87,9 +87,9 @@ def _seed_ticket(stage: DemoContext, index: int, call: TicketSpec) -> Iterator[d
     The demo's clock runs many such generators (timelines) in time order, and resumes each at the time it yielded.
     """
     if call.days_ago:
-        now = start_of_day(stage.today - timedelta(days=call.days_ago)) + timedelta(hours=10, minutes=12 + 7 * index)
+        now = start_of_day(TODAY - timedelta(days=call.days_ago)) + timedelta(hours=10, minutes=12 + 7 * index)
     else:
-        now = count_back_daytime(stage.end, minutes=130)
+        now = END - timedelta(minutes=100)
     yield now
 
     day = to_local_date(now)

@@ -21,6 +21,7 @@ from mulin.core.meetings.actions.transition import MeetingTransaction
 from mulin.core.meetings.models import Attendance, Invitation
 from mulin.core.people.models import Person
 from mulin.core.records.models import Thread
+from mulin.demo.clock import TODAY
 from mulin.demo.context import DemoContext
 from mulin.demo.pictures import get_demo_photo
 from mulin.demo.schedule import get_demo_date
@@ -34,12 +35,12 @@ _MAX_SIGNATORIES = 3
 
 def get_demo_evening(stage: DemoContext, day: int) -> datetime:
     """Return 19:00 on a numbered day of the demo year."""
-    return start_of_day(get_demo_date(stage.today, day)) + EVENING
+    return start_of_day(get_demo_date(day)) + EVENING
 
 
 def sample_adult_residents(stage: DemoContext, community: str, count: int, key: str) -> list[Person]:
     """Return up to `count` adults of a community; the same `key` always gives the same people."""
-    this_year = stage.today.year
+    this_year = TODAY.year
     door_prefix = f"{community} "
     adults = []
     for (home, _name), person in stage.people.items():

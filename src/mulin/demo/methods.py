@@ -27,7 +27,7 @@ def seed_demo_working_methods(stage: DemoContext) -> Iterator[datetime]:
     for raw in sorted(methods, key=lambda raw: raw["day"]):
         code = raw["community"]
         card = parse_working_method_card(raw)
-        now = start_of_day(get_demo_date(stage.today, raw["day"])) + AT
+        now = start_of_day(get_demo_date(raw["day"])) + AT
         yield now
         by = stage.staff.viewers[f"{code.lower()}-secretary"]
         place = stage.places.communities[code]

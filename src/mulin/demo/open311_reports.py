@@ -15,8 +15,8 @@ from mulin.core.dates import start_of_day
 from mulin.core.places.geometry import Point
 from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict
+from mulin.demo.clock import END, TODAY
 from mulin.demo.context import DemoContext
-from mulin.demo.schedule import count_back_daytime
 from mulin.demo.staff import STEWARD
 
 HOTLINE = "百果市民热线 · 小程序"
@@ -89,9 +89,9 @@ def seed_open311_reports(stage: DemoContext, start: datetime, communities: set[s
 
         home = stage.places.communities[report.community]
         if report.days:
-            sent_at = start_of_day(stage.today) - timedelta(days=report.days, hours=7, minutes=14)
+            sent_at = start_of_day(TODAY) - timedelta(days=report.days, hours=7, minutes=14)
         else:
-            sent_at = count_back_daytime(stage.end, minutes=105)
+            sent_at = END - timedelta(minutes=105)
         yield sent_at
 
         place, _is_certain = resolve_location(

@@ -207,7 +207,7 @@ def _seed_parking_hearing(stage: DemoContext, hearing: MeetingSeeder, matter: st
         hearing.record_item_outcome(order=1, became="六条意见记下，三天内逐条答复，再交议事会表决。", now=now)
         hearing.close_meeting(now)
 
-    yield (now := get_demo_datetime(stage.today, HEARING_DAY + 2, hour=10))
+    yield (now := get_demo_datetime(HEARING_DAY + 2, hour=10))
     with hearing.batch_writes(now):
         for opinion, answer, reason in opinions:
             deliberation.answer_opinion(
@@ -260,7 +260,7 @@ def _seed_second_council_sitting(
     stage: DemoContext, council: MeetingSeeder, members: list[Person], motion: UUID
 ) -> Iterator[datetime]:
     """Call the adjourned council again, and pass the motion with seventeen members present."""
-    yield (now := get_demo_datetime(stage.today, FIRST_COUNCIL_DAY + 1, hour=9, minute=20))
+    yield (now := get_demo_datetime(FIRST_COUNCIL_DAY + 1, hour=9, minute=20))
     council.begins = get_demo_evening(stage, SECOND_COUNCIL_DAY)
     council.announce_meeting(
         room="香樟家园议事厅",
@@ -321,18 +321,18 @@ def _seed_parking_resolution(
     """Record the resolution and its duties, post it for fifteen days, and put it in force."""
     by = council.by
     groups = stage.staff.groups
-    yield (now := get_demo_datetime(stage.today, POSTING_DAY, hour=9, minute=50))
+    yield (now := get_demo_datetime(POSTING_DAY, hour=9, minute=50))
     resolution = deliberation.create_resolution(number=council.number, motion=motion, by=by, now=now)
     number = resolution.thread.number
     for duty in DUTIES:
-        due = get_demo_date(stage.today, IN_FORCE_DAY + duty.days)
+        due = get_demo_date(IN_FORCE_DAY + duty.days)
         deliberation.add_resolution_duty(
             number=number, owner=groups[duty.unit], what=duty.what, due=due, matter=matter, by=by, now=now
         )
 
     deliberation.post_resolution(number=number, where=NOTICE_LOCATION, by=by, now=now)
     council.post_drafted_minutes(now, signed=council.seats)
-    yield (now := get_demo_datetime(stage.today, IN_FORCE_DAY, hour=9, minute=30))
+    yield (now := get_demo_datetime(IN_FORCE_DAY, hour=9, minute=30))
     deliberation.put_resolution_in_force(number=number, by=by, now=now)
     stage.action_count += 3 + len(DUTIES)  # creating, posting and putting in force, and each duty
 
@@ -340,7 +340,7 @@ def _seed_parking_resolution(
 def _seed_fulfilled_parking_duties(stage: DemoContext, matter: str) -> Iterator[datetime]:
     """Record the parking resolution's three duties as fulfilled, two on time and one late."""
     for duty in DUTIES:
-        yield (now := get_demo_datetime(stage.today, IN_FORCE_DAY + duty.days_taken, hour=15))
+        yield (now := get_demo_datetime(IN_FORCE_DAY + duty.days_taken, hour=15))
         _record_commitment_fulfilled(stage, matter, duty, now)
 
 
@@ -415,17 +415,17 @@ def _record_attendee_rating_of_duty(
 def _seed_final_parking_solution(stage: DemoContext, matter: str, voice_count: int) -> Iterator[datetime]:
     """Seed the parking story's solution, a new gate in a wall, and calls in which most residents say solved."""
     promised_day = APPRAISAL_DAY + 11
-    yield (now := get_demo_datetime(stage.today, promised_day, hour=10, minute=20))
-    due = get_demo_date(stage.today, promised_day + DUTY_AFTER_REOPENING.days)
+    yield (now := get_demo_datetime(promised_day, hour=10, minute=20))
+    due = get_demo_date(promised_day + DUTY_AFTER_REOPENING.days)
     unit_actions.make_commitment(
         number=matter, what=DUTY_AFTER_REOPENING.what, due=due, by=stage.staff.get_office_member(turn=0), now=now
     )
 
     fulfilled_day = promised_day + DUTY_AFTER_REOPENING.days_taken
-    yield (now := get_demo_datetime(stage.today, fulfilled_day, hour=15, minute=50))
+    yield (now := get_demo_datetime(fulfilled_day, hour=15, minute=50))
     _record_commitment_fulfilled(stage, matter, DUTY_AFTER_REOPENING, now)
 
-    now = get_demo_datetime(stage.today, fulfilled_day + 1, hour=9)
+    now = get_demo_datetime(fulfilled_day + 1, hour=9)
     by = stage.staff.viewers[CALLBACK]
     for batch_start in range(0, voice_count, CALLS_PER_BATCH):
         yield (now := now + CALLS_PER_BATCH * timedelta(minutes=11))

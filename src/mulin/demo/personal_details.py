@@ -20,6 +20,7 @@ from mulin.core.people.actions.marks import set_resident_mark_reviewed
 from mulin.core.people.models import IdentityNumber, Mark, MarkKind, Person
 from mulin.core.people.queries import mark_kinds
 from mulin.core.people.rules.choices import HukouArea, HukouKind, Relation, Sex
+from mulin.demo.clock import TODAY
 from mulin.demo.context import DemoContext
 from mulin.demo.dwellings import seed_dwellings
 from mulin.demo.layout import COMMUNITIES, CommunityPlan
@@ -75,8 +76,8 @@ def _choose_relation_to_household_head(person: Person, home: Sequence[Person], y
     return Relation.OTHER_KIN if previous_member.sex == person.sex else in_law
 
 
-def _set_household_details(home: Sequence[Person], community_kind: str, today: date, rng: random.Random) -> None:
-    ages = [today.year - (member.birth_year or 0) for member in home]
+def _set_household_details(home: Sequence[Person], community_kind: str, rng: random.Random) -> None:
+    ages = [TODAY.year - (member.birth_year or 0) for member in home]
     renting_share = 0.35 if community_kind == "city" else 0.6
     is_renting = all(18 <= age <= 50 for age in ages) and rng.random() < renting_share
     hometown = rng.choice(_HOMETOWNS) if is_renting else ""
@@ -84,7 +85,7 @@ def _set_household_details(home: Sequence[Person], community_kind: str, today: d
         person.sex = _guess_sex(person.name)
 
     for person, age in zip(home, ages, strict=True):
-        person.relation = _choose_relation_to_household_head(person, home, today.year)
+        person.relation = _choose_relation_to_household_head(person, home, TODAY.year)
         usual_ethnicity = "汉族" if age >= 60 or is_renting else ""
         person.ethnicity = _ETHNICITIES.get(person.name, usual_ethnicity)
         person.hukou_kind = HukouKind.NEWCOMER if is_renting else HukouKind.LOCAL
@@ -142,7 +143,6 @@ def _create_empty_nester_mark_kind(stage: DemoContext, now: datetime) -> MarkKin
 
 def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> None:
     """Give demo residents personal details, status tags, and identity numbers where forms need them."""
-    today = stage.today
     rng = random.Random(f"{seed} particulars")
     plans = {plan.code: plan for plan in COMMUNITIES}
     empty_nester_kind = _create_empty_nester_mark_kind(stage, now)
@@ -153,7 +153,7 @@ def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> No
     marks: list[Mark] = []
     for home in homes.values():
         _street_code, code, *_below_community = home[0].place_path.split("/")
-        _set_household_details(home, plans[code].kind, today, rng)
+        _set_household_details(home, plans[code].kind, rng)
         marks += _generate_reviewed_marks(stage, home, plans[code], empty_nester_kind, rng)
     _make_showcase_marks_due(stage, marks)
 
@@ -162,7 +162,7 @@ def seed_resident_details(stage: DemoContext, *, seed: int, now: datetime) -> No
     Mark.objects.bulk_create(marks)
     seed_dwellings(stage, list(homes.values()), showcase=SHOWCASE_COMMUNITY, seed=seed, now=now)
 
-    people_with_numbers = _choose_people_with_identity_numbers(people, marks, today.year, rng)
+    people_with_numbers = _choose_people_with_identity_numbers(people, marks, TODAY.year, rng)
     recorded_by = stage.staff.get_office_member(turn=0).ref
     IdentityNumber.objects.bulk_create(_generate_identity_numbers(people_with_numbers, now, recorded_by))
 
@@ -171,15 +171,14 @@ def _generate_reviewed_marks(
     stage: DemoContext, home: Sequence[Person], plan: CommunityPlan, empty_nester_kind: MarkKind, rng: random.Random
 ) -> list[Mark]:
     """Return a household's unsaved marks, each last reviewed on some day of the past ten months."""
-    today = stage.today
-    marks = list(_generate_resident_marks(home, plan.kind, today.year, rng))
+    marks = list(_generate_resident_marks(home, plan.kind, TODAY.year, rng))
     is_couple = [member.relation for member in home] == [Relation.HEAD, Relation.SPOUSE]
-    are_all_over_70 = all((member.birth_year or today.year) < today.year - 70 for member in home)
+    are_all_over_70 = all((member.birth_year or TODAY.year) < TODAY.year - 70 for member in home)
     if plan.code == SHOWCASE_COMMUNITY and is_couple and are_all_over_70:
         marks += [Mark(person=member, kind=empty_nester_kind.code) for member in home]
 
     for mark in marks:
-        checked_on = today - timedelta(days=rng.randint(5, 300))
+        checked_on = TODAY - timedelta(days=rng.randint(5, 300))
         mark_kind = mark_kinds.BUILTIN_KINDS.get(mark.kind, empty_nester_kind)
         set_resident_mark_reviewed(mark, mark_kind, stage.staff.get_worker(plan.code, turn=0), checked_on)
     return marks
@@ -192,7 +191,7 @@ def _make_showcase_marks_due(stage: DemoContext, marks: Sequence[Mark]) -> None:
     showcase_alone_marks = [
         mark for mark in marks if mark.kind == alone_kind.code and mark.person.place_path.startswith(showcase_path)
     ]
-    checked_on = stage.today - timedelta(days=359)
+    checked_on = TODAY - timedelta(days=359)
     for mark in showcase_alone_marks[:3]:
         set_resident_mark_reviewed(mark, alone_kind, stage.staff.get_worker(SHOWCASE_COMMUNITY, turn=0), checked_on)
 

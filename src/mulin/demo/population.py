@@ -25,6 +25,7 @@ from mulin.core.people.queries import list_current_residents
 from mulin.core.people.queries.mark_kinds import DIBAO
 from mulin.core.people.rules.choices import Arrival, DoorUse, HukouKind, Relation, Sex
 from mulin.core.places.models import Kind, Place
+from mulin.demo.clock import TODAY
 from mulin.demo.names import NameGenerator
 from mulin.demo.people import SHOWCASE_BUILDING
 
@@ -38,18 +39,17 @@ _OFFICE_HOURS = timedelta(hours=10)
 class _Seeder:
     worker: Viewer
     start: datetime  # when the roll was entered
-    today: date
     empty_flats: Iterator[Place]
     families: Iterator[Household]
     names: NameGenerator
 
     def pick_day(self, months_back: int) -> date:
-        return self.today - timedelta(days=months_back * _MONTH_DAYS + self.names.chance.randint(2, _MONTH_DAYS))
+        return TODAY - timedelta(days=months_back * _MONTH_DAYS + self.names.chance.randint(2, _MONTH_DAYS))
 
     def pick_typing_time(self, day: date) -> datetime:
         """Return a morning soon after a day, and before today."""
         chance = random.Random(day.toordinal())  # a household is typed at one time
-        typed_on = min(day + timedelta(days=chance.randint(1, 6)), self.today - timedelta(days=1))
+        typed_on = min(day + timedelta(days=chance.randint(1, 6)), TODAY - timedelta(days=1))
         return start_of_day(typed_on) + _OFFICE_HOURS + timedelta(minutes=chance.randrange(90))
 
     def add(
@@ -80,7 +80,7 @@ class _Seeder:
         return update_personal_details(person=person, values=values, by=self.worker, now=now, on=on)
 
     def pick_birth_date(self, youngest: int, oldest: int) -> date:
-        return self.today - timedelta(days=self.names.chance.randint(366 * youngest, 365 * oldest))
+        return TODAY - timedelta(days=self.names.chance.randint(366 * youngest, 365 * oldest))
 
     def add_tenants(self, *, on: date | None = None) -> list[Person]:
         flat = next(self.empty_flats)
@@ -136,14 +136,14 @@ class _Seeder:
         update_resident_mark(mark=mark, value="", starts_on=None, ends_on=day, by=self.worker, now=now)
 
 
-def seed_population_changes(community: Place, worker: Viewer, *, start: datetime, today: date, seed: int) -> None:
+def seed_population_changes(community: Place, worker: Viewer, *, start: datetime, seed: int) -> None:
     """Seed three months of changes in a community, if it has enough empty flats and young families."""
     chance = random.Random(f"{seed} population")
     flats = Place.objects.filter(kind=Kind.DOOR, path__startswith=community.path).exclude(
         parent__code=SHOWCASE_BUILDING
     )
     empty_flats = list(flats.filter(people=None).order_by("pk"))
-    young_heads = Person.objects.filter(relation=Relation.HEAD, birth_year__range=(today.year - 44, today.year - 34))
+    young_heads = Person.objects.filter(relation=Relation.HEAD, birth_year__range=(TODAY.year - 44, TODAY.year - 34))
     households = Household.objects.filter(door__in=flats, pk__in=young_heads.values("household"))
     families = list(households.annotate(size=Count("people")).filter(size__gt=1).order_by("pk"))
     if min(len(empty_flats), len(families)) < _MONTHS * _HOMES_PER_MONTH:  # a very large demo leaves no flat empty
@@ -152,7 +152,7 @@ def seed_population_changes(community: Place, worker: Viewer, *, start: datetime
     chance.shuffle(empty_flats)
     chance.shuffle(families)
 
-    seeder = _Seeder(worker, start, today, iter(empty_flats), iter(families), NameGenerator(chance))
+    seeder = _Seeder(worker, start, iter(empty_flats), iter(families), NameGenerator(chance))
     for months_back in reversed(range(_MONTHS)):
         seeder.seed_month(months_back)
 

@@ -8,6 +8,7 @@ from datetime import date, datetime, timedelta
 from mulin.apps.privacy import actions
 from mulin.apps.privacy.models import SheetKind
 from mulin.core.dates import start_of_day, to_local_date
+from mulin.demo.clock import TODAY
 from mulin.demo.context import DemoContext
 
 ANSWERS = {
@@ -20,11 +21,8 @@ ANSWERS = {
 
 
 def seed_yearly_audit(stage: DemoContext) -> Iterator[datetime]:
-    """Have the audit written, approved and filed on the latest 20 December before today."""
-    day = date(stage.today.year, 12, 20)
-    if day >= stage.today:
-        day = day.replace(year=day.year - 1)
-
+    """Have the audit written, approved and filed on 20 December of last year."""
+    day = date(TODAY.year - 1, 12, 20)
     yield (now := start_of_day(day) + timedelta(hours=10))
     author = stage.staff.get_office_member(turn=1)
     sheet = actions.create_compliance_sheet(

@@ -19,6 +19,7 @@ from mulin.apps.care.rules.codes import NOT_MET, SLOTS, split_codes
 from mulin.core.dates import ZONE, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.refusals import Refusal
+from mulin.demo.clock import END
 from mulin.demo.context import DemoContext
 from mulin.demo.schedule import YEAR, get_demo_date, get_demo_datetime
 from mulin.demo.staff import CALLBACK
@@ -76,11 +77,12 @@ class VisitScheduler:
         while self.agenda:
             due_at, _order, action = heapq.heappop(self.agenda)
             yield due_at
-            action(due_at)
+            with self.stage.skip_if_refused():
+                action(due_at)
 
     def schedule_on_day(self, day: int, hour: time, act: Act) -> None:
         """Queue an action for a time on a numbered day of the demo year."""
-        self.schedule_at(datetime.combine(get_demo_date(self.stage.today, day), hour, tzinfo=ZONE), act)
+        self.schedule_at(datetime.combine(get_demo_date(day), hour, tzinfo=ZONE), act)
 
     def schedule_at(self, at: datetime, act: Act) -> None:
         """Queue an action for the given datetime."""
@@ -91,7 +93,7 @@ class VisitScheduler:
     def arrange_visit_round(self, condition: Q, now: datetime, *, last: bool = False, findings: bool = False) -> None:
         """Plan visits for the matching active care pairs; `last` marks the demo's final round.
 
-        The final round leaves something to show on the day the demo is built. It skips the pairs that are due first,
+        The final round leaves something to show on the demo's last day. It skips the pairs that are due first,
         so that they are overdue, unless they would be half of the pairs or more. With `findings`, its latest visit
         finds nobody and the one before finds something. These are typed in just before the demo ends, and still wait.
         """
@@ -106,18 +108,16 @@ class VisitScheduler:
             planned_visits = self._schedule_findings(planned_visits)
 
         typing_time = _get_typing_time(now)
-        if last:  # on the evening of its last visits, as the demo may end before the usual time
-            typing_time = get_demo_datetime(self.stage.today, YEAR - 1, hour=20, minute=30)
+        if last:  # on the evening of its last visits, as the demo ends before the usual time
+            typing_time = get_demo_datetime(YEAR - 1, hour=20, minute=30)
         self._schedule_receipt_entry(planned_visits, typing_time)
 
     def _schedule_findings(self, planned_visits: list[Visit]) -> list[Visit]:
         """Queue the typing in of the two latest visits with their findings, and return the other visits."""
         latest_first = sorted(planned_visits, key=lambda visit: visit.starts_at, reverse=True)
         outcomes = dict(zip(latest_first, (NOT_MET, "thing"), strict=False))
-        # A follow-up is due on the day on which it is raised.
-        typed_at = max(self.stage.end - FINDINGS_AGE, start_of_day(self.stage.today))
         if outcomes:
-            self.schedule_at(typed_at, partial(self._record_receipts, outcomes))
+            self.schedule_at(END - FINDINGS_AGE, partial(self._record_receipts, outcomes))
         return [visit for visit in planned_visits if visit not in outcomes]
 
     def _schedule_receipt_entry(self, planned_visits: list[Visit], usual_typing_time: datetime) -> None:
@@ -159,7 +159,7 @@ class VisitScheduler:
             with suppress(Refusal):
                 return weekly_visits.plan_weekly_visits(agreed=agreed_visits, by=self.worker, now=now)
 
-        raise RuntimeError(f"no visits could be agreed on in {self.path} on {now:%d %B}")
+        raise Refusal(f"no visits could be agreed on in {self.path} on {now:%d %B}")
 
     def _pick_outcomes(self, planned_visits: Sequence[Visit]) -> dict[Visit, str]:
         """Pick each visit's outcome: at most one finds something ("thing") and one finds nobody."""

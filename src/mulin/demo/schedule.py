@@ -9,12 +9,11 @@ from dataclasses import dataclass, replace
 from datetime import UTC, date, datetime, timedelta
 from typing import Literal
 
-from mulin.core.dates import start_of_day, to_local_date
+from mulin.core.dates import start_of_day
+from mulin.demo.clock import TODAY
 from mulin.demo.stories import Story, StoryStep, StoryVoice
 
-YEAR = 365  # the day of building, counted from the beginning of the demo's year
-DAY_BEGINS = timedelta(hours=8)
-DAY_ENDS = timedelta(hours=20)
+YEAR = 365  # the demo's today, counted from the beginning of its year
 URGENT_CLASSES = {"danger"}
 UNSCHEDULED = datetime(1, 1, 1, tzinfo=UTC)
 
@@ -30,41 +29,17 @@ class StoryEvent:
     meeting_at: datetime | None = None
 
 
-def get_demo_date(today: date, day: int) -> date:
+def get_demo_date(day: int) -> date:
     """Return the calendar date of a numbered day of the demo year."""
-    return today + timedelta(days=day - YEAR)
+    return TODAY + timedelta(days=day - YEAR)
 
 
-def get_demo_datetime(today: date, day: int, *, hour: int, minute: int = 0) -> datetime:
+def get_demo_datetime(day: int, *, hour: int, minute: int = 0) -> datetime:
     """Return a local time on a numbered day of the demo year."""
-    return start_of_day(get_demo_date(today, day)) + timedelta(hours=hour, minutes=minute)
+    return start_of_day(get_demo_date(day)) + timedelta(hours=hour, minutes=minute)
 
 
-def count_back_daytime(end: datetime, minutes: int) -> datetime:
-    """Return the moment some minutes before `end`, counting only the time from 8:00 to 20:00 and at most a day of it.
-
-    What still waits at the end of the demo is dated so. It then came in by day, and is not overdue for some hours.
-
-    >>> night = start_of_day(date(2027, 1, 1)) + timedelta(hours=2)
-    >>> [f"{count_back_daytime(night + timedelta(hours=hours), 90):%d %H:%M}" for hours in (0, 7, 12, 21)]
-    ['31 18:30', '31 19:30', '01 12:30', '01 18:30']
-    """
-    span = timedelta(minutes=minutes)
-    midnight = start_of_day(to_local_date(end))
-    daytime_so_far = min(max(end - midnight, DAY_BEGINS), DAY_ENDS) - DAY_BEGINS
-    if span <= daytime_so_far:
-        return midnight + DAY_BEGINS + daytime_so_far - span
-    return midnight - timedelta(days=1) + DAY_ENDS - (span - daytime_so_far)
-
-
-def choose_todays_meeting_start(end: datetime) -> datetime:
-    """Return when the first of today's meetings begins: at the last full hour before `end`, from 8:00 to 18:00."""
-    midnight = start_of_day(to_local_date(end))
-    full_hours = (end - midnight) // timedelta(hours=1)
-    return midnight + timedelta(hours=min(max(full_hours, 8), 18))
-
-
-def schedule_story_events(story: Story, today: date) -> list[StoryEvent]:
+def schedule_story_events(story: Story) -> list[StoryEvent]:
     """Return all events of a demo story with their times, in order."""
     rng = random.Random(f"when {story.key}")
     events_by_day: dict[int, list[StoryEvent]] = defaultdict(list)
@@ -75,7 +50,7 @@ def schedule_story_events(story: Story, today: date) -> list[StoryEvent]:
     for day in sorted(events_by_day):
         minute = rng.randint(495, 615)  # a quarter past eight to a quarter past ten
         for event in events_by_day[day]:
-            at = start_of_day(get_demo_date(today, day)) + timedelta(minutes=minute, seconds=rng.randint(0, 59))
+            at = start_of_day(get_demo_date(day)) + timedelta(minutes=minute, seconds=rng.randint(0, 59))
             timed_events.append(replace(event, at=at))
             minute += _pick_minutes_between_story_events(story, event, rng)
 

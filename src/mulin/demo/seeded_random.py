@@ -1,7 +1,7 @@
 """Seeded randomness that makes a demo build reproducible.
 
 The actions draw UUIDs, keys and secrets from the operating system, as they must. For the demo alone, and
-only inside `use_seeded_urandom`, that source is replaced, so that the same seed and day give the same register
+only inside `use_seeded_urandom`, that source is replaced, so that the same seed gives the same register
 down to the last hash.
 """
 

@@ -25,7 +25,7 @@ class StoryPlayer(StorySteps):
 
     def run_story(self) -> Iterator[datetime]:
         """Yield the time of each story event, and perform the event when resumed."""
-        for event in schedule_story_events(self.story, self.stage.today):
+        for event in schedule_story_events(self.story):
             at = event.at
             if event.step and event.step.do == "silence":
                 at = self._delay_past_rating_period(at)

@@ -20,6 +20,7 @@ from mulin.core.groups.models import EscalationLevel, Group
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions.scheduling import find_pending_meeting
+from mulin.demo.clock import TODAY
 from mulin.demo.context import DemoContext
 from mulin.demo.pictures import get_demo_photo
 from mulin.demo.schedule import UNSCHEDULED, StoryEvent
@@ -44,7 +45,7 @@ class StorySteps:
         self.staff = stage.staff
         self.chance = random.Random(f"telling {story.key}")
         self.turn = zlib.crc32(story.key.encode())  # picks the story's staff, the same in every build
-        self.now = start_of_day(stage.today)
+        self.now = start_of_day(TODAY)
         self.numbers: dict[int, str] = {}  # register numbers, by the voice's position in the story
         self.recorders: dict[int, str] = {}  # who recorded each voice, by the same position
         self.owners: set[Group] = set()  # the groups that have taken the matter on

@@ -99,7 +99,7 @@ def _create_survey(
     counting: str = CountingUnit.HOUSEHOLD,
 ) -> str:
     """Create a survey that runs from the first to the second of `days` of the demo year; return its number."""
-    first_day, last_day = (get_demo_date(stage.today, day) for day in days)
+    first_day, last_day = (get_demo_date(day) for day in days)
     plan = SurveyPlan(title, purpose, place, first_day, last_day, counting=counting, open_door=True)
     number = lifecycle.create_survey(plan=plan, by=by, now=now).thread.number
 
@@ -128,7 +128,7 @@ def _seed_population_figures(stage: DemoContext, by: Viewer, now: datetime) -> N
     population.set_population_figures(
         within=stage.places.street.path,
         rows=rows,
-        starts_on=get_demo_date(stage.today, 0),
+        starts_on=get_demo_date(0),
         source=gettext_noop("街道居民登记（演示）"),
         by=by,
         now=now,
@@ -185,7 +185,7 @@ def _seed_survey_responses(stage: DemoContext, number: str, questions: Sequence[
     visits_per_day = -(-len(invitations) // len(days))  # rounded up
 
     for turn, day in enumerate(days):
-        now = get_demo_datetime(stage.today, day, hour=10)
+        now = get_demo_datetime(day, hour=10)
         yield now
         for invitation in invitations[turn * visits_per_day : (turn + 1) * visits_per_day]:
             worker = stage.staff.get_worker(_get_community_code(invitation.place_path), turn)
@@ -213,7 +213,7 @@ def seed_needs_survey(stage: DemoContext) -> Timeline:
     """Seed the survey of residents' needs: a sample of 300 households, closed and published."""
     office = stage.staff.get_office_member(turn=0)
     street = stage.places.street
-    now = get_demo_datetime(stage.today, day=249, hour=9, minute=5)
+    now = get_demo_datetime(day=249, hour=9, minute=5)
     yield now
     _seed_population_figures(stage, office, now)
 
@@ -229,18 +229,18 @@ def seed_needs_survey(stage: DemoContext) -> Timeline:
     )
     sampling.announce_sampling_method(number=number, seed="桂花开了满街香", total=300, fixed=False, by=office, now=now)
 
-    now = get_demo_datetime(stage.today, day=250, hour=9, minute=1)
+    now = get_demo_datetime(day=250, hour=9, minute=1)
     yield now
     sampling.draw_survey_sample(number=number, by=office, now=now)
     lifecycle.open_survey(number=number, by=office, now=now)
     yield from _seed_survey_responses(stage, number, NEEDS_QUESTIONS, days=range(251, 263))
 
-    now = get_demo_datetime(stage.today, day=265, hour=9, minute=1)
+    now = get_demo_datetime(day=265, hour=9, minute=1)
     yield now
     stage.action_count += 5  # announcing, drawing, opening, closing and publishing
     lifecycle.close_survey(number=number, by=office, now=now)
 
-    now = get_demo_datetime(stage.today, day=265, hour=9, minute=30)
+    now = get_demo_datetime(day=265, hour=9, minute=30)
     yield now
     if SurveyAnswer.objects.filter(survey__thread__number=number).count() >= MIN_CELL_SIZE:
         lifecycle.publish_survey_results(number=number, by=office, now=now)
@@ -250,7 +250,7 @@ def seed_canteen_survey(stage: DemoContext) -> Timeline:
     """Seed an open survey on one community's canteen, with half of the sample visited so far."""
     office = stage.staff.get_office_member(turn=1)
     place = stage.places.communities["GH"]
-    now = get_demo_datetime(stage.today, day=358, hour=9, minute=10)
+    now = get_demo_datetime(day=358, hour=9, minute=10)
     yield now
 
     number = _create_survey(
@@ -268,7 +268,7 @@ def seed_canteen_survey(stage: DemoContext) -> Timeline:
         return
 
     sampling.announce_sampling_method(number=number, seed="一碗热汤", total=40, fixed=False, by=office, now=now)
-    now = get_demo_datetime(stage.today, day=359, hour=9, minute=1)
+    now = get_demo_datetime(day=359, hour=9, minute=1)
     yield now
     sampling.draw_survey_sample(number=number, by=office, now=now)
     lifecycle.open_survey(number=number, by=office, now=now)

@@ -16,6 +16,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups import actions as groups
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
+from mulin.demo.clock import TODAY
 from mulin.demo.context import DemoContext
 from mulin.demo.rounds import FIRST_ROUND, ROUND_INTERVAL_DAYS
 from mulin.demo.schedule import YEAR, get_demo_date
@@ -52,7 +53,7 @@ class TimebankSeeder:
         self.turn = turn
         self.path = stage.places.communities[community].path
 
-        this_year = stage.today.year
+        this_year = TODAY.year
         candidates = [
             person
             for person in stage.people.values()
@@ -84,7 +85,7 @@ class TimebankSeeder:
                 return helping.schedule_help_session(
                     plan=plan, place_path=served.place_path, by=self.get_staff_member(_WORKER), now=now
                 )
-        raise RuntimeError(f"{helper.name} has no hour left on {starts_at:%d %B}")
+        raise Refusal(f"{helper.name} has no hour left on {starts_at:%d %B}")
 
     def record_help_given(self, row: Help, now: datetime) -> Help:
         """Record that a planned session of help took place, with a signed receipt."""
@@ -101,7 +102,7 @@ class TimebankSeeder:
         return claims.approve_help(row=row, by=self.get_staff_member(_SECOND_WORKER), now=now)
 
     def _get_regular_start(self, day: int) -> datetime:
-        return start_of_day(get_demo_date(self.stage.today, day)) + 14 * HOUR
+        return start_of_day(get_demo_date(day)) + 14 * HOUR
 
     def _get_regular_helper(self, session_index: int) -> Person:
         return self.helpers[session_index % len(self.helpers)]
@@ -149,7 +150,7 @@ class TimebankSeeder:
     def seed_returned_help(self) -> Timeline:
         """Seed help from the recipient to one of the helpers, which is held for a second review."""
         for day, is_reviewed in ((220, True), (YEAR - 4, False)):
-            starts_at = start_of_day(get_demo_date(self.stage.today, day)) + 9 * HOUR
+            starts_at = start_of_day(get_demo_date(day)) + 9 * HOUR
             now = starts_at - 20 * HOUR
             yield now
             session = self.plan_help(
@@ -220,7 +221,7 @@ class TimebankSeeder:
 
     def seed_hour_spending(self) -> Timeline:
         """Seed a donation, a grant from the pool, help paid from saved hours, and a pending redemption."""
-        now = start_of_day(get_demo_date(self.stage.today, YEAR - 60)) + 10 * HOUR
+        now = start_of_day(get_demo_date(YEAR - 60)) + 10 * HOUR
         yield now
         holder = Holder.objects.select_related("person").get(person=self.helpers[0])
         key = f"demo-{self.community}"
@@ -233,7 +234,7 @@ class TimebankSeeder:
         application = self.apply_for_hour(self.served, "grant", "出院回家，头一个星期要人买菜。", now)
         applications.approve_card_application(row=application, by=self.get_staff_member(_SECOND_WORKER), now=now + HOUR)
 
-        starts_at = start_of_day(get_demo_date(self.stage.today, YEAR - 30)) + 9 * HOUR
+        starts_at = start_of_day(get_demo_date(YEAR - 30)) + 9 * HOUR
         now = starts_at - 20 * HOUR
         yield now
         paid_session = self.plan_help(self.helpers[1], self.served, "errands", starts_at, now, from_card=True)
@@ -244,14 +245,14 @@ class TimebankSeeder:
         yield now
         self.approve_help(paid_session, now)
 
-        now = start_of_day(self.stage.today) - 7 * HOUR
+        now = start_of_day(TODAY) - 7 * HOUR
         yield now
         self.apply_for_hour(self.helpers[0], "redeem", "想请社区安排一次理发。", now, service="hair")
         self.stage.action_count += 2  # the donation and the grant's approval
 
     def seed_goods(self) -> Timeline:
         """Seed the goods that the community hands out for saved hours."""
-        now = start_of_day(get_demo_date(self.stage.today, YEAR - 20)) + 10 * HOUR
+        now = start_of_day(get_demo_date(YEAR - 20)) + 10 * HOUR
         yield now
         offer_goods(
             community=self.stage.places.communities[self.community],
@@ -264,7 +265,7 @@ class TimebankSeeder:
 
     def seed_request_and_offer(self) -> Timeline:
         """Seed one request for help and one offer of help, both made yesterday."""
-        now = start_of_day(self.stage.today) - 8 * HOUR
+        now = start_of_day(TODAY) - 8 * HOUR
         yield now
         by = self.get_staff_member(_WORKER)
         words = "星期四上午要去社区医院，想请人陪一下。"
@@ -279,7 +280,7 @@ class TimebankSeeder:
 
 def seed_volunteer_team(stage: DemoContext, seeder: TimebankSeeder, members: list[Person]) -> Timeline:
     """Create a community's volunteer team with its time bank helpers as members."""
-    now = start_of_day(get_demo_date(stage.today, FIRST - 20)) + 10 * HOUR
+    now = start_of_day(get_demo_date(FIRST - 20)) + 10 * HOUR
     yield now
 
     place = stage.places.communities[seeder.community]
@@ -302,7 +303,7 @@ def seed_timebank_batch_approvals(stage: DemoContext) -> Timeline:
     """
     by = stage.staff.get_office_member(turn=1)
     for day in APPROVED:
-        now = start_of_day(get_demo_date(stage.today, day)) + 16 * HOUR
+        now = start_of_day(get_demo_date(day)) + 16 * HOUR
         yield now
         confirmed_uuids = Help.objects.filter(state=Help.State.CONFIRMED, ended__lt=now).values_list("uuid", flat=True)
         refused_claims = claims.approve_help_batch(uuids=list(confirmed_uuids), by=by, now=now)
@@ -316,7 +317,7 @@ def seed_timebank_batch_approvals(stage: DemoContext) -> Timeline:
 def seed_cross_community_help(helpers_seeder: TimebankSeeder, recipient_seeder: TimebankSeeder) -> Timeline:
     """Seed help given in another community, once before the settlement and once after it."""
     for day in (YEAR - 100, YEAR - 40):
-        starts_at = start_of_day(get_demo_date(helpers_seeder.stage.today, day)) + 18 * HOUR
+        starts_at = start_of_day(get_demo_date(day)) + 18 * HOUR
         now = starts_at - 20 * HOUR
         yield now
         helper = helpers_seeder.helpers[2]
@@ -333,7 +334,7 @@ def seed_cross_community_help(helpers_seeder: TimebankSeeder, recipient_seeder: 
 
 def seed_timebank_hours_settlement(stage: DemoContext) -> Timeline:
     """Seed one settlement of the time bank hours that the communities owe each other."""
-    now = start_of_day(get_demo_date(stage.today, YEAR - 80)) + 15 * HOUR
+    now = start_of_day(get_demo_date(YEAR - 80)) + 15 * HOUR
     yield now
     if not any(balance.open for balance in community_balances.compute_community_balances()):
         return  # a street of one community
@@ -357,7 +358,7 @@ def _build_extra_seeders(main_seeder: TimebankSeeder) -> list[TimebankSeeder]:
         if person.place_path.startswith(main_seeder.path)
         and person.pk != main_seeder.served.pk
         and person.birth_year
-        and person.birth_year < stage.today.year - 75
+        and person.birth_year < TODAY.year - 75
     ]
     return [
         TimebankSeeder(stage, main_seeder.community, person, turn)

@@ -14,9 +14,9 @@ from datetime import datetime, timedelta
 
 from mulin.core.dates import start_of_day
 from mulin.core.meetings import actions as meetings
+from mulin.demo.clock import END, TODAY
 from mulin.demo.context import DemoContext, get_story_reference_number
 from mulin.demo.meeting_seeder import EVENING, MeetingSeeder, sample_adult_residents
-from mulin.demo.schedule import choose_todays_meeting_start
 
 NOTICE_PHOTO_CAPTION = "公告栏上新贴的开会通知"
 MEMBERS = 9  # six of them make the quorum
@@ -31,7 +31,7 @@ REPAIR_BUDGET_TEXT = (
 
 def seed_todays_council_meeting(stage: DemoContext) -> Iterator[datetime]:
     """Seed a council meeting that follows today's election, announced in time."""
-    begins = choose_todays_meeting_start(stage.end) + timedelta(minutes=90)
+    begins = END + timedelta(minutes=90)
     council = MeetingSeeder(stage, community="GH", begins=begins)
     now = council.begins - timedelta(days=4) + timedelta(hours=1)
     yield now
@@ -63,7 +63,7 @@ def seed_todays_council_meeting(stage: DemoContext) -> Iterator[datetime]:
 
 def seed_upcoming_forum_meeting(stage: DemoContext) -> Iterator[datetime]:
     """Seed a discussion meeting four days from now whose notice was posted yesterday."""
-    talk = MeetingSeeder(stage, community="YX", begins=start_of_day(stage.today) + timedelta(days=4) + EVENING)
+    talk = MeetingSeeder(stage, community="YX", begins=start_of_day(TODAY) + timedelta(days=4) + EVENING)
     now = talk.begins - timedelta(days=5, hours=3)
     yield now
     talk.create_meeting(procedure="talk", title="年三十的锣鼓，敲到几点", now=now)

@@ -11,6 +11,7 @@ from mulin.core.groups.models import Group, Membership
 from mulin.core.worklog.actions import NoteInput, WriteupInput, write_up_event
 from mulin.core.worklog.models import Category, PartyForm
 from mulin.core.worklog.sources import Attendee, EventFacts
+from mulin.demo.clock import TODAY
 from mulin.demo.context import DemoContext
 from mulin.demo.event_photos import hold_event_files
 from mulin.demo.meeting_seeder import sample_adult_residents
@@ -35,11 +36,11 @@ class PastEvent:
     counts_as: tuple[str, ...] = ()
 
 
-def _list_branch_events(today: date) -> list[PastEvent]:
+def _list_branch_events() -> list[PastEvent]:
     """Return a year's party days and committee meetings; each quarter's last party day is also its assembly."""
     events = []
     for months_ago in range(len(PARTY_DAYS), -1, -1):
-        day = shift_month(today, -months_ago).replace(day=15)
+        day = shift_month(TODAY, -months_ago).replace(day=15)
         month = day.month
         title = PARTY_DAYS[month - 1]
         notes: tuple[str, ...] = (f"支部党员开展“{title}”活动。",)
@@ -61,22 +62,22 @@ def _list_branch_events(today: date) -> list[PastEvent]:
         )
         events += [committee_meeting, party_day]
 
-    return [event for event in events if event.day < today]
+    return [event for event in events if event.day < TODAY]
 
 
-def _list_recent_events(today: date) -> list[PastEvent]:
+def _list_recent_events() -> list[PastEvent]:
     return [
         PastEvent(
             category=Category.ACTIVITY,
             title="防范电信诈骗讲座",
-            day=today - timedelta(days=3),
+            day=TODAY - timedelta(days=3),
             room="社区活动室",
             notes=("社区民警讲了三种常见的骗局。", "现场帮老人设置了手机的来电拦截。"),
         ),
         PastEvent(
             category=Category.TALK,
             title="楼道晾晒恳谈会",
-            day=today - timedelta(days=1),
+            day=TODAY - timedelta(days=1),
             room="小广场",
             notes=("低层住户晒不到太阳，被子只好晾在楼道里。", "有居民建议在小广场南侧装晾衣架。"),
             agreed="先在小广场南侧试装两组晾衣架，一个月后再听意见。",
@@ -115,7 +116,7 @@ def _seed_branch_year(stage: DemoContext, branch: Group, now: datetime) -> None:
 
     attendees = [Attendee(member.person.name, member.person) for member in active_members]
     committee_members = attendees[:3]
-    for event in _list_branch_events(stage.today):
+    for event in _list_branch_events():
         present = committee_members if event.category == Category.PARTY_MEETING else attendees
         _write_up(stage, event, branch, present, now)
 
@@ -126,7 +127,7 @@ def seed_work_log(stage: DemoContext, now: datetime) -> None:
         _seed_branch_year(stage, branch, now)
 
     committee = Group.objects.get(key=f"{HOME}:committee")
-    for event in _list_recent_events(stage.today):
+    for event in _list_recent_events():
         residents = sample_adult_residents(stage, HOME, count=14, key=event.title)
         attendees = [Attendee(person.name, person) for person in residents]
         _write_up(stage, event, committee, attendees, now)

@@ -56,16 +56,16 @@ from mulin.demo import (
     upcoming_meetings,
     usual_questions,
 )
+from mulin.demo.clock import END, TODAY
 from mulin.demo.context import DemoContext, build_story_form_token
 from mulin.demo.people import SHOWCASE_COMMUNITY
-from mulin.demo.schedule import YEAR, count_back_daytime, get_demo_date
+from mulin.demo.schedule import YEAR, get_demo_date
 from mulin.demo.stories import Story
 from mulin.demo.story_player import StoryPlayer
 from mulin.operations.tick import run_minute_tick
 
 EVERYDAY = Path(__file__).parent / "everyday"
 CARD_PINS = {"GH": "472905", "XZ": "815037", "YX": "260491"}  # one resident each holds a card with this PIN
-MORNING = timedelta(hours=7, minutes=30)
 AFTER_MIDNIGHT = timedelta(minutes=1)
 FULL_TICK_INTERVAL = 28  # nights between two whole ticks
 FINAL_FULL_TICKS = 7  # last nights that all get a whole one
@@ -78,7 +78,6 @@ class Simulation:
     """A scheduler that merges demo timelines in time order and runs the nightly jobs between days."""
 
     now: datetime
-    today: date
     queue: list[tuple[datetime, int, Timeline]] = field(default_factory=list)  # a heap of (next step, order, timeline)
     count: int = 0
 
@@ -113,7 +112,7 @@ class Simulation:
             midnight = start_of_day(to_local_date(self.now) + timedelta(days=1))
             night = min(midnight + AFTER_MIDNIGHT, at)
             self.now = night
-            days_left = (self.today - to_local_date(night)).days
+            days_left = (TODAY - to_local_date(night)).days
             is_first_night = days_left == YEAR - 1
             if is_first_night or days_left < FINAL_FULL_TICKS or days_left % FULL_TICK_INTERVAL == 0:
                 run_minute_tick(night)
@@ -156,70 +155,63 @@ def load_open_matter_stories() -> tuple[Story, ...]:
 def seed_demo_year(
     stage: DemoContext, year_stories: Sequence[Story], *, showcase: bool, progress: Callable[[datetime], None]
 ) -> None:
-    """Simulate the whole demo year, up to the moment of the build."""
-    today = stage.today
-    clock = Simulation(start_of_day(get_demo_date(today, 0)), today)
-    issue_demo_neighbour_cards(stage, year_stories, now=clock.now)
-    for story in year_stories:
-        clock.add_timeline(StoryPlayer(story, stage).run_story())
+    """Simulate the whole demo year, up to the demo's fixed moment."""
+    simulation = Simulation(start_of_day(get_demo_date(0)))
+    issue_demo_neighbour_cards(stage, year_stories, now=simulation.now)
+    for story in year_stories:  # the tour and the roles lead to these, so none may be skipped
+        simulation.add_timeline(StoryPlayer(story, stage).run_story())
 
     voice_seeder = EverydayVoiceSeeder(stage, {story.first.community for story in year_stories})
-    associations.seed_associations(stage, voice_seeder.communities, clock.now)
+    associations.seed_associations(stage, voice_seeder.communities, simulation.now)
+    for timeline in voice_seeder.list_timelines(showcase=showcase):
+        simulation.add_timeline(_end_if_refused(stage, timeline))
+    for timeline in _list_practice_timelines(stage, year_stories, voice_seeder.communities, simulation.now):
+        simulation.add_timeline(_end_if_refused(stage, timeline))
 
-    showcase_questions = usual_questions.list_usual_questions() if showcase else []
-    answered_voices = [*load_everyday_voices("answered"), *showcase_questions]
-    for index, voice_spec in enumerate(answered_voices):
-        if voice_spec["community"] in voice_seeder.communities:
-            clock.add_timeline(voice_seeder.seed_handled_voice(index, voice_spec))
+    simulation.run_until(END, progress)
+    governance.seed_self_government(stage, END)
+    elections.seed_election_today(stage, END)
+    run_minute_tick(END)
 
-    for index, voice_spec in enumerate(load_everyday_voices("waiting")):
-        if voice_spec["community"] in voice_seeder.communities:
-            clock.add_timeline(voice_seeder.seed_unhandled_voice(index, voice_spec))
 
-    clock.add_timeline(seed_weekly_calls_and_visits(stage, clock.now))
-    clock.add_timeline(open311_reports.seed_open311_reports(stage, clock.now, voice_seeder.communities))
-    for timeline in (
-        *diaries.seed_diaries(stage, voice_seeder.communities),
-        *hotline.seed_hotline_tickets(stage, voice_seeder.communities),
-    ):
-        clock.add_timeline(timeline)
+def _end_if_refused(stage: DemoContext, timeline: Timeline) -> Timeline:
+    """Play a timeline up to a step that is refused; its later steps would build on that one."""
+    with stage.skip_if_refused():
+        yield from timeline
 
-    for timeline in (
-        *seed_meetings(stage, year_stories, voice_seeder.communities),
-        *collective_assets.seed_collective_assets(stage, voice_seeder.communities),
-    ):
-        clock.add_timeline(timeline)
 
-    clock.add_timeline(surveys.seed_needs_survey(stage))
-    clock.add_timeline(surveys.seed_canteen_survey(stage))
-    clock.add_timeline(briefs.seed_briefings_on_matters(stage))
-    clock.add_timeline(distances.seed_yearly_surveys(stage))
-    clock.add_timeline(distances.seed_monthly_indicators(stage))
-    clock.add_timeline(door_rounds.seed_household_round(stage, SHOWCASE_COMMUNITY))
-    clock.add_timeline(event_photos.seed_event_photos(stage))
-    clock.add_timeline(elections.seed_village_election(stage))
-    clock.add_timeline(privacy_audit.seed_yearly_audit(stage))
-    clock.add_timeline(methods.seed_demo_working_methods(stage))
-    clock.add_timeline(circle.seed_facility_events(stage, voice_seeder.communities))
-    clock.add_timeline(borrowing.seed_lending(stage, voice_seeder.communities))
-    clock.add_timeline(community_branding.seed_branding_and_signs(stage, voice_seeder.communities))
-    for timeline in (
-        *care_pairs.seed_care_pairs(stage, voice_seeder.communities),
-        *timebank_year.seed_timebank(stage),
-        *articles.seed_articles(stage, voice_seeder.communities),
-    ):
-        clock.add_timeline(timeline)
+def _list_practice_timelines(
+    stage: DemoContext, year_stories: Sequence[Story], communities: set[str], start: datetime
+) -> Iterator[Timeline]:
+    """Yield the timelines of all that fills the year beside the stories and the everyday voices."""
+    yield seed_weekly_calls_and_visits(stage, start)
+    yield open311_reports.seed_open311_reports(stage, start, communities)
+    yield from diaries.seed_diaries(stage, communities)
+    yield from hotline.seed_hotline_tickets(stage, communities)
 
-    for timeline in (
-        *associations.seed_year_of_association_events(stage, voice_seeder.communities),
-        *activities.seed_activities(stage, voice_seeder.communities),
-    ):
-        clock.add_timeline(timeline)
+    yield from seed_meetings(stage, year_stories, communities)
+    yield from collective_assets.seed_collective_assets(stage, communities)
 
-    clock.run_until(stage.end, progress)
-    governance.seed_self_government(stage, stage.end)
-    elections.seed_election_today(stage, stage.end)
-    run_minute_tick(stage.end)
+    yield surveys.seed_needs_survey(stage)
+    yield surveys.seed_canteen_survey(stage)
+    yield briefs.seed_briefings_on_matters(stage)
+    yield distances.seed_yearly_surveys(stage)
+    yield distances.seed_monthly_indicators(stage)
+    yield door_rounds.seed_household_round(stage, SHOWCASE_COMMUNITY)
+    yield event_photos.seed_event_photos(stage)
+    yield elections.seed_village_election(stage)
+    yield privacy_audit.seed_yearly_audit(stage)
+    yield methods.seed_demo_working_methods(stage)
+    yield circle.seed_facility_events(stage, communities)
+    yield borrowing.seed_lending(stage, communities)
+    yield community_branding.seed_branding_and_signs(stage, communities)
+
+    yield from care_pairs.seed_care_pairs(stage, communities)
+    yield from timebank_year.seed_timebank(stage)
+    yield from articles.seed_articles(stage, communities)
+
+    yield from associations.seed_year_of_association_events(stage, communities)
+    yield from activities.seed_activities(stage, communities)
 
 
 def seed_meetings(stage: DemoContext, year_stories: Sequence[Story], communities: set[str]) -> Iterator[Timeline]:
@@ -260,7 +252,7 @@ def seed_weekly_calls_and_visits(stage: DemoContext, start: datetime) -> Timelin
                 )
                 stage.action_count += 1
 
-    for now in _list_calling_times(friday, stage.today):
+    for now in _list_calling_times(friday):
         yield now
         pending_notifications = Notification.objects.filter(
             build_recipient_filter(), done_at=None, way__in=notifications.MANUAL_CHANNELS
@@ -273,12 +265,12 @@ def seed_weekly_calls_and_visits(stage: DemoContext, start: datetime) -> Timelin
                 stage.action_count += 1
 
 
-def _list_calling_times(friday: date, today: date) -> Iterator[datetime]:
+def _list_calling_times(friday: date) -> Iterator[datetime]:
     """Yield Friday afternoons, and then yesterday's, so that no call is overdue today."""
-    last_day = today - timedelta(days=1)
+    last_day = TODAY - timedelta(days=1)
     while friday < last_day:
         yield start_of_day(friday) + timedelta(hours=16)
-        is_recent = (today - friday).days < 90
+        is_recent = (TODAY - friday).days < 90
         friday += timedelta(weeks=2 if is_recent else 4)
     yield start_of_day(last_day) + timedelta(hours=16)
 
@@ -318,12 +310,24 @@ class EverydayVoiceSeeder:
     def __init__(self, stage: DemoContext, communities: set[str]) -> None:
         self.stage = stage
         self.neighbours: dict[str, list[Person]] = {}
-        this_year = stage.today.year
+        this_year = TODAY.year
         for (home, _name), person in stage.people.items():
             if person.birth_year and this_year - 85 < person.birth_year < this_year - 25:
                 community, _space, _door = home.partition(" ")
                 self.neighbours.setdefault(community, []).append(person)
         self.communities = set(self.neighbours) & communities
+
+    def list_timelines(self, *, showcase: bool) -> Iterator[Timeline]:
+        """Yield the timelines of the voices that were handled, and of those that still wait."""
+        showcase_questions = usual_questions.list_usual_questions() if showcase else []
+        answered_voices = [*load_everyday_voices("answered"), *showcase_questions]
+        for index, voice_spec in enumerate(answered_voices):
+            if voice_spec["community"] in self.communities:
+                yield self.seed_handled_voice(index, voice_spec)
+
+        for index, voice_spec in enumerate(load_everyday_voices("waiting")):
+            if voice_spec["community"] in self.communities:
+                yield self.seed_unhandled_voice(index, voice_spec)
 
     def _pick_speaker(self, voice_spec: dict[str, Any], index: int) -> Person:
         rng = random.Random(f"{voice_spec['community']} {index} {voice_spec['words']}")
@@ -377,7 +381,7 @@ class EverydayVoiceSeeder:
         rng = random.Random(f"answered {index}")
         minute_of_day = rng.randint(8 * 60 + 30, 16 * 60 + 30)
         time_of_day = timedelta(minutes=minute_of_day, seconds=index % 60)
-        at = start_of_day(get_demo_date(self.stage.today, voice_spec["day"])) + time_of_day
+        at = start_of_day(get_demo_date(voice_spec["day"])) + time_of_day
         yield at
         number = self._record_voice(voice_spec, f"small-{index}", index, at, stack=None)
 
@@ -395,22 +399,12 @@ class EverydayVoiceSeeder:
 
     def seed_unhandled_voice(self, index: int, voice_spec: dict[str, Any]) -> Timeline:
         """Seed a voice recorded in the last hours that nobody has handled yet."""
-        at = count_back_daytime(self.stage.end, voice_spec["before"])
+        at = END - timedelta(minutes=voice_spec["before"])
         yield at
         stack = uuid.uuid5(uuid.NAMESPACE_OID, "a stack not finished") if voice_spec.get("stack") else None
         self._record_voice(voice_spec, f"waiting-{index}", index, at, stack)
 
 
-def compute_setup_time(today: date) -> datetime:
+def compute_setup_time() -> datetime:
     """Return 9:00 on the day before the demo year starts, when its offices and logins are created."""
-    return start_of_day(get_demo_date(today, 0)) - timedelta(days=1) + timedelta(hours=9)
-
-
-def compute_demo_end_time(now: datetime) -> datetime:
-    """Return when a demo that is built now ends: this very minute, so that nothing has gone stale since."""
-    return now.replace(second=0, microsecond=0)
-
-
-def compute_day_of_last_morning(now: datetime) -> date:
-    """Return the latest day whose 7:30 has passed, for a demo that is to be the same all day."""
-    return to_local_date(now - MORNING)
+    return start_of_day(get_demo_date(-1)) + timedelta(hours=9)

@@ -240,6 +240,7 @@ def build_layout_context(request: HttpRequest) -> dict[str, Any]:
         "may_close_mulin": lambda: (
             settings.MULIN_DESKTOP and is_at_office_computer(request) and viewer.can_somewhere("system.run")
         ),
+        "current_day": timezone.localdate,
         "in_demo": settings.MULIN_MODE == "demo",
         "seat": SimpleLazyObject(lambda: _get_workplace_name(viewer)),
     }

@@ -7,7 +7,6 @@ import shutil
 import sys
 import tempfile
 from dataclasses import dataclass
-from datetime import date
 from pathlib import Path
 from typing import Any
 
@@ -54,6 +53,16 @@ def set_up_django_in_folder(folder: Path, url: str = "") -> None:
     django.setup()
     if url:
         _refuse_to_seed_real_database()
+    _start_clock_of_new_town()
+
+
+def _start_clock_of_new_town() -> None:
+    """Let a town begin at the demo's fixed moment; one that was kept goes on from where it stopped."""
+    from mulin.demo.clock import restart_demo_clock
+    from mulin.operations.demo_marker import find_demo_marker
+
+    if not find_demo_marker():
+        restart_demo_clock()
 
 
 def _refuse_to_seed_real_database() -> None:
@@ -71,14 +80,14 @@ def print_progress(text: str) -> None:
         sys.stderr.flush()
 
 
-def seed_benchmark_town(size: TownSize, today: date) -> list[str]:
+def seed_benchmark_town(size: TownSize) -> list[str]:
     """Seed the benchmark town into an empty, migrated database and return the findings of `mulin verify`."""
     from mulin.bench.pages import thread_clones
     from mulin.core.records import checks
     from mulin.demo import build
 
     build.seed_database(
-        build.DemoOptions(today, seed=SEED, residents=size.residents), progress=lambda step, _part: print_progress(step)
+        build.DemoOptions(seed=SEED, residents=size.residents), progress=lambda step, _part: print_progress(step)
     )
     for cloned_count in thread_clones.clone_matters_to_target_count(size.matters, others=size.matters // 6, seed=SEED):
         print_progress(f"{cloned_count} 件")
@@ -121,24 +130,22 @@ def build_benchmark_town(size: TownSize) -> None:
         The town that was built fails the integrity checks.
     """
     from django.db import connection
-    from django.utils import timezone
 
-    from mulin.demo import build, year
+    from mulin.demo import build
 
     if is_benchmark_town_built(size):
         migrate_database()
         return
 
-    today = year.compute_day_of_last_morning(timezone.now())
     if connection.vendor == "sqlite":
         database_settings: dict[str, Any] = connection.settings_dict
         target = Path(str(database_settings["NAME"]))
         with build.use_scratch_database(target, size.folder / "files"):
             migrate_database()
-            findings = seed_benchmark_town(size, today)
+            findings = seed_benchmark_town(size)
     else:
         migrate_database()
-        findings = seed_benchmark_town(size, today)
+        findings = seed_benchmark_town(size)
 
     if findings:
         raise Missing("；".join(findings[:5]))

@@ -63,13 +63,11 @@ def bench_voices_at_growing_sizes(sizes: tuple[int, ...], options: Options) -> I
     from mulin.apps.voice.models import Voice
     from mulin.bench.voice.bulk_voices import VoiceGenerator
     from mulin.core.records import checks
-    from mulin.demo import build, year
+    from mulin.demo import build
 
     migrate_database()
     now = timezone.now()
-    build.seed_database(
-        build.DemoOptions(year.compute_day_of_last_morning(now), seed=SEED, residents=400, communities=("GH",))
-    )
+    build.seed_database(build.DemoOptions(seed=SEED, residents=400, communities=("GH",)))
 
     generator = VoiceGenerator(seed=SEED, now=now)
     costs_by_subject: dict[str, list[tuple[int, float]]] = {}  # (size, cost), from the smallest size up

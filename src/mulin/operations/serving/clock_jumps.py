@@ -70,7 +70,7 @@ class ClockJumpDetector:
 
         `uptime` is in seconds and includes sleep.
         """
-        if settings.MULIN_MODE == "demo":  # it is opened weeks after it was built, and has nothing to lose
+        if settings.MULIN_MODE == "demo":  # it has a clock of its own, and nothing to lose
             return True
 
         state = self._advance_state(now, uptime)

@@ -28,7 +28,7 @@ from mulin.operations.serving.clock_jumps import ClockJumpDetector
 from mulin.operations.serving.peer_checks import WorkerPresence
 from mulin.operations.tick import run_minute_tick
 from mulin.operations.upkeep.alerts import AlertSender
-from mulin.operations.upkeep.system_status import HEARTBEAT_FILE
+from mulin.operations.upkeep.system_status import record_worker_heartbeat
 from mulin.operations.upkeep.urgent_tasks import announce_new_urgent_tasks
 
 MINUTE = 60
@@ -114,7 +114,7 @@ def _run_periodic_tasks_if_clock_trusted(clock: ClockJumpDetector) -> None:
     try:
         now = timezone.now()
         is_trusted = clock.is_clock_trusted(now, uptime=operating_system.read_uptime())
-        (settings.HOME / HEARTBEAT_FILE).touch()
+        record_worker_heartbeat(now)
         if is_trusted:
             run_minute_tick(now)
         else:

@@ -7,6 +7,7 @@ one installation, each publishes a status report there for the others to read.
 from __future__ import annotations
 
 import json
+import os
 import platform
 import shutil
 import sqlite3
@@ -102,6 +103,13 @@ def _find_last_verification() -> VerificationResult | None:
     counters = json.loads(job.told)  # what the job reported
     findings = load_findings(job) if counters["found"] else ()
     return VerificationResult(job.ended_at, problem_count=counters["found"], rows=counters["rows"], findings=findings)
+
+
+def record_worker_heartbeat(now: datetime) -> None:
+    """Note that the worker is alive, by the clock that the pages read: a demo's differs from the machine's."""
+    path = settings.HOME / HEARTBEAT_FILE
+    path.touch()
+    os.utime(path, (now.timestamp(), now.timestamp()))
 
 
 def _find_worker_heartbeat() -> datetime | None:

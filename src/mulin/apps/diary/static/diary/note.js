@@ -146,7 +146,8 @@
       done.hidden = true;
     }
     function resume(draft) {
-      const ownDay = draft.day && draft.day < today() ? [["on", draft.day]] : [];
+      const isAfterServersDay = !isShell && draft.day > words.day; // a demo's clock is behind the browser's
+      const ownDay = draft.day && draft.day < today() && !isAfterServersDay ? [["on", draft.day]] : [];
       note.fill({ ...draft, entries: [...draft.entries, ...ownDay] });
       edited = draft.uuid ? { uuid: draft.uuid, heard_at: draft.heard_at, after: [...(draft.after || []), draft.written_at] } : draft.edited || {};
     }
