@@ -36,6 +36,8 @@ WHOLE_STREET = {
     "records.approve": "rules.set",
     "records.holidays": "rules.set",
     "upkeep.channel": "system.run",
+    "upkeep.key": "system.run",
+    "upkeep.locked_disk": "system.run",
     "upkeep.night": "system.run",
 }
 

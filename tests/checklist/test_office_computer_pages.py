@@ -14,7 +14,7 @@ from django.test import Client
 from mulin import operating_system
 from mulin.core.access.models import Login, SecondFactor
 from mulin.core.jobs.models import Job
-from mulin.operations.backup import choices, hourly, status
+from mulin.operations.backup import hourly, status
 from mulin.operations.backup.refusals import Unusable
 from mulin.operations.desktop import closing, sharing
 from mulin.operations.serving import one_process
@@ -31,12 +31,17 @@ def read_recovery_key(browser: Client) -> str:
     return KEY.search(key_page.text).group()
 
 
+def choose_place(browser: Client, **typed: str):
+    form_page = browser.get("/desk/setup/backup/place/")
+    return submit_first_form(browser, form_page, recovery_key=read_recovery_key(browser), **typed)
+
+
 def test_a_chosen_disk_gets_a_backup_at_once_and_is_found_under_another_letter(secretary, tmp_path, monkeypatch):
     disk = tmp_path / "E"
     disk.mkdir()
     monkeypatch.setattr(operating_system, "list_other_disks", lambda: [disk])
 
-    page = submit_first_form(secretary, secretary.get("/desk/setup/backup/place/"), disk=str(disk))
+    page = choose_place(secretary, disk=str(disk))
 
     # The disk comes back under another drive letter.
     same_disk = disk.rename(tmp_path / "F")
@@ -62,37 +67,16 @@ def test_unusable_backup_folder_is_refused(secretary, tmp_path, typed, cause):
     foreign_backup.mkdir(parents=True)
     (foreign_backup / "manifest.json").write_text('{"first": "another", "heads": {}, "sequence": 1}')
 
-    page = submit_first_form(secretary, secretary.get("/desk/setup/backup/place/"), folder=typed.format(tmp=tmp_path))
+    page = choose_place(secretary, folder=typed.format(tmp=tmp_path))
 
     assert cause in page.text
     assert status.read_backup_settings().sets_copy is None
 
 
-def test_the_key_counts_as_kept_once_its_end_is_typed_and_until_the_secret_changes(secretary, settings):
-    refused_response = secretary.post("/desk/setup/backup/key/", {"ending": "没抄"})
-    assert refused_response.status_code == 422
-
-    last_four_characters = read_recovery_key(secretary)[-4:]
-    secretary.post("/desk/setup/backup/key/", {"ending": last_four_characters.lower()})
-    assert status.is_recovery_key_kept()
-
-    settings.SECRET_KEY = "another" * 10
-
-    assert not status.is_recovery_key_kept()
-
-
-def test_the_task_page_warns_of_a_disk_whose_key_is_not_on_paper(secretary, settings, tmp_path):
-    settings.MULIN_DESKTOP = True
-    choices.update_backup_choices(settings.HOME, folder=str(tmp_path))  # as an earlier version left it
-    assert "U 盘上的备份无法恢复" in secretary.get("/desk/").text
-
-    secretary.post("/desk/setup/backup/key/", {"ending": read_recovery_key(secretary)[-4:]})
-    assert "U 盘上的备份无法恢复" not in secretary.get("/desk/").text
-
-
 @pytest.mark.parametrize("origin", [ELSEWHERE, {"HTTP_X_FORWARDED_FOR": "127.0.0.1"}])
 def test_another_computer_neither_sees_the_key_nor_chooses_a_folder(secretary, tmp_path, origin):
-    secretary.post("/desk/setup/backup/place/", {"folder": str(tmp_path), "key": "a" * 32}, **origin)
+    fields = {"folder": str(tmp_path), "key": "a" * 32, "recovery_key": read_recovery_key(secretary)}
+    secretary.post("/desk/setup/backup/place/", fields, **origin)
 
     assert not KEY.search(secretary.get("/desk/setup/backup/key/", **origin).text)
     assert status.read_backup_settings().sets_copy is None

@@ -150,8 +150,9 @@ def test_each_step_is_ticked_once_it_is_done(
     settings.HOME = tmp_path
     monkeypatch.setenv("MULIN_BACKUP_COPY_DIR", str(tmp_path / "copy"))
     recovery_key = derive_recovery_key(settings.SECRET_KEY)
-    admin.post("/desk/setup/backup/key/", {"ending": recovery_key[-4:]})
-    assert len(list_done_steps(admin)) == 10  # those two as well
+    assert "second_place" not in list_done_steps(admin)
+    submit_first_form(admin, admin.get("/desk/setup/backup/key/check/"), recovery_key=recovery_key)
+    assert len(list_done_steps(admin)) == 9
     assert pending_sign_in.get_landing_url(Login.objects.get(username="steward")) == "/desk/"
 
 

@@ -9,9 +9,10 @@ from pathlib import Path
 
 import pytest
 from django.conf import settings
+from django.utils import timezone
 
 from mulin import operating_system
-from mulin.operations.backup import file_pool, manifest, opening, restoring, second_place
+from mulin.operations.backup import file_pool, manifest, opening, paper_key, restoring, second_place
 from mulin.operations.backup.backup_folder import BackupFolder
 from mulin.operations.backup.streams import read_backup_part
 
@@ -28,6 +29,7 @@ def choose_disk(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> BackupFolder
     monkeypatch.setenv("MULIN_BACKUP_DIR", str(settings.HOME / "backups"))
     settings.HOME.mkdir(exist_ok=True)
     (tmp_path / "E/社区").mkdir(parents=True)
+    paper_key.record_key_check(timezone.localdate())
     return BackupFolder(second_place.create_second_place(str(tmp_path / "E/社区"), "BG"))
 
 

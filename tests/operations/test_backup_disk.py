@@ -18,11 +18,13 @@ from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.running import run_next_job
 from mulin.core.people.models import Person
 from mulin.operations.backup import (
+    choices,
     creation,
     disk_key,
     file_pool,
     hourly,
     manifest,
+    paper_key,
     schedule,
     second_place,
     status,
@@ -164,6 +166,7 @@ def write_plain_set_of_format_2(disk: BackupFolder) -> Path:
 
 def test_all_on_the_disk_is_encrypted_and_each_set_opens_with_the_key_of_its_time(disk, settings):
     settings.SECRET_KEY = "former" * 10
+    paper_key.record_key_check(MORNING.date())
     old_set = write_plain_set_of_format_2(disk)
     files = read_backed_up_files(old_set)
     look_in(0)
@@ -187,6 +190,48 @@ def test_all_on_the_disk_is_encrypted_and_each_set_opens_with_the_key_of_its_tim
 
     settings.SECRET_KEY = "former" * 10
     assert read_backed_up_files(old_set) == files
+
+
+def list_encryption(disk: BackupFolder) -> list[bool]:
+    return [manifest.read_manifest(folder).needs_recovery_key for folder in disk.list_complete_sets()]
+
+
+def test_a_readable_disk_stays_readable_until_the_key_is_typed_and_is_then_encrypted_whole(disk, settings):
+    choices.update_backup_choices(settings.HOME, kept_on="")  # as an earlier version left it
+    old_set = write_plain_set_of_format_2(disk)
+    files = read_backed_up_files(old_set)
+    look_in(0)
+
+    assert list_encryption(disk) == [False, False]
+    assert not list(disk.root.rglob("*.age"))
+    assert all((folder / "recovery.bin").is_file() for folder in disk.list_complete_sets())
+    assert RestoreForm({"folder": str(disk.root), "without_key": "on"}, backups=[]).is_valid()
+
+    paper_key.record_key_check(MORNING.date())
+    look_in(60)  # no data has changed
+
+    assert list_encryption(disk) == [True, True]
+    assert all((folder / "recovery.bin").is_file() for folder in disk.list_complete_sets())
+    assert read_backed_up_files(disk.root) == files
+
+
+def test_of_two_disks_without_a_kept_key_each_stays_as_it_is(disk, settings, tmp_path):
+    readable_disk = shutil.copytree(tmp_path / "E", tmp_path / "second")
+    look_in(0)
+    choices.update_backup_choices(settings.HOME, kept_on="")
+    Person.objects.update(birth_year=1951)
+    look_in(60)
+    assert list_encryption(disk) == [True, True]
+    assert [path.suffix for path in disk.list_keys_files()] == [".age", ".age"]
+    assert paper_key.find_key_request(MORNING.date()).is_urgent
+
+    (tmp_path / "E").rename(tmp_path / "drawer")
+    assert paper_key.find_key_request(MORNING.date()).is_urgent
+
+    readable_disk.rename(tmp_path / "E")
+    look_in(61)
+    assert list_encryption(disk) == [False]
+    assert "尚未加密" in paper_key.find_key_request(MORNING.date()).reason
 
 
 def test_printed_recovery_keys_keep_their_disk_key():

@@ -117,8 +117,9 @@ def work_through_checklist(page: Page, checklist: str) -> None:
     click_and_wait(page, "保存")
 
     click_and_wait(page, "保存恢复密钥", "link")
-    page.get_by_label("请输入纸上所记密钥的最后 4 位").fill(derive_recovery_key(django_settings.SECRET_KEY)[-4:])
-    click_and_wait(page, "已妥善保管")
+    click_and_wait(page, "已记在纸上，下一步", "link")
+    page.get_by_label("纸上的恢复密钥").fill(derive_recovery_key(django_settings.SECRET_KEY))
+    click_and_wait(page, "核对")
 
     click_and_wait(page, "备份", "link")
     click_and_wait(page, "立即备份")
@@ -128,7 +129,7 @@ def work_through_checklist(page: Page, checklist: str) -> None:
 
     page.goto(checklist)
     # The step that is left is the first report, which the test goes on to make.
-    expect(page.locator("main")).to_contain_text("共 10 步，已完成 9 步")
+    expect(page.locator("main")).to_contain_text("共 9 步，已完成 8 步")
 
 
 @pytest.mark.browser

@@ -12,6 +12,7 @@ from datetime import timedelta
 from unittest.mock import patch
 from uuid import uuid4
 
+from django.conf import settings
 from django.urls import reverse
 
 from mulin.apps.care.models import Helper
@@ -55,6 +56,7 @@ from mulin.core.people.models.residence import RecordReview
 from mulin.core.records import archive_disposal, money
 from mulin.core.records.models import Appraisal, CalendarDay
 from mulin.core.takedowns.actions import request_text_review
+from mulin.operations.backup import choices, paper_key
 from tests.actions.scenarios import Scene, build_resident_viewer
 from tests.apps.care.test_action_permissions import pair_household_and_helper
 from tests.apps.collective.test_action_permissions import open_books
@@ -118,6 +120,14 @@ def forget_holidays(scene: Scene) -> None:
 def fail_the_backup(scene: Scene) -> None:
     jobs.enqueue_job("backup", **scene.system)
     Job.objects.update(state=State.FAILED, ended_at=scene.now)
+
+
+def keep_key_half_a_year(scene: Scene) -> None:
+    paper_key.record_key_check(scene.now.date() - timedelta(days=182))
+
+
+def choose_disk_without_key(_scene: Scene) -> None:
+    choices.update_backup_choices(settings.HOME, folder=str(settings.HOME / "unplugged"))
 
 
 def let_sms_run_out_of_money(scene: Scene) -> None:

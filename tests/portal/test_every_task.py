@@ -23,9 +23,11 @@ from collections.abc import Callable
 from dataclasses import replace
 from datetime import UTC, timedelta
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 import pytest
+from django.conf import settings as django_settings
 from django.core.cache import cache
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
@@ -35,6 +37,7 @@ from mulin.core.gate import Viewer
 from mulin.core.records import tasks
 from mulin.core.records.kept_sql import ViewerStatements
 from mulin.core.records.tasks import Task, TaskType, list_open_tasks, list_task_types
+from mulin.operations.backup.recovery_key import derive_recovery_key
 from mulin.portal.todo.buttons import BUTTON_LABELS
 from tests.apps.care.test_action_permissions import pair_household_and_helper
 from tests.apps.collective.test_action_permissions import open_books
@@ -55,6 +58,10 @@ FOLLOW_UP = Step("do=finish", result="spoke")
 
 def choose_first(field: Field, _task: Task) -> str:
     return next(option for option in field.options if option)
+
+
+def read_paper_key(_field: Field, _task: Task) -> str:
+    return derive_recovery_key(django_settings.SECRET_KEY)
 
 
 def build_setback_case(watch: str) -> Case:
@@ -240,6 +247,8 @@ CASES = {
     "takedown.review": Case("", Step("do=reviewed"), then=situations.ask_for_text_review),
     "steps.handed": Case("", Step("do=refuse"), then=situations.hand_over_disposal_list),
     "upkeep.channel": Case("", then=situations.let_sms_run_out_of_money, ends_by="the next message that goes out"),
+    "upkeep.key": Case("", Step(recovery_key=read_paper_key), then=situations.keep_key_half_a_year),
+    "upkeep.locked_disk": Case("", Step(recovery_key=read_paper_key), then=situations.choose_disk_without_key),
     "upkeep.night": Case("", then=situations.fail_the_backup, ends_by="the next run of the job that succeeds"),
     "voice.assign": Case("apps.voice:who_may_open_link_and_merge_matters", Step()),
     "voice.assist": Case("", Step(done="on"), then=situations.ask_second_unit),
@@ -293,7 +302,7 @@ def test_every_task_type_has_a_verb_for_its_button() -> None:
 
 
 @pytest.fixture
-def play(db: None, _unset_paper: None, time_machine: Any, settings: Any) -> Play:
+def play(db: None, _unset_paper: None, time_machine: Any, settings: Any, tmp_path: Path) -> Play:
     """A function that plays a case from a Monday noon, and leaves the clock where its assignee looks."""
 
     def play_case(kind: str, case: Case) -> TaskScene:
@@ -301,6 +310,8 @@ def play(db: None, _unset_paper: None, time_machine: Any, settings: Any) -> Play
         settings.MULIN_DISTRICT = kind == "district.alarm"
         if kind == "upkeep.channel":
             settings.MULIN_SMS = "console"
+        if kind in {"upkeep.key", "upkeep.locked_disk"}:
+            settings.HOME = tmp_path
         cache.clear()
         time_machine.move_to(NOON)
 

@@ -45,6 +45,7 @@ def bench_backup_disk(photos: int, days: int, hours: int) -> list[Figure]:
             sets_copy=disk,
             keys_copy=disk,
             is_copy_removable=True,
+            is_key_kept=True,
         )
         return [*_time_backups(plan, photos, days, hours), *_measure_room(disk, Path(folder, "files"), days)]
 

@@ -1,11 +1,9 @@
-"""The checklist's pages for backups: making one now, choosing a second place, and keeping the recovery key."""
+"""The checklist's pages for backups: making one now, keeping the recovery key, and choosing a second place."""
 
 from __future__ import annotations
 
 import os
 from functools import partial
-from pathlib import Path
-from typing import Any
 
 from django import forms
 from django.conf import settings
@@ -16,12 +14,13 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 from django.views.decorators.cache import never_cache
+from django.views.decorators.debug import sensitive_post_parameters
 
-from mulin import canon, operating_system
+from mulin import operating_system
+from mulin.checklist.backup_forms import KeyCheckForm, SecondPlaceForm
 from mulin.checklist.pages import build_checklist_page_context
-from mulin.checklist.progress import get_managed_street_or_404
+from mulin.checklist.progress import get_managed_street_or_404, is_setup_in_progress
 from mulin.checklist.steps import find_last_backup_time
 from mulin.core import jobs
 from mulin.core.access.forms import IdempotentForm
@@ -32,11 +31,9 @@ from mulin.core.places.models import Place
 from mulin.core.refusals import Refusal
 from mulin.core.web.office_computer import is_at_office_computer
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.web.submit import get_form_status_code
 from mulin.core.workbench import Action, ActionSubject, serve_action
 from mulin.core.workbench.action_pages import get_requested_action
-from mulin.operations.backup import choices, hourly, recovery_key, second_place, status
-from mulin.operations.backup.manifest import fingerprint_secret_key
+from mulin.operations.backup import hourly, paper_key, recovery_key, second_place, status
 from mulin.operations.backup.refusals import Unusable
 from mulin.operations.backup.schedule import BACKUP
 from mulin.operations.desktop import closing
@@ -67,7 +64,8 @@ def _describe_places(plan: status.BackupSettings) -> dict[str, object]:
         "plan": plan,
         "last_copy": status.find_latest_backup(plan.sets_copy) if plan.sets_copy else None,
         "copy_problem": second_place.explain_missing_copy(plan) if is_behind else "",
-        "lacks_paper_key": plan.is_copy_removable and not status.is_recovery_key_kept(),
+        "key_request": paper_key.find_key_request(timezone.localdate()),
+        "key_checked_on": status.find_key_check_day(),
     }
 
 
@@ -116,34 +114,26 @@ def start_manual_backup(request: Request) -> HttpResponse:
     return serve_action(request, build_checklist_page_context("", **context), action)
 
 
-class SecondPlaceForm(IdempotentForm):
-    """A form for one of the attached disks, or a typed folder."""
-
-    disk = forms.ChoiceField(label=gettext_lazy("选择磁盘"), widget=forms.RadioSelect, required=False)
-    folder = forms.CharField(
-        label=gettext_lazy("或输入文件夹路径"),
-        help_text=gettext_lazy("插入 U 盘后刷新页面，即可直接选择。"),
-        max_length=200,
-        required=False,
-    )
-
-    def __init__(self, *args: Any, disks: list[Path], **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.fields["disk"].choices = [(str(disk), str(disk)) for disk in disks]  # type: ignore[attr-defined]
-        if not disks:
-            del self.fields["disk"]
-            self.fields["folder"].label = _("文件夹")
-            self.fields["folder"].required = True
+def _can_choose_second_place(request: Request) -> bool:
+    return is_at_office_computer(request) and not os.environ.get(status.COPY_VARIABLE)
 
 
 @declare_page_access(verb=RUN, post=True)
+@sensitive_post_parameters("recovery_key")
+@never_cache
 def choose_second_place(request: Request) -> HttpResponse:
-    """Choose where each backup is copied, and make a first copy at once."""
+    """Take the recovery key from paper and the place to which each backup is copied; make a first copy at once."""
     street = _get_operated_street_or_404(request.viewer)
-    if not is_at_office_computer(request) or os.environ.get(status.COPY_VARIABLE):
+    if not _can_choose_second_place(request):
         return render(request, "checklist/on_server.html", {"title": _("第二备份位置"), "topic": "place"})
 
+    today = timezone.localdate()
+    asks_key = not paper_key.is_key_check_current(today)
+
     def save_second_place(form: SecondPlaceForm) -> str:
+        if asks_key:
+            paper_key.record_key_check(today)
+
         typed_folder = form.cleaned_data["folder"] or form.cleaned_data.get("disk")
         if not typed_folder:
             raise Refusal(_("请选择磁盘或输入文件夹路径。"))
@@ -151,54 +141,66 @@ def choose_second_place(request: Request) -> HttpResponse:
         folder = second_place.create_second_place(typed_folder, street.code)
         if folder.stat().st_dev == settings.HOME.stat().st_dev:
             messages.warning(request, _("该文件夹与数据在同一块硬盘上，硬盘损坏时会同时丢失，建议改用 U 盘。"))
-        if not status.is_recovery_key_kept():
-            messages.warning(request, _("尚未保存恢复密钥。没有它，U 盘上的备份无法恢复。"))
         return _queue_backup(request.viewer, form)
 
     action = Action(
         _("第二备份位置"),
         save_second_place,
-        partial(SecondPlaceForm, disks=operating_system.list_other_disks()),
-        note=_("资料有变动时每小时备份到该位置，请让 U 盘一直插着。盘上的备份已加密，须凭恢复密钥才能恢复。"),
+        partial(SecondPlaceForm, disks=operating_system.list_other_disks(), asks_key=asks_key),
+        intro="checklist/fetch_key.html" if asks_key else "",
+        note=_("资料有变动时每小时备份到该位置，请让 U 盘一直插着。盘上的备份会加密，须凭恢复密钥才能恢复。"),
         button=_("保存并立即备份"),
         success="",
     )
-    return serve_action(request, build_checklist_page_context(), action)
+    subject = build_checklist_page_context(key_request=paper_key.find_key_request(today), chooses_place=True)
+    return serve_action(request, subject, action)
 
 
-class KeptKeyForm(forms.Form):
-    """A form for the end of the recovery key, which shows that the administrator has written it down."""
+@declare_page_access(verb=RUN)
+@never_cache
+def show_recovery_key(request: Request) -> HttpResponse:
+    """Show the recovery key for printing, at this computer only, and lead to a page on which it is typed back."""
+    _get_operated_street_or_404(request.viewer)
+    key = recovery_key.derive_recovery_key(settings.SECRET_KEY) if is_at_office_computer(request) else ""
 
-    ending = forms.CharField(
-        label=gettext_lazy("请输入纸上所记密钥的最后 4 位"),
-        max_length=40,
-        widget=forms.TextInput(attrs={"autocomplete": "off"}),
-    )
+    wants_place = request.GET.get("then") == "place" or status.find_place_apart_from_data() is None
+    next_page = "checklist:second_place" if wants_place and _can_choose_second_place(request) else "checklist:check_key"
+    context = {"key": key, "today": timezone.localdate(), "next_url": reverse(next_page)}
+    return render_printout(request, "checklist/recovery_key.html", context, discloses=NOBODY)
 
-    def clean_ending(self) -> str:
-        """Require the key's last group."""
-        typed = canon.normalize_typed_code(self.cleaned_data["ending"])
-        key = recovery_key.derive_recovery_key(settings.SECRET_KEY)
-        if typed[-recovery_key.GROUP :] != key[-recovery_key.GROUP :]:
-            raise forms.ValidationError(_("与恢复密钥的最后 4 位不一致，请核对。"))
-        return typed
+
+def _is_disk_still_readable() -> bool:
+    try:
+        return paper_key.is_disk_readable(status.read_backup_settings())
+    except Unusable:
+        return False
 
 
 @declare_page_access(verb=RUN, post=True)
+@sensitive_post_parameters("recovery_key")
 @never_cache
-def keep_recovery_key(request: Request) -> HttpResponse:
-    """Show the recovery key for printing, at this computer only, and note that it was put away."""
+def check_recovery_key(request: Request) -> HttpResponse:
+    """Take the whole recovery key from paper; a disk that is still readable is then encrypted at once."""
     _get_operated_street_or_404(request.viewer)
-    form = KeptKeyForm(request.POST or None)
-    if form.is_valid():
-        choices.update_backup_choices(settings.HOME, kept_key=fingerprint_secret_key(settings.SECRET_KEY))
-        messages.success(request, _("已确认。请将恢复密钥与 U 盘分开保管。"))
-        return redirect("checklist:steps")
+    title = _("核对恢复密钥")
+    is_local = is_at_office_computer(request)
+    if settings.MULIN_DESKTOP and not is_local:  # the office's network would carry the key unencrypted
+        return render(request, "checklist/on_server.html", {"title": title, "topic": "key"})
 
-    key = ""
-    if is_at_office_computer(request):
-        key = recovery_key.derive_recovery_key(settings.SECRET_KEY)
-    context = {"form": form, "key": key, "today": timezone.localdate()}
-    response = render_printout(request, "checklist/recovery_key.html", context, discloses=NOBODY)
-    response.status_code = get_form_status_code(request)
-    return response
+    today = timezone.localdate()
+
+    def save_key_check(form: KeyCheckForm) -> str:
+        paper_key.record_key_check(today)
+        if _is_disk_still_readable():
+            return _queue_backup(request.viewer, form)
+        return reverse("checklist:steps" if is_setup_in_progress() else "desk")
+
+    action = Action(
+        title,
+        save_key_check,
+        partial(KeyCheckForm, names_wrong_groups=is_local),
+        intro="checklist/fetch_key.html",
+        button=_("核对"),
+        success=_("恢复密钥正确。请与备份分开保管，半年后将再次核对。"),
+    )
+    return serve_action(request, build_checklist_page_context(key_request=paper_key.find_key_request(today)), action)

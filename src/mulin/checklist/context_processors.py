@@ -1,4 +1,4 @@
-"""The task page's warning that the office computer's USB disk would not bring the data back."""
+"""The task page's warning that the office computer's USB disk lacks the last backup."""
 
 from __future__ import annotations
 
@@ -6,7 +6,6 @@ from functools import partial
 
 from django.conf import settings
 from django.http import HttpRequest
-from django.utils.translation import gettext as _
 
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.operations.backup import hourly, second_place, status
@@ -28,12 +27,8 @@ def _list_backup_warnings(viewer: Viewer) -> list[str]:
     if not plan.is_copy_removable:
         return []
 
-    warnings = []
-    if not status.is_recovery_key_kept():
-        warnings.append(_("尚未保存恢复密钥。没有它，U 盘上的备份无法恢复。"))
-
     last_backup = status.find_latest_backup(plan.root)
     is_behind = last_backup is not None and not status.is_backup_mirrored(plan, last_backup)
     if is_behind and not hourly.backup_lock.locked():
-        warnings.append(second_place.explain_missing_copy(plan))
-    return warnings
+        return [second_place.explain_missing_copy(plan)]
+    return []

@@ -27,7 +27,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import is_community_alone, list_communities
 from mulin.core.workbench import Link
-from mulin.operations.backup import status
+from mulin.operations.backup import paper_key, status
 from mulin.operations.backup.refusals import Unusable
 from mulin.operations.backup.schedule import BACKUP
 
@@ -60,8 +60,7 @@ def list_setup_steps(street: Place, viewer: Viewer, now: datetime) -> list[Setup
         _build_units_setup_step(street, homes),
         _build_report_routing_setup_step(homes, today),
         _build_duty_phones_setup_step(street, homes),
-        _build_second_place_setup_step(),
-        _build_recovery_key_setup_step(),
+        _build_second_place_setup_step(today),
         _build_backup_setup_step(),
         _build_first_report_setup_step(viewer),
     ]
@@ -242,25 +241,25 @@ def find_last_backup_time() -> datetime | None:
     return finished_jobs.values_list("ended_at", flat=True).first()
 
 
-def _build_second_place_setup_step() -> SetupStep:
+def _build_second_place_setup_step(today: date) -> SetupStep:
     folder = status.find_place_apart_from_data()
+    is_key_kept = status.is_recovery_key_kept()
+    key_request = paper_key.find_key_request(today)
+    if key_request:
+        link = Link(_("核对恢复密钥"), reverse("checklist:check_key"))
+    elif is_key_kept:
+        link = Link(_("选择位置"), reverse("checklist:second_place"))
+    else:
+        link = Link(_("保存恢复密钥"), reverse("checklist:recovery_key"))
+
     return SetupStep(
         "second_place",
-        _("第二备份位置"),
-        _("备份仅存在本机，电脑损坏时会一并丢失。请选择 U 盘或另一块硬盘。"),
-        Link(_("选择位置"), reverse("checklist:second_place")),
-        done=folder is not None,
+        _("恢复密钥和第二备份位置"),
+        _("备份仅存在本机，电脑损坏时会一并丢失。请先把恢复密钥记在纸上，再选择 U 盘或另一块硬盘。"),
+        link,
+        done=folder is not None and is_key_kept,
         progress_note=str(folder or ""),
-    )
-
-
-def _build_recovery_key_setup_step() -> SetupStep:
-    return SetupStep(
-        "recovery_key",
-        _("恢复密钥"),
-        _("在其他电脑上恢复备份时需要此密钥。没有它，U 盘上的备份无法恢复。"),
-        Link(_("保存恢复密钥"), reverse("checklist:recovery_key")),
-        done=status.is_recovery_key_kept(),
+        missing_note=key_request.reason if key_request else "",
     )
 
 

@@ -30,7 +30,14 @@ _SIGN_IN_PAGES = {
     "voice:slip_door",
     "voice:slip_clear",
 }
-_UPKEEP_PAGES = {"confirm-date", "upkeep", "checklist:backup", "checklist:second_place", "checklist:recovery_key"}
+_UPKEEP_PAGES = {
+    "confirm-date",
+    "upkeep",
+    "checklist:backup",
+    "checklist:second_place",
+    "checklist:recovery_key",
+    "checklist:check_key",
+}
 # Any of these may tell of a danger. A report does not age while it is open, and answers age with their table.
 _REPORTING_PAGES = {
     "voice:say",

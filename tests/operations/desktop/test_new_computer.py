@@ -14,7 +14,7 @@ from mulin import operating_system
 from mulin.core.access import actions
 from mulin.core.access.models import Login
 from mulin.operations import settings_file
-from mulin.operations.backup import creation, recovery_key
+from mulin.operations.backup import choices, creation, recovery_key
 from mulin.operations.backup.backup_folder import BackupFolder, BackupRetention
 from mulin.operations.installing import empty_home
 from tests.operations.desktop.computers import Computer
@@ -96,6 +96,7 @@ def test_an_unused_installation_is_put_aside_unless_it_is_running(computer):
     replaced_home = next(computer.home.glob("replaced-*"))
     assert empty_home.read_site_name(replaced_home) == "稻香社区"
     assert read_settings(computer)["MULIN_SECRET_KEY"] == SECRET
+    assert choices.read_backup_choices(computer.home).kept_on == ""  # a file says nothing about the paper
     assert count_second_factors(computer.home) == 1
 
 

@@ -100,11 +100,10 @@ def make_first_report(browser: Browser, papers: Papers) -> None:
 
 def secure_backups(browser: Browser, computer: Computer, papers: Papers) -> None:
     key_page = browser.open("/desk/setup/backup/key/")
-    papers.recovery_key = key_page.tree.xpath("//p[@class='card number']/b/text()")[0]
-    browser.submit(ending=papers.recovery_key[-4:])
+    papers.recovery_key = key_page.tree.xpath("//p[contains(@class, 'card number')]/b/text()")[0]
 
-    browser.open("/desk/setup/backup/place/")
-    browser.submit(folder=computer.stick_as_typed)
+    browser.open(key_page.tree.xpath("//a[contains(., '下一步')]/@href")[0])
+    browser.submit(recovery_key=papers.recovery_key, folder=computer.stick_as_typed)
     browser.wait()
     assert list(computer.stick.glob("睦邻备份-DXA/sets/*/manifest.json")), browser.page.text
 
@@ -131,6 +130,7 @@ def assert_everything_is_back(browser: Browser, papers: Papers) -> None:
     code_page = browser.submit(username="zhoumin", password=PASSWORD)
     assert "第 2 个" in code_page.text
     browser.submit(code=papers.codes[1])
+    assert "最近核对密钥" in browser.open("/desk/setup/backup/").text  # it was typed for the restore
 
     links = browser.open("/desk/people/").tree.xpath("//main//a/@href")
     record = next(link for link in links if len(link) == len("/desk/people/") + 37)  # a uuid and a slash

@@ -18,10 +18,11 @@ FOLDER_PREFIX = "睦邻备份"
 
 @dataclass(frozen=True)
 class BackupChoices:
-    """The second place, and the fingerprint of the secret key whose recovery key was put away."""
+    """The second place, and when the recovery key was last typed from paper."""
 
     folder: str = ""
-    kept_key: str = ""
+    kept_key: str = ""  # the fingerprint of the secret key to which the paper belongs
+    kept_on: str = ""  # ISO date; empty if an earlier version asked only for the end of a key that it showed
 
 
 def read_backup_choices(home: Path) -> BackupChoices:

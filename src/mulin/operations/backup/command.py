@@ -65,6 +65,7 @@ def _print_recovery_key() -> int:
 
     print_line(recovery_key.derive_recovery_key(settings.SECRET_KEY))
     print_line("请抄写在纸上，与备份分开保管。 Write it down and store it separately from the backups.")
+    print_line("再到“开通清单”输入核对。 Then type it from the paper on the setup checklist.")
     print_line(recovery_key.LOST_WITHOUT_KEY)
     return DONE
 

@@ -1,7 +1,8 @@
 """Copying backup sets and keys files to secondary locations, where the same retention rule applies.
 
 The folders must exist beforehand. An unmounted disk or machine is then reported; otherwise the copy
-would land on the first disk again. On a removable disk the copy is encrypted under the recovery key.
+would land on the first disk again. On a removable disk the copy is encrypted under the recovery key, but a readable
+disk stays readable until that key is known to be on paper.
 """
 
 from __future__ import annotations
@@ -133,6 +134,12 @@ def _read_manifests(mirror: BackupFolder) -> dict[Path, Manifest]:
     return manifests
 
 
+def _is_copy_to_be_encrypted(plan: BackupSettings) -> bool:
+    if not (plan.sets_copy and plan.is_copy_removable):
+        return False
+    return plan.is_key_kept or disk_key.is_disk_encrypted(BackupFolder(plan.sets_copy))
+
+
 def _list_keys_file_recipients(sets_mirror: BackupFolder) -> list[pyrage.x25519.Recipient]:
     """List the public keys of all sets on a disk: one from before a change of the secret key needs the new file too."""
     present_key = disk_key.derive_disk_key(recovery_key.derive_recovery_key(settings.SECRET_KEY))
@@ -157,7 +164,7 @@ def _find_public_disk_key(set_manifest: Manifest) -> pyrage.x25519.Recipient | N
 def _copy_keys_file(keys: Path, mirror: BackupFolder, plan: BackupSettings) -> Path:
     content = keys.read_bytes()
     target = mirror.keys / keys.name
-    if plan.sets_copy and plan.is_copy_removable and keys.suffix != ".age":
+    if plan.sets_copy and _is_copy_to_be_encrypted(plan) and keys.suffix != ".age":
         content = pyrage.encrypt(content, _list_keys_file_recipients(BackupFolder(plan.sets_copy)))
         target = mirror.keys / f"{keys.name}.age"
 
@@ -171,10 +178,10 @@ def _copy_keys_file(keys: Path, mirror: BackupFolder, plan: BackupSettings) -> P
 
 def _add_set_to_mirror(backup: BackupResult, mirror: BackupFolder, plan: BackupSettings, *, is_quick: bool) -> Path:
     target = mirror.sets / backup.folder.name
-    public_key = _find_public_disk_key(backup.manifest) if plan.is_copy_removable else None
+    public_key = _find_public_disk_key(backup.manifest) if _is_copy_to_be_encrypted(plan) else None
     try:
         _copy_backup_set(backup.folder, mirror, public_key, is_quick=is_quick)
-        if public_key:
+        if public_key and plan.is_key_kept:
             _encrypt_plain_sets(mirror)
     finally:
         # After a kill or a pull this does not happen, and the next copy goes on with the pieces that arrived.
@@ -184,7 +191,7 @@ def _add_set_to_mirror(backup: BackupResult, mirror: BackupFolder, plan: BackupS
 
 
 def _encrypt_plain_sets(mirror: BackupFolder) -> None:
-    """Encrypt the sets that an earlier version left on the disk; their plain keys files expire within days."""
+    """Encrypt the sets from before the recovery key was kept; their plain keys files expire within days."""
     for folder, set_manifest in _read_manifests(mirror).items():
         if public_key := _find_public_disk_key(set_manifest):
             with suppress(Unusable):  # a damaged set stays as it is until it expires

@@ -8,6 +8,7 @@ import pyrage
 from django.conf import settings
 
 from mulin import canon
+from mulin.operations.backup.backup_folder import BackupFolder
 from mulin.operations.backup.manifest import Manifest, fingerprint_secret_key
 from mulin.operations.backup.recovery_key import derive_recovery_key
 
@@ -16,6 +17,11 @@ This backup is encrypted under the recovery key, and cannot be restored without 
 _PREFIX = "age-secret-key-"
 _BECH32_LETTERS = "qpzry9x8gf2tvdw0s3jn54khce6mua7l"
 _BECH32_GENERATOR = (0x3B6A57B2, 0x26508E6D, 0x1EA119FA, 0x3D4233DD, 0x2A1462B3)
+
+
+def is_disk_encrypted(disk: BackupFolder) -> bool:
+    """Return whether a finished set on a disk is encrypted; the file names tell that even beside a damaged manifest."""
+    return any(disk.sets.glob("[0-9]*/*.age"))
 
 
 def find_disk_key(set_manifest: Manifest) -> pyrage.x25519.Identity | None:

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from django.conf import settings
 
-from mulin.operations.backup import changes, copies, creation, manifest, status
+from mulin.operations.backup import changes, copies, creation, manifest, paper_key, status
 from mulin.operations.backup.backup_folder import BackupFolder
 from mulin.operations.backup.refusals import Unusable
 
@@ -86,7 +86,8 @@ def back_up_changes(plan: status.BackupSettings, now: datetime) -> None:
                 ),
             )
 
-        if not status.is_backup_set_in_all_mirrors(plan, backup.folder.name):
+        awaits_encryption = plan.is_key_kept and paper_key.is_disk_readable(plan)
+        if awaits_encryption or not status.is_backup_set_in_all_mirrors(plan, backup.folder.name):
             copies.copy_backup_to_mirrors(backup, plan, now=now, is_quick=True)
 
 

@@ -9,7 +9,9 @@ import hashlib
 import hmac
 import json
 import secrets
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from itertools import combinations
 from typing import TYPE_CHECKING
 
 from mulin import canon
@@ -22,6 +24,8 @@ PART = "recovery.bin"
 LENGTH = 24  # characters of five bits each
 GROUP = 4
 NONCE_BYTES = 12
+_LOOK_ALIKES = dict(zip("2Z5S6G8B", "Z2S5G6B8", strict=True))  # both of a pair occur in keys, unlike O and 0
+_MOST_MISREAD = 4  # characters
 WRONG_KEY = """恢复密钥不正确，无法打开此备份。请重新核对，并确认密钥属于这套睦邻。
 The recovery key is wrong for this backup.
 Check it against your paper copy, and make sure that it belongs to this installation."""
@@ -37,10 +41,25 @@ def derive_recovery_key(secret_key: str) -> str:
     return canon.compute_check_code(digest, LENGTH, GROUP)
 
 
+def _list_readings(typed: str) -> Iterator[str]:
+    """Yield the keys that a text typed from handwriting may mean, the literal one first."""
+    literal = canon.normalize_typed_code(typed)
+    if len(literal) != LENGTH:
+        return
+
+    doubtful_positions = [position for position, character in enumerate(literal) if character in _LOOK_ALIKES]
+    for count in range(_MOST_MISREAD + 1):
+        for misread_positions in combinations(doubtful_positions, count):
+            characters = list(literal)
+            for position in misread_positions:
+                characters[position] = _LOOK_ALIKES[literal[position]]
+            yield "".join(characters)
+
+
 def is_recovery_key_of(secret_key: str, typed: str) -> bool:
-    """Return whether a typed text is the recovery key of a secret key."""
+    """Return whether a typed text is the recovery key of a secret key; a restore takes exactly the same texts."""
     expected = canon.normalize_typed_code(derive_recovery_key(secret_key))
-    return hmac.compare_digest(expected.encode(), canon.normalize_typed_code(typed).encode())
+    return any(hmac.compare_digest(expected, reading) for reading in _list_readings(typed))
 
 
 def _build_cipher(recovery_key: str) -> ChaCha20Poly1305:
@@ -68,8 +87,8 @@ def decrypt_secret_keys(data: bytes, typed: str) -> list[str]:
 
     nonce = data[:NONCE_BYTES]
     cipher_text = data[NONCE_BYTES:]
-    try:
-        plain_text = _build_cipher(typed).decrypt(nonce, cipher_text, associated_data=None)
-        return list(json.loads(plain_text))
-    except InvalidTag as error:
-        raise Unusable(WRONG_KEY) from error
+    for reading in _list_readings(typed):
+        with suppress(InvalidTag):
+            plain_text = _build_cipher(reading).decrypt(nonce, cipher_text, associated_data=None)
+            return list(json.loads(plain_text))
+    raise Unusable(WRONG_KEY)

@@ -51,6 +51,7 @@ class BackupKeys:
     manifest: Manifest
     folder: Path
     secret_keys: list[str]  # the SECRET_KEY at the time of the backup, then its fallbacks; [] without a recovery key
+    is_key_typed: bool = False  # not read from a file, so somebody has it on paper
 
 
 def _list_fallback_keys(stored_settings: Mapping[str, str]) -> list[str]:
@@ -83,9 +84,11 @@ def read_backup_keys(source: Path, given: str) -> BackupKeys:
         set_manifest = manifest.read_manifest(folder)
         try:
             secret_keys = _read_secret_keys(folder, set_manifest, given) if given else []
-            return BackupKeys(set_manifest, folder, secret_keys)
         except UnicodeDecodeError as error:
             raise Unusable(recovery_key.WRONG_KEY) from error
+
+    is_key_typed = bool(secret_keys) and recovery_key.is_recovery_key_of(secret_keys[0], given)
+    return BackupKeys(set_manifest, folder, secret_keys, is_key_typed)
 
 
 def is_configured() -> bool:
@@ -130,9 +133,9 @@ def _is_key_set_outside_settings_file(settings_path: Path) -> bool:
 
 def _plan_restored_secret_keys(plan: RestorePlan, backup: BackupKeys) -> None:
     """Put the secret keys that the recovery key opened into the plan, unless the environment already has them."""
-    # The setup checklist asks the administrator to confirm that the recovery key is kept safe, and stores the secret
-    # key's fingerprint as `kept_key`. Whoever has just supplied the key need not be asked again.
-    plan.choices["kept_key"] = backup.manifest.secret
+    if backup.is_key_typed:  # whoever has just typed it need not be asked for the paper again
+        plan.choices["kept_key"] = backup.manifest.secret
+        plan.choices["kept_on"] = datetime.now(UTC).date().isoformat()
 
     backup_key, *backup_fallbacks = backup.secret_keys
     if backup_key == os.environ.get("MULIN_SECRET_KEY"):

@@ -57,6 +57,9 @@ def explain_missing_copy(plan: status.BackupSettings) -> str:
 
 def create_second_place(typed: str, code: str) -> Path:
     """Create the installation's folder at a typed place and choose it; refuse a place that is of no use."""
+    if not status.is_recovery_key_kept():
+        raise Refusal(_("请先输入纸上的恢复密钥。"))
+
     place = parse_typed_folder(typed)
     if not (place.is_absolute() and os.access(place, os.F_OK) and place.is_dir()):
         raise Refusal(_("找不到文件夹“%(folder)s”。请检查磁盘是否已连接、路径是否完整。") % {"folder": typed[:80]})

@@ -6,7 +6,7 @@ import json
 import os
 from contextlib import suppress
 from dataclasses import asdict, dataclass
-from datetime import datetime
+from datetime import date, datetime
 from pathlib import Path
 from typing import Any
 
@@ -33,6 +33,7 @@ class BackupSettings:
     sets_copy: Path | None = None
     keys_copy: Path | None = None
     is_copy_removable: bool = False  # any place chosen on the page, since a USB hard disk calls itself fixed
+    is_key_kept: bool = False  # the recovery key is known to be on paper, so such a place may be encrypted
 
 
 @dataclass(frozen=True)
@@ -90,6 +91,7 @@ def read_backup_settings() -> BackupSettings:
         sets_copy=second_place,
         keys_copy=_read_folder_setting("MULIN_BACKUP_KEYS_DIR") or second_place,
         is_copy_removable=second_place is not None and not os.environ.get(COPY_VARIABLE),
+        is_key_kept=is_recovery_key_kept(),
     )
 
 
@@ -107,12 +109,21 @@ def find_place_apart_from_data() -> Path | None:
     return None if backup_settings.root.is_relative_to(settings.HOME) else backup_settings.root
 
 
-def is_recovery_key_kept() -> bool:
-    """Return whether the administrator has put away the recovery key of the present secret key."""
+def find_key_check_day() -> date | None:
+    """Return the day on which the whole recovery key of the present secret key was last typed from paper."""
     from django.conf import settings
 
-    kept_key = choices.read_backup_choices(settings.HOME).kept_key
-    return bool(kept_key) and kept_key == manifest.fingerprint_secret_key(settings.SECRET_KEY)
+    stored = choices.read_backup_choices(settings.HOME)
+    try:
+        kept_on = date.fromisoformat(stored.kept_on)
+    except ValueError:
+        return None
+    return kept_on if stored.kept_key == manifest.fingerprint_secret_key(settings.SECRET_KEY) else None
+
+
+def is_recovery_key_kept() -> bool:
+    """Return whether the recovery key is known to be on paper."""
+    return find_key_check_day() is not None
 
 
 def _read_folder_setting(name: str) -> Path | None:

@@ -16,7 +16,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.notifications.failures import Failure
 from mulin.core.records.checks import REPAIR_ADVICE
 from mulin.core.registry import Registry
-from mulin.operations.backup import choices, second_place, status
+from mulin.operations.backup import choices, paper_key, second_place, status
 from mulin.operations.backup.backup_folder import BackupFolder
 from mulin.operations.settings_file import get_settings_path
 from mulin.operations.terminal_advice import drop_terminal_advice
@@ -61,6 +61,7 @@ def list_operator_alarms(facts: SystemStatus, now: datetime) -> list[OperatorAla
         *_list_backup_alarms(facts, now),
         *_list_incomplete_backup_alarms(facts),
         *_list_office_computer_alarms(),
+        *_list_recovery_key_alarms(now),
         *_list_register_alarms(facts, now),
         *_list_channel_alarms(now),
         *(alarm for list_alarms in _sources.values() for alarm in list_alarms(now)),
@@ -224,8 +225,7 @@ def _list_office_computer_alarms() -> Iterator[OperatorAlarm]:
     if not settings.MULIN_DESKTOP:
         return
 
-    has_second_place = status.find_place_apart_from_data() is not None
-    if not has_second_place:
+    if status.find_place_apart_from_data() is None:
         yield OperatorAlarm(grave=False, what=_("备份仅存放在本机。"), todo=_("请点击“备份”，再选择“第二备份位置”。"))
 
     second_folder = choices.find_second_place(settings.HOME)
@@ -234,11 +234,11 @@ def _list_office_computer_alarms() -> Iterator[OperatorAlarm]:
     if last_copy and last_copy.overtaken_by:
         yield _build_overtaken_alarm(last_copy, second_folder)
 
-    if not status.is_recovery_key_kept():
+
+def _list_recovery_key_alarms(now: datetime) -> Iterator[OperatorAlarm]:
+    if key_request := paper_key.find_key_request(to_local_date(now)):
         yield OperatorAlarm(
-            grave=has_second_place,
-            what=_("尚未保存恢复密钥。没有它，U 盘上的备份无法恢复。"),
-            todo=_("请点击“备份”，再选择“恢复密钥”。"),
+            grave=key_request.is_urgent, what=key_request.reason, todo=_("请点击“备份”，再选择“核对恢复密钥”。")
         )
 
 

@@ -1,10 +1,11 @@
-"""The operator's tasks for a failed nightly job and a failing channel, each open until its next success."""
+"""The operator's tasks for a failed nightly job, a failing channel and a recovery key that is to be checked."""
 
 from __future__ import annotations
 
-from datetime import datetime
+from dataclasses import replace
+from datetime import date, datetime
 
-from django.db.models import Case, Exists, OuterRef, QuerySet, Value, When
+from django.db.models import Case, DateField, Exists, OuterRef, QuerySet, Value, When
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
@@ -14,11 +15,14 @@ from mulin.core.jobs.models import Job, State
 from mulin.core.jobs.policies import RUN
 from mulin.core.notifications import health
 from mulin.core.notifications.models import ChannelHealth
+from mulin.core.places.models import Kind, Place
 from mulin.core.records import tasks
+from mulin.operations.backup import paper_key
 from mulin.operations.backup.schedule import BACKUP, DRILL
 from mulin.operations.verify_job import VERIFY
 
 FAILED_NIGHT = "upkeep.night"
+LOCKED_DISK = "upkeep.locked_disk"
 
 
 def list_failed_nightly_jobs() -> QuerySet[Job]:
@@ -36,7 +40,33 @@ def _list_failing_channels(_viewer: Viewer, _now: datetime) -> QuerySet[ChannelH
     return health.list_failing_channels().annotate(label=Case(*labels))
 
 
+def _list_installation(_viewer: Viewer, _now: datetime) -> QuerySet[Place]:
+    """Return one row for `_keep_requested_key_check` to decide on, since the facts are in files."""
+    return Place.objects.filter(kind=Kind.STREET)
+
+
+def _keep_requested_key_check(task: tasks.Task, today: date) -> tasks.Task | None:
+    key_request = paper_key.find_key_request(today)
+    if key_request is None or key_request.is_urgent != task.kind.urgent:
+        return None
+    return replace(task, text=key_request.summary, due=key_request.due)
+
+
 def register_tasks() -> None:
+    key_check = tasks.TaskType(
+        name="upkeep.key",
+        title=_("核对纸上的恢复密钥"),
+        verb=RUN,
+        rows=_list_installation,
+        day=Value(None, DateField()),
+        text=Value(""),
+        key="code",
+        refine=_keep_requested_key_check,
+        icon="shield-check",
+        url=lambda _key: reverse("checklist:check_key"),
+    )
+    locked_disk = replace(key_check, name=LOCKED_DISK, title=_("核对恢复密钥，以免 U 盘备份无法恢复"), urgent=True)
+    tasks.register(key_check, locked_disk)
     tasks.register(
         tasks.TaskType(
             name=FAILED_NIGHT,

@@ -17,20 +17,20 @@ from mulin.core.notifications.message import build_text_message
 from mulin.core.notifications.sending import send_message
 from mulin.core.places.queries import find_subdistrict, get_community_title
 from mulin.core.records import idempotency, tasks
-from mulin.operations.upkeep.tasks import FAILED_NIGHT
+from mulin.operations.upkeep.tasks import FAILED_NIGHT, LOCKED_DISK
 
 _TASK_HASH_LENGTH = 40
+_ALERTED_TYPES = (FAILED_NIGHT, LOCKED_DISK)
 
 
 def _list_urgent_tasks(top_path: str, now: datetime) -> list[tasks.Task]:
-    """List everybody's urgent tasks, except those of the type FAILED_NIGHT.
+    """List everybody's urgent tasks, except those about backups.
 
-    That task is to look into a failed nightly backup, restore drill or verification. `alerts.AlertSender` already
-    reports such a failure to the same chat group, and waits for the morning to do so.
+    `alerts.AlertSender` already reports these to the same chat group, and waits for the morning to do so.
     """
     all_grants = tuple(Grant(verb, top_path) for verb in PERMISSIONS)
     all_seeing_viewer = Viewer(ref=SYSTEM.ref, name=SYSTEM.name, grants=all_grants)
-    type_names = [kind.name for kind in tasks.list_task_types() if kind.urgent and kind.name != FAILED_NIGHT]
+    type_names = [kind.name for kind in tasks.list_task_types() if kind.urgent and kind.name not in _ALERTED_TYPES]
     return [task for name in type_names for task in tasks.list_open_tasks(all_seeing_viewer, now=now, only=name)]
 
 

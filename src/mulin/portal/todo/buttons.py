@@ -37,7 +37,10 @@ _VERBS_AND_TYPES = (
     (pgettext_lazy("task", "核实"), "voice.possible_danger care.danger care.confirm people.review district.alarm"),
     (
         pgettext_lazy("task", "核对"),
-        "voice.released_words voice.withheld_text culture.check hours.clearing takedown.review",
+        (
+            "voice.released_words voice.withheld_text culture.check hours.clearing takedown.review upkeep.key "
+            "upkeep.locked_disk"
+        ),
     ),
     (
         pgettext_lazy("task", "审核"),
