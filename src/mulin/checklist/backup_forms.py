@@ -66,6 +66,8 @@ class SecondPlaceForm(KeyCheckForm):
         required=False,
     )
 
+    field_order = ("disk", "folder")  # reloading the page for a disk would lose a typed key
+
     def __init__(self, *args: Any, disks: list[Path], asks_key: bool, **kwargs: Any) -> None:
         super().__init__(*args, names_wrong_groups=True, **kwargs)
         if not asks_key:
