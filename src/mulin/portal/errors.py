@@ -35,7 +35,7 @@ from mulin.portal.unsent_files import (
     restore_uploads_from_hidden_fields,
 )
 
-SECRET_NAMES = re.compile(r"csrf|pass|pin|token|secret|otp|code|robot_url|aes_key", re.IGNORECASE)
+SECRET_NAMES = re.compile(r"csrf|pass|pin|token|secret|otp|code|robot_url|aes_key|recovery_key", re.IGNORECASE)
 
 # A choice, a date or the form's key: nothing that a visitor would want to read again.
 TRIVIAL_VALUE = re.compile(r"[\x21-\x7e]{0,40}")
