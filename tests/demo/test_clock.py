@@ -11,6 +11,7 @@ from typing import Any
 
 import pytest
 from django.test import Client
+from django.utils.html import strip_tags
 
 from mulin.core.dates import ZONE
 from mulin.demo import build
@@ -99,5 +100,5 @@ def test_pages_of_residents_and_staff_say_which_day_it_is(settings: Any) -> None
     assert "演示中的今天" not in browser.get("/matters/").text
 
     settings.MULIN_MODE = "demo"
-    assert "演示中的今天：2026年12月16日" in browser.get("/matters/").text
-    assert "演示中的今天：2026年12月16日" in browser.post("/demo/step/worker/", follow=True).text
+    assert "演示中的今天：2026年12月16日" in strip_tags(browser.get("/matters/").text)
+    assert "演示中的今天：2026年12月16日" in strip_tags(browser.post("/demo/step/worker/", follow=True).text)

@@ -26,7 +26,7 @@ def add_demo_parser(commands: Any) -> None:
     parser.add_argument(
         "--residents", type=int, default=5000, metavar="N", help="number of residents (default: %(default)s)"
     )
-    parser.add_argument("--fresh", action="store_true", help="rebuild the demo, and set its clock back to the beginning")
+    parser.add_argument("--fresh", action="store_true", help="rebuild the demo, and set its clock back to the start")
     parser.add_argument("--no-serve", action="store_true", help="build the demo without starting the server")
     parser.add_argument(
         "--newspapers", action="store_true", help="print four issues of the demo's newspaper, one for each quarter"
