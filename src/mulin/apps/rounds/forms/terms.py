@@ -13,7 +13,7 @@ from mulin.core.forms.fields import DayField, TokenForm
 class TermsForm(TokenForm):
     """A table's name, purpose, deadline and period."""
 
-    title = forms.CharField(label=_("名称"), max_length=LONGEST_TITLE, help_text=_("表中的居民可以看到名称。"))
+    title = forms.CharField(label=_("名称（居民本人可见）"), max_length=LONGEST_TITLE)
     purpose = forms.CharField(label=_("用途（居民本人可见）"), max_length=LONGEST_PURPOSE)
     due_on = DayField(label=_("截止日期"), required=False)
     keep_months = forms.TypedChoiceField(label=_("保存期限"), choices=list(PERIODS.items()), coerce=int, initial=12)
