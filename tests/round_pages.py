@@ -53,6 +53,11 @@ def start_round(street: NewStreet, kind: str, *names: str, role: str = "worker",
     return UnopenedPage(client, response["Location"])
 
 
+def open_to_residents(table: Page) -> Page:
+    """Open a table to residents with the columns that are proposed, and return the page of its link."""
+    return table.open(table.url).follow("请居民自填").press("向居民开放勾选的列")
+
+
 def get_stop(name: str, kind: str = "") -> Stop:
     """Return a resident's latest stop, on a round of this kind if one is named."""
     return Stop.objects.filter(person__name=name, round__kind__startswith=kind).latest("pk")

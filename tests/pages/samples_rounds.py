@@ -18,7 +18,7 @@ from django.utils import timezone
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.attempts import record_stop_outcomes
 from mulin.apps.rounds.actions.replies import receive_reply
-from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds, set_round_link
+from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds, set_opened_columns, set_round_link
 from mulin.apps.rounds.models import Reply, Round
 from mulin.apps.rounds.queries.targets import TargetList, list_person_targets
 from mulin.apps.rounds.rules.kinds import TEMPLATES
@@ -45,6 +45,9 @@ def get_or_create_round(kind: str) -> Round:
     (round_,) = create_rounds(kind=kind, terms=terms, targets=TargetList("people", people), by=SYSTEM, now=now)
     skipped_stops = list(round_.stops.filter(person__name="李志强"))
     record_stop_outcomes(stops=skipped_stops, outcome="skipped", by=SYSTEM, now=now)
+    if kind == "welfare":
+        set_opened_columns(round_=round_, digests=[question.wording_digest for question in round_.questions], by=SYSTEM)
+        round_.refresh_from_db()
     return round_
 
 
@@ -117,7 +120,8 @@ page("rounds:list", sign_in=as_worker, desk=True)
 page("rounds:import", sign_in=as_worker, desk=True)
 page("rounds:doors", create_stops, sign_in=as_worker, desk=True)
 page("rounds:door", name_stop, sign_in=as_worker, desk=True)
-page("rounds:link", partial(name_round, "welfare"), sign_in=as_worker, desk=True)
+for _kind in ("welfare", "check"):
+    page("rounds:link", partial(name_round, _kind), sign_in=as_worker, desk=True)
 page("rounds:reply", name_reply, sign_in=as_worker, desk=True)
 page("rounds:shell", desk=True)
 page("rounds:own", create_stops, sign_in=as_wang)

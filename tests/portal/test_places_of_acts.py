@@ -87,9 +87,10 @@ def test_last_years_visits_stay_when_the_resident_moves(street: NewStreet, time_
     # The round keeps his row at the old door, which leads nowhere: his record is now the other community's.
     table = street.open(table.url, "worker")
     assert "已完成 2 未完成 0" in table.text
-    assert read_table(table)["高立群"].startswith("3幢101")
+    assert read_table(table)["高立群 已迁出"].startswith("3幢101")
     assert open_stop_door(street, "高立群").status == 404
-    assert table.main.xpath('.//tbody/tr[contains(., "高立群")]//a') == []
+    links = table.main.xpath('.//tbody/tr[contains(., "高立群")]//a/@href')
+    assert [link for link in links if not link.startswith(("?", f"{table.url}?"))] == []  # only its cells are edited
     assert open_stop_door(street, "高立群", "office").status == 200
 
     visits = street.open("/desk/care/visits/", "worker")

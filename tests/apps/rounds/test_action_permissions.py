@@ -193,6 +193,7 @@ def test_editing_columns_and_rows(s: Scene) -> None:
 
 @who_may(
     {
+        rounds.set_opened_columns: WORKER,
         rounds.set_round_link: WORKER,
         replies.assign_reply: WORKER,
         replies.confirm_reply: WORKER,
@@ -202,7 +203,9 @@ def test_editing_columns_and_rows(s: Scene) -> None:
 def test_replying(s: Scene) -> None:
     do = partial(s.do, by=s.worker)
     round_ = start_round(s, "welfare")
+    do(rounds.set_opened_columns, round_=round_, digests=[question.wording_digest for question in round_.questions])
     do(rounds.set_round_link, round_=round_, enabled=True)
+    round_.refresh_from_db()
 
     for name, heating in ((s.world.wang.name, "需要帮助"), ("路人", "正常")):
         replies.receive_reply(round_=round_, name=name, door="", answers={"heating": AnswerInput(heating)}, now=s.now)

@@ -14,6 +14,7 @@ from mulin.apps.rounds.actions.answers import AnswerInput, mark_emergency
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit
 from mulin.apps.rounds.actions.columns import ColumnChange, add_column, delete_column, restore_column, update_column
 from mulin.apps.rounds.actions.replies import confirm_reply, receive_reply
+from mulin.apps.rounds.actions.rounds import set_opened_columns
 from mulin.apps.rounds.actions.row_editing import add_row, update_row
 from mulin.apps.rounds.models import Answer, Photo, Reply, Round, Stop
 from mulin.apps.rounds.queries.targets import Target
@@ -54,6 +55,12 @@ def create_table(*columns: RoundQuestion, target: str = "people") -> Round:
     if target == "people":
         table.stops.create(person=get_person("高立群"))
     return table
+
+
+def open_all_columns(table: Round) -> Round:
+    """Open a table to residents, and return it as it is then."""
+    set_opened_columns(round_=table, digests=[question.wording_digest for question in table.questions], by=SYSTEM)
+    return Round.objects.get(pk=table.pk)
 
 
 @pytest.fixture
@@ -328,7 +335,7 @@ def test_a_sentence_on_a_forbidden_topic_is_stored_whole(worker: dict[str, Any])
     assert read_cells()["remark"] == "周日去做礼拜，下午在家"
 
     answers = build_answers(remark="我有高血压")
-    receive_reply(round_=table, name="高立群", door="3-101", answers=answers, now=timezone.now())
+    receive_reply(round_=open_all_columns(table), name="高立群", door="3-101", answers=answers, now=timezone.now())
     confirm_reply(reply=Reply.objects.get(), **worker)
     assert read_cells()["remark"] == "我有高血压"
 
@@ -346,7 +353,7 @@ def test_a_bare_word_is_refused_but_holds_up_no_call_for_help(worker: dict[str, 
         elif way == "row":
             update_row(stop=get_stop("高立群"), answers=answers, **worker)
         else:
-            receive_reply(round_=table, name="高立群", door="3-101", answers=answers, now=NOW)
+            receive_reply(round_=open_all_columns(table), name="高立群", door="3-101", answers=answers, now=NOW)
             confirm_reply(reply=Reply.objects.get(), **worker)
 
     with pytest.raises(Refusal, match="不得记录疾病诊断"):

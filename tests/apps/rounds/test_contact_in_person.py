@@ -17,7 +17,15 @@ from tests.browsing import Page
 from tests.contact_pages import add_resident, list_urgent_tasks, mark_as_alone, read_last_visit
 from tests.new_street import NewStreet, street
 from tests.roll_pages import get_person, open_record
-from tests.round_pages import answer_door, open_stop_door, pick_answers, press_row_button, start_round, type_cell
+from tests.round_pages import (
+    answer_door,
+    open_stop_door,
+    open_to_residents,
+    pick_answers,
+    press_row_button,
+    start_round,
+    type_cell,
+)
 
 __all__ = ["street"]
 
@@ -207,6 +215,7 @@ def test_a_reply_by_card_is_a_contact_with_its_holder_alone(
     street: NewStreet, sender: str, state: tuple[list[str], str]
 ) -> None:
     table = start_round(street, "check", sender)
+    open_to_residents(table)
     form = Page(sign_in_by_card(get_person(sender)), "/rounds/").follow("在线填写，无需上门")
     form.submit(**pick_answers(form, {"紧急联系人": "钱小明"}))
 

@@ -130,7 +130,10 @@ def test_a_second_hand_out_is_shown(street: NewStreet) -> None:
     assert "已领 2 次" in read_table(table)["高立群"]
 
     start_round(street, "handout", "高立群", title="春节慰问")
-    assert "高立群12月28日已领取：12月28日物资发放" in open_stop_door(street, "高立群").text
+    door = open_stop_door(street, "高立群")
+    assert "高立群12月28日在另一张登记表中有领取记录" in door.text
+    assert "物资发放 ·" not in door.text
+    assert "高立群12月28日已领取：12月28日物资发放" in door.follow("查看").text
 
 
 def test_a_call_for_help_is_urgent_until_it_is_taken_back(street: NewStreet) -> None:

@@ -5,25 +5,21 @@ It is 28 December 2026. 高立群, 贺敏 and 段建军 live alone at 3幢101, 1
 
 from __future__ import annotations
 
-from dataclasses import replace
 from datetime import date, timedelta
 from importlib import import_module
 
 import pytest
 from django.apps import apps
-from django.db import connection
 from django.utils import timezone
 
 from mulin.apps.rounds.actions import following
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit, record_stop_outcomes
-from mulin.apps.rounds.actions.columns import ColumnChange, add_column, update_column
 from mulin.apps.rounds.actions.rounds import add_stop, set_round_closed
 from mulin.apps.rounds.desk.row_changes import describe_row_changes
 from mulin.apps.rounds.models import Round
 from mulin.apps.rounds.queries.own import list_own_stops
 from mulin.apps.rounds.queries.targets import Target
-from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.actions import add_person
 from mulin.core.people.actions.dwellings import update_dwelling
@@ -40,11 +36,9 @@ from mulin.core.places.actions import get_or_create_door
 from mulin.core.refusals import Refusal
 from tests.apps.rounds.running_tables import (
     KEEPER,
-    PAID,
     act_now,
     create_table,
     list_counted_rows,
-    set_answer,
     type_payment,
 )
 from tests.contact_pages import add_resident, mark_as_alone
@@ -66,17 +60,17 @@ def move_out(street: NewStreet, name: str) -> None:
 
 
 @pytest.mark.both_databases
-def test_newcomers_join_and_who_has_left_is_kept_apart(street: NewStreet, table: Round) -> None:
+def test_newcomers_join_and_who_has_left_counts_only_with_entries(street: NewStreet, table: Round) -> None:
     type_payment(get_stop("贺敏"), "已缴费")
 
     mark_as_alone("程嘉敏")
     record_departure(person=get_person("贺敏"), died=True, **act_now())
     move_out(street, "段建军")
 
-    assert list_counted_rows(table) == ["高立群", "程嘉敏"]
+    assert list_counted_rows(table) == ["高立群", "贺敏", "程嘉敏"]
     assert list_walk(street) == ["101", "201"]
     assert describe_row_changes(table, KEEPER, timezone.now()) == (
-        "近 7 天名单变动：1 人新符合条件，已加入本表；1 人已迁出，不再计入；1 人已去世，不再计入。"
+        "近 7 天名单变动：1 人新符合条件，已加入本表；1 人已迁出，不再计入；1 人已去世，已有结果，仍计入。"
     )
     assert describe_row_changes(table, KEEPER, NOW + timedelta(days=8)) == "建表以来名单变动：3 行。"
     changes = street.open(f"/desk/rounds/{table.uuid}/?changes=1", "worker").text
@@ -84,47 +78,7 @@ def test_newcomers_join_and_who_has_left_is_kept_apart(street: NewStreet, table:
     assert "缴费情况：已缴费" in changes
 
     undo_departure(person=get_person("贺敏"), **act_now())
-    assert list_counted_rows(table) == ["高立群", "贺敏", "程嘉敏"]
-
-
-def test_who_left_after_a_hand_out_is_counted_apart(street: NewStreet, table: Round) -> None:
-    Round.objects.update(selection=None)
-    amount = RoundQuestion("amount", "number", "数量")
-    add_column(round_=table, change=ColumnChange(amount), **act_now())
-    for name in ("高立群", "段建军"):
-        type_payment(get_stop(name), "已缴费")
-        set_answer(stop=get_stop(name), question=amount, value="2", **act_now())
-    update_column(round_=table, change=ColumnChange(replace(PAID, receipts=("已缴费",))), **act_now())
-
-    record_departure(person=get_person("贺敏"), died=True, **act_now())
-    move_out(street, "段建军")
-
-    page = street.open(f"/desk/rounds/{table.uuid}/", "worker")
-    assert list_counted_rows(table) == ["高立群"]
-    for text in (page.text, page.open(f"{page.url}?do=print").text):
-        assert "全表另有 1 人已领取，因迁出、去世或并户不再计入。 其“数量”合计 2。" in text
-    assert "“医保催缴”2人" in street.open("/desk/worklog/summary/?place=BG/GH/", "office").text
-
-    _heading, line = page.client.get(f"{page.follow('查看和导出').url}&save=csv").getvalue().decode().splitlines()
-    assert line == "段建军,3幢103,已迁出,不再计入,2026-12-28,缴费情况：已缴费；数量：2"
-
-    set_round_closed(round_=table, closed=True, **act_now())
-    assert list_counted_rows(table) == ["高立群"]
-
-
-def test_a_table_that_ended_before_the_upgrade_keeps_its_counts_until_reopened(table: Round) -> None:
-    type_payment(get_stop("贺敏"), "已缴费")
-    table.stops.exclude(person__name="高立群").update(change="left")
-    Person.objects.filter(name__in=["贺敏", "段建军"]).update(left_on=NOW.date())
-    Round.objects.update(selection=None, closed_at=NOW)
-
-    import_module("mulin.apps.rounds.migrations.0013_ways_back").keep_earlier_counts(apps, connection.schema_editor())
-    following.follow_due_tables(now=NOW)
-    assert list_counted_rows(table) == ["高立群", "贺敏"]
-
-    set_round_closed(round_=table, closed=False, **act_now())
-    following.follow_due_tables(now=NOW)
-    assert list_counted_rows(table) == ["高立群"]
+    assert [stop.change for stop in table.stops.order_by("pk")] == ["", "", "left", "joined"]
 
 
 def test_who_stops_meeting_the_rule_stays_with_an_answer_or_if_added_by_hand(table: Round) -> None:

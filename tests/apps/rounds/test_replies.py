@@ -17,7 +17,15 @@ from tests.browsing import Page
 from tests.contact_pages import add_resident, read_last_visit
 from tests.new_street import NewStreet, street
 from tests.roll_pages import get_person, read_columns
-from tests.round_pages import answer_door, list_walk, open_stop_door, pick_answers, read_table, start_round
+from tests.round_pages import (
+    answer_door,
+    list_walk,
+    open_stop_door,
+    open_to_residents,
+    pick_answers,
+    read_table,
+    start_round,
+)
 
 __all__ = ["street"]
 
@@ -26,13 +34,14 @@ ALL_WELL = {"身体还好": "还好", "取暖": "正常"}
 
 def open_link(street: NewStreet, table: Page) -> Page:
     """Create the round's link, and open it as somebody who is not signed in."""
-    link_page = table.follow("请居民自填").press("生成链接")
+    link_page = open_to_residents(table).press("生成链接")
     link = re.findall(r"/rounds/link/\S+", link_page.text)[0]
     return street.open(link, "")
 
 
 def test_an_answer_by_card_counts_once_a_worker_has_confirmed_it(street: NewStreet) -> None:
     table = start_round(street, "check", "高立群")
+    open_to_residents(table)
     form = Page(sign_in_by_card(get_person("高立群")), "/rounds/").follow("在线填写，无需上门")
 
     thanks_page = form.submit(**pick_answers(form, {"紧急联系人": "高小明"}))

@@ -70,7 +70,7 @@ def test_answers_typed_five_weeks_late_give_the_same_figures(
 
     def type_december() -> None:
         table = street.open(f"{check_url}?day={VISIT_DAY}", "worker")
-        assert read_table(table)["高立群"].startswith("3幢101")
+        assert read_table(table)["高立群 已迁出" if is_typed_late else "高立群"].startswith("3幢101")
         assert "error" not in type_cell(table, "高立群", "contact", "高小军")
         press_row_button(table, "高立群", "联系上本人")
         type_cell(table, "贺敏", "alone", "yes")
@@ -96,7 +96,7 @@ def test_answers_typed_five_weeks_late_give_the_same_figures(
     if is_typed_late:
         type_december()
 
-    assert "已完成 2 未完成 0" in street.open(check_url, "worker").text
+    assert "已完成 4 未完成 0" in street.open(check_url, "worker").text
     assert "已完成 4 未完成 0" in street.open(f"{check_url}?day=2026-12-28", "worker").text
     summary = street.open("/desk/worklog/summary/?period=last_year&place=BG/GH/", "office")
     assert set(re.findall(r"入户走访\d+户次", summary.text)) == {"入户走访3户次"}

@@ -27,7 +27,7 @@ class Round(models.Model):
     `selection` and `areas` chose its targets, and choose them again when it is repeated; `selection` is None if they
     were picked by hand. It is deleted with its answers after `keep_until`, which rounds of earlier versions lack.
     A round for a superior's form has that form's `form_key` and the address of its file. `link_code` is in the link
-    through which residents answer.
+    through which residents answer, and `opened_columns` has the digest of each column that a worker has opened to them.
 
     Staff know it as a table (登记表). Without `due_on` it runs until it is closed. The tables that the office gave to
     several communities at once share a `series`.
@@ -88,6 +88,7 @@ class Round(models.Model):
     form_key = models.CharField(max_length=64, blank=True, default="", db_default="")
     form_url = models.CharField(max_length=120, blank=True, default="", db_default="")
     link_code = models.CharField(max_length=32, blank=True, default="", db_default="")
+    opened_columns = models.TextField(_("向居民开放的列"), blank=True, default="", db_default="")
     way = models.CharField(
         _("安排联系"), max_length=5, choices=CurrentChoices(Way), default=Way.VISIT, db_default=Way.VISIT
     )
@@ -150,10 +151,21 @@ class Round(models.Model):
         return str(_("联系上本人") if self.target == self.Target.PEOPLE else _("联系上住户"))
 
     @property
-    def takes_replies(self) -> bool:
-        """Whether residents can answer by themselves; they cannot confirm their own hand-outs."""
+    def can_be_opened(self) -> bool:
+        """Whether the table is one that residents could fill in; they cannot confirm their own hand-outs."""
         is_about_residents = not self.hands_out and self.target not in {self.Target.BUILDINGS, self.Target.FREE}
         return self.closed_at is None and is_about_residents and bool(self.questions)
+
+    @property
+    def opened_questions(self) -> list[RoundQuestion]:
+        """The columns that residents are asked; one whose name or options have changed waits to be opened again."""
+        digests = self.opened_columns.split()
+        return [question for question in self.questions if question.wording_digest in digests and not question.hidden]
+
+    @property
+    def takes_replies(self) -> bool:
+        """Whether residents can answer by themselves."""
+        return self.can_be_opened and bool(self.opened_questions)
 
 
 class SavedTemplate(models.Model):
@@ -208,7 +220,6 @@ class Stop(models.Model):
     `outcome` says whether the row is complete, and `turn_outcome` what came of contacting it since it was last handed
     out. `change` is the last thing that the roll did to the row (`actions.following`). A row with `matched_at` is there
     because of the table's rule. A household that has moved has its first door as `noted_place`.
-    `counts_after_leaving` keeps the figures of the tables that ended under an earlier version.
     """
 
     class Outcome(models.TextChoices):
@@ -221,7 +232,7 @@ class Stop(models.Model):
         SKIPPED = "skipped", _("无需上门")
 
     class Change(models.TextChoices):
-        """How a row came into its table, or why it left; all but the first two take it out of the counts."""
+        """How a row came into its table, or why it left; one that left counts only if it has entries."""
 
         JOINED = "joined", _("新符合条件")
         MOVED = "moved", _("社区内搬迁")
@@ -249,7 +260,6 @@ class Stop(models.Model):
         _("名单变动"), max_length=8, choices=CurrentChoices(Change), blank=True, default="", db_default=""
     )
     changed_at = models.DateTimeField(_("变动时间"), null=True, blank=True)
-    counts_after_leaving = models.BooleanField(_("离开后仍计入"), default=False, db_default=False)
     hand_out = models.ForeignKey(
         HandOut, models.SET_NULL, null=True, blank=True, related_name="stops", verbose_name=_("轮次")
     )

@@ -30,6 +30,7 @@ from mulin.apps.rounds.queries.new_tables import select_new_tables
 from mulin.apps.rounds.queries.stops import (
     LISTED,
     SETTLED,
+    STILL_HERE,
     WAITING,
     select_counted_stops,
     select_open_stops,
@@ -217,7 +218,7 @@ def register_tasks() -> None:
             "rounds.conflict",
             _("核实上门记录"),
             ROUND_PERMISSION,
-            lambda viewer, _now: select_counted_stops(viewer).filter(has_conflict=True),
+            lambda viewer, _now: select_counted_stops(viewer).filter(STILL_HERE, has_conflict=True),
             day="noted_at",
             due=lambda day: day + timedelta(days=3),
             url=_build_door_url,

@@ -13,7 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.answers import AnswerRefusal
-from mulin.apps.rounds.actions.replies import read_danger_in_reply, receive_reply
+from mulin.apps.rounds.actions.replies import explain_no_replies, read_danger_in_reply, receive_reply
 from mulin.apps.rounds.forms.answers import AnswersForm, AnswerSheet
 from mulin.apps.rounds.forms.door import build_answer_sheet
 from mulin.apps.rounds.forms.rounds import SenderForm
@@ -77,13 +77,15 @@ def reply_by_card(request: Request, uuid: UUID) -> HttpResponse:
     person = get_signed_in_resident(viewer)
     stop = gate.get_visible_or_404(Stop.objects.select_related(*RELATED), viewer, OWN, uuid=uuid)
     if not stop.round.takes_replies:
-        messages.warning(request, _("本次登记已结束。"))
+        messages.warning(request, explain_no_replies(stop.round))
         return redirect("rounds:own")
 
     # The grants only serve to load the resident's own values from the roll.
     viewer_with_grants = viewer.with_grant("people.edit", person.place_path).with_grant(SENSITIVE, person.place_path)
     roll = load_roll_values([stop], viewer_with_grants, now, log=False)
-    sheet = replace(build_answer_sheet(stop, roll, stop.asked_questions), by_resident=True)
+    opened_questions = stop.round.opened_questions
+    questions = [question for question in stop.asked_questions if question in opened_questions]
+    sheet = replace(build_answer_sheet(stop, roll, questions), by_resident=True)
     data = request.POST if request.method == "POST" else None
     sender_form = TokenForm(data)
     answers_form = AnswersForm(data, sheet=sheet, prefix=PREFIX)
@@ -119,7 +121,8 @@ def reply_by_link(request: Request, code: str) -> HttpResponse:
     if was_sent or is_opened_too_late:
         return render(request, "rounds/reply_sent.html", {"round": round_, "was_sent": was_sent})
 
-    sheet = AnswerSheet(questions=round_.questions, facts=get_asked_facts(round_.questions), by_resident=True)
+    questions = round_.opened_questions
+    sheet = AnswerSheet(questions=questions, facts=get_asked_facts(questions), by_resident=True)
     data = request.POST if request.method == "POST" else None
     sender_form = SenderForm(data)
     answers_form = AnswersForm(data, sheet=sheet, prefix=PREFIX)

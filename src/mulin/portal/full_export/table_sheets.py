@@ -8,8 +8,9 @@ from datetime import date, datetime
 from decimal import Decimal
 
 from mulin.apps.rounds.models import Answer, Round, Stop
+from mulin.apps.rounds.queries.departures import load_row_people
 from mulin.apps.rounds.queries.roll_values import RollValues, load_roll_values
-from mulin.apps.rounds.queries.stops import RELATED, STAYING, load_people_at_stops
+from mulin.apps.rounds.queries.stops import RELATED
 from mulin.apps.rounds.rules.column_types import DATE, compute_number
 from mulin.apps.rounds.rules.questions import DECLINED, RoundQuestion
 from mulin.portal.full_export.selection import CommunityRows
@@ -55,16 +56,16 @@ class TableSheet:
         roll = load_roll_values(stops, self._viewer, self._now, log=False)
         shown_answers = Answer.objects.filter(shown_in__in=pks).select_related("photo").defer("photo__content")
         answers = {(answer.shown_in_id, answer.question): answer for answer in shown_answers}
-        # The door of a household that has left may be another family's now.
-        people = load_people_at_stops([stop for stop in stops if stop.person or stop.change in STAYING])
+        row_people = load_row_people(stops)
 
         rows = []
         for stop in stops:
             row: list[object] = [stop.pk]
             if not stop.is_free:
-                names = "、".join(person.name for person in people.get(stop.pk, ())) or stop.typed_name
+                people, departure = row_people[stop.pk]
+                names = "、".join(person.name for person in people) or stop.typed_name
                 door = stop.typed_door if stop.is_unmatched else stop.home.exported_address
-                row += [names, door, stop.get_outcome_display(), stop.get_change_display()]
+                row += [names, door, stop.get_outcome_display(), departure or stop.get_change_display()]
 
             for question in self._table.questions:
                 row.append(_read_cell(stop, question, answers.get((stop.pk, question.key)), roll))

@@ -11,6 +11,7 @@ from uuid import UUID
 from django.db.models import Count, Max, Q, QuerySet
 
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
+from mulin.apps.rounds.policies import RESULTS
 from mulin.apps.rounds.queries.stops import COUNTED, SETTLED
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -40,7 +41,7 @@ def add_progress_to_tasks(items: Sequence[TaskItem], viewer: Viewer, now: dateti
 
 def _select_progress(uuids: Sequence[UUID], viewer: Viewer, _now: datetime) -> QuerySet[Any, Any]:
     stops = Stop.objects.filter(COUNTED, round__uuid__in=uuids, person__merged_into=None)
-    stops = gate.filter_visible(stops.exclude(round__target=Round.Target.FREE), viewer, "list")
+    stops = gate.filter_visible(stops.exclude(round__target=Round.Target.FREE), viewer, RESULTS)
     by_table = stops.order_by().values_list("round__uuid")
     return by_table.annotate(done=Count("pk", filter=Q(outcome__in=SETTLED)), total=Count("pk"))
 

@@ -21,7 +21,12 @@ from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Round, S
 from mulin.apps.rounds.queries.column_use import find_column, list_column_facts, list_tables_sharing_column
 from mulin.apps.rounds.queries.named_people import find_named_people
 from mulin.apps.rounds.queries.roll_values import get_asked_facts
-from mulin.apps.rounds.rules.column_changes import compute_column_version, convert_value, list_former_options
+from mulin.apps.rounds.rules.column_changes import (
+    compute_column_version,
+    convert_value,
+    keeps_imported_options,
+    list_former_options,
+)
 from mulin.apps.rounds.rules.column_types import PERSON, PHOTO, compute_number
 from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.deleted_columns import DELETED_PREFIX, DeletedColumn, dump_deleted_columns
@@ -177,6 +182,8 @@ def _update_column_of_table(table: Round, change: ColumnChange, by: Viewer, now:
     old = _get_column(table, change.question.key)
     new = _clean_column(table, change.question, by)
     new = replace(new, column=old.column, former_options=list_former_options(old, new, change.moves))
+    if keeps_imported_options(old, new.options, change.moves):
+        new = replace(new, has_imported_options=True)
 
     changes_values = bool(change.moves) or (old.kind, old.fact, old.options) != (new.kind, new.fact, new.options)
     if changes_values:

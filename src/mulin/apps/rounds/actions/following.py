@@ -140,5 +140,4 @@ def follow_due_tables(*, now: datetime) -> None:
     for round_id in list(due_ids[:MOST_TABLES_A_TICK]):
         with transaction.atomic():
             if Round.objects.filter(pk=round_id).update(followed_at=now):
-                Stop.objects.filter(round=round_id, counts_after_leaving=True).update(counts_after_leaving=False)
                 follow_roll(Round.objects.get(pk=round_id), now)

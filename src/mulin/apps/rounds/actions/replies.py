@@ -81,6 +81,11 @@ def read_danger_in_reply(round_: Round, answers: Mapping[str, AnswerInput]) -> D
     return max(signs, key=lambda sign: sign.is_sure, default=None)
 
 
+def explain_no_replies(round_: Round) -> str:
+    """Return what a resident is told who wants to fill in a table that takes no replies."""
+    return _("本次登记已结束。") if round_.closed_at else _("这张表暂时不能在线填写，有事请联系社区。")
+
+
 def receive_reply(
     *,
     round_: Round,
@@ -92,7 +97,7 @@ def receive_reply(
     key: str = "",
 ) -> None:
     """Keep a resident's answers for a worker; a card holder answers for `own_stop`, replacing their earlier reply."""
-    require(round_.takes_replies, _("本次登记已结束。"))
+    require(round_.takes_replies, explain_no_replies(round_))
     require(answers, _("请至少回答一个问题。"))
 
     needs_help = _has_urgent_option(round_, answers) or read_danger_in_reply(round_, answers) is not None

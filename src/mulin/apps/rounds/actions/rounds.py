@@ -7,7 +7,7 @@ what a row stands for: a person, a household, a door, a shop, a building, or not
 from __future__ import annotations
 
 import secrets
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from datetime import date, datetime, timedelta
 from typing import Any
@@ -361,11 +361,26 @@ def set_round_closed(*, round_: Round, closed: bool, by: Viewer, now: datetime) 
         Round.objects.filter(pk=round_.pk).update(closed_at=now if closed else None, followed_at=None, **period)
 
 
+def set_opened_columns(*, round_: Round, digests: Collection[str], by: Viewer) -> None:
+    """Let residents fill in the columns whose wording the worker has seen; none closes the table and ends its link."""
+    with transaction.atomic():
+        locked_round = lock_table(round_, by)
+        require(locked_round.can_be_opened or not digests, _("本表不支持居民自行填写。"))
+        present_digests = {question.wording_digest for question in locked_round.questions}
+        require(present_digests.issuperset(digests), _("同事刚修改过本表的列，请重新核对后再开放。"))
+
+        locked_round.opened_columns = " ".join(sorted(set(digests)))
+        if not digests:
+            locked_round.link_code = ""
+        locked_round.save(update_fields=["opened_columns", "link_code"])
+
+
 def set_round_link(*, round_: Round, enabled: bool, by: Viewer) -> None:
     """Give a round the link through which residents answer, unless it has one, or end that link."""
     with transaction.atomic():
         locked_round = lock_table(round_, by)
-        require(locked_round.takes_replies or not enabled, _("本表不支持居民自行填写。"))
+        require(locked_round.can_be_opened or not enabled, _("本表不支持居民自行填写。"))
+        require(locked_round.takes_replies or not enabled, _("请先核对居民将看到的内容，并向居民开放。"))
         if not enabled:
             locked_round.link_code = ""
         elif not locked_round.link_code:

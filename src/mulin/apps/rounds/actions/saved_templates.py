@@ -10,7 +10,7 @@ from mulin.apps.rounds.models import ROUND_PERMISSION, Round, SavedTemplate
 from mulin.apps.rounds.queries.targets import RESIDENT_TARGETS
 from mulin.apps.rounds.rules.conditions import dump_conditions
 from mulin.apps.rounds.rules.kinds import build_template
-from mulin.apps.rounds.rules.questions import dump_questions
+from mulin.apps.rounds.rules.questions import drop_imported_options, dump_questions
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Selection
 from mulin.core.places.actions import clean_place_name
@@ -38,6 +38,11 @@ def _drop_place_conditions(round_: Round) -> str | None:
     return dump_conditions(condition for condition in conditions if condition.key not in _PLACE_FACTS)
 
 
+def _dump_columns(original: Round | SavedTemplate, *, is_shared: bool) -> str:
+    questions = build_template(original).questions
+    return dump_questions(map(drop_imported_options, questions) if is_shared else questions)
+
+
 def save_template(*, round_: Round, title: str, is_shared: bool, by: Viewer) -> SavedTemplate:
     """Keep a table's columns, rule and terms for further tables; none of its rows is kept."""
     require_permission_at(by, ROUND_PERMISSION, round_.place_path)
@@ -49,7 +54,7 @@ def save_template(*, round_: Round, title: str, is_shared: bool, by: Viewer) -> 
             target=round_.target,
             selection=_drop_place_conditions(round_),
             matches_any=round_.matches_any,
-            stored_questions=dump_questions(build_template(round_).questions),
+            stored_questions=_dump_columns(round_, is_shared=is_shared),
             way=round_.way,
             checks_safety=round_.checks_safety,
             purpose=round_.purpose,
@@ -62,7 +67,10 @@ def update_template(*, template: SavedTemplate, title: str, is_shared: bool, by:
     require_permission_at(by, ROUND_PERMISSION, template.place_path)
     with transaction.atomic():
         cleaned_title = _clean_title(title, template.target, template.place_path, template.pk)
-        SavedTemplate.objects.filter(pk=template.pk).update(title=cleaned_title, is_shared=is_shared)
+        stored_questions = _dump_columns(template, is_shared=is_shared)
+        SavedTemplate.objects.filter(pk=template.pk).update(
+            title=cleaned_title, is_shared=is_shared, stored_questions=stored_questions
+        )
 
 
 def delete_template(*, template: SavedTemplate, by: Viewer) -> None:

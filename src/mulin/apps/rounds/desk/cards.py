@@ -45,7 +45,8 @@ def _build_card(columns: RoundColumns, row: StopRow) -> Card:
     texts = [_read_text(row, table.find_first_question(TEXT))]
     texts += [_read_labelled_text(row, question) for question in people[:MOST_PEOPLE]]
     if not table.is_free:
-        texts = [row.stop.title, row.stop.door_title, row.names, *(str(word) for word, _tone in row.tags), *texts]
+        marks = [row.departure, *(str(word) for word, _tone in row.tags)]
+        texts = [row.stop.title, row.stop.door_title, row.names, *marks, *texts]
     if table.is_joined:
         texts.append(table.community_titles[row.stop.round.place_path])
     title, *details = dict.fromkeys(filter(None, texts)) or [_("（空）")]
@@ -56,7 +57,7 @@ def _build_card(columns: RoundColumns, row: StopRow) -> Card:
     choice_question = table.find_first_question(*CHOICE_TYPES)
     return Card(
         title=title,
-        url=columns.build_stop_url(row.stop),
+        url=columns.build_stop_url(row),
         day=date.fromordinal(ordinal) if ordinal else None,
         choice=_read_text(row, choice_question),
         tone=choose_tone(choice_question, row.get_value(choice_question)) if choice_question else "",

@@ -26,12 +26,11 @@ from mulin.apps.rounds.desk.cell_store import TableCellStore
 from mulin.apps.rounds.desk.counts import choose_tone
 from mulin.apps.rounds.desk.table_query import CONTACT, DOOR, HANDLER, MENU, NAME, SUMMED_TYPES, TableQuery
 from mulin.apps.rounds.models import Answer, Attempt, Round, Stop
+from mulin.apps.rounds.queries.departures import load_row_people
 from mulin.apps.rounds.queries.doors import DIALLED_FROM
 from mulin.apps.rounds.queries.roll_values import RollValues, load_roll_values
 from mulin.apps.rounds.queries.row_cells import is_contact
 from mulin.apps.rounds.queries.stops import (
-    SETTLED,
-    load_people_at_stops,
     load_progress,
     locate_visits,
     log_round_access,
@@ -83,8 +82,8 @@ def name_outcomes(round_: Round, way: str = "") -> dict[str, Text]:
 
 def iter_named_people(stops: QuerySet[Stop]) -> Iterator[UUID]:
     """Yield the residents whom some rows are about, and those whom their cells name."""
-    for people in load_people_at_stops(list(stops)).values():
-        yield from (person.uuid for person in people)
+    for row_people in load_row_people(list(stops.prefetch_related("round"))).values():
+        yield from (person.uuid for person in row_people.people)
 
     answers = Answer.objects.filter(shown_in__in=stops.order_by().values("pk"), person__isnull=False)
     yield from filter(None, answers.values_list("person__uuid", flat=True))
@@ -113,6 +112,7 @@ class StopRow(NamedTuple):
 
     progress: StopProgress
     people: list[Person]
+    departure: str  # the mark of a resident or household that has gone
     roll: RollValues
     noted_by: str
     handler: str
@@ -183,18 +183,20 @@ class RoundColumns:
                 stop.noted_place = place
 
         progress = load_progress(stops)
-        people = load_people_at_stops(stops, self.day)
+        row_people = load_row_people(stops, self.day)
+        present_people = {pk: people for pk, (people, departure) in row_people.items() if not departure}
         roll = load_roll_values(stops, self.viewer, self.now)
         names = get_public_actor_names(stop.noted_by for stop in stops)
         handlers = {}
         if self._has_contacts:
             handlers = load_handler_names(self.table.stops.filter(pk__in=progress), self.viewer, self.now)
-        whereabouts = self._describe_settled_alarms(progress) | self._describe_absences(people)
+        whereabouts = self._describe_settled_alarms(progress) | self._describe_absences(present_people)
 
         self.built_rows = [
             StopRow(
                 progress[stop.pk],
-                people[stop.pk],
+                row_people[stop.pk].people,
+                row_people[stop.pk].departure,
                 roll,
                 names.get(stop.noted_by, ""),
                 handlers.get(stop.pk, ""),
@@ -242,11 +244,14 @@ class RoundColumns:
     def _build_row_url(self, stop: Stop, **parameters: str) -> str:
         return reverse("rounds:row", args=[stop.round.uuid], query={"row": stop.uuid, **parameters})
 
-    def build_stop_url(self, stop: Stop) -> str:
-        """Return the address to which a row's name leads, or "" if its person has gone."""
-        if stop.has_moved_away or (stop.pk in self.left_since and stop.outcome not in SETTLED):
+    def build_stop_url(self, row: StopRow) -> str:
+        """Return the address to which a row's name leads, or "" if it has no page any more."""
+        stop = row.stop
+        is_only_on_paper = stop.pk in self.left_since and not row.progress.attempts
+        if stop.has_moved_away or is_only_on_paper:
             return ""
-        if self.table.is_free:
+        has_no_door = self.table.is_free or (row.departure and self.table.is_editable and not self.day)
+        if has_no_door and self.round.kind != Round.Kind.PAIRING:
             return self._build_row_url(stop)
         if self.round.kind == Round.Kind.PAIRING and stop.person:
             return reverse("people:person", args=[stop.person.uuid])
@@ -270,7 +275,12 @@ class RoundColumns:
 
     def _list_target_columns(self) -> list[Column]:
         def link_row(read_title: Callable[[Stop], object]) -> Callable[[StopRow], Cell]:
-            return lambda row: Cell(read_title(row.stop), href=self.build_stop_url(row.stop))
+            def build_cell(row: StopRow) -> Cell:
+                # A file has the mark under 结果, so that its names can be read again.
+                tags = ((row.departure, ""),) if row.departure and not self._is_export else ()
+                return Cell(read_title(row.stop), href=self.build_stop_url(row), tags=tags)
+
+            return build_cell
 
         def read_door(stop: Stop) -> object:
             return stop.typed_door if stop.is_unmatched else stop.home
@@ -308,8 +318,9 @@ class RoundColumns:
             # In a round that fills the gaps of a spreadsheet, `prefilled` has the keys of the questions that the sheet
             # already answers for this stop. Their cells are locked, except for facts, which can still be corrected.
             is_prefilled = not question.fact and question.key in stop.prefilled.split()
-            was_elsewhere = stop.has_moved_away and stop.pk not in self.left_since
-            return None if is_prefilled or was_elsewhere else stop
+            # What was entered here can be put right after a move, but her record is now another community's.
+            is_elsewhere = question.fact and stop.has_moved_away and stop.pk not in self.left_since
+            return None if is_prefilled or is_elsewhere else stop
 
         return CellEditor(
             subject=get_editable_stop,
@@ -365,8 +376,6 @@ class RoundColumns:
             label = ngettext("还缺 %(n)s 项", "还缺 %(n)s 项", count) % {"n": count}
             # If nothing is missing, an option leaves the row open, and has the colour.
             return (label, "tag tag--gold") if count else (_("未完成"), "soft")
-        if stop.person and stop.person.left_on:
-            return _("已迁出或去世"), "tag"
         if not stop.outcome and self.round.kind == Round.Kind.PAIRING:
             return (_("待评估"), "soft") if row.is_open else (_("已评估"), "tag tag--brand")
         if not stop.outcome:
@@ -380,6 +389,8 @@ class RoundColumns:
     def _build_state_cell(self, row: StopRow) -> Cell:
         stop = row.stop
         label, style = self._describe_state(row)
+        if row.departure and self._is_export:
+            label = _("%(name)s（%(title)s）") % {"name": label, "title": row.departure}
 
         note = ""
         has_room_for_note = not self._has_contacts or self._is_export  # on the page, 最近联系 has the day
@@ -411,6 +422,10 @@ class RoundColumns:
         return Cell()
 
     def _build_post_cell(self, row: StopRow, label: Text, outcome: str) -> Cell:
+        can_be_contacted = not row.departure or row.stop.pk in self.left_since
+        if outcome != _UNDO and not can_be_contacted:
+            return Cell()
+
         query = self.request.GET.copy()
         query["stop"] = str(row.stop.uuid)
         query["outcome"] = outcome
@@ -426,6 +441,8 @@ class RoundColumns:
 
     def _build_phone_cell(self, row: StopRow) -> Cell:
         person = row.stop.person
+        if row.departure:
+            return Cell()
         if not person or not person.phone:
             return Cell() if self.round.questions else Cell(_("未留电话"))
 
@@ -441,7 +458,7 @@ class RoundColumns:
     def _build_edit_cell(self, row: StopRow) -> Cell:
         if row.stop.is_unmatched:
             return Cell(_("匹配"), href=self.table.build_url({"do": "match", "id": str(row.stop.uuid)}), style="button")
-        if not self.build_stop_url(row.stop):
+        if not self.build_stop_url(row):
             return Cell()
         return Cell(_("编辑"), href=self._build_row_url(row.stop), style="button")
 

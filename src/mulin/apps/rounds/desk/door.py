@@ -78,10 +78,15 @@ class PastVisit:
     answers: str
     rounds: str
     worker: str
+    served_other_tables: bool
 
 
 class DoorPage:
-    """One door with its stops, for a request."""
+    """One door with its stops, for a request.
+
+    The page is held up at the door. So it shows only the rows of the table that was opened and those that are asked
+    now, although taking back a knock or settling an answer reaches all `running_stops`.
+    """
 
     def __init__(self, request: Request, stop: Stop) -> None:
         self.request = request
@@ -89,14 +94,14 @@ class DoorPage:
         self.now = timezone.now()
         self.stop = stop
         self.walk = Walk(self.viewer, request.GET)
-        self.stops = self.walk.list_stops_at_door(stop)
-        self.progress = load_progress(self.stops)
+        self.running_stops = self.walk.list_stops_at_door(stop)
+        self.progress = load_progress(self.running_stops)
 
-    @cached_property
-    def asked_stops(self) -> list[Stop]:
-        """The stops whose questions the page asks."""
         # `is_asked` is an annotation of the query, not a field.
-        return [stop for stop in self.stops if vars(stop)["is_asked"]]
+        self.asked_stops = [other for other in self.running_stops if vars(other)["is_asked"]]
+        self.stops = [
+            other for other in self.running_stops if other.round_id == stop.round_id or other in self.asked_stops
+        ]
 
     @cached_property
     def people(self) -> list[Person]:
@@ -108,7 +113,7 @@ class DoorPage:
     def _group_unresolved_answers(self) -> list[list[tuple[Stop, RoundQuestion, Answer]]]:
         """Group the answers that need a worker; one that was given to several rounds is settled once."""
         groups = defaultdict[object, list[tuple[Stop, RoundQuestion, Answer]]](list)
-        for stop in self.stops:
+        for stop in self.running_stops:
             questions = {question.key: question for question in stop.round.questions}
             for answer in self.progress[stop.pk].unresolved_answers:
                 question = questions[answer.question]
@@ -119,7 +124,11 @@ class DoorPage:
 
     def _list_conflicts(self, roll: RollValues) -> Iterator[Conflict]:
         for group in self._group_unresolved_answers():
-            stop, question, answer = group[0]  # the others are the same answer, given to other rounds
+            shown_entries = [entry for entry in group if entry[0] in self.stops]
+            if not shown_entries:
+                continue
+
+            stop, question, answer = shown_entries[0]  # the others are the same answer, given to other rounds
             roll_text = roll.describe(question, roll.get_masked_text(stop, question))
             subject = stop.person.name if stop.person else ""
             yield Conflict(answer, subject, question.title, roll.describe(question, answer.value), roll_text)
@@ -127,7 +136,7 @@ class DoorPage:
     def _group_attempts(self) -> list[list[tuple[Stop, Attempt]]]:
         """Group the attempts by knock and target, the latest first."""
         groups = defaultdict[object, list[tuple[Stop, Attempt]]](list)
-        for stop in self.stops:
+        for stop in self.running_stops:
             for attempt in self.progress[stop.pk].attempts:
                 groups[attempt.visit, stop.person_id, stop.household_id].append((stop, attempt))
 
@@ -139,11 +148,14 @@ class DoorPage:
 
     def _list_past_visits(self, roll: RollValues) -> list[PastVisit]:
         groups = self._group_attempts()
-        first_entries = [group[0] for group in groups]
-        worker_names = get_public_actor_names(attempt.recorded_by for _stop, attempt in first_entries)
+        worker_names = get_public_actor_names(attempt.recorded_by for group in groups for _stop, attempt in group)
 
         visits = []
-        for group in groups:
+        for whole_group in groups:
+            group = [(stop, attempt) for stop, attempt in whole_group if stop in self.stops]
+            if not group:
+                continue
+
             lines = (
                 describe_answers(stop.round, [answer], roll.facts)
                 for stop, attempt in group
@@ -153,7 +165,8 @@ class DoorPage:
             titles = _("、").join(dict.fromkeys(stop.round.title for stop, _attempt in group))
             first_stop, first_attempt = group[0]
             worker = worker_names.get(first_attempt.recorded_by, "")
-            visits.append(PastVisit(first_attempt, first_stop, answers=answers, rounds=titles, worker=worker))
+            served_other_tables = len(group) < len(whole_group)
+            visits.append(PastVisit(first_attempt, first_stop, answers, titles, worker, served_other_tables))
         return visits
 
     def _list_recent_receipts(self) -> list[Answer]:
@@ -210,6 +223,7 @@ class DoorPage:
             "has_questions": any(stop.round.questions for stop in self.asked_stops),
             "conflicts": list(self._list_conflicts(roll)),
             "receipts": self._list_recent_receipts(),
+            "shown_stops": self.stops,
             "replies": Reply.objects.filter(stop__in=[stop.pk for stop in self.stops]).defer("sealed"),
             "past_visits": self._list_past_visits(roll),
             "table_url": self.walk.build_table_url(self.stop),
@@ -271,6 +285,7 @@ class DoorPage:
             "remarks": list_remarks([person], self.viewer, self.now),
             "replies": self.stop.replies.defer("sealed"),
             "receipts": self._list_recent_receipts(),
+            "shown_stops": self.stops,
         }
         return render(self.request, "rounds/call.html", context)
 

@@ -22,8 +22,9 @@ from mulin.apps.rounds.desk.starting import build_created_url, build_initial_ter
 from mulin.apps.rounds.forms.first_columns import OfferedQuestion
 from mulin.apps.rounds.forms.rounds import RoundChoices, RoundForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
+from mulin.apps.rounds.policies import RESULTS
 from mulin.apps.rounds.queries.form_columns import is_no_answer, list_table_columns
-from mulin.apps.rounds.queries.stops import load_progress, select_stops
+from mulin.apps.rounds.queries.stops import PENDING, load_progress, select_stops
 from mulin.apps.rounds.queries.targets import Target, TargetList, require_permitted_selection
 from mulin.apps.rounds.roll_imports import open_column_writers
 from mulin.apps.rounds.rules.kinds import TEMPLATES
@@ -169,16 +170,18 @@ def _list_rounds(form_key: str, place_path: str, viewer: Viewer) -> list[GapRoun
     if not rounds:
         return []
 
-    stops = select_stops(viewer).filter(round__in=rounds).values_list("round")
-    count_rows = stops.annotate(total=Count("pk"), waiting=Count("pk", filter=Q(is_open=True)))
-    counts = {round_id: (total, open_count) for round_id, total, open_count in count_rows}
+    stops = select_stops(viewer, RESULTS).filter(round__in=rounds).values_list("round")
+    count_rows = stops.annotate(
+        total=Count("pk"), done=Count("pk", filter=Q(is_open=False)), pending=Count("pk", filter=PENDING)
+    )
+    counts = {round_id: numbers for round_id, *numbers in count_rows}
 
     gap_rounds = []
     for round_ in rounds:
-        total, open_count = counts.get(round_.pk, (0, 0))
+        total, done, pending = counts.get(round_.pk, (0, 0, 0))
         url = reverse("rounds:round", args=[round_.uuid])
-        is_running = open_count > 0 and round_.closed_at is None
-        gap_rounds.append(GapRound(round_.title, url, done=total - open_count, total=total, is_running=is_running))
+        is_running = pending > 0 and round_.closed_at is None
+        gap_rounds.append(GapRound(round_.title, url, done=done, total=total, is_running=is_running))
     return gap_rounds
 
 

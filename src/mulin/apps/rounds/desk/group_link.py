@@ -1,4 +1,4 @@
-"""The page of the link through which a WeChat group answers a table's questions."""
+"""The page on which a worker sees a table as residents would, opens it to them, and gets the link for a group."""
 
 from __future__ import annotations
 
@@ -11,12 +11,15 @@ from django.urls import reverse
 from django.utils import translation
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.rounds import set_round_link
+from mulin.apps.rounds.actions.rounds import set_opened_columns, set_round_link
+from mulin.apps.rounds.forms.answers import AnswersForm, AnswerSheet
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round
+from mulin.apps.rounds.queries.roll_values import get_asked_facts
 from mulin.core import gate
 from mulin.core.access.qr import render_qr_svg
 from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.places.queries import get_community_title
+from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.public_links import has_public_address, to_public_url
 from mulin.core.web.submit import refusal_as_message
@@ -31,21 +34,63 @@ def _write_group_message(round_: Round, link: str) -> str:
         return f"{invitation}\n用途：{round_.purpose_text}。\n{link}"
 
 
+def _build_resident_form(round_: Round) -> AnswersForm:
+    """Return the form that residents would get if every column were open, only to be looked at."""
+    sheet = AnswerSheet(questions=round_.questions, facts=get_asked_facts(round_.questions), by_resident=True)
+    form = AnswersForm(sheet=sheet, prefix="preview")
+    for field in form.fields.values():
+        field.disabled = True
+    return form
+
+
+def describe_opening(round_: Round) -> str:
+    """Return how many of a table's columns residents can fill in; "" for a table that was not opened to them."""
+    if not round_.opened_columns or not round_.can_be_opened:
+        return ""
+
+    questions = _build_resident_form(round_).sheet.questions
+    opened_questions = round_.opened_questions
+    opened_count = sum(question in opened_questions for question in questions)
+    if opened_count == len(questions):
+        return _("本表已向居民开放填写。")
+
+    counts = {"opened": opened_count, "others": len(questions) - opened_count}
+    return _("本表已向居民开放 %(opened)s 列，另有 %(others)s 列未开放。新增或改过的列须核对后再开放。") % counts
+
+
+def _submit(request: Request, round_: Round) -> None:
+    action_name = get_posted_action(request)
+    if action_name == "open":
+        digests = request.POST.getlist("columns")
+        require(digests, _("请至少勾选一列。"))
+        set_opened_columns(round_=round_, digests=digests, by=request.viewer)
+        messages.success(request, _("已向居民开放。"))
+    elif action_name == "close":
+        set_opened_columns(round_=round_, digests=(), by=request.viewer)
+        messages.success(request, _("已停止居民自填，已收到的回答保留。"))
+    else:
+        set_round_link(round_=round_, enabled=action_name != "end", by=request.viewer)
+
+
 @declare_page_access(verb=ROUND_PERMISSION, post=True)
 def show_group_link(request: Request, uuid: UUID) -> HttpResponse:
-    """Show the text and link through which residents answer, or on POST make or end that link."""
+    """Show what residents would read and the link for their group; on POST open or close the table or the link."""
     round_ = gate.get_visible_or_404(Round.objects.all(), request.viewer, "read", uuid=uuid)
     if request.method == "POST":
         with refusal_as_message(request, messages.WARNING):
-            set_round_link(round_=round_, enabled=get_posted_action(request) != "end", by=request.viewer)
+            _submit(request, round_)
         return redirect("rounds:link", uuid)
 
-    if not has_public_address() or not to_public_url(request.build_absolute_uri()):
-        messages.warning(request, _("系统未设置对外网址，居民无法打开链接。请上门或电话询问。"))
-        return redirect("rounds:round", uuid)
-
-    context: dict[str, object] = {"round": round_}
-    if round_.link_code:
+    # Options that were made of cells are opened only by a tick of her own.
+    typed_questions = [question for question in round_.questions if not question.has_imported_options]
+    is_reachable = has_public_address() and bool(to_public_url(request.build_absolute_uri()))
+    context: dict[str, object] = {
+        "round": round_,
+        "form": _build_resident_form(round_),
+        "ticked_questions": round_.opened_questions if round_.opened_columns else typed_questions,
+        "is_reachable": is_reachable,
+    }
+    if round_.link_code and is_reachable:
         link = to_public_url(request.build_absolute_uri(reverse("rounds:reply_by_link", args=[round_.link_code])))
         context |= {"text": _write_group_message(round_, link), "qr": render_qr_svg(link, _("二维码"))}
     return render(request, "rounds/link.html", context)

@@ -16,7 +16,6 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.desk.columns import StopRow, iter_named_people
 from mulin.apps.rounds.desk.printing import PRINTED
-from mulin.apps.rounds.desk.row_changes import describe_departed_receipts
 from mulin.apps.rounds.desk.table_query import CONTACT, HANDLER, SUMMED_TYPES, TableQuery
 from mulin.apps.rounds.models import Stop
 from mulin.apps.rounds.queries.cells import sum_answers
@@ -89,9 +88,10 @@ def render_printed_list(table: TableQuery, list_request: ListRequest, stops: Que
         "parts": [(name, label, name in parts) for name, label in labels.items()],
         "other_parameters": parse_qsl(query.urlencode()),
         "columns": columns,
-        "lines": [list(map(_drop_withheld_text, list_request.build_cells(columns, row))) for row in rows],
+        "lines": [
+            (row.departure, list(map(_drop_withheld_text, list_request.build_cells(columns, row)))) for row in rows
+        ],
         "option_counts": list(_count_options(table, columns, rows)),
-        "departed_receipts": describe_departed_receipts(table, parts),
         "sums": _list_sums(table, columns, stops),
     }
     disclosure = Disclosure(iter_named_people(stops), "dealings", PRINTED)

@@ -19,7 +19,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.rounds.desk.table_templates import list_tiles
 from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Round, Stop
 from mulin.apps.rounds.policies import RESULTS
-from mulin.apps.rounds.queries.stops import WAITING, select_stops
+from mulin.apps.rounds.queries.stops import PENDING, WAITING, select_open_stops, select_stops
 from mulin.apps.rounds.rules.column_types import YES_NO
 from mulin.apps.rounds.rules.questions import RoundQuestion, translate_wording
 from mulin.apps.rounds.tasks import list_handler_names, list_own_stop_ids
@@ -53,11 +53,12 @@ LISTED_OPTIONS = 3  # whose counts stand under a table's progress
 
 
 class RoundRow(NamedTuple):
-    """A round with its counts of finished and of all stops, and who handles it or, once over, who was given it."""
+    """A round with its counts of finished, all and pending stops, and who handles it or who was given it."""
 
     round: Round
     done: int
     total: int
+    pending: int
     handler: str
     option_counts: str
     noted_at: datetime | None
@@ -94,24 +95,27 @@ def _describe_option_counts(rounds: list[Round], stops: QuerySet[Stop]) -> dict[
 def _build_round_rows(viewer: Viewer, rounds: list[Round]) -> list[RoundRow]:
     stops = select_stops(viewer, RESULTS).filter(round__in=rounds)
     count_rows = stops.values_list("round").annotate(
-        done=Count("pk", filter=Q(is_open=False)), total=Count("pk"), last_noted_at=Max("noted_at")
+        done=Count("pk", filter=Q(is_open=False)),
+        total=Count("pk"),
+        pending=Count("pk", filter=PENDING),
+        last_noted_at=Max("noted_at"),
     )
-    counts = {round_id: (done, total, noted_at) for round_id, done, total, noted_at in count_rows}
+    counts = {round_id: figures for round_id, *figures in count_rows}
     option_counts = _describe_option_counts(rounds, stops)
     handler_names = list_handler_names(rounds, viewer, timezone.now())
     given_names = get_public_actor_names(round_.handler for round_ in rounds)
 
     rows = []
     for round_ in rounds:
-        done, total, noted_at = counts.get(round_.pk, (0, 0, None))
-        is_over = round_.closed_at is not None or done == total
+        done, total, pending, noted_at = counts.get(round_.pk, (0, 0, 0, None))
+        is_over = round_.closed_at is not None or not pending
         if names := handler_names.get(round_.uuid):
             handler = _("、").join(names)
         elif round_.way == Round.Way.NONE:
             handler = given_names.get(round_.handler, "")
         else:
             handler = given_names.get(round_.handler, _("各网格的网格员")) if is_over else _("未认领")
-        rows.append(RoundRow(round_, done, total, handler, option_counts.get(round_.pk, ""), noted_at))
+        rows.append(RoundRow(round_, done, total, pending, handler, option_counts.get(round_.pk, ""), noted_at))
     return rows
 
 
@@ -142,14 +146,14 @@ def _build_state_cell(row: RoundRow) -> Cell:
         return Cell(_("已结束"), style="tag")
     if row.round.due_on is None:
         return Cell(_("长期"), style="soft")
-    if row.total and row.done == row.total:
+    if row.total and not row.pending:
         return Cell(_("已完成"), style="tag tag--brand")
     return build_due_cell(row.round.due_on, to_local_date(timezone.now()))
 
 
 def _build_state_filters(viewer: Viewer, today: date) -> dict[str, Q]:
     """Return the filter of each state. A table is in use until it is ended, or complete and past its deadline."""
-    has_open_rows = Q(pk__in=select_stops(viewer).filter(Q(is_open=True), round__closed_at=None).values("round"))
+    has_open_rows = Q(pk__in=select_open_stops(viewer).values("round"))
     is_in_use = Q(closed_at=None) & (Q(due_on=None) | Q(due_on__gte=today) | has_open_rows)
     return {
         "used": is_in_use,

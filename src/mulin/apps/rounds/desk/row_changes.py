@@ -13,30 +13,26 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.desk.columns import ROW_EXPORT
-from mulin.apps.rounds.desk.table_query import JOINED, SUMMED_TYPES, TableQuery
+from mulin.apps.rounds.desk.table_query import JOINED, TableQuery
 from mulin.apps.rounds.models import Answer, Round, Stop
 from mulin.apps.rounds.policies import RESULTS
-from mulin.apps.rounds.queries.cells import sum_answers
 from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
 from mulin.apps.rounds.queries.stops import (
     COUNTED,
-    DEPARTED,
     LISTED,
     MOST_STOPS,
     RELATED,
     load_progress,
     log_row_access,
 )
-from mulin.apps.rounds.rules.column_types import format_number
 from mulin.apps.rounds.rules.progress import StopProgress
 from mulin.apps.rounds.rules.questions import DECLINED
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.workbench import ChoiceFilter, Column, Link, Listing, serve_list
+from mulin.core.workbench import Column, Link, Listing, serve_list
 
 RECENT = timedelta(days=7)
-_LEFT_WITH_RECEIPT = Q(change__in=DEPARTED, receipt_count__gt=0, counts_after_leaving=False)
 
 
 class ChangedRow(NamedTuple):
@@ -88,31 +84,6 @@ def describe_row_changes(round_: Round, viewer: Viewer, now: datetime) -> str:
     return " ".join(sentences)
 
 
-def describe_departed_receipts(table: TableQuery, shown_keys: Collection[str]) -> str:
-    """Return how many of those who left a table had received something, so that the goods add up; "" if none had."""
-    if not any(round_.hands_out for round_ in table.rounds.values()):
-        return ""
-
-    stops = _select_changed_stops(table.rounds, table.viewer).filter(_LEFT_WITH_RECEIPT)
-    stops = stops.exclude(pk__in=table.left_since)  # the sheet of an earlier day has these among its rows
-    count = stops.count()
-    if not count:
-        return ""
-
-    words = {"n": count, "unit": table.round.get_target_display()}
-    sentences = [_("全表另有 %(n)s %(unit)s已领取，因迁出、去世或并户不再计入。") % words]
-
-    questions = [
-        question for question in table.questions if question.kind in SUMMED_TYPES and question.key in shown_keys
-    ]
-    sums = sum_answers(stops, [question.key for question in questions])
-    for question in questions:
-        if total := sums.get(question.key):
-            words = {"title": question.title, "n": format_number(question, total)}
-            sentences.append(_("其“%(title)s”合计 %(n)s。") % words)
-    return " ".join(sentences)
-
-
 def _list_given_answers(progress: StopProgress) -> list[Answer]:
     """Return a row's cells without 不愿回答, which no export may single out."""
     return [answer for answer in progress.latest_answers.values() if answer.value != DECLINED]
@@ -149,19 +120,12 @@ def list_row_changes(table: TableQuery) -> HttpResponse:
     if table.is_joined:
         columns.append(Column(_("社区"), lambda row: table.community_titles.get(row.stop.round.place_path, "")))
 
-    receipt_filter = ChoiceFilter(
-        "received",
-        _("领取情况"),
-        [(1, _("已领取，不再计入"))],
-        apply=lambda rows, _ticked: rows.filter(_LEFT_WITH_RECEIPT),
-    )
     table_url = reverse("rounds:round", args=[round_.uuid], query={JOINED: 1} if table.is_joined else None)
     listing = Listing(
         title=_("名单变动"),
         parent=Link(round_.title, table_url),
         rows=stops.order_by("-changed_at", "pk"),
         prepare=partial(_build_changed_rows, table),
-        filters=[receipt_filter] if any(other.hands_out for other in table.rounds.values()) else [],
         columns=columns,
         export=ROW_EXPORT,
         empty=_("名单暂无变动"),

@@ -26,21 +26,22 @@ from mulin.apps.rounds.desk.column_menus import build_unhide_action, serve_colum
 from mulin.apps.rounds.desk.columns import MET, ROW_EXPORT, RoundColumns, name_outcomes
 from mulin.apps.rounds.desk.counts import CountStrip
 from mulin.apps.rounds.desk.deleted_columns import build_deleted_column_actions
+from mulin.apps.rounds.desk.group_link import describe_opening
 from mulin.apps.rounds.desk.hand_outs import build_hand_back_action, build_hand_out_action, redirect_to_walk
 from mulin.apps.rounds.desk.matching import build_match_action
 from mulin.apps.rounds.desk.printed_list import render_printed_list
 from mulin.apps.rounds.desk.printing import render_sheet
 from mulin.apps.rounds.desk.round_actions import build_round_actions
 from mulin.apps.rounds.desk.rounds import TITLE
-from mulin.apps.rounds.desk.row_changes import describe_departed_receipts, describe_row_changes, list_row_changes
-from mulin.apps.rounds.desk.table_query import JOINED, MENU, STATES, TableQuery
+from mulin.apps.rounds.desk.row_changes import describe_row_changes, list_row_changes
+from mulin.apps.rounds.desk.table_query import JOINED, MENU, TableQuery
 from mulin.apps.rounds.forms.door import VisitForm
 from mulin.apps.rounds.forms.rounds import StopOutcomeForm
 from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
 from mulin.apps.rounds.queries.cells import TooManyRows
 from mulin.apps.rounds.queries.doors import read_channel, read_day
 from mulin.apps.rounds.queries.new_tables import select_new_tables
-from mulin.apps.rounds.queries.stops import load_progress
+from mulin.apps.rounds.queries.stops import PENDING, STILL_HERE, WAITING, load_progress
 from mulin.apps.rounds.queries.targets import describe_rule
 from mulin.core import gate, parsing
 from mulin.core.dates import to_local_date
@@ -144,7 +145,7 @@ class RoundPage:
             "unhide": build_unhide_action(self.table),
             **build_deleted_column_actions(*arguments),
             "hand_back": build_hand_back_action(*arguments),
-            **build_round_actions(*arguments, waiting=totals["open"], tried=totals["tried"]),
+            **build_round_actions(*arguments, waiting=totals["pending"], tried=totals["tried"]),
         }
 
     @cached_property
@@ -179,7 +180,7 @@ class RoundPage:
     def is_over(self) -> bool:
         """Whether the table has stopped following the roll, though nobody may have ended it."""
         is_past_deadline = self.round.due_on is not None and self.round.due_on < to_local_date(self.now)
-        if not is_past_deadline or self.table.is_free or self.table.totals["open"]:
+        if not is_past_deadline or self.table.is_free or self.table.totals["pending"]:
             return False
         return not follows_roll(self.round, self.now)
 
@@ -189,7 +190,7 @@ class RoundPage:
         totals = self.table.totals
         if self.table.is_free or not totals["all"]:
             return "add"
-        if self.round.form_url and not totals["open"]:
+        if self.round.form_url and not totals["pending"]:
             return "form"
         is_walking = self.round.way == Round.Way.VISIT and totals["waiting"]
         return WALK if is_walking else AGAIN
@@ -216,7 +217,7 @@ class RoundPage:
             menu.append((reverse("rounds:import", query={"round": round_.uuid}), _("用 Excel 更新本表")))
         if self.takes_contacts:
             menu.append((table.build_url({"paper": "1"}), _("补录以往的上门单")))
-        if round_.takes_replies or round_.link_code:
+        if round_.can_be_opened or round_.opened_columns:
             menu.append((reverse("rounds:link", args=[round_.uuid]), _("请居民自填")))
         if round_.kind != Round.Kind.FORM:
             menu.append((reverse("rounds:new", args=[round_.kind], query={"repeat": round_.uuid}), _("复制为新表")))
@@ -231,7 +232,6 @@ class RoundPage:
         """Return what stands around the table; nothing is looked up until a template uses it."""
         query = self.request.GET
         is_typing_paper = self.takes_contacts and any(query.get(name) for name in ("paper", "day", "how"))
-        shown_keys = [question.key for question in self.table.questions if not question.hidden]
         paper_values = {"day": self.table.paper_day, "how": read_channel(query)}
         return {
             "round": self.round,
@@ -240,7 +240,7 @@ class RoundPage:
             "strip": CountStrip(self.table),
             "list_cards": partial(list_cards, self.columns),
             "describe_changes": partial(describe_row_changes, self.round, self.viewer, self.now),
-            "describe_departed_receipts": partial(describe_departed_receipts, self.table, shown_keys),
+            "describe_opening": partial(describe_opening, self.round),
             "replies": self.round.replies.order_by("-needs_help", "pk").values_list("uuid", flat=True),
             "paper_form": VisitForm(initial=paper_values) if is_typing_paper else None,
         }
@@ -271,7 +271,7 @@ class RoundPage:
         stops = cast("QuerySet[Stop]", rows)
 
         if PRINT in request.GET and not self.table.is_free:
-            return render_sheet(request, stops.filter(STATES["open"] | STATES["waiting"]))
+            return render_sheet(request, stops.filter(PENDING | WAITING))
         if not stops.exists():
             return redirect_for_empty_selection(request, TICK)
         if self.action_name == PRINT:
@@ -286,6 +286,7 @@ class RoundPage:
             action = build_match_action(self.round, self.viewer, self.now, stops[0])
             action = replace(action, alternatives="rounds/row_edit_link.html")
         else:
+            stops = stops.filter(STILL_HERE)
             action = build_hand_out_action(self.round, stops, self.viewer, self.now)
         return self._serve_rows_action(list_request, stops, action)
 

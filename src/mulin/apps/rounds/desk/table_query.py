@@ -28,7 +28,7 @@ from mulin.apps.rounds.queries.cells import (
 from mulin.apps.rounds.queries.doors import read_day
 from mulin.apps.rounds.queries.fact_cells import COLUMN_TYPES, FactReader
 from mulin.apps.rounds.queries.roll_values import get_asked_facts
-from mulin.apps.rounds.queries.stops import WAITING, list_stops_left_since, select_stops
+from mulin.apps.rounds.queries.stops import PENDING, WAITING, list_stops_left_since, select_stops
 from mulin.apps.rounds.rules.column_types import DATE, HAS_PHOTO, MONEY, PHOTO
 from mulin.apps.rounds.rules.questions import RoundQuestion, tells_ethnic_group, translate_wording
 from mulin.apps.rounds.tasks import list_own_stop_ids, load_handler_names
@@ -73,8 +73,8 @@ STATE_LABELS = {
 
 
 def count_states(stops: QuerySet[Stop]) -> dict[str, int]:
-    """Count rows in one query: "all", those that were "tried", and those in each of `STATES`."""
-    conditions = {**STATES, "all": Q(), "tried": ~Q(outcome="")}
+    """Count rows in one query: "all", those that were "tried", the "pending" ones, and those in each of `STATES`."""
+    conditions = {**STATES, "all": Q(), "tried": ~Q(outcome=""), "pending": PENDING}
     return stops.aggregate(**{state: Count("pk", filter=condition or None) for state, condition in conditions.items()})
 
 

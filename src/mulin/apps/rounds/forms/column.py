@@ -251,7 +251,7 @@ class ColumnForm(forms.Form):
             # A filled column that becomes a choice has its options already.
             answers = [value for value in self.value_counts if value not in DECLINED_OR_UNSURE]
             options = tuple(value for value in answers if not find_forbidden_topic(value))
-            question = replace(question, options=options)
+            question = replace(question, options=options, has_imported_options=bool(options))
 
         return ColumnChange(
             question,

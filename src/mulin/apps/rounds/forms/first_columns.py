@@ -11,6 +11,7 @@ from django import forms
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.forms.column import TICKS
+from mulin.apps.rounds.rules.column_changes import keeps_imported_options
 from mulin.apps.rounds.rules.column_types import TYPE_LABELS, YES_NO, YES_NO_OPTIONS
 from mulin.apps.rounds.rules.option_lists import split_options
 from mulin.apps.rounds.rules.questions import MOST_COLUMNS, RoundQuestion, translate_wording
@@ -155,7 +156,8 @@ class ColumnFields:
         label = collapse_whitespace(self._read("label", question))
         was_on_page = f"label_{question.key}" in self.form.data  # else its box is missing, not unticked
         is_required = self._read("required", question) if was_on_page else not question.optional
-        return replace(question, label=label, kind=kind, options=options, optional=not is_required, **ticks)
+        edited_question = replace(question, label=label, kind=kind, options=options, optional=not is_required, **ticks)
+        return replace(edited_question, has_imported_options=keeps_imported_options(question, options, moves={}))
 
     def _read_added_question(self, blank: RoundQuestion) -> RoundQuestion:
         question = replace(self._read_question(blank), key=f"q{uuid4().hex[:6]}")

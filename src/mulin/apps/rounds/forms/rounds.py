@@ -89,7 +89,9 @@ class TemplateForm(forms.Form):
     is_shared = forms.BooleanField(
         label=gettext_lazy("共享给全街道"),
         required=False,
-        help_text=gettext_lazy("其他社区可以看到并使用模板的列名、选项、条件和用途。"),
+        help_text=gettext_lazy(
+            "其他社区可以看到并使用模板的列名、选项、条件和用途。选项来自导入文件或已填内容的列，将在模板中改为文字列。"
+        ),
     )
 
 

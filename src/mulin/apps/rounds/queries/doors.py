@@ -202,12 +202,11 @@ class Walk:
     def list_stops_at_door(self, stop: Stop) -> list[Stop]:
         """Return this stop and those of all running tables at its door, annotated with `is_asked`."""
         is_this_stop = Q(pk=stop.pk)
-        stops = self._visible_stops.filter((build_door_filter(stop) & Q(round__closed_at=None)) | is_this_stop)
+        stops = self._visible_stops.filter((build_door_filter(stop) & RUNNING) | is_this_stop)
         is_asked = self._build_asked_filter(Round.Way.CALL if self.is_call(stop) else Round.Way.VISIT)
         if self.is_dialled:  # her unanswered telephone says nothing about the others at her door
             is_asked &= Q(person=stop.person_id)
-        if stop.round.closed_at is None:  # the stop that was opened is asked again even if it is done
-            is_asked |= is_this_stop
+        is_asked |= is_this_stop & RUNNING  # the stop that was opened is asked again even if it is done
         return sort_stops_at_door(stops.annotate(is_asked=_to_flag(is_asked)).select_related(*RELATED))
 
     def list_doors(self) -> list[Door]:

@@ -304,7 +304,9 @@ class ImportPlan:
             return None
 
         label = f"{column.heading}（原表）" if self.shows_roll_phone(column) else column.heading
-        return RoundQuestion(f"c{column.index + 1}", kind, label, list_options(kind, column.cells), optional=True)
+        options = list_options(kind, column.cells)
+        key = f"c{column.index + 1}"
+        return RoundQuestion(key, kind, label, options, optional=True, has_imported_options=bool(options))
 
     def _link_residents(self, column: FileColumn, content: ColumnValues) -> dict[int, int | None]:
         if column.role == roles.NAME and self.target == Round.Target.FREE:

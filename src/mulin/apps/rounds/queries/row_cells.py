@@ -8,6 +8,8 @@ from django.db.models.lookups import IsNull
 
 from mulin.apps.rounds.models import Attempt, Channel
 from mulin.apps.rounds.queries.cells import StoredCells, blank_if_null, order_by_text
+from mulin.apps.rounds.queries.stops import GONE_HOUSEHOLD
+from mulin.core.people.models import Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.models import Kind, Place
@@ -28,8 +30,11 @@ def build_resident_cells() -> StoredCells:
     name = blank_if_null(Coalesce(Subquery(eldest_names[:1]), "typed_name"))
 
     def match_words(words: str) -> Q:
-        named_residents = residents.filter(build_column_search_filter(words, ["name"]))
-        return Q(Exists(named_residents)) | build_column_search_filter(words, ["typed_name"])
+        has_name = build_column_search_filter(words, ["name"])
+        former_members = Person.objects.filter(has_name, household=OuterRef("household"), left_on__isnull=False)
+        is_of_gone_family = GONE_HOUSEHOLD & Q(Exists(former_members))
+        is_of_resident = ~GONE_HOUSEHOLD & Q(Exists(residents.filter(has_name)))
+        return is_of_resident | is_of_gone_family | build_column_search_filter(words, ["typed_name"])
 
     return StoredCells(name, order_by_text(name), match_words)
 

@@ -43,8 +43,11 @@ _LIVES_HERE = Q(person__place_path__startswith=F("round__place_path"))
 _IS_PRESENT = Q(person=None) | (Q(person__left_on=None) & _LIVES_HERE)
 _IS_SETTLED = Q(outcome__in=SETTLED)
 _IS_ENDED = Q(round__closed_at__isnull=False)
-# A table that is over no longer follows the roll, so its rows keep the `change` that they had at its end.
-COUNTED = (Q(change__in=STAYING) & (_IS_SETTLED | _IS_ENDED | _IS_PRESENT)) | Q(counts_after_leaving=True)
+_HAS_ENTRIES = Q(outcome__in=(*SETTLED, Stop.Outcome.PARTIAL))
+STILL_HERE = Q(change__in=STAYING) & _IS_PRESENT  # the rows whose resident or household can be contacted
+# What was entered counts, whatever has become of its resident. A table that is over no longer follows the roll, so its
+# empty rows keep the `change` that they had at its end.
+COUNTED = STILL_HERE | (Q(change__in=STAYING) & _IS_ENDED) | (_HAS_ENTRIES & ~Q(change=Stop.Change.UNFIT))
 
 # As in `Stop.home`, somebody who has moved to another community stays where she was tried.
 PATH = Case(
@@ -54,9 +57,10 @@ PATH = Case(
 WAY = Coalesce("hand_out__way", "round__way")
 
 # These narrow the stops of `select_stops`. A row waits until its person is reached, whether that completes it or not.
-RUNNING = Q(round__closed_at=None, change__in=STAYING)
+RUNNING = Q(round__closed_at=None) & STILL_HERE
 UNREACHED = ~Q(turn_outcome=Stop.Outcome.REACHED) & (Q(hand_out__isnull=False) | ~_IS_SETTLED)
 _IS_PLANNED = ~Q(round__way=Round.Way.NONE) & ~Q(round__target=Round.Target.FREE)
+PENDING = Q(is_open=True) & STILL_HERE  # a leaver's incomplete row counts as such, but keeps no table from ending
 WAITING = RUNNING & UNREACHED & (Q(hand_out__isnull=False) | _IS_PLANNED)
 
 

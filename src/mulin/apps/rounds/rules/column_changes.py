@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import replace
 from hashlib import sha256
 
@@ -48,6 +48,11 @@ def _convert_to_options(value: str, old: RoundQuestion, new: RoundQuestion, move
     if not is_allowed_count or not options.issubset(new.options):
         return None
     return SEPARATOR.join(option for option in new.options if option in options)
+
+
+def keeps_imported_options(old: RoundQuestion, new_options: Collection[str], moves: Mapping[str, str]) -> bool:
+    """Return whether a changed column still has an option that was made of cells, be it reworded."""
+    return old.has_imported_options and any(moves.get(option, option) in new_options for option in old.options)
 
 
 def list_former_options(

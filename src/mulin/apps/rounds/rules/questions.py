@@ -6,6 +6,7 @@ import json
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
+from hashlib import sha256
 
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
@@ -27,7 +28,9 @@ DECLINED_OR_UNSURE = (DECLINED, UNSURE)
 MOST_COLUMNS = 40
 
 _OPTION_FIELDS = ("options", *TICK_FIELDS.values())
-_STORED_FIELDS = ("key", "kind", "label", "fact", "optional", "column", "hidden", "former_options", *_OPTION_FIELDS)
+_FLAG_FIELDS = ("optional", "hidden", "has_imported_options")
+_STORED_FIELDS = ("key", "kind", "label", "fact", "column", "former_options", *_FLAG_FIELDS, *_OPTION_FIELDS)
+_DIGEST_LENGTH = 12
 # Before another noun, as in 民族路 or 民族团结, the bare word says nothing about a person.
 _ETHNIC_GROUP = re.compile(
     f"(?:少数民族|族别|{'|'.join(ETHNICITIES)})(?!舞)|按民族|"
@@ -54,6 +57,7 @@ class RoundQuestion(Question):
     unfinished: tuple[str, ...] = ()  # the options that leave the row open
     receipts: tuple[str, ...] = ()  # the options that say that something was handed out
     former_options: tuple[tuple[str, str], ...] = ()  # earlier names, each with the option that it means now
+    has_imported_options: bool = False  # they were made of cells, and so may be remarks about somebody
 
     def __post_init__(self) -> None:
         """Give a yes-or-no column its two options."""
@@ -64,6 +68,12 @@ class RoundQuestion(Question):
     def title(self) -> str:
         """The question in the reader's language."""
         return translate_wording(self.label)
+
+    @property
+    def wording_digest(self) -> str:
+        """The digest of what a resident would read of the question."""
+        wording = [self.key, self.label, sorted(self.options)]
+        return sha256(json.dumps(wording).encode()).hexdigest()[:_DIGEST_LENGTH]
 
     @property
     def consequences(self) -> set[Consequence]:
@@ -101,6 +111,13 @@ class RoundQuestion(Question):
             for consequence, field_name in TICK_FIELDS.items()
             if any(option in options for option in getattr(self, field_name))
         }
+
+
+def drop_imported_options(question: RoundQuestion) -> RoundQuestion:
+    """Return a column as other communities may see it: one whose options were made of cells becomes text."""
+    if not question.has_imported_options:
+        return question
+    return RoundQuestion(question.key, TEXT, question.label, optional=question.optional, hidden=question.hidden)
 
 
 def dump_questions(questions: Iterable[RoundQuestion]) -> str:
