@@ -40,6 +40,7 @@ RAW_WORDS = {
     "only a danger, a duty to report or a category comes out": (
         "apps/voice/actions/attention.py",
         "apps/voice/actions/classifier_training.py",
+        "apps/voice/queries/emergency_phones.py",
         "apps/voice/templatetags/urgency.py",
     ),
     "the speaker released them, which a confidential caller cannot": (

@@ -183,10 +183,10 @@ def test_a_confidential_callers_words_cannot_be_filled_in(world: World) -> None:
 
 @pytest.mark.parametrize(
     ("sent", "status"),
-    [({"dispatch_text": "", "sends_photos": "on"}, 200), ({"dispatch_text": ""}, 404), ({}, 200)],
-    ids=["ticked", "unticked", "page_of_an_earlier_version"],
+    [({"sends_photos": "on"}, 200), ({}, 404)],
+    ids=["ticked", "unticked"],
 )
-def test_the_photo_goes_to_the_unit_unless_unticked(world: World, sent: dict[str, str], status: int) -> None:
+def test_the_photo_goes_to_the_unit_only_if_ticked(world: World, sent: dict[str, str], status: int) -> None:
     worker, number = open_form(world, "楼道灯不亮了", photos=[Photo(build_jpeg())])
     fields = {"title": "楼道灯不亮", "category": "shared", "klass": "ordinary", "ask": "routed"}
 

@@ -267,7 +267,8 @@ def test_speakers_own_door_typed_as_the_place_is_not_marked_as_home(world: World
 
     open_sample_matter(world, number)
     page = read_unit_page(world, number)
-    assert "3-201 门口" in page
+    assert "3幢2楼 门口" in page
+    assert not DOOR.search(page)
     assert "反映人家中" not in page
 
 

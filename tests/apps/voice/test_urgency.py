@@ -32,6 +32,7 @@ from mulin.core.records.sealed_texts import erase_sealed_text
 from tests import sounds
 from tests.apps.voice.intake_channels import DOORS, Door, OfficialAccount, Program
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.open_tasks import list_tasks_starting_with
 from tests.world import NOON, World
 
@@ -176,6 +177,16 @@ def test_receipt_begins_with_whom_to_ring(world: World) -> None:
 
     _number, page = say_online(world, Client(), LAMP)
     assert "danger__first" not in page
+
+
+def test_the_ambulance_comes_first_once_she_adds_that_somebody_is_unconscious(world: World) -> None:
+    resident = Client()
+    number, _page = say_online(world, resident, GAS)
+
+    receipt = Page(resident, f"/slip/{number}/")
+    receipt = receipt.press("提交补充", **{receipt.find_field("补充内容"): "我妈叫不醒了"})
+
+    assert receipt.main.xpath(".//section[@class='danger']//a/@href")[:3] == ["tel:120", "tel:119", "tel:110"]
 
 
 def test_resident_says_that_it_is_urgent(world: World) -> None:

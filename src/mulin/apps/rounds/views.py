@@ -24,7 +24,7 @@ from mulin.apps.rounds.queries.roll_values import get_asked_facts, load_roll_val
 from mulin.apps.rounds.queries.stops import RELATED
 from mulin.core import gate
 from mulin.core.access.rate_limits import consume_rate_limit_attempt, get_client_ip
-from mulin.core.danger.advice import ADVICE
+from mulin.core.danger.advice import choose_danger_advice
 from mulin.core.forms.fields import TokenForm
 from mulin.core.people.models import SENSITIVE
 from mulin.core.people.queries import get_signed_in_resident
@@ -45,9 +45,11 @@ def _show_refusal(refusal: Refusal | None, sender_form: TokenForm, answers_form:
 
 
 def _advise_on_danger(request: Request, round_: Round, answers_form: AnswersForm) -> None:
-    sign = read_danger_in_reply(round_, answers_form.read_answers())
+    answers = answers_form.read_answers()
+    sign = read_danger_in_reply(round_, answers)
     if sign and sign.is_sure:
-        messages.warning(request, ADVICE[sign.kind].sentence)
+        words = "。".join(f"{answer.value}。{answer.note}" for answer in answers.values())
+        messages.warning(request, choose_danger_advice(sign.kind, words).sentence)
 
 
 def _render_reply_form(

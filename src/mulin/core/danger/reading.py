@@ -279,6 +279,17 @@ def read_danger(text: str, *, by_resemblance: bool = True) -> DangerSign | None:
     return None
 
 
+def tells_of_casualty(text: str) -> bool:
+    """Return whether a text says that somebody is hurt, poisoned or unconscious, whatever the danger.
+
+    >>> tells_of_casualty("有人触电了"), tells_of_casualty("电线冒火花，没有人晕倒")
+    (True, False)
+    """
+    sentences = [sentence.strip() for sentence in re.split(SENTENCE_END, _standardise(text))]
+    patterns = (*words.SIGNS[Danger.COLLAPSED], words.CASUALTY)
+    return bool(_list_sentences_with_sign(Danger.COLLAPSED, patterns, sentences))
+
+
 def detect_danger(text: str) -> Danger | None:
     """Return the kind of danger that a text surely reports, or None.
 

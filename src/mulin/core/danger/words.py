@@ -213,3 +213,8 @@ ENGLISH_PRESENT = match_english("now again still hurry help quick\\w*")
 # In a long letter, only these make a sign sure; the other words of PRESENT stand in most complaints.
 HURRY = match_any("正在 刚才 刚刚 此刻 快来 快点 速来 快派 马上[来派] 救命啊 现在还在 着火了")
 ENGLISH_HURRY = match_english("now hurry help quick\\w*")
+
+# Harm to a person that is a sign of another danger than `COLLAPSED`. It only decides which number stands first.
+CASUALTY = match_any(
+    "中了?毒 中了?煤[气毒] 头.{0,2}[晕昏] 恶心 熏[晕倒昏] 触电 被电 电[倒晕伤] 农药 安眠药 割腕 溺水 砸[伤晕] 受伤 poison electrocut"
+)

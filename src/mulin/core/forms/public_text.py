@@ -17,7 +17,7 @@ from django.template.loader import render_to_string
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
-from django.utils.translation import pgettext
+from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.core.forms import readback
 from mulin.core.parsing.personal_details import DetailKind, PersonalDetail, find_written_details, remove_details
@@ -49,8 +49,8 @@ def _quote_details(details: Sequence[PersonalDetail], kind: DetailKind) -> str:
     return f"{quotes}…" if len(texts) > _MOST_QUOTED else quotes
 
 
-def describe_details(details: Sequence[PersonalDetail]) -> str:
-    """Return the warning about some details, such as 含居民姓名“王秀兰”和电话号码，公开后人人可见。."""
+def name_details(details: Sequence[PersonalDetail]) -> str:
+    """Return what some details are, such as 居民姓名“王秀兰”和电话号码."""
     labels = {
         DetailKind.NAME: _("居民姓名%(names)s") % {"names": _quote_details(details, DetailKind.NAME)},
         DetailKind.DOOR: _("门牌%(doors)s") % {"doors": _quote_details(details, DetailKind.DOOR)},
@@ -61,8 +61,13 @@ def describe_details(details: Sequence[PersonalDetail]) -> str:
     *first_labels, last_label = (label for kind, label in labels.items() if kind in kinds)
 
     if not first_labels:
-        return _("含%(details)s，公开后人人可见。") % {"details": last_label}
-    return _("含%(details)s和%(last)s，公开后人人可见。") % {"details": _("、").join(first_labels), "last": last_label}
+        return last_label
+    return _("%(details)s和%(last)s") % {"details": _("、").join(first_labels), "last": last_label}
+
+
+def describe_details(details: Sequence[PersonalDetail]) -> str:
+    """Return the warning about some details, such as 含居民姓名“王秀兰”和电话号码，公开后人人可见。."""
+    return _("含%(details)s，公开后人人可见。") % {"details": name_details(details)}
 
 
 def _hash_detail(detail: PersonalDetail) -> str:
@@ -82,6 +87,7 @@ def are_details_confirmed(details: Sequence[PersonalDetail], confirmation: str) 
 class PublicTextBoundField(forms.BoundField):
     """A bound field that draws the warning under its input, wherever a template puts that."""
 
+    field: PublicTextField
     details: Sequence[PersonalDetail] = ()  # those that the warning is about
     shortened_text: str | None = None  # set once 删除这部分 was pressed
 
@@ -108,7 +114,7 @@ class PublicTextBoundField(forms.BoundField):
     @property
     def warning(self) -> str:
         """What the text would give away, or ""."""
-        return describe_details(self.details) if self.details else ""
+        return self.field.describe_details(self.details) if self.details else ""
 
     @property
     def shows_own_error(self) -> bool:
@@ -138,6 +144,11 @@ class PublicTextField(forms.CharField):
     names: Sequence[str] = ()
     published_text = ""
     is_public = True
+    confirmation_label = gettext_lazy("确需公开")
+
+    def describe_details(self, details: Sequence[PersonalDetail]) -> str:
+        """Return the warning, which says who would read the details."""
+        return describe_details(details)
 
     def get_bound_field(self, form: forms.BaseForm, field_name: str) -> PublicTextBoundField:
         """Create the bound field and remember it; each form has its own copy of a field."""

@@ -250,7 +250,7 @@ def _find_danger_advice(words: str, home: str) -> DangerAdvice | None:
 
     street = find_subdistrict()
     street_path = street.path if street else ""
-    return build_danger_advice(danger, home or street_path)
+    return build_danger_advice(danger, home or street_path, words)
 
 
 def _parse_page_number(text: str) -> int:

@@ -175,6 +175,7 @@ def test_thirty_messages_a_day_and_retries_do_not_count():
 
     reply_over_limit = phone.write("还没修好")
     assert reply_over_limit.startswith("这条消息未能登记。今日提交次数已达上限")
+    assert "急救电话 120，火警电话 119，报警电话 110" in phone.write("我妈煤气中毒了")
     assert len(list_supplements()) == 29
 
     reply_to_retry = phone.deliver(first_message)

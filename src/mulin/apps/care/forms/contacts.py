@@ -95,4 +95,4 @@ class EmergencyAccessForm(CommunityChoicesMixin):
             disambiguation.add_person_choice_field(self, "person", namesakes)  # two of one name behind one door
             self.add_error("person", _("该门牌下有同名居民，请选择。"))
         else:
-            self.add_error("name", _("该门牌下未登记此人。请核对信息，或拨打 110、120。"))
+            self.add_error("name", _("该门牌下未登记此人。请核对信息，或拨打 110、120、119。"))

@@ -14,9 +14,9 @@ _CALL_AT_ONCE = gettext_lazy("请立即致电双方，联系不上请上门查�
 _ADVICE = {
     "danger": _CALL_AT_ONCE,
     "nobody": _CALL_AT_ONCE,
-    "unreached": gettext_lazy("请再次致电或上门，并询问家属和邻居。如怀疑人在屋内，请立即拨打 110。"),
+    "unreached": gettext_lazy("请再次致电或上门，并询问家属和邻居。如怀疑人在屋内，请立即拨打 110、120 或 119。"),
     "help": gettext_lazy("请当天了解需求并作出安排。如有危险，先拨打 120、119 或 110。"),
-    "missing": gettext_lazy("请联系家属、邻居、物业和附近医院。如仍无下落或怀疑人在屋内，请立即拨打 110。"),
+    "missing": gettext_lazy("请联系家属、邻居、物业和附近医院。如仍无下落或怀疑人在屋内，请立即拨打 110、120 或 119。"),
     "open": gettext_lazy("请致电确认双方是否平安。如只是忘记扫码，请补记签退。"),
     "denied": gettext_lazy("请分别向双方了解情况。如确未上门，请尽快安排走访，并询问居民是否换人。"),
     "found": gettext_lazy("请向帮扶人了解情况。需要办理的登记为诉求，情况有变的重新评估。"),

@@ -61,7 +61,7 @@ def correct_sign_in(request: Request, number: str, seat: UUID) -> HttpResponse:
         return _serve_sign_in_removal(request, attendee, number, removal)
 
     signed_in_as = attendee.name
-    if attendee.person:
+    if attendee.person and gate.has_permission(viewer, "read", attendee.person):  # she may have moved away since
         signed_in_as = f"{attendee.name} · {attendee.person.place.title}"
 
     subject = build_meeting_subject(attendee.meeting)

@@ -27,7 +27,7 @@ from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, NOTHING, UNCHA
 from mulin.apps.rounds.rules.typed_texts import explain_refused_value, mask_secret_numbers
 from mulin.apps.rounds.sealing import seal_value
 from mulin.core import events
-from mulin.core.danger.advice import ADVICE
+from mulin.core.danger.advice import choose_danger_advice
 from mulin.core.danger.reading import DangerSign, Level, detect_danger
 from mulin.core.danger.words import Danger
 from mulin.core.danger.work_reports import drop_what_is_mended, read_danger_in_work_report
@@ -335,7 +335,8 @@ class AnswerWriter:
             self.remarks.append(remark % {"question": question.title})
 
         if sure_kind:
-            self.remarks.append(_("登记不能代替报警。") + ADVICE[sure_kind].sentence)
+            advice = choose_danger_advice(sure_kind, f"{heard.value}。{heard.note}")
+            self.remarks.append(_("登记不能代替报警。") + advice.sentence)
 
     def report_stored_answer(self, question: RoundQuestion, answer: Answer) -> None:
         """Have a report registered for an option that was chosen before it had that tick."""

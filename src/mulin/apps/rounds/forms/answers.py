@@ -241,7 +241,7 @@ class AnswersForm(forms.Form):
         if question.consequences & {Consequence.HELP, Consequence.FAULT}:
             self.fields[key].widget.noted_options = (*question.urgent, *question.reported)
             is_fault = Consequence.FAULT in question.consequences
-            label = _("问题描述（将登记为诉求）") if is_fault else _("需要什么帮助？危急时请先拨打 120")
+            label = _("问题描述（将登记为诉求）") if is_fault else _("需要什么帮助？危急时请先拨打 120、119 或 110")
             self.fields[f"{key}-note"] = TypedAnswerField(label)
 
         if Consequence.FAULT in question.consequences and not self.sheet.by_resident:

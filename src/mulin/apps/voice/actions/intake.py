@@ -24,7 +24,12 @@ from mulin.apps.voice.actions.locking import (
     require_speaker_or_worker,
     require_voice_waiting,
 )
-from mulin.apps.voice.actions.photos import Photo, delete_resident_attachments, store_resident_photos
+from mulin.apps.voice.actions.photos import (
+    Photo,
+    delete_resident_attachments,
+    store_resident_photos,
+    withhold_new_photos,
+)
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.released_words import list_sealed_shortened_words
 from mulin.apps.voice.models import Channel, Correction, Posted, Voice, VoiceKind, WeChatLink
@@ -278,6 +283,7 @@ def record_voice(
     if confidential:
         report = _make_report_confidential(report)
         location_fields["for_unit"] = False  # `for_unit` lets the responsible unit read the location and see the photos
+    address = report.speaker.home or ("" if confidential else location.address)
 
     name, telephone = report.speaker.get_contact_for_voice()
     if report.words_public:
@@ -306,7 +312,7 @@ def record_voice(
             channel=channel,
             place=report.place,
             place_path=place_path,
-            address=clean_limited_text(report.speaker.home, MAX_LOCATION_LENGTH),
+            address=clean_limited_text(address, MAX_LOCATION_LENGTH),
             **location_fields,
             speaker=report.speaker.person,
             speaker_group=report.speaker.group,
@@ -331,6 +337,7 @@ def record_voice(
             category=category,
             source_key=source_key,
         )
+        withhold_new_photos(voice, photos)
         is_only_community = place.path == get_community_path(place.path)
         record_places_since_heard(voice, (location.place or place) if is_only_community else place, by)
 
@@ -426,6 +433,7 @@ def add_voice_supplement(
         idempotency.store_form_token_result(key, number)
 
         supplement = Correction.objects.create(voice=voice, words=sealed, at=now, by=by.ref, for_unit=for_unit)
+        withhold_new_photos(voice, photos)
         has_recording = checked_recording is not None
         attention.note_later_words(voice, text, recording=has_recording, urgent=urgent, was_asked=was_asked, now=now)
         search_index.refresh_search_index(search.VOICE, [voice.pk])

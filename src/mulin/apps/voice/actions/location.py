@@ -23,7 +23,9 @@ from mulin.apps.voice.actions.locking import (
 from mulin.apps.voice.actions.transition import forbid_publishing_speaker_addresses
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.location import find_place_by_description, find_spot_on_day
+from mulin.apps.voice.queries.speaker_home import get_speaker_home
 from mulin.apps.voice.rules import act_times
+from mulin.apps.voice.rules.door_numbers import list_written_doors
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -44,12 +46,14 @@ class ProblemLocation:
     """The location of a problem: the speaker's words, the known place that they name, and a map point.
 
     `for_unit` means the speaker was told beforehand that the unit sent there reads it, with the photos.
+    `address` is the speaker's address if the words alone give it, and the speaker agreed that the unit sees it.
     """
 
     words: str = ""
     place: Place | None = None
     point: Point | None = None
     for_unit: bool = False
+    address: str = ""
 
     def to_voice_fields(self) -> dict[str, Any]:
         """Return the location as values for the fields of `Voice`."""
@@ -84,7 +88,8 @@ def parse_problem_location(
         place = home if home.kind == Kind.DOOR else None
         typed_door = "" if place else door
         words = " ".join(part for part in (typed_door, text) if part)
-        return ProblemLocation(words, place, for_unit=True)
+        is_door_only_in_text = not (place or door) and bool(list_written_doors(text))
+        return ProblemLocation(words, place, for_unit=True, address=text if is_door_only_in_text else "")
 
     community_path = get_community_path(home.path)
     if not text:
@@ -117,13 +122,14 @@ def set_voice_location(*, number: str, text: str, at_home: bool, by: Viewer, now
         require_active_voice(voice)
 
         home = voice.place
-        if voice.speaker and voice.place.kind != Kind.DOOR:  # the voice has no door, but the speaker's record may
-            home = voice.speaker.place
+        if home.kind != Kind.DOOR:  # the voice has no door, but the speaker's record may
+            home = get_speaker_home(voice, by)
         location = parse_problem_location(text.strip(), home=home, at_home=at_home, door=voice.address)
         if not location.words and location.place is None:
             raise Refusal(_("请填写位置。"))
 
         columns = {**location.to_voice_fields(), "lat_e7": voice.lat_e7, "lon_e7": voice.lon_e7}  # a map point stays
+        columns["address"] = voice.address or location.address[:_MAX_ADDRESS_LENGTH]
         for name, value in columns.items():
             setattr(voice, name, value)
         voice.save(update_fields=[*columns])

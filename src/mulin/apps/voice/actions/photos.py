@@ -56,6 +56,13 @@ def store_resident_photos(thread: Thread, photos: Sequence[Photo], *, role: str,
     return {"photos": [attachment.sha256 for attachment in stored]} if stored else {}
 
 
+def withhold_new_photos(voice: Voice, photos: Sequence[Photo]) -> None:
+    """Keep a waiting report's photos from the units until a worker has looked; one may show a handwritten slip."""
+    if voice.state == Voice.State.WAITING and any(not photo.is_chat_screenshot for photo in photos):
+        voice.photos_withheld = True
+        voice.save(update_fields=["photos_withheld"])
+
+
 def delete_resident_attachments(voice: Voice, *, by: Viewer, now: datetime) -> None:
     """Remove every photo and recording that was sent with a voice."""
     sent_files = voice.thread.attachments.filter(role__in=[*RESIDENT_PHOTO_ROLES, *RECORDING_ROLES, REPLACED_PHOTO])

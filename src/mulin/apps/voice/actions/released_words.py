@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.locking import lock_voice
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries.proposals import list_speaker_names
+from mulin.apps.voice.queries.unit_reading import list_speaker_names
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.parsing.personal_details import is_shortened_from

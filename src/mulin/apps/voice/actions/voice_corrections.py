@@ -23,7 +23,7 @@ from mulin.apps.voice.actions.locking import (
     require_active_voice,
     require_speaker_or_worker,
 )
-from mulin.apps.voice.actions.photos import Photo, store_resident_photos
+from mulin.apps.voice.actions.photos import Photo, store_resident_photos, withhold_new_photos
 from mulin.apps.voice.actions.reopening import return_voice_to_waiting
 from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.models import Assistance, Matter, Voice
@@ -279,6 +279,7 @@ def correct_voice_photos(
         payload = correcting.build_correction_payload(Corrected.PHOTOS, reason)
         payload["removed"] = [photo.sha256 for photo in wrong_photos]
         payload |= store_resident_photos(voice.thread, photos, role="said", now=now)
+        withhold_new_photos(voice, photos)
         writer.add_entry(voice.thread, VOICE_CORRECTED, payload, on_behalf_of=get_represented_speaker(by, voice))
         if wrong_photos:
             _tell_units_of_wrong_photo(voice, by=by, now=now)

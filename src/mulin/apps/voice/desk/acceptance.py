@@ -17,6 +17,8 @@ from mulin.apps.voice.queries import categories, proposals, response_classes, ro
 from mulin.apps.voice.queries.categories import CategorySuggestion
 from mulin.apps.voice.queries.dispatches import load_unit_reaches
 from mulin.apps.voice.queries.proposals import Reservation
+from mulin.apps.voice.queries.unit_reading import list_speaker_names
+from mulin.apps.voice.rules.attachment_roles import WITHHOLDABLE_PHOTO_ROLES
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.records.models import Attachment
@@ -88,8 +90,8 @@ class Acceptance:
 
     @cached_property
     def photos(self) -> QuerySet[Attachment]:
-        """The files that came with the report."""
-        return self.voice.thread.attachments.filter(role="said").order_by("pk")
+        """The files that came with the report or were added to it."""
+        return self.voice.thread.attachments.filter(role__in=WITHHOLDABLE_PHOTO_ROLES).order_by("pk")
 
     @cached_property
     def reaches(self) -> dict[Group, str]:
@@ -110,12 +112,10 @@ class Acceptance:
         """Build the form; `ticked` are the numbers of the reports that were chosen to be accepted with this one."""
         voice = self.voice
         classes = response_classes.list_response_class_choices(self.today)
-        may_point_at_speaker = self.reservation in {Reservation.OWN_PEOPLE, Reservation.VICTIM, Reservation.DECLINED}
         initial = {
             "title": self.texts.title,
             "where": self.texts.where,
             "dispatch_text": self.texts.dispatch_text,
-            "sends_photos": not may_point_at_speaker,
             "category": self.category,
             "klass": urgency.propose_response_class(voice, [code for code, _name in classes]),
             "ask": OpenMatterForm.ROUTED,  # the unit that `routes` gives for the category
@@ -131,7 +131,7 @@ class Acceptance:
             suggested=self.suggestions,
             category_note=self.category_note,
             has_photos=not voice.confidential and any(photo.audience != Attachment.WORDS for photo in self.photos),
-            speaker_names=proposals.list_speaker_names(voice),
+            speaker_names=list_speaker_names(voice),
             public_words=build_public_words_field(voice) if voice.has_released_words else None,
             initial=initial,
             **options,

@@ -15,6 +15,8 @@ from mulin.apps.voice.forms.matter_handling import build_dispatch_text_field, bu
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import proposals
 from mulin.apps.voice.queries.matters import list_linked_voices
+from mulin.apps.voice.queries.unit_reading import list_speaker_names
+from mulin.apps.voice.rules.attachment_roles import WITHHOLDABLE_PHOTO_ROLES
 from mulin.apps.voice.rules.matter import LIVE
 from mulin.core.records.models import Attachment
 from mulin.core.workbench import Action
@@ -28,14 +30,19 @@ class DispatchTextsForm(forms.Form):
         voices = [voice for voice in list_linked_voices(matter) if voice.state not in Voice.GONE]
         written = [voice for voice in voices if voice.dispatch_text] or voices[:1]
         shared_threads = [voice.thread_id for voice in voices if not voice.confidential]
-        photos = Attachment.objects.filter(thread__in=shared_threads, role="said").exclude(audience=Attachment.WORDS)
+        photos = Attachment.objects.filter(thread__in=shared_threads, role__in=WITHHOLDABLE_PHOTO_ROLES)
+        photos = photos.exclude(audience=Attachment.WORDS)
         threads_with_photos = set(photos.values_list("thread", flat=True))
+
+        speaker_names = [name for voice in voices for name in list_speaker_names(voice)]
 
         self.voices = [voice for voice in voices if voice in written or voice.thread_id in threads_with_photos]
         for voice in self.voices:
             number = voice.thread.number
             if voice in written:
-                self._add_field(f"text-{number}", build_dispatch_text_field(), number)
+                text_field = build_dispatch_text_field()
+                text_field.names = speaker_names
+                self._add_field(f"text-{number}", text_field, number)
                 self._fill_in_text(f"text-{number}", voice, matter)
             if voice.thread_id in threads_with_photos:
                 self._add_field(f"photos-{number}", build_sends_photos_field(), number)

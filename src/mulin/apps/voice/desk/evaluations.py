@@ -19,8 +19,8 @@ from mulin.apps.voice.actions.speaker_corrections import STAFF_RECORDED_METHODS,
 from mulin.apps.voice.desk import saved_phrases
 from mulin.apps.voice.desk.act_days import with_act_day
 from mulin.apps.voice.desk.attention import warn_of_new_danger, warn_of_possible_danger
-from mulin.apps.voice.forms import StaffEvaluationForm, WordsForm, build_single_textarea_form
-from mulin.apps.voice.forms.evaluations import CallAttemptForm
+from mulin.apps.voice.forms import StaffEvaluationForm
+from mulin.apps.voice.forms.evaluations import CallAttemptForm, CallOutcomeForm
 from mulin.apps.voice.models import CallRequest, Evaluation, Matter, Voice
 from mulin.apps.voice.queries import history, voices
 from mulin.apps.voice.queries.call_list import find_voice_from_todays_call_list, list_speakers_callable_now
@@ -33,6 +33,7 @@ from mulin.apps.voice.queries.calling import (
 from mulin.apps.voice.queries.conflicts_of_interest import describe_caller, list_voices_for_follow_up
 from mulin.apps.voice.queries.matters import ROWS, list_linked_voices
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
+from mulin.apps.voice.queries.unit_reading import list_speaker_names
 from mulin.apps.voice.queries.voices import build_speaker_page
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
@@ -299,7 +300,7 @@ def _get_return_url(request: Request, number: str) -> str:
 
 
 def _build_record_call_outcome_action(request: Request, call: CallRequest) -> Action:
-    def save_call_outcome(form: WordsForm) -> None:
+    def save_call_outcome(form: CallOutcomeForm) -> None:
         matter_actions.record_call_outcome(
             request=call,
             outcome=form.cleaned_data["text"],
@@ -308,10 +309,11 @@ def _build_record_call_outcome_action(request: Request, call: CallRequest) -> Ac
             on=form.cleaned_data["on"],
         )
 
+    speaker_names = [name for voice in list_linked_voices(call.matter) for name in list_speaker_names(voice)]
     action = Action(
         _("登记联系结果"),
         save_call_outcome,
-        build_single_textarea_form(_("联系结果（不公开）"), _("承办单位可见。")),
+        partial(CallOutcomeForm, speaker_names=speaker_names),
         success=_("已保存，承办单位可查看结果。"),
         button=_("保存"),
         intro="voice/call_request.html",

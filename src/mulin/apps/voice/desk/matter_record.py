@@ -41,7 +41,11 @@ from mulin.apps.voice.queries.matters import (
     list_matter_commitments,
     list_merged_threads,
 )
-from mulin.apps.voice.queries.speaker_input import load_locations_and_supplements
+from mulin.apps.voice.queries.speaker_input import (
+    ReportedLocation,
+    list_locations_for_unit,
+    load_locations_and_supplements,
+)
 from mulin.apps.voice.queries.status_labels import get_staff_status
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
 from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
@@ -106,6 +110,16 @@ def _list_extension_requests(lines: Sequence[HistoryLine], commitments: Iterable
     return date_requests[-1:]
 
 
+def _list_shortened_spots(voices: Sequence[Voice]) -> list[ReportedLocation]:
+    """Return the locations as the unit reads them, where that is less than the speakers wrote."""
+    written = {voice.shown_where for voice in voices}
+    return [spot for spot in list_locations_for_unit(voices) if spot.words not in written]
+
+
+def _has_withheld_photos(voice: Voice) -> bool:
+    return voice.photos_withheld and not voice.confidential and voice.state not in Voice.GONE
+
+
 def _build_matter_context(
     request: Request, matter: Matter, next_step: NextStep, dispatches: MatterDispatches, now: datetime
 ) -> dict[str, Any]:
@@ -144,6 +158,8 @@ def _build_matter_context(
         "timeline": timeline,
         "from_speakers": speaker_input,
         "location_lines": lambda: speaker_input.list_location_lines(add_estate_to_location(matter)),
+        "shortened_spots": lambda: _list_shortened_spots(voices) if is_staff else [],
+        "has_withheld_photos": is_staff and any(_has_withheld_photos(voice) for voice in voices),
         "dispatch_text": join_dispatch_texts(voices),
         "dispatch_photos": [] if is_staff else list_photos_for_unit(voices).filter(role="said"),
         "promises": commitments,

@@ -241,7 +241,7 @@ def download_work_order(request: Request, number: str) -> HttpResponse:
     if matter is None or not gate.has_permission(viewer, "work", matter):
         raise Http404
 
-    speaker_input = load_locations_and_supplements(matter, staff=viewer.can("voice.read", matter.place_path))
+    speaker_input = load_locations_and_supplements(matter, staff=False)  # whoever prints it, it goes to the unit
     open_commitments = [
         commitment
         for commitment in list_matter_commitments(matter)

@@ -26,7 +26,7 @@ from mulin.apps.voice.forms.fields import PhotosField
 from mulin.apps.voice.group_replies import PASTED_KEY_PREFIX
 from mulin.apps.voice.models import Channel, Voice
 from mulin.core import gate
-from mulin.core.danger.advice import ADVICE, DangerAdvice
+from mulin.core.danger.advice import DangerAdvice, choose_danger_advice
 from mulin.core.danger.reading import DangerSign, read_danger
 from mulin.core.dates import to_local_time
 from mulin.core.forms.fields import MomentField
@@ -69,7 +69,9 @@ class ChatMessageRow:
     @property
     def advice(self) -> DangerAdvice | None:
         """What to tell the writer of a sure danger."""
-        return ADVICE[self.danger.kind] if self.danger and self.danger.is_sure else None
+        if self.danger is None or not self.danger.is_sure:
+            return None
+        return choose_danger_advice(self.danger.kind, self.message.words)
 
 
 def _build_chat_message_dedup_key(message: ChatMessage) -> str:

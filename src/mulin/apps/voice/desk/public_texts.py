@@ -13,7 +13,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions import released_words, withheld_texts
 from mulin.apps.voice.forms.fields import PublicWordsField
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.queries.proposals import list_speaker_names
+from mulin.apps.voice.queries.unit_reading import list_speaker_names
 from mulin.core.gate import Viewer
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action

@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions import speaker_corrections
 from mulin.apps.voice.models import Voice
+from mulin.apps.voice.queries.speaker_home import get_speaker_home
 from mulin.apps.voice.queries.voices import build_speaker_page
 from mulin.core import gate
 from mulin.core.access.views.wrong_person import CorrectPersonForm, serve_record_reassignment_page
@@ -38,7 +39,7 @@ def correct_voice_speaker(request: Request, number: str) -> HttpResponse:
     )
     recorded_name = voice.speaker_group.name if voice.speaker_group else voice.listed_name
     name = recorded_name or _("匿名")
-    speaker_label = f"{name} · {voice.speaker.place.title}" if voice.speaker else name
+    speaker_label = f"{name} · {get_speaker_home(voice, viewer).title}" if voice.speaker else name
     receipt_note = _("回执仍然有效；如勾选作废，请为本人补发。") if voice.slip_printed_at else _("尚未打印回执。")
     evaluation_note = _("原反映人的回访记录不再计入，请重新回访。") if loses_evaluation else _("已结案的回访结果不变。")
 

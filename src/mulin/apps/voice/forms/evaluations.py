@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 from django import forms
@@ -10,6 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.voice.forms.fields import (
     TELL_SPEAKER_FIRST,
     UNIT_CAN_READ_NOTICE,
+    UnitTextField,
     WordsField,
     build_resident_photos_field,
 )
@@ -122,3 +124,15 @@ class CallAttemptForm(TokenForm):
 
     again_at = MomentField(label=_("约定回电时间"), required=False)
     on = ActDayField(label=_("拨打日期"))
+
+
+class CallOutcomeForm(TokenForm):
+    """A form for what a worker tells a unit after ringing the speakers for it."""
+
+    text = UnitTextField(
+        label=_("联系结果（不公开）"), help_text=_("承办单位可见。"), widget=forms.Textarea(attrs={"rows": 3})
+    )
+
+    def __init__(self, *args: Any, speaker_names: Sequence[str], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["text"].names = speaker_names  # type: ignore[attr-defined]

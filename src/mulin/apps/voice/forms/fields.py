@@ -6,15 +6,16 @@ from collections.abc import Callable, Sequence
 from typing import Any, TypeVar
 
 from django import forms
+from django.utils.translation import gettext, ngettext
 from django.utils.translation import gettext_lazy as _
-from django.utils.translation import ngettext
 
 from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
 from mulin.apps.voice.actions.photos import MAX_PHOTOS
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text, strip_unstorable_characters
 from mulin.core.forms.fields import ManyFilesInput, refusal_as_validation_error
-from mulin.core.forms.public_text import PublicTextField
+from mulin.core.forms.public_text import PublicTextField, name_details
 from mulin.core.groups.models import Group
+from mulin.core.parsing.personal_details import PersonalDetail
 from mulin.core.people.rules import phone
 from mulin.core.places.normalization import collapse_whitespace
 
@@ -92,6 +93,16 @@ def build_resident_photos_field() -> PhotosField:
         help_text=_("仅社区和承办单位可见，不公开。"),
         widget=ManyFilesInput(attrs={"accept": "image/*"}),
     )
+
+
+class UnitTextField(PublicTextField, WordsField):
+    """A text that a worker writes for a unit; it is asked about personal details as a public one is."""
+
+    confirmation_label = _("确需告知单位")
+
+    def describe_details(self, details: Sequence[PersonalDetail]) -> str:
+        """Return the warning for a text that leaves the community."""
+        return gettext("含%(details)s，承办单位能看到，也可能转发。") % {"details": name_details(details)}
 
 
 class LocationField(forms.CharField):

@@ -14,7 +14,7 @@ from mulin.apps.voice.forms.fields import (
     LocationField,
     PhotosField,
     UnitField,
-    WordsField,
+    UnitTextField,
     format_identical_voices_label,
 )
 from mulin.apps.voice.forms.intake import LinkVoiceForm
@@ -91,9 +91,9 @@ def build_public_location_field() -> PublicLocationField:
     return PublicLocationField(label=_("位置（公开）"), help_text=help_text)
 
 
-def build_dispatch_text_field() -> WordsField:
+def build_dispatch_text_field() -> UnitTextField:
     """Build the field for what the units read of a report's words."""
-    return WordsField(
+    return UnitTextField(
         label=_("派单内容（不公开）"),
         required=False,
         widget=forms.Textarea(attrs={"rows": 3}),
@@ -103,7 +103,8 @@ def build_dispatch_text_field() -> WordsField:
 
 def build_sends_photos_field() -> forms.BooleanField:
     """Build the tick that lets the units see a report's photos."""
-    return forms.BooleanField(label=_("照片一并发给单位"), required=False)
+    help_text = _("请先看过照片。拍到手写纸条、姓名或电话的，不要勾选。")
+    return forms.BooleanField(label=_("照片一并发给单位"), help_text=help_text, required=False)
 
 
 class OpenMatterForm(TokenForm, DependentFieldsForm):
@@ -206,9 +207,7 @@ class OpenMatterForm(TokenForm, DependentFieldsForm):
     def clean(self) -> dict[str, Any]:
         """Put the routed unit in `ask` if routing was chosen; `why` is the reason for that unit, or else None."""
         data = super().clean() or {}
-        # A page of an earlier version sends neither the text nor the tick, and its photos went to the unit.
-        sends_photos = data.pop("sends_photos", True)
-        data["withholds_photos"] = "dispatch_text" in self.data and not sends_photos
+        data["withholds_photos"] = not data.pop("sends_photos", True)  # without photos there is no tick
 
         # The speaker may have released the words after the page was opened, and then nobody has checked them.
         data["reviews_words"] = "public_words" in self.data

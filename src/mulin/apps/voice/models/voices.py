@@ -95,7 +95,7 @@ class Voice(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     thread = models.OneToOneField("records.Thread", on_delete=models.PROTECT, related_name="voice")
     words = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, related_name="voice")
-    # What a worker wrote from the words for the units (派单内容), and whether she kept the report's photos from them.
+    # What a worker wrote from the words for the units (派单内容), and whether the report's photos are kept from them.
     dispatch_text = models.ForeignKey("records.Sealed", on_delete=models.PROTECT, null=True, related_name="+")
     photos_withheld = models.BooleanField(default=False, db_default=False)
     kind = models.CharField(max_length=10, choices=CurrentChoices(VoiceKind), default=VoiceKind.COMPLAINT)

@@ -29,7 +29,7 @@ class DispatchContent:
     """What the units at work on a matter may read of its reports.
 
     `place` is public, so a message may hold it; the rest is only for a unit's page. `spots` are the locations in the
-    speakers' own words, and may name a door.
+    speakers' own words, and may name a door that the unit is to go to.
     """
 
     text: str

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from datetime import date, datetime, timedelta
 from typing import NamedTuple
 
@@ -15,7 +16,7 @@ from mulin.apps.voice.rules import utilities
 from mulin.apps.voice.rules.alarm_messages import find_alarm_failure
 from mulin.apps.voice.rules.routing import choose_assignment_route
 from mulin.core.access.models import RoleGrant
-from mulin.core.danger.advice import ADVICE, Call, DangerAdvice
+from mulin.core.danger.advice import Call, DangerAdvice, choose_danger_advice
 from mulin.core.danger.reading import detect_danger
 from mulin.core.danger.words import Danger
 from mulin.core.danger.work_reports import read_danger_in_work_report
@@ -71,18 +72,24 @@ def _find_duty_phone(places: list[Place]) -> str:
     return next((place.phone for place in places if place.phone), "")
 
 
-def build_danger_advice(kind: str, path: str) -> DangerAdvice:
+def build_danger_advice(kind: str, path: str, words: str) -> DangerAdvice:
     """Build the advice for a danger at a place, with the local gas and duty numbers where they are set."""
-    advice = ADVICE[Danger(kind)]
     places = _list_places_upwards(path)
-    calls = list(advice.calls)
-
     gas_phone = _find_emergency_phone(places, "gas") if kind == Danger.GAS else ""
-    if gas_phone:
-        calls.insert(0, Call(_("燃气抢修"), gas_phone))
+    gas_line = Call(_("燃气抢修"), gas_phone) if gas_phone else None
+    advice = choose_danger_advice(Danger(kind), words, local_line=gas_line)
+
     if duty_phone := _find_duty_phone(places):
-        calls.append(Call(_("社区值班"), duty_phone))
-    return DangerAdvice(advice.headline, advice.advice, tuple(calls))
+        return replace(advice, calls=(*advice.calls, Call(_("社区值班"), duty_phone)))
+    return advice
+
+
+def build_voice_danger_advice(voice: Voice) -> DangerAdvice:
+    """Build the advice for an urgent report, from all that its speaker has said."""
+    additions = voice.corrections.values_list("words__text", flat=True)
+    comments = voice.evaluations.exclude(comment=None).values_list("comment__text", flat=True)
+    words = "。".join([voice.shown_words, *additions.union(comments)])
+    return build_danger_advice(voice.danger, voice.place_path, words)
 
 
 def _list_repair_calls(path: str, today: date) -> list[Call]:
@@ -123,8 +130,8 @@ def list_danger_warnings(numbers: Sequence[str]) -> list[str]:
     urgent_voices = active_voices.filter(danger_since__isnull=False).exclude(danger="")
 
     warnings = []
-    for voice in urgent_voices.select_related("thread").order_by("pk"):
-        advice = build_danger_advice(voice.danger, voice.place_path)
+    for voice in urgent_voices.select_related("thread", "words").order_by("pk"):
+        advice = build_voice_danger_advice(voice)
         warning = gettext("%(number)s 已标为紧急。登记不能代替报警，请立即提醒反映人：%(advice)s")
         warnings.append(warning % {"number": voice.thread.number, "advice": advice.sentence})
     return warnings
@@ -142,17 +149,19 @@ def find_current_danger_advice(voice: Voice, now: datetime) -> DangerAdvice | No
         or voice.corrections.filter(at__gte=since).exists()
         or voice.evaluations.filter(at__gte=since, solved=False).exists()
     )
-    return build_danger_advice(voice.danger, voice.place_path) if is_current else None
+    return build_voice_danger_advice(voice) if is_current else None
 
 
 def find_advice_for_unit(matter: Matter, now: datetime) -> DangerAdvice | None:
     """Return the advice for a danger that a unit's words on a matter raised within a day, and that is still open."""
     voices = Voice.objects.filter(links__matter=matter, links__undone_at=None, danger_since__isnull=False)
     warning = voices.filter(unit_warned_at__gte=now - ADVICE_LASTS).values_list("unit_warning", flat=True).first()
+    if not warning:
+        return None
 
     # The kind is read from the unit's own words, as the report's may tell what its speaker wrote in private.
-    sign = read_danger_in_work_report(warning, matter.title) if warning else None
-    return build_danger_advice(sign.kind, matter.place_path) if sign and sign.is_sure else None
+    sign = read_danger_in_work_report(warning, matter.title)
+    return build_danger_advice(sign.kind, matter.place_path, warning) if sign and sign.is_sure else None
 
 
 def describe_unreported_danger(text: str, path: str) -> str:
@@ -160,7 +169,7 @@ def describe_unreported_danger(text: str, path: str) -> str:
     kind = detect_danger(text)
     if kind is None:
         return ""
-    return gettext("此内容未登记为诉求，不会向任何人发送提醒。") + build_danger_advice(kind, path).sentence
+    return gettext("此内容未登记为诉求，不会向任何人发送提醒。") + build_danger_advice(kind, path, text).sentence
 
 
 def _list_linked_staff(role: str, path: str, today: date) -> list[Recipient]:

@@ -19,13 +19,14 @@ from mulin.apps.voice.queries.conflicts_of_interest import map_voices_to_people
 from mulin.apps.voice.queries.location import load_community_places
 from mulin.apps.voice.queries.report_place import PlaceMention, find_place_mention, remove_building_mentions
 from mulin.apps.voice.queries.speaker_input import get_public_place_name
+from mulin.apps.voice.queries.unit_reading import SpokenText, clean_texts_for_unit, list_speaker_names
 from mulin.apps.voice.queries.urgency import propose_urgent_category
 from mulin.apps.voice.rules.text_cleaning import is_media_placeholder
 from mulin.apps.voice.rules.titles import find_problem_clause, is_letter
 from mulin.core.access.queries import list_employing_units
 from mulin.core.danger.words import Danger
 from mulin.core.groups.models import Group
-from mulin.core.parsing.personal_details import PersonalDetail, remove_details
+from mulin.core.parsing.personal_details import PersonalDetail
 from mulin.core.people.queries.details_in_text import find_personal_details
 from mulin.core.places.models import Kind
 
@@ -121,19 +122,10 @@ def find_reservation(voice: Voice, *, category: str, unit: Group | None, today: 
     return None
 
 
-def list_speaker_names(voice: Voice) -> list[str]:
-    """Return the names of a report's speaker and of whoever spoke for her, who need not be on the roll."""
-    people = (voice.speaker, voice.spoken_by)
-    return [name for name in (voice.speaker_name, *(person.name for person in people if person)) if name]
-
-
-def _find_details_in_words(voice: Voice) -> list[PersonalDetail]:
-    return find_personal_details(voice.shown_words, names=list_speaker_names(voice))
-
-
 def propose_dispatch_text(voice: Voice) -> str:
     """Return a report's words without personal details; the caller has asked `find_reservation`."""
-    return remove_details(voice.shown_words, _find_details_in_words(voice))
+    (text,) = clean_texts_for_unit([SpokenText(voice, voice.shown_words)], keeps_doors=False)
+    return text
 
 
 def _propose_location(voice: Voice, mention: PlaceMention | None, *, quotes_words: bool) -> str:
@@ -152,8 +144,8 @@ def propose_texts(voice: Voice, mention: PlaceMention | None, *, category: str, 
     if not uses_words:
         return ProposedTexts(where=where)
 
-    details = _find_details_in_words(voice)
-    text = remove_details(voice.shown_words, details)
+    details = find_personal_details(voice.shown_words, names=list_speaker_names(voice))
+    text = propose_dispatch_text(voice)
     title = find_problem_clause(text)
     is_intimate = is_personal and category in _INTIMATE_CATEGORIES
     if is_intimate and is_letter(text):

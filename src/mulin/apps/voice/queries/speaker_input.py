@@ -1,7 +1,8 @@
 """The locations and supplements that a matter's speakers gave, without their identities.
 
 A voice is one resident's report, and its speaker is that resident. A matter is the problem that voices are about.
-A unit reads only what the speaker was told beforehand that it would read. Local workers read everything.
+A unit reads only what the speaker was told beforehand that it would read, as `unit_reading` cleans it. Local workers
+read everything.
 """
 
 from __future__ import annotations
@@ -20,11 +21,17 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice
 from mulin.apps.voice.queries.location import describe_nearest_building
-from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, REPORT_RECORDING, RESIDENT_PHOTO_ROLES
-from mulin.apps.voice.rules.door_numbers import find_door_numbers
+from mulin.apps.voice.queries.unit_reading import SpokenText, clean_texts_for_unit
+from mulin.apps.voice.rules.attachment_roles import (
+    RECORDING_ROLES,
+    REPORT_RECORDING,
+    RESIDENT_PHOTO_ROLES,
+    WITHHOLDABLE_PHOTO_ROLES,
+)
+from mulin.apps.voice.rules.door_numbers import find_door_numbers, read_flat_numbers
 from mulin.apps.voice.rules.second_thoughts import SECOND_THOUGHTS_TIME
 from mulin.core.places.geometry import format_degrees
-from mulin.core.places.models import Kind, list_title_columns
+from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import coarsen_place_to_building
 from mulin.core.records.models import Attachment
@@ -32,13 +39,9 @@ from mulin.core.records.models import Attachment
 MAX_VOICES_SHOWN = 50  # voices that a matter's page loads
 MAX_SUPPLEMENTS_SHOWN = 100  # of the latest things that were added to a matter
 FILE_COLUMNS: dict[str, Any] = {"uuid": UUIDField(), "width": IntegerField(), "height": IntegerField()}
-LOCATION_FIELDS = (  # the columns that a voice's location needs
-    *("thread__number", "state", "place", "where", "for_unit", "lat_e7", "lon_e7"),
-    *Voice.MASKING_COLUMNS,
-    *list_title_columns("spot"),
-)
-# The files that no unit sees: screenshots of a group chat, and the report's own photos if a worker withheld them.
-HIDDEN_FROM_UNIT = Q(audience=Attachment.WORDS) | Q(role="said", thread__voice__photos_withheld=True)
+_WITHHELD_PHOTOS = Q(role__in=WITHHOLDABLE_PHOTO_ROLES, thread__voice__photos_withheld=True)
+# The files that no unit sees: screenshots of a group chat, and a report's photos until a worker sends them.
+HIDDEN_FROM_UNIT = Q(audience=Attachment.WORDS) | _WITHHELD_PHOTOS
 
 
 @dataclass(frozen=True)
@@ -87,17 +90,31 @@ class SpeakerInput:
 
 def _load_located_voices(matter: int) -> QuerySet[Voice]:
     voices = Voice.objects.filter(links__matter=matter, links__undone_at=None)
-    return voices.select_related("thread", "spot").only(*LOCATION_FIELDS).order_by("pk")[:MAX_VOICES_SHOWN]
+    return voices.select_related("thread", "place", "spot", "speaker", "spoken_by").order_by("pk")[:MAX_VOICES_SHOWN]
 
 
-def _build_reported_locations(voices: Iterable[Voice]) -> Iterator[ReportedLocation]:
+def _find_readable_spot(voice: Voice, words: str) -> Place | None:
+    """Return a voice's known place; its building if it is a door that was taken out of the location's `words`."""
+    spot = voice.spot
+    if spot is None or spot.kind != Kind.DOOR:
+        return spot
+
+    flats = read_flat_numbers(spot.number)
+    was_taken_out = flats <= read_flat_numbers(voice.where) and not flats <= read_flat_numbers(words)
+    return coarsen_place_to_building(spot) if was_taken_out else spot
+
+
+def _build_reported_locations(voices: Sequence[Voice], *, staff: bool) -> Iterator[ReportedLocation]:
     """Yield the location that each voice gives for the problem.
 
     `voice.where` is the location in the speaker's words, and `voice.spot` the known place that they name.
     `voice.place` is the speaker's own door, or else the community. That door is stored as the `spot` only if the
     speaker agreed that the unit sees it.
     """
-    for voice in voices:
+    locations = [SpokenText(voice, voice.shown_where, is_location=True) for voice in voices]
+    texts = [location.text for location in locations] if staff else clean_texts_for_unit(locations)
+
+    for voice, words in zip(voices, texts, strict=True):
         point = ""
         beside = ""
         if voice.lat_e7 and voice.lon_e7:
@@ -106,21 +123,19 @@ def _build_reported_locations(voices: Iterable[Voice]) -> Iterator[ReportedLocat
 
         name = ""
         at_home = False
-        if voice.spot:
-            is_named_in_words = build_name_key(voice.spot.title) in build_name_key(voice.where)
-            name = "" if is_named_in_words else voice.spot.title
-            at_home = voice.spot.kind == Kind.DOOR and voice.spot_id == voice.place_id
+        if spot := _find_readable_spot(voice, words):
+            is_named_in_words = build_name_key(spot.title) in build_name_key(words)
+            name = "" if is_named_in_words else spot.title
+            at_home = spot.kind == Kind.DOOR and spot.pk == voice.place_id
 
-        if voice.where or voice.spot or point:
-            yield ReportedLocation(
-                words=voice.shown_where, place=name, at_home=at_home, point=point, nearby_place=beside
-            )
+        if words or spot or point:
+            yield ReportedLocation(words=words, place=name, at_home=at_home, point=point, nearby_place=beside)
 
 
 def list_locations_for_unit(voices: Iterable[Voice]) -> list[ReportedLocation]:
     """Return the locations that the speakers of these reports knew the unit would read, each once."""
     readable_voices = [voice for voice in voices if voice.for_unit and voice.state not in Voice.GONE]
-    return list(dict.fromkeys(_build_reported_locations(readable_voices)))
+    return list(dict.fromkeys(_build_reported_locations(readable_voices, staff=False)))
 
 
 class _SupplementRow(NamedTuple):
@@ -265,6 +280,15 @@ class _UnclaimedFiles:
         self.recordings = {(row.voice, row.at): row.uuid for row in recordings if not row.is_original_recording}
 
 
+def _read_supplement_texts(rows: list[_SupplementRow], voices: dict[int, Voice], *, staff: bool) -> list[str]:
+    """Return each row's text as staff or a unit may read it, which may be ""."""
+    if staff:
+        return [voices[row.voice].hide_caller_details(row.text or "") for row in rows]
+
+    texts = [(row.text or "") if row.for_unit else "" for row in rows]
+    return clean_texts_for_unit([SpokenText(voices[row.voice], text) for row, text in zip(rows, texts, strict=True)])
+
+
 def _build_text_supplements(
     rows: list[_SupplementRow],
     unclaimed: _UnclaimedFiles,
@@ -275,16 +299,16 @@ def _build_text_supplements(
 ) -> list[Supplement]:
     """Return the evaluations and added texts that have words or photos to show; each claims its files."""
     text_rows = [row for row in rows if row.kind not in {"photo", "aloud"}]
+    texts = _read_supplement_texts(text_rows, voices, staff=staff)
+
     supplements = []
-    for row in text_rows:
-        may_read_text = staff or row.for_unit
-        text = row.text if may_read_text else ""
+    for row, text in zip(text_rows, texts, strict=True):
         sent_together = (row.voice, row.at)
         if text or sent_together in unclaimed.photos:
             supplement = Supplement(
                 at=row.at,
                 what=_describe_supplement_kind(row),
-                text=voices[row.voice].hide_caller_details(text or ""),
+                text=text,
                 number=voices[row.voice].thread.number,
                 photos=unclaimed.photos.pop(sent_together, ()),
                 is_unsolved_reason=matter is not None and _supplement_explains_why_unsolved(row, matter),
@@ -355,7 +379,7 @@ def load_locations_and_supplements(
     readable_voices = [voice for voice in active_voices if staff or voice.for_unit]
     located = [voice for voice in readable_voices if voice.where or voice.spot or voice.lat_e7]
     return SpeakerInput(
-        spots=tuple(dict.fromkeys(_build_reported_locations(located))),
+        spots=tuple(dict.fromkeys(_build_reported_locations(located, staff=staff))),
         added=supplements,
         spot_voice_numbers=[voice.thread.number for voice in located],
     )

@@ -1,13 +1,15 @@
-"""Pure functions that detect a speaker's door number in public text."""
+"""Pure functions that detect a speaker's door number in a text, and leave it out of a location."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any, NamedTuple
 
 from mulin.core.parsing import convert_chinese_numerals, normalize_input
+from mulin.core.parsing.personal_details import DetailKind, PersonalDetail, find_written_details
 
+FLAT_DIGITS = 3  # at least: the floor, and two for the flat's number on it
 # The texts of an entry that everybody can read.
 PUBLIC_PAYLOAD_KEYS = (
     "title",
@@ -64,6 +66,53 @@ def find_door_numbers(text: str) -> Iterator[DoorNumber]:
         # Each of the two spellings has its own groups, and only one of them has matched.
         unit = match["unit"] or match["entrance"] or ""
         yield DoorNumber(match["house"], unit, match["door"] or match["number"])
+
+
+def list_written_doors(text: str) -> list[PersonalDetail]:
+    """Return the doors in a text, also those without a building."""
+    return [detail for detail in find_written_details(text) if detail.kind == DetailKind.DOOR]
+
+
+def _list_numbers(text: str) -> list[str]:
+    return re.findall(r"\d+", convert_chinese_numerals(normalize_input(text)))
+
+
+def read_flat_numbers(address: str) -> set[str]:
+    """Return what may be the flat's number in an address; a house in a village has a short one, which stands last.
+
+    >>> read_flat_numbers("3幢2单元四〇二"), read_flat_numbers("3组5号"), read_flat_numbers("菜场东门")
+    ({'402'}, {'5'}, set())
+    """
+    numbers = _list_numbers(address)
+    return {number for number in numbers if len(number) >= FLAT_DIGITS} or set(numbers[-1:])
+
+
+def _describe_floor(door: str, words_before: str) -> str:
+    """Return what a door tells of building, entrance and floor that the words before it do not, in stored Chinese."""
+    *house_numbers, flat = _list_numbers(door) or [""]
+    if len(flat) < FLAT_DIGITS:
+        return door
+
+    before = convert_chinese_numerals(words_before).rstrip(" 的")
+    labels = ("单元",) if before.endswith(("幢", "栋", "座", "号楼", "#")) else ("幢", "单元")
+    house = "".join(number + label for number, label in zip(house_numbers, labels, strict=False))
+
+    floor = flat[:-2]
+    is_floor_named = before.endswith((f"{floor}楼", f"{floor}层"))
+    return house if is_floor_named else f"{house}{floor}楼"
+
+
+def replace_doors_by_floors(text: str, doors: Sequence[PersonalDetail]) -> str:
+    """Return a location with floors in place of these doors of it; a door that tells no floor stays.
+
+    >>> locations = ("5-2-302门口", "3幢2-1203", "三幢四楼402室门口")
+    >>> [replace_doors_by_floors(text, list_written_doors(text)) for text in locations]
+    ['5幢2单元3楼门口', '3幢2单元12楼', '三幢四楼门口']
+    """
+    for door in reversed(doors):
+        words_before = text[: door.start]
+        text = words_before + _describe_floor(door.text, words_before) + text[door.end :]
+    return text
 
 
 def collect_public_texts(payload: Mapping[str, Any]) -> dict[str, str]:

@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.calling import find_person_refusing_calls
+from mulin.apps.voice.queries.speaker_home import get_speaker_home
 from mulin.core.gate import Viewer
 from mulin.core.i18n.date_formats import format_act_moment
 
@@ -130,6 +131,12 @@ def confirmation_status(*, confirmed_day: str, by_another_hand: bool) -> str:
 def has_speaker_known_to(voice: Voice, viewer: Viewer) -> bool:
     """Return whether the viewer may open the speaker's record, which stays behind when a voice is passed on."""
     return voice.speaker is not None and viewer.can("people.read", voice.speaker.place_path)
+
+
+@register.filter
+def speaker_home(voice: Voice, viewer: Viewer) -> str:
+    """Name the speaker's home, as far as the viewer may know it."""
+    return get_speaker_home(voice, viewer).title
 
 
 @register.filter

@@ -12,6 +12,7 @@ from django.utils.translation import gettext_noop
 from mulin.apps.voice.models import Petition
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.queries.petitions import build_petition_letters
+from mulin.apps.voice.queries.speaker_home import get_speaker_home
 from mulin.apps.voice.rules import petition as rules
 from mulin.core import gate
 from mulin.core.exports.pdf_response import needs_large_print, render_pdf_response
@@ -62,8 +63,7 @@ def download_petition_letter(request: Request, number: str, order: int) -> HttpR
         letters = build_petition_letters(load_thread_entries(voice.thread))
         address = voice.address
         if not address:
-            home = voice.speaker.place if voice.speaker else voice.place
-            address = format_full_address(home)
+            address = format_full_address(get_speaker_home(voice, request.viewer))
 
     if not 1 <= order <= len(letters):
         raise Http404

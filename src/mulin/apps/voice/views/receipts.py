@@ -449,7 +449,7 @@ def report_problem_recurred(request: Request, number: str) -> HttpResponse:
 
 _SUCCESS_MESSAGES: dict[str, Callable[[], str]] = {
     SpeakerAction.CONFIRM: lambda: _("已确认记录无误，谢谢您。"),
-    SpeakerAction.SHOW: lambda: _("您的原话已公开。"),
+    SpeakerAction.SHOW: lambda: _("已记下：您同意公开原话。"),
     SpeakerAction.HIDE: lambda: _("您的原话已不再公开。"),
     SpeakerAction.WITHDRAW: lambda: _("您的反映已撤回。"),
     SpeakerAction.FORGET: lambda: _("已撤回，原话已删除。"),

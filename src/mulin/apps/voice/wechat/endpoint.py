@@ -17,7 +17,7 @@ from django.views.decorators.cache import never_cache
 from mulin.apps.voice.actions.alarms import record_undelivered_alarm
 from mulin.apps.voice.forms.fields import UNIT_READS_WORDS_NOTICE
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries.emergency_phones import build_danger_advice, list_holiday_calls
+from mulin.apps.voice.queries.emergency_phones import build_voice_danger_advice, list_holiday_calls
 from mulin.apps.voice.rules.text_cleaning import strip_unstorable_characters
 from mulin.apps.voice.wechat.receiving import (
     IncomingMessage,
@@ -25,6 +25,7 @@ from mulin.apps.voice.wechat.receiving import (
     derive_message_secret,
     receive_wechat_message,
 )
+from mulin.core.danger.advice import DangerAdvice, choose_danger_advice
 from mulin.core.danger.reading import detect_danger
 from mulin.core.notifications.backends import OPENID
 from mulin.core.notifications.failures import Failure
@@ -64,13 +65,13 @@ def _parse_incoming_message(fields: Mapping[str, str]) -> IncomingMessage | None
     return None
 
 
-def _describe_danger(kind: str, path: str) -> str:
-    return build_danger_advice(kind, path).sentence + _("这里不是报警和急救平台，请不要等社区回复。")
+def _describe_danger(advice: DangerAdvice) -> str:
+    return advice.sentence + _("这里不是报警和急救平台，请不要等社区回复。")
 
 
 def _acknowledge_danger_answer(voice: Voice) -> str:
     if voice.danger:
-        return _describe_danger(voice.danger, voice.place_path) + "\n" + _("已标为紧急。")
+        return _describe_danger(build_voice_danger_advice(voice)) + "\n" + _("已标为紧急。")
     return _("好的，社区会照常办理。如果情况有变，请回复“有危险”。")
 
 
@@ -109,7 +110,7 @@ def _list_acknowledgement_lines(message: IncomingMessage, outcome: MessageOutcom
     if message.media_type == "image":
         lines.append(_("照片不公开，承办单位可以看到。"))
     if voice.danger_since:
-        lines.insert(0, _describe_danger(voice.danger, voice.place_path))
+        lines.insert(0, _describe_danger(build_voice_danger_advice(voice)))
     elif voice.is_danger_in_question:
         lines.insert(0, _("现在有人身危险吗？请回复“有危险”或“没有危险”。拿不准，就回复“有危险”。"))
     elif calls := list_holiday_calls(voice, timezone.localdate()):
@@ -169,8 +170,9 @@ def _process_wechat_message(request: Request, fields: Mapping[str, str], now: da
         return _build_wechat_reply_text(request, message, outcome, subject)
     except Refusal as refusal:
         reply = _("这条消息未能登记。%(why)s") % {"why": refusal}
-        danger = detect_danger(message.text)
-        return f"{_describe_danger(danger, '')}\n{reply}" if danger else reply
+        if danger := detect_danger(message.text):
+            reply = _describe_danger(choose_danger_advice(danger, message.text)) + "\n" + reply
+        return reply
 
 
 @declare_page_access(everybody=True, post=True, program=True)

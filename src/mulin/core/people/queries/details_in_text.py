@@ -108,12 +108,17 @@ def find_personal_details(text: str, *, names: Iterable[str] = (), reads_roll: b
     return _drop_parts_of_place_names(text, _drop_public_phones(details))
 
 
-def find_details_of_texts(texts: Sequence[str], *, names: Iterable[str] = ()) -> list[list[PersonalDetail]]:
-    """Return the personal details of each text, reading the roll only once; `names` count as if they were on it."""
+def find_details_of_texts(
+    texts: Sequence[str], *, names: Iterable[str] = (), sure_names: Iterable[str] = ()
+) -> list[list[PersonalDetail]]:
+    """Return the personal details of each text, reading the roll only once.
+
+    `names` count as if they were on the roll. `sure_names`, such as the speaker's, count wherever they stand.
+    """
     separator = "。\n"  # no detail runs across it
     whole_text = separator.join(texts)
     used_names = [name.text for name in find_names(whole_text, names) if _stands_for_a_person(whole_text, name)]
-    details = find_personal_details(whole_text, names=used_names)
+    details = find_personal_details(whole_text, names=[*used_names, *sure_names])
 
     details_of_texts = []
     start = 0
