@@ -34,11 +34,11 @@ _PATTERNS_BY_TOPIC = (
     ),
     (
         _("信访情况"),
-        re.compile("^上访$|[上信]访(?:户|人|对象)|[缠闹涉]访|稳控|维稳|涉稳|管控(?:对象|人员)|重点人[员口]|petition"),
+        re.compile("上访|信访(?:户|人|对象)|[缠闹涉]访|稳控|维稳|涉稳|管控(?:对象|人员)|重点人[员口]|petition"),
     ),
 )
 # A service that is open to all, and everyday words that share a character with one of the above.
-_HARMLESS = re.compile('两癌[”"]?(?:免费)?(?:筛查|检查)|病故|病逝|病假|[微短电]信教')
+_HARMLESS = re.compile('两癌[”"]?(?:免费)?(?:筛查|检查)|病故|病逝|病假|[微短电]信教|[早晚线网]上访|上访[问谈客视]')
 
 # A name of this kind is such a word with what completes it, as in 乳腺癌, 基督教徒 or 刑满释放人员.
 _WORD = "|".join(pattern.pattern for _topic, pattern in _PATTERNS_BY_TOPIC)
