@@ -116,6 +116,14 @@ def test_a_call_for_help_raises_its_alarm_whatever_it_names(street: NewStreet, w
     assert [name for name, _cause in list_urgent_tasks(street)] == ["高立群"]
 
 
+def test_a_call_for_help_is_told_whom_to_ring_and_not_that_nobody_hears_of_it(street: NewStreet) -> None:
+    note = street.open(NOTE, "worker")
+    saved = note.send(door="高立群", text="老人晕倒了，叫不醒", **note.choose("上门", "急需帮助"))
+
+    assert "有人倒下或急病" in saved.text
+    assert "不会向任何人发送提醒" not in saved.text
+
+
 def test_a_shared_note_on_a_forbidden_topic_is_saved_with_advice(street: NewStreet) -> None:
     note = write(street, door="高立群", text="她是基督徒，周日不在家")
     assert "记录涉及宗教信仰" in note.text

@@ -150,7 +150,8 @@ def _store_note(note: DiaryInput, form: NoteForm, by: Viewer, now: datetime) -> 
         warning = advice.sentence if advice else ""
         url = reverse("voice:voice_desk", args=[voice.thread.number])
     else:
-        warning = describe_unreported_danger(entry.text, entry.place.path)
+        _channel, finding = CONTACTS.get(entry.visit_result, ("", ""))
+        warning = describe_unreported_danger(entry.text, entry.place.path, has_alarm=finding == Finding.NEEDS_HELP)
         url = reverse("diary:entry", args=[entry.uuid])
     closing_sentence = warning or _advise_on_sharing(entry)
     return SavedNote(_join_sentences(*sentences, closing_sentence), url, is_warning=bool(warning))

@@ -164,12 +164,17 @@ def find_advice_for_unit(matter: Matter, now: datetime) -> DangerAdvice | None:
     return build_danger_advice(sign.kind, matter.place_path, warning) if sign and sign.is_sure else None
 
 
-def describe_unreported_danger(text: str, path: str) -> str:
-    """Warn the writer of words that show a danger but become no report, such as a private note; else return ""."""
+def describe_unreported_danger(text: str, path: str, *, has_alarm: bool = False) -> str:
+    """Warn the writer of words that show a danger but become no report, such as a private note; else return "".
+
+    `has_alarm` says that she has raised an alarm with them in another way.
+    """
     kind = detect_danger(text)
     if kind is None:
         return ""
-    return gettext("此内容未登记为诉求，不会向任何人发送提醒。") + build_danger_advice(kind, path, text).sentence
+
+    advice = build_danger_advice(kind, path, text).sentence
+    return advice if has_alarm else gettext("此内容未登记为诉求，不会向任何人发送提醒。") + advice
 
 
 def _list_linked_staff(role: str, path: str, today: date) -> list[Recipient]:
