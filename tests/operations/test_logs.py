@@ -13,11 +13,15 @@ from django.test import Client, RequestFactory
 from django.utils.functional import SimpleLazyObject
 from gunicorn.config import Config
 
+from mulin.apps.rounds.models import Round
 from mulin.operations.log_format import JsonFormatter
 from mulin.operations.logs import classify_visitor
 from mulin.operations.serving.gunicorn_server import GunicornLogger
 from mulin.portal import context_processors
+from tests.apps.rounds.running_tables import create_table
+from tests.new_street import NewStreet, street
 
+__all__ = ["street"]
 CANARY = "王桂芳13800001234"
 
 
@@ -165,3 +169,16 @@ def test_the_kind_of_visitor_is_told_and_not_who_it_is(lines: Lines, name: str, 
     viewers = [line["viewer"] for line in lines.all() if line["logger"] == "mulin.request"]
     assert viewers == [kind]
     assert name not in lines.text
+
+
+def test_the_code_of_a_link_is_never_logged(street: NewStreet, lines: Lines) -> None:
+    code = "k7m2q9x4"
+    create_table(selection="")
+    Round.objects.update(link_code=code)
+
+    for path in (f"/rounds/link/{code}/", f"/rounds/link/{code}", f"/help/at/{code}/"):
+        Client().get(path)
+
+    requests = [(line["route"], line["path"]) for line in lines.all() if line["event"] == "request"]
+    assert requests == [("rounds:reply_by_link", ""), ("", ""), ("care:here", "")]
+    assert code not in lines.text

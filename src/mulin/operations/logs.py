@@ -24,7 +24,7 @@ REQUEST_ID_LENGTH = 10
 _REQUEST_ID_GROUP_SIZE = 5
 STATUSES_WITHOUT_PATH = (400, 404)
 FIRST_ERROR_STATUS = 400
-SECRET_PATHS = ("/j/",)  # what follows opens a matter without a login
+SECRET_PARAMETERS = frozenset({"code", "token"})  # a part of an address with such a name may open a page to anybody
 log = logging.getLogger("mulin.request")
 
 
@@ -52,6 +52,15 @@ def _classify_viewer(viewer: Viewer) -> str:
     return "passer-by"
 
 
+def _get_loggable_path(request: HttpRequest, response: HttpResponse) -> str:
+    """Return a request's path, or "" if it may hold a secret or personal data."""
+    # An address that led to no page may hold anything: a name, a number pasted by mistake, a link without its slash.
+    match = request.resolver_match
+    if match is None or response.status_code in STATUSES_WITHOUT_PATH:
+        return ""
+    return request.path if SECRET_PARAMETERS.isdisjoint(match.kwargs) else ""
+
+
 class RequestLogMiddleware:
     """Middleware that gives each request an id and logs one line about it."""
 
@@ -68,11 +77,6 @@ class RequestLogMiddleware:
             response = self.get_response(request)
             response["X-Request-ID"] = number
 
-            # An address that led nowhere may hold anything: a name, a number pasted by mistake.
-            path = "" if response.status_code in STATUSES_WITHOUT_PATH else request.path
-            if path.startswith(SECRET_PATHS):
-                path = ""
-
             route = ""
             if match := getattr(request, "resolver_match", None):
                 route = match.view_name or match.route
@@ -80,7 +84,7 @@ class RequestLogMiddleware:
             fields = {
                 "event": "request",
                 "method": request.method,
-                "path": path,
+                "path": _get_loggable_path(request, response),
                 "route": route,
                 "status": response.status_code,
                 "ms": round(1000 * (time.perf_counter() - start_time)),

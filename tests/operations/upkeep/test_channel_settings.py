@@ -48,6 +48,25 @@ def webhook(group, settings, monkeypatch):
     return f"{url}made-up"
 
 
+@pytest.mark.parametrize(
+    ("channel", "typed"),
+    [
+        ("sms", SMS | {"sms_sign": "", "sms_secret": "typed-secret"}),
+        ("email", MAIL | {"email_port": "80", "email_password": "typed-secret"}),
+        ("wechat", WECHAT | {"wechat_token": "typed-secret", "wechat_aes_key": "typed-secret"}),
+    ],
+)
+def test_a_refused_form_asks_for_its_secrets_again(webhook, operator, channel, typed):
+    form = Page(operator, f"{PAGE}{channel}/?do=set")
+
+    refusal = form.send(**typed)
+
+    assert not SavedChannel.objects.exists()
+    assert "typed-secret" not in refusal.response.text
+    assert "也不再显示，请重新填写" in refusal.text
+    assert "也不再显示" not in form.text
+
+
 def test_sms_is_set_refused_mended_and_removed(provider, webhook, operator, caplog):
     assert TASK not in operator.get("/desk/tasks/").text
 
@@ -174,7 +193,9 @@ def test_a_wrong_value_is_named_and_what_was_typed_is_kept(form_class, typed, wr
     form = form_class(typed, stored={})
 
     assert list(form.errors) == [wrong_field]
-    assert all(value in str(form[name]) for name, value in typed.items() if name != "email_security")
+    secrets = {"sms_secret", "wechat_secret", "wechat_token", "wechat_aes_key", "email_password", "robot_url"}
+    kept_names = {name for name, value in typed.items() if f'value="{value}"' in str(form[name])}
+    assert kept_names - {"email_security"} == typed.keys() - secrets - {"email_security"}
 
 
 @pytest.mark.parametrize(

@@ -61,10 +61,10 @@ class _CopiedField(forms.CharField):
 
 
 class _SecretField(_CopiedField):
-    """A value that is never shown once it is saved. A refused form gives back only what was just typed."""
+    """A value that is never sent back to the browser, not even by a refused form."""
 
     def __init__(self, **options: Any) -> None:
-        super().__init__(widget=forms.PasswordInput({"autocomplete": "new-password"}, render_value=True), **options)
+        super().__init__(widget=forms.PasswordInput({"autocomplete": "new-password"}), **options)
 
 
 def _format_setting_name(field_name: str) -> str:
@@ -91,6 +91,11 @@ class ChannelForm(forms.Form):
                 field.help_text = _("已设置。不填则不变，填写则更换")
             else:
                 field.initial = self.get_stored(name)
+
+        # A sent form is shown only if it was refused. Sent again as it stands, it would keep the old secret, or none.
+        for name, field in self.fields.items():
+            if isinstance(field, _SecretField) and self.data.get(name):
+                field.help_text = _("刚才填写的内容未保存，为安全起见也不再显示，请重新填写")
 
     def adapt_fields(self) -> None:
         """Add or remove fields, before they are given the stored values."""
