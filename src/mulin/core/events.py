@@ -506,6 +506,20 @@ class RollEdited:
 
 
 @dataclass(frozen=True)
+class FamiliesSeparated:
+    """Event: a family that has gone was taken out of the next one's `household`, into `former_household`.
+
+    Both are primary keys. The next family's arrival was typed at `joined_at`. `was_shared` says that the former one
+    was still on the roll there at that time.
+    """
+
+    household: int
+    former_household: int
+    joined_at: datetime
+    was_shared: bool
+
+
+@dataclass(frozen=True)
 class ConsentWithdrawn:
     """Event: a person withdrew consent, for the item numbered `subject` or, if that is empty, for everything.
 

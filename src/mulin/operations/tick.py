@@ -27,7 +27,7 @@ from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import arrangement_checks, delivery, receipts
 from mulin.core.notifications.channel_settings import reencrypt_saved_channels
 from mulin.core.people.actions.data_requests import postpone_data_requests_past_holidays
-from mulin.core.people.changes import departures
+from mulin.core.people.changes import departures, former_families
 from mulin.core.people.queries.identity_numbers import reencrypt_identity_numbers
 from mulin.core.records.days import record_missing_daily_checksums
 from mulin.core.records.recounting import find_calendar_change
@@ -76,6 +76,7 @@ def _follow_working_calendar(now: datetime) -> None:
 def _apply_time_triggered_changes(now: datetime) -> None:
     run_urgent_minute_tasks(now)
     departures.end_rows_of_departed_people(now=now)
+    former_families.separate_former_families()
     participants.create_guests_for_name_only_sign_ups(now=now)
     verdicts.close_evaluation_windows(now=now)
     deadlines.resume_expired_pauses(now=now)

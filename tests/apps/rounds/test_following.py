@@ -218,7 +218,7 @@ def test_the_next_family_reads_nothing_of_a_table_that_is_over(street: NewStreet
     record_departure(person=former_tenant, died=True, **act_now())
     tenant = add_person(name="方晓梅", place=former_tenant.place, **act_now())
 
-    assert tenant.household_id == former_tenant.household_id
+    assert tenant.household_id != former_tenant.household_id
     assert "已缴费" not in str(collect_personal_data(tenant))
     assert list_own_stops(Viewer(ref="login:tenant", person=tenant.uuid)) == []
 

@@ -13,7 +13,7 @@ class RoundsConfig(AppConfig):
     def ready(self) -> None:
         """Register the policies, tasks, history, retention and the filling of forms' gaps."""
         from mulin.apps.rounds import history, policies, results, retention, roll_imports, tasks
-        from mulin.apps.rounds.actions import answers, following, note_attempts
+        from mulin.apps.rounds.actions import answers, following, former_families, note_attempts
         from mulin.apps.rounds.desk import form_rounds, note_part
         from mulin.core import events
         from mulin.core.people import note_parts
@@ -29,4 +29,5 @@ class RoundsConfig(AppConfig):
         note_parts.note_sent.connect(note_part.save_row_parts)
         note_parts.contacts_noted.connect(note_attempts.follow_note_contacts)
         events.subscribe(events.FaultReported, answers.on_fault_reported)
+        events.subscribe(events.FamiliesSeparated, former_families.on_families_separated)
         events.subscribe(events.RollEdited, following.on_roll_edited)

@@ -9,7 +9,7 @@ import json
 from collections import defaultdict
 from collections.abc import Collection
 
-from django.db.models import Max, QuerySet
+from django.db.models import Exists, Max, OuterRef, Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
@@ -17,6 +17,7 @@ from mulin.apps.surveys.models import Invitation, Survey
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Household, Person
+from mulin.core.people.queries import list_current_residents
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import get_community_path
 
@@ -25,11 +26,17 @@ _ESTATE_DEPTH = 3  # the parts of a path down to a compound or hamlet
 _UUIDS_PER_QUERY = 500
 
 
+def _select_households(last: int = 0) -> QuerySet[Household]:
+    """Return the households up to the id `last`, or all; a vacated one only while it stands for an empty flat."""
+    households = Household.objects.filter(pk__lte=last) if last else Household.objects.all()
+    is_occupied = Q(Exists(list_current_residents().filter(household=OuterRef("pk"))))
+    successors = households.filter(is_occupied | Q(pk__gt=OuterRef("pk")), door=OuterRef("door"))
+    return households.filter(is_occupied | ~Exists(successors))
+
+
 def build_sampling_frame(path: str, *, last: int = 0) -> dict[str, list[str]]:
     """Return the UUIDs of a place's households by stratum; with `last`, only those up to that id."""
-    households = Household.objects.filter(door__path__startswith=path, door__ended_on=None)
-    if last:
-        households = households.filter(pk__lte=last)
+    households = _select_households(last).filter(door__path__startswith=path, door__ended_on=None)
 
     estates = Place.objects.filter(path__startswith=path, kind__in=[Kind.COMPOUND, Kind.HAMLET])
     kind_by_estate = dict(estates.values_list("path", "kind"))
@@ -45,7 +52,7 @@ def build_sampling_frame(path: str, *, last: int = 0) -> dict[str, list[str]]:
 
 def count_eligible_households(survey: Survey) -> int:
     """Count the households from which a survey's sample can be drawn."""
-    return Household.objects.filter(door__path__startswith=survey.place_path).count()
+    return _select_households().filter(door__path__startswith=survey.place_path).count()
 
 
 def get_last_household_id() -> int:

@@ -12,7 +12,7 @@ from mulin.core.gate import Viewer
 from mulin.core.people import facts, journal, search
 from mulin.core.people.actions.registration import LONGEST_NAME, clean_birth_year
 from mulin.core.people.changes import departures, reviews
-from mulin.core.people.changes.households import get_or_create_default_households
+from mulin.core.people.changes.households import delete_unused_households, get_or_create_default_households
 from mulin.core.people.changes.relocation import require_residential_place
 from mulin.core.people.models import Departure, Edit, Household, Person
 from mulin.core.people.queries import list_current_residents
@@ -78,6 +78,7 @@ def bulk_register_people(*, listed: Sequence[ImportedPerson], by: Viewer, now: d
         edit.note_registered(new_people)
         edit.watch(known_rows)
         _update_listed_people(known_rows, households, by, now)
+        delete_unused_households(household.pk for household in households.values() if household)
         reviews.review_households_of_newcomers((person.household_id for person in new_people), now)
     return new_people
 

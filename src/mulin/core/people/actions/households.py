@@ -104,7 +104,7 @@ def _get_or_create_empty_household(place: Place) -> Household | None:
     occupied_households = list_households_at_door(place)
     if occupied_households:
         return create_household(place)
-    return get_or_create_household(place)  # a door keeps its last household when everybody has left, so reuse that
+    return get_or_create_household(place)
 
 
 def update_household(
@@ -120,8 +120,8 @@ def update_household(
     gate.require_permission(by, "people.edit", household)
     require_single_head(relations.values())
     new_number = clean_unencrypted_text(number, LONGEST_NUMBER)
-    neighbours = Household.objects.filter(door=household.door_id).exclude(pk=household.pk)
-    is_number_taken = new_number and neighbours.filter(number=new_number).exists()
+    neighbours = list_current_residents().filter(household__door=household.door_id).exclude(household=household)
+    is_number_taken = new_number and neighbours.filter(household__number=new_number).exists()
     require(not is_number_taken, _("该门牌下已有其他家庭使用此户号。"))
 
     with journal.record_edit(Edit.Source.FORM, relations, by=by, now=now):

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from itertools import chain, count
-from typing import Any, cast
+from typing import cast
 
 from django.db import transaction
-from django.db.models import Exists, OuterRef
+from django.db.models import Exists, OuterRef, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.people.facts.households import get_member_sort_key
-from mulin.core.people.models import Household, Person
+from mulin.core.people.models import Change, Household, Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.people.rules.choices import Relation
@@ -78,20 +78,23 @@ def create_household(door: Place, number: str = "") -> Household:
 def get_or_create_default_households(places: Iterable[Place]) -> dict[int, Household | None]:
     """Return, by door, the household that a newcomer joins by default; None where there is a choice."""
     doors = {place.pk: place for place in places if place.kind == Kind.DOOR}
-    states = {
-        "is_occupied": Exists(list_current_residents().filter(household=OuterRef("pk"))),
-        "was_occupied": Exists(Person.records.filter(household=OuterRef("pk"))),
-    }
-    households_by_door: dict[int, list[Any]] = defaultdict(list)
+    is_occupied = Exists(list_current_residents().filter(household=OuterRef("pk")))
+    households_by_door: dict[int, list[Household]] = defaultdict(list)
+    occupied_ids = set[int]()
+    unused_ids = set[int]()
     for door_ids in split_into_batches(list(doors)):
-        for household in Household.objects.filter(door__in=door_ids).annotate(**states).order_by("pk"):
+        stored = list(Household.objects.filter(door__in=door_ids).annotate(is_occupied=is_occupied).order_by("pk"))
+        occupied_ids.update(household.pk for household in stored if household.is_occupied)
+        unused_ids |= _find_never_used_ids([household for household in stored if not household.is_occupied])
+        for household in stored:
             households_by_door[household.door_id].append(household)
 
     defaults: dict[int, Household | None] = {}
     new_households = []
     for door_id, door in doors.items():
         households = households_by_door[door_id]
-        candidates = _list_default_household_candidates(households)
+        occupied = [household for household in households if household.pk in occupied_ids]
+        candidates = occupied or [household for household in households if household.pk in unused_ids]
         if not candidates:
             new_households.append(build_household(door, {household.label for household in households}))
         elif len(candidates) == 1:
@@ -103,16 +106,17 @@ def get_or_create_default_households(places: Iterable[Place]) -> dict[int, House
     return defaults | {household.door_id: household for household in created}
 
 
-def _list_default_household_candidates(households: list[Any]) -> list[Household]:
-    """Return a door's occupied households, or else those never lived in, or else the first vacated one."""
-    occupied = [household for household in households if household.is_occupied]
-    if occupied:
-        return occupied
+def select_household_changes() -> QuerySet[Change]:
+    """Return the residents' moves from one household to another; a correction has no day, and is none."""
+    return Change.objects.standing().filter(field=Change.HOUSEHOLD, on__isnull=False)
 
-    # A 户号 belongs to the family that has left, not to the next one.
-    unnumbered = [household for household in households if not household.number]
-    never_occupied = [household for household in unnumbered if not household.was_occupied]
-    return never_occupied or unnumbered[:1]
+
+def _find_never_used_ids(vacant_households: Sequence[Household]) -> set[int]:
+    """Return the keys of the vacant households that a newcomer may have: nothing of another family hangs on them."""
+    keys = {household.pk for household in vacant_households if not household.number}
+    moves = select_household_changes().filter(old__in=[str(key) for key in keys])
+    vacated_ids = {int(key) for key in moves.values_list("old", flat=True)}
+    return keys - vacated_ids - find_referenced_rows(vacant_households).keys()
 
 
 def get_or_create_household(place: Place) -> Household | None:

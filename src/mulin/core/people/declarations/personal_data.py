@@ -12,6 +12,7 @@ from django.utils.translation import gettext_lazy, ngettext
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.departures import has_died
+from mulin.core.people.changes.households import delete_unused_households
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.declarations import life_events, merging
 from mulin.core.people.facts import list_detail_facts
@@ -23,6 +24,7 @@ from mulin.core.people.models import (
     Delegation,
     Departure,
     Different,
+    Household,
     Merge,
     Person,
     Proof,
@@ -81,7 +83,9 @@ def _list_person_data(person: Person) -> Iterator[PersonalDataRow]:
             yield PersonalDataRow(person.added_at, label, text, where)
 
     if person.household is not None:
-        member_names = person.household.people.exclude(pk=person.pk).order_by("pk").values_list("name", flat=True)
+        # Those who live with her, or who left with her. Anybody else may be of an earlier or a later family.
+        members = person.household.people.filter(left_on=person.left_on).exclude(pk=person.pk)
+        member_names = members.order_by("pk").values_list("name", flat=True)
         members_text = _("、").join(member_names) or _("无其他成员")
         yield PersonalDataRow(person.added_at, _("家庭成员"), members_text, where)
 
@@ -120,7 +124,9 @@ class PersonData(PersonalModel[Person]):
         household = person.household
         rows.delete()
         if household is not None and not household.people.exists():
-            household.delete()
+            # A table's row that lost its household would pass for the whole flat's, and so for the next tenant's.
+            Household.objects.filter(pk=household.pk).update(number="")
+            delete_unused_households([household.pk])
 
 
 @PEOPLE.declare

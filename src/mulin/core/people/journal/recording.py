@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 from mulin.core.dates import to_local_date
 from mulin.core.events import RollEdited
 from mulin.core.gate import Viewer
+from mulin.core.people.changes.former_families import separate_former_families
 from mulin.core.people.journal import dwellings, order
 from mulin.core.people.journal.announcing import announce_edit
 from mulin.core.people.journal.differences import RecordComparison, list_plain_columns, read_mark_id
@@ -176,12 +177,19 @@ class EditRecorder:
     def _announce(self, new_homes: dict[int, tuple[int, int | None]], *, has_departures: bool) -> None:
         place_ids = {*self._registrations.values(), *self._dwellings}
         moves = []
+        left_household_ids = set[int | None]()
         for person_id, state in self._states.items():
             old_home = _read_home(state)
             new_home = new_homes.get(person_id, old_home)
             place_ids.update(place_id for place_id, _household_id in (old_home, new_home))
             if new_home != old_home:
                 moves.append((person_id, *old_home))
+            if has_departures or new_home != old_home:
+                left_household_ids.add(state.columns["household_id"])
+
+        # Those who were typed out after the next tenant was typed in turn out to have left a household of their own.
+        own_ids = separate_former_families({pk for pk in left_household_ids if pk})
+        moves = [(pk, place_id, own_ids.get((pk, old_id or 0), old_id)) for pk, place_id, old_id in moves]
         announce_edit(RollEdited(frozenset(place_ids), tuple(moves), self._now, has_departures or bool(moves)))
 
     def _compare(self, before: RecordState, after: RecordState) -> RecordComparison:
