@@ -7,17 +7,19 @@ from typing import Any
 from uuid import uuid4
 
 import pytest
+from django.http import Http404
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
 from mulin.apps.care.models import Ask, Contact, FollowUp
+from mulin.apps.diary.actions.corrections import set_note_sharing
 from mulin.apps.diary.forms import NoteForm
 from mulin.apps.diary.models import DiaryAddition, DiaryEntry, DiaryPhoto
 from mulin.apps.diary.personal_data import DiaryEntryData
 from mulin.apps.rounds.models import Answer
 from mulin.apps.voice.models import Voice
-from mulin.core.access.actions import create_staff_login
-from mulin.core.access.models import Look
+from mulin.core.access.actions import create_staff_login, grant_role, revoke_role
+from mulin.core.access.models import Look, RoleGrant
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import move_person, record_departure
 from mulin.core.people.changes.erasure import erase_person
@@ -29,7 +31,7 @@ from tests.browsers import signed_in
 from tests.browsing import Page
 from tests.contact_pages import add_resident, list_urgent_tasks, mark_as_alone, read_last_visit
 from tests.new_street import NOW, NewStreet, build_photo, list_verify_findings, street
-from tests.roll_pages import get_person, open_record
+from tests.roll_pages import add_neighbouring_community, get_person, open_record
 from tests.round_pages import start_round
 
 __all__ = ["street"]
@@ -320,3 +322,30 @@ def test_without_scripts_the_next_slip_keeps_the_day(street: NewStreet) -> None:
     form = street.open(NOTE, "worker").press("保存，再记一条", door="贺敏", how="call", result="seen", on="2026-12-20")
 
     assert "高立群，电话，联系上本人。日期：12月20日。" in form.submit(door="高立群", result="seen").text
+
+
+def test_a_transferred_worker_leaves_her_notes_with_the_community(street: NewStreet) -> None:
+    write(street, door="高立群")
+    write(street, door="贺敏", text="借钱的事", private="on")
+    shared_note, private_note = DiaryEntry.objects.order_by("pk")
+    assert (shared_note.is_shared, private_note.is_shared) == (True, False)
+
+    system: dict[str, Any] = {"by": SYSTEM, "now": timezone.now()}
+    login = street.logins["worker"]
+    revoke_role(RoleGrant.objects.get(login=login), **system)
+    grant_role(login, role="worker", place=add_neighbouring_community(street), **system)
+    street.sign_everybody_out()
+
+    for note in (shared_note, private_note):
+        assert street.open(f"/desk/diary/{note.uuid}/", "worker").status == 404
+    for url in ("/desk/diary/", "/desk/diary/?q=借钱", "/desk/diary/shared/"):
+        page = street.open(url, "worker")
+        assert (page.status, WORDS in page.text, "借钱的事" in page.text) == (200, False, False)
+    with pytest.raises(Http404):
+        set_note_sharing(uuid=shared_note.uuid, is_shared=False, by=page.response.wsgi_request.viewer)
+    assert WORDS in street.open(f"/desk/diary/{shared_note.uuid}/", "colleague").text
+
+    diary = street.open("/desk/diary/", "worker")
+    assert "您在原社区写的 2 条记录不再显示" in diary.text
+    diary.follow("日记交接").follow("交接给同事").submit(successor="colleague")
+    assert "借钱的事" in street.open(f"/desk/diary/{private_note.uuid}/", "colleague").text

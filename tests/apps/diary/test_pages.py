@@ -15,7 +15,7 @@ from mulin.core.dates import to_local_date
 from tests.browsers import signed_in
 from tests.world import World
 
-MAX_QUERIES = 12
+MAX_QUERIES = 13
 
 
 def fill_diary(world: World, count: int) -> None:

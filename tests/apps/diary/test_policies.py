@@ -34,7 +34,9 @@ def get_handover_time_of_diary(viewer, entry):
         after the handover      worker
         the secretary's         secretary
         without an author       NOBODY
+        at her former place     NOBODY
     visible: search export | may: own
+        at her former place     NOBODY
         the secretary's         secretary
         without an author       NOBODY
         any other               worker
@@ -61,6 +63,7 @@ def test_who_reads_a_diary_entry(town):
         "after the handover": town.make(DiaryEntry, author=worker, received_at=handed_at + HOUR, follow_on=TODAY),
         "the secretary's": town.make(DiaryEntry, author=town.ref("secretary"), received_at=handed_at - HOUR),
         "without an author": town.make(DiaryEntry, author=""),
+        "at her former place": town.make(DiaryEntry, author=worker, place=town.there, follow_on=TODAY),
     }
 
 

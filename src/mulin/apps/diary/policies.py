@@ -25,7 +25,10 @@ def _build_shared_filter(viewer: Viewer) -> Q:
 
 
 class DiaryPolicy:
-    """Access to notes: the writer, a successor for those handed over, and colleagues for the shared ones."""
+    """Access to notes: the writer, a successor for those handed over, and colleagues for the shared ones.
+
+    The notes stay with their community. A writer who is transferred can only hand them over.
+    """
 
     def visible(self, rows: QuerySet[DiaryEntry], viewer: Viewer, purpose: str) -> QuerySet[DiaryEntry]:
         """Filter to the viewer's own entries; `list` and `print` add handed-over ones, and `read` shared ones too."""
@@ -34,7 +37,7 @@ class DiaryPolicy:
         if not viewer.ref:
             return rows.none()
 
-        is_own = Q(author=viewer.ref)
+        is_own = Q(author=viewer.ref) & viewer.build_scope_filter("voice.record", "place__path")
         if purpose not in {"read", "list", "print"}:
             return rows.filter(is_own)
 
@@ -47,9 +50,8 @@ class DiaryPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: DiaryEntry) -> bool:
         """Allow reading and listing whatever `visible` returns; anything else is for the writer only."""
-        if verb in {"read", "list"}:
-            return self.visible(DiaryEntry.objects.filter(pk=row.pk), viewer, verb).exists()
-        return viewer.ref != "" and row.author == viewer.ref
+        purpose = verb if verb in {"read", "list"} else "own"
+        return self.visible(DiaryEntry.objects.filter(pk=row.pk), viewer, purpose).exists()
 
 
 def register_policies() -> None:

@@ -143,7 +143,8 @@ def list_diary_entries(request: Request) -> HttpResponse:
         per_page=queries.ROWS,
     )
 
-    return render_list(request, listing, "diary/diary.html", {"books": volumes, "late": overdue_count})
+    context = {"books": volumes, "late": overdue_count, "left_behind": queries.count_entries_left_behind(viewer)}
+    return render_list(request, listing, "diary/diary.html", context)
 
 
 @declare_page_access(verb="voice.record")

@@ -29,6 +29,12 @@ def select_diary_entries(viewer: Viewer, *, author: str = "", until: datetime | 
     return prefetch_diary_entry_relations(entries, until).order_by("-heard_at", "-written_at", "-pk")
 
 
+def count_entries_left_behind(viewer: Viewer) -> int:
+    """Count the notes that the viewer wrote where she no longer works."""
+    written = DiaryEntry.objects.filter(author=viewer.ref)
+    return written.exclude(pk__in=gate.filter_visible(written, viewer, "list").values("pk")).count()
+
+
 def prefetch_diary_entry_relations(
     entries: QuerySet[DiaryEntry], until: datetime | None = None
 ) -> QuerySet[DiaryEntry]:
@@ -140,7 +146,8 @@ def count_open_diary_items(viewer: Viewer, *, today: date) -> tuple[int, int]:
 
 def list_residents_at_diary_address(entry: DiaryEntry, viewer: Viewer) -> tuple[list[Household], list[Person]]:
     """Return the households and people at a diary entry's address that the viewer may see."""
-    households_at_door = Household.objects.filter(door=entry.place_id)
+    is_occupied = Exists(list_current_residents().filter(household=OuterRef("pk")))
+    households_at_door = Household.objects.filter(is_occupied | Q(pk=entry.household_id), door=entry.place_id)
     households = list(gate.filter_visible(households_at_door, viewer, "read").order_by("label", "pk"))
 
     is_tagged = Q(pk__in=entry.people.values("pk"))
