@@ -83,7 +83,6 @@ NO_POLICY = {
     "access.CodeSheet": "read only for the account that is signing in",
     "access.OneTimeLink": "never listed; only the MAC of a link is stored",
     "access.Absence": "read for the two colleagues it names, and for those who assign their tasks",
-    "access.SavedView": "read and written only for the login it belongs to",
     "access.TakenTask": "read only for tasks that passed the gate of their own rows",
     "access.Attempt": "counters of tries; never shown",
     "access.LookSeal": "hashes of hours of looks; only the check reads it",

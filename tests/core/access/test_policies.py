@@ -15,7 +15,7 @@ a row (or "any", or "any other") and the roles that get a yes; every other role 
 """
 
 from mulin.core.access import queries
-from mulin.core.access.models import ApiKey, Card, Login, Look, RoleGrant
+from mulin.core.access.models import ApiKey, Card, Login, Look, RoleGrant, SavedView
 from tests.access.tables import access_table
 
 
@@ -129,3 +129,18 @@ def test_who_reads_the_access_log(town):
 )
 def test_who_sees_and_revokes_an_api_key(town):
     return {"key": town.make(ApiKey)}
+
+
+@access_table(
+    SavedView,
+    """
+    visible: list read | may: read
+        the worker's        worker
+        the office's        office
+    visible: erasure
+        the worker's        secretary office
+        the office's        office
+    """,
+)
+def test_who_sees_a_saved_view(town):
+    return {f"the {role}'s": town.make(SavedView, login=town.logins[role]) for role in ("worker", "office")}

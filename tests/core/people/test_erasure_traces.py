@@ -25,6 +25,7 @@ from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
 from mulin.core.people import actions
 from mulin.core.people.actions.marks import set_resident_column
+from mulin.core.people.actions.personal_details import set_identity_number
 from mulin.core.people.guests import create_guest
 from mulin.core.people.models import Mark, Person
 from mulin.core.people.queries.mark_kinds import CONTACT, CONTACT_PHONE, REMARK
@@ -43,6 +44,7 @@ from tests.world import build_world
 
 NAME = "闻秀菊"
 PHONE = "13799990418"
+NUMBER = "990101195003080127"
 
 
 @pytest.fixture
@@ -263,6 +265,51 @@ def test_mention_written_after_the_preview_is_asked_about_first(world, wen):
 def test_names_and_numbers_are_recognised_as_people_type_them(name, phone, text, expected):
     terms = SearchTerms([name], [phone])
     assert rewrite_texts(text, lambda words: terms.erase(words, mark="X")) == expected
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("身份证99010119350308012X办理", "身份证_办理"),
+        ("990101 19350308 012x，", "_，"),
+        ("9901-0119-3503-0801-2×", "_"),
+        ("９９０１０１１９３５０３０８０１２Ｘ", "_"),
+        ("990101\n1935/03/08\n012X", "_"),
+        ("9901011935030801 2 号", "_ 号"),
+        ("末位错了990101193503080127", "末位错了_"),
+        ("旧证990101350308012。", "旧证_。"),
+        ("1380000000199010119350308012X", "13800000001_"),
+        ("990101193503080000，99010119350308****", "_，_"),
+        ("990101********012x", "_"),
+        ("990101193503080132 990101********0132", "990101193503080132 990101********0132"),
+        ("账号6990101350308012", "账号6990101350308012"),
+    ],
+)
+def test_an_identity_number_is_recognised_as_people_type_it(text, expected):
+    terms = SearchTerms([], [], identity_numbers=["99010119350308012X"])
+    assert terms.erase(text, mark="_") == expected
+
+
+@pytest.mark.both_databases
+def test_her_identity_number_goes_also_where_it_stands_alone(world, wen):
+    preview = open_preview(world, wen)
+    assert "档案中没有可读取的身份证号" in preview.text
+    set_identity_number(person=wen, number=NUMBER, by=SYSTEM, now=timezone.now())
+    write_note(world, f"代办救助，证件 {NUMBER[:6]} {NUMBER[6:14]} {NUMBER[14:]}")
+    create_lesson(
+        words=LessonContent("剪纸", f"讲课费付给{NUMBER}"), place=world.gh, by=world.worker, now=timezone.now()
+    )
+
+    preview = preview.open(preview.url)
+    ((label, box),) = read_boxes(preview).items()
+    assert box.checked
+    assert "身份证号相同" in label
+    assert NUMBER not in preview.response.text
+    preview.submit(heard="on")
+
+    assert DiaryEntry.objects.get().text == "代办救助，证件 （已删除）"
+    assert NUMBER not in str(list(apps.get_model("culture.Lesson").objects.values()))
+    assert list_verify_findings() == []
 
 
 def test_catalogue_names_only_what_exists():

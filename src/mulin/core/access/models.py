@@ -269,6 +269,11 @@ class SavedView(models.Model):
         """The URL of the filtered list."""
         return f"{self.path}?{self.query}"
 
+    @property
+    def place_path(self) -> str:
+        """The path of the place where its owner works, or "" if that is none."""
+        return self.login.place.path if self.login.place else ""
+
 
 class Card(models.Model):
     """A paper neighbour card: a QR with a revocable random token, and a PIN that is never printed on it.

@@ -1,4 +1,4 @@
-"""Access policies for logins, role grants, cards, API keys and the access log."""
+"""Access policies for logins, role grants, cards, API keys, saved views and the access log."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from django.db.models import Q, QuerySet
 
 from mulin.core import gate
 from mulin.core.access.actor_names import parse_ref_uuids
-from mulin.core.access.models import ApiKey, Card, Login, Look, RoleGrant
+from mulin.core.access.models import ApiKey, Card, Login, Look, RoleGrant, SavedView
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_uuid
 
@@ -74,9 +74,22 @@ def _is_subdistrict_administrator(viewer: Viewer) -> bool:
     return any(grant.verb == "access.manage" and grant.path.count("/") <= 1 for grant in viewer.grants)
 
 
+class SavedViewPolicy:
+    """Access to saved views: their owner, and with the purpose `erasure` whoever erases residents at her place."""
+
+    def visible(self, rows: QuerySet[SavedView], viewer: Viewer, purpose: str) -> QuerySet[SavedView]:
+        if purpose == "erasure":
+            return rows.filter(viewer.build_scope_filter("people.erase", "login__place__path"))
+        return rows.filter(login__uuid__in=parse_ref_uuids([viewer.ref], "login:"))
+
+    def may(self, viewer: Viewer, verb: str, row: SavedView) -> bool:
+        return self.visible(SavedView.objects.filter(pk=row.pk), viewer, "read").exists()
+
+
 def register_policies() -> None:
     gate.register(Login, LoginPolicy())
     gate.register(RoleGrant, gate.PermissionPolicy("access.manage", "place__path"))
     gate.register(Card, gate.PermissionPolicy("card.issue", "person__place_path"))
     gate.register(Look, AccessLogPolicy())
     gate.register(ApiKey, ApiKeyPolicy())
+    gate.register(SavedView, SavedViewPolicy())

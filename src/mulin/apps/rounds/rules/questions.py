@@ -130,7 +130,8 @@ def load_questions(text: str) -> list[RoundQuestion]:
     """Return the questions in a round's stored JSON."""
     questions = []
     for fields in json.loads(text):
-        fields |= {name: tuple(fields.get(name, ())) for name in _OPTION_FIELDS}
+        # Erasing residents' names and numbers can leave an option empty, or two alike.
+        fields |= {name: tuple(dict.fromkeys(filter(None, fields.get(name, ())))) for name in _OPTION_FIELDS}
         fields["former_options"] = tuple(map(tuple, fields.get("former_options", ())))
         lacks_danger_ticks = fields.pop("lacks_danger_ticks", False)
         question = RoundQuestion(**fields)

@@ -8,6 +8,7 @@ from django.db.models import QuerySet
 from django.shortcuts import get_object_or_404
 from django.utils.translation import gettext as _
 
+from mulin.core import gate
 from mulin.core.access.actor_names import parse_ref_uuids
 from mulin.core.access.models import Login, SavedView
 from mulin.core.gate import Viewer
@@ -18,7 +19,7 @@ MOST_VIEWS = 10  # of one list: more tabs would not be read
 
 def list_saved_views(viewer: Viewer, path: str) -> QuerySet[SavedView]:
     """Return the viewer's saved filters for the list at this path."""
-    return SavedView.objects.filter(login__uuid__in=parse_ref_uuids([viewer.ref], "login:"), path=path).order_by("pk")
+    return gate.filter_visible(SavedView.objects.filter(path=path), viewer, "list").order_by("pk")
 
 
 def create_saved_view(*, name: str, path: str, query: str, by: Viewer) -> SavedView:

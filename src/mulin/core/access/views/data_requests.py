@@ -197,7 +197,7 @@ def _load_erasure_summary(data_request: DataRequest) -> list[data_request_docume
         return []
 
     titles_by_name = {store.name: store.title for store in personal_data.list_personal_data_stores()}
-    titles_by_name[removal.PART] = _("出现姓名或电话的记录")
+    titles_by_name[removal.PART] = _("出现姓名或号码的记录")
     store_results = json.loads(data_request.result) if data_request.result else []
 
     summary = []

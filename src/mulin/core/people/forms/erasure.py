@@ -63,6 +63,7 @@ class ErasureConfirmationForm(forms.Form):
             "erased": list_trace_lines(plan, dict.fromkeys(plan.list_erased_traces(), "")),
             "kept": list_trace_lines(plan, plan.keeping_reasons),
             "boxes": boxes,
+            "knows_identity_number": plan.terms.knows_identity_number,
             "may_be_elsewhere": not is_community_alone() and not all(map(plan.may_describe, plan.scan.traces)),
             "shown": " ".join(choice.token for choice in plan.choices),
         }

@@ -15,6 +15,7 @@ OTHER_TITLE = _("其他记录")
 HIDDEN_TITLE = _("不公开的记录或其他社区的记录")
 TITLES = {
     "access": _("账号"),
+    "access.SavedView": _("列表中保存的视图"),
     "care": _("帮扶记录"),
     "collective": _("集体资产"),
     "collective.Contract": _("合同"),
@@ -49,6 +50,8 @@ TITLES = {
     "reports.SummaryLine": _("工作总结"),
     "reports.SummaryOutline": _("工作总结"),
     "rounds": _("登记表"),
+    "rounds.Round": _("登记表的名称、列和选项"),
+    "rounds.SavedTemplate": _("登记表模板"),
     "sharing": _("借书借物"),
     "sheets": _("填表记录"),
     "surveys": _("问卷"),
@@ -124,6 +127,8 @@ EDITABLE = {
     "reports.Topic": ("words",),
     "rounds.Answer": ("value", "note", "problem"),
     "rounds.Reply": ("name", "door"),
+    "rounds.Round": ("title", "purpose", "selection", "stored_questions", "stored_deleted_columns"),
+    "rounds.SavedTemplate": ("title", "purpose", "selection", "stored_questions"),
     "rounds.Stop": ("prefilled", "typed_name", "typed_door"),
     "sharing.Loan": ("words", "answer", "look_out", "look_back"),
     "sheets.Fill": ("answers", "file_name"),
@@ -150,10 +155,12 @@ NAME_COPIES = (
 )
 # A bare name in one of these says whose the whole row is, so the row is erased with it.
 ROW_NAMES = ("rounds.Reply.name", "rounds.Stop.typed_name")
+# A row is deleted if one of these would equal another row's once the name is gone.
+UNIQUE_TITLES = ("access.SavedView.name",)
 # The tables whose traces are offered for a copy of the data; their app answers `signals.trace_lines_wanted`.
 COPIED = ("rounds.Stop", "rounds.Answer")
-# The gate's purpose where "read" leaves out rows that the viewer could restore.
-READING_PURPOSES = {"rounds.Stop": "deleted"}
+# The gate's purpose where "read" leaves out rows that the viewer could restore, or could ask a colleague about.
+READING_PURPOSES = {"access.SavedView": "erasure", "rounds.Stop": "deleted"}
 # Rows that stay, while their app erases the sealed words in them.
 REQUEST = "voice.Voice"
 OWN_WORDS = (

@@ -40,22 +40,27 @@ class TraceChoice:
 
     @property
     def has_number(self) -> bool:
-        """Whether one of the person's numbers is among the traces; of a guest, only the record's own counts."""
+        """Whether one of her telephone numbers is among the traces; of a guest, only the record's own counts."""
         if self.guest:
             return bool(self.terms.find_numbers(self.guest.phone))
         return any(self.terms.find_numbers(text) for trace in self.traces for text in trace.texts)
 
     @property
+    def has_identity_number(self) -> bool:
+        """Whether the person's whole identity number is among the traces."""
+        return any(self.terms.has_whole_identity_number(text) for trace in self.traces for text in trace.texts)
+
+    @property
     def is_likely(self) -> bool:
-        """Whether name and number agree. A name alone may be a namesake's, and a number alone the family's."""
-        return self.has_name and self.has_number
+        """Whether the traces are surely hers. A name alone may be a namesake's, and a telephone alone the family's."""
+        return self.has_identity_number or (self.has_name and self.has_number)
 
 
 @dataclass
 class TracePlan:
     """Every trace of a person, sorted by what becomes of it.
 
-    `unasked` are the choices that the viewer may not read and in which name and number agree; they are erased.
+    `unasked` are the choices that the viewer may not read and that are surely this person's; they are erased.
     An entry's trace is always in `keeping_reasons`, and also in a choice if it can be hidden.
     """
 
@@ -169,7 +174,7 @@ def _identify_choice(trace: Trace, rows: Mapping[RowKey, TracedRow]) -> Hashable
 
 
 def _add_choice(plan: TracePlan, choice: TraceChoice) -> None:
-    """Ask the viewer about a choice if they may read it; otherwise only name and number together decide."""
+    """Ask the viewer about a choice if they may read it; otherwise it goes only if it is surely this person's."""
     if choice.guest:
         may_ask = plan.rows[Person, choice.guest.pk].may_be_described(plan.viewer)
         may_go_unasked = True

@@ -9,6 +9,7 @@ from datetime import datetime
 from functools import partial
 from typing import Any
 
+from django.db import IntegrityError, transaction
 from django.utils.translation import gettext as _
 
 from mulin.core.db.labels import get_stored_label
@@ -38,12 +39,12 @@ class TraceDecisions:
 
 
 def list_chosen(plan: TracePlan, decisions: TraceDecisions | None) -> list[TraceChoice]:
-    """Return the choices to erase, by default those with name and number; refuse if one has not been shown."""
+    """Return the choices to erase, by default the likely ones; refuse if one has not been shown."""
     if decisions is None:
         return [choice for choice in plan.choices if choice.is_likely]
 
     were_all_shown = all(choice.token in decisions.shown for choice in plan.choices)
-    require(were_all_shown, _("有新增或改动的记录提到该姓名或电话，尚未删除任何资料。请核对后再确认。"))
+    require(were_all_shown, _("有新增或改动的记录提到该姓名或号码，尚未删除任何资料。请核对后再确认。"))
     return [choice for choice in plan.choices if choice.token in decisions.chosen]
 
 
@@ -128,7 +129,13 @@ def _edit_column(trace: Trace, terms: SearchTerms) -> None:
     max_length = getattr(trace.model._meta.get_field(trace.column), "max_length", None)
     if max_length and len(erased_value) > max_length:
         erased_value = rewrite_texts(value, partial(terms.erase, mark=_SHORT_MARK))
-    row.update(**{trace.column: erased_value})
+    try:
+        with transaction.atomic():
+            row.update(**{trace.column: erased_value})
+    except IntegrityError:
+        if trace.label not in catalogue.UNIQUE_TITLES:
+            raise
+        row.delete()
 
 
 def _summarize_remaining_traces(plan: TracePlan, chosen: Sequence[TraceChoice]) -> dict[str, Any]:

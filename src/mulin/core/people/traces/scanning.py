@@ -1,4 +1,4 @@
-"""Searching every text and JSON column of every model for a person's names and telephone numbers.
+"""Searching every text and JSON column of every model for a person's names, telephone and identity numbers.
 
 The rows are read and matched in Python. SQL's `LIKE` sees neither spaces in a number nor escapes in JSON, and the two
 databases' regular expressions differ.
@@ -6,6 +6,7 @@ databases' regular expressions differ.
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
@@ -16,7 +17,8 @@ from django.db import models
 from django.db.models import Model, Q, QuerySet
 
 from mulin.core.people.changes.former_values import NAME
-from mulin.core.people.models import Change, Mark, Person
+from mulin.core.people.encryption import decrypt_identity_number
+from mulin.core.people.models import Change, IdentityNumber, Mark, Person
 from mulin.core.people.queries.mark_kinds import SECOND_PHONE
 from mulin.core.people.rules.phone import looks_like_phone_number
 from mulin.core.people.traces import catalogue
@@ -24,6 +26,8 @@ from mulin.core.people.traces.terms import SearchTerms, list_texts
 
 AnyModel = TypeVar("AnyModel", bound=Model)
 RowKey = tuple[type[Model], Any]  # a model and a primary key
+
+_ESCAPE = re.compile(r"\\[unrt]|%[0-9A-Fa-f]{2}")  # in which JSON or a query may spell a name, or a gap in a number
 
 
 @dataclass(frozen=True)
@@ -71,7 +75,9 @@ def load_search_terms(records: Sequence[Person]) -> SearchTerms:
         rows = apps.get_model(label)._base_manager.filter(**{f"{person_field}__in": records})
         phones.update(filter(looks_like_phone_number, rows.values_list(column, flat=True)))
 
-    return SearchTerms(names, phones, _list_longer_names(name_keys))
+    stored_numbers = IdentityNumber.objects.filter(person__in=records)
+    identity_numbers = set(filter(None, map(decrypt_identity_number, stored_numbers)))
+    return SearchTerms(names, phones, _list_longer_names(name_keys), identity_numbers)
 
 
 def load_name_terms(person: Person) -> SearchTerms:
@@ -123,7 +129,7 @@ def _iter_traces(rows: QuerySet[Any], terms: SearchTerms) -> Iterator[Trace]:
     columns = _list_text_columns(rows.model)
     for pk, *values in rows.order_by("pk").values_list("pk", *columns).iterator(chunk_size=2000):
         row_text = "\n".join(map(str, values))
-        if not terms.occur_in(row_text) and "\\u" not in row_text:  # JSON may spell a name in escapes
+        if not terms.occur_in(row_text) and not _ESCAPE.search(row_text):
             continue
 
         for column, value in zip(columns, values, strict=True):

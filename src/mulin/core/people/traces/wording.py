@@ -109,14 +109,18 @@ def describe_choice(plan: TracePlan, choice: TraceChoice, lines: Mapping[Trace, 
 
 
 def _list_hints(choice: TraceChoice) -> list[str]:
-    if choice.is_likely:
+    if choice.has_identity_number:
+        hints = [_("身份证号相同。")]
+    elif choice.is_likely:
         hints = [_("姓名和电话都相同。")]
     elif choice.guest and choice.guest.phone:
         hints = [_("姓名相同，但电话不同。")]
     elif choice.has_name:
         hints = [_("只有姓名相同，可能是同名的人。")]
-    else:
+    elif choice.has_number:
         hints = [_("只有电话相同，可能是家人共用的号码。")]
+    else:
+        hints = [_("身份证号不完整，可见的部分相同。")]
 
     if choice.guest:
         hints.append(_("勾选后，该来宾的报名等资料一并删除。"))
