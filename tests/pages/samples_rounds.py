@@ -37,9 +37,8 @@ def get_or_create_round(kind: str) -> Round:
 
     now = timezone.now()
     template = TEMPLATES[kind]
-    terms = RoundTerms(
-        title="寒潮探访", due_on=to_local_date(now), purpose=template.purpose, questions=template.questions
-    )
+    title = "寒潮探访" if kind == "welfare" else f"冬季{template.name}"
+    terms = RoundTerms(title=title, due_on=to_local_date(now), purpose=template.purpose, questions=template.questions)
     people = list_person_targets(Person.objects.filter(name__in=["王桂芳", "李志强"]))
 
     (round_,) = create_rounds(kind=kind, terms=terms, targets=TargetList("people", people), by=SYSTEM, now=now)
