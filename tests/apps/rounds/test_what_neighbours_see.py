@@ -12,6 +12,7 @@ from django.apps import apps
 from django.db import connection
 
 from mulin.apps.rounds.actions.columns import ColumnChange, update_column
+from mulin.apps.rounds.actions.replies import read_reply
 from mulin.apps.rounds.models import Attempt, Reply, Round, SavedTemplate
 from mulin.apps.rounds.rules.questions import RoundQuestion, load_questions
 from tests.apps.care.town import sign_in_by_card
@@ -100,6 +101,20 @@ def test_a_column_that_changes_waits_to_be_seen_again(street: NewStreet) -> None
     form = open_own_form()
     assert "取暖" in form.text
     assert REMARK not in form.text
+
+
+def test_a_resident_is_told_of_an_answer_to_a_column_that_was_closed_meanwhile(rice: Page) -> None:
+    link_page = open_to_residents(rice)
+    link_page = link_page.press("向居民开放勾选的列", **tick_all_columns(link_page))
+    form = open_own_form()
+    first_column, _remarks = tick_all_columns(link_page)["columns"]
+    link_page.press("向居民开放勾选的列", columns=[first_column])
+
+    sent = form.send(**{"reply-c3": "是", "reply-c4": "无"})
+
+    assert "改动过的问题没有保存您的回答" in sent.text
+    assert list(read_reply(Reply.objects.get())) == ["c3"]
+    assert "没有保存" not in open_own_form().send(**{"reply-c3": "否"}).text
 
 
 def test_a_copy_of_an_open_table_is_closed(street: NewStreet) -> None:

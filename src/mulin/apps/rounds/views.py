@@ -52,6 +52,14 @@ def _advise_on_danger(request: Request, round_: Round, answers_form: AnswersForm
         messages.warning(request, choose_danger_advice(sign.kind, words).sentence)
 
 
+def _warn_of_closed_columns(request: Request, round_: Round) -> None:
+    """Say so if she has answered a column that was closed or changed while her form was open."""
+    opened_questions = round_.opened_questions
+    closed_keys = [question.key for question in round_.questions if question not in opened_questions]
+    if any(request.POST.get(f"{PREFIX}-{key}") for key in closed_keys):
+        messages.warning(request, _("社区刚改动了这张表，改动过的问题没有保存您的回答。有事请致电社区。"))
+
+
 def _render_reply_form(
     request: Request, round_: Round, sender_form: TokenForm, answers_form: AnswersForm
 ) -> HttpResponse:
@@ -91,6 +99,7 @@ def reply_by_card(request: Request, uuid: UUID) -> HttpResponse:
     data = request.POST if request.method == "POST" else None
     sender_form = TokenForm(data)
     answers_form = AnswersForm(data, sheet=sheet, prefix=PREFIX)
+    _warn_of_closed_columns(request, stop.round)
 
     if sender_form.is_valid() and answers_form.is_valid():
         with catch_refusal() as attempt:
@@ -128,6 +137,7 @@ def reply_by_link(request: Request, code: str) -> HttpResponse:
     data = request.POST if request.method == "POST" else None
     sender_form = SenderForm(data)
     answers_form = AnswersForm(data, sheet=sheet, prefix=PREFIX)
+    _warn_of_closed_columns(request, round_)
 
     if sender_form.is_valid() and answers_form.is_valid():
         with catch_refusal() as attempt:
