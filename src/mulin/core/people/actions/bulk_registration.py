@@ -78,7 +78,10 @@ def bulk_register_people(*, listed: Sequence[ImportedPerson], by: Viewer, now: d
         edit.note_registered(new_people)
         edit.watch(known_rows)
         _update_listed_people(known_rows, households, by, now)
-        delete_unused_households(household.pk for household in households.values() if household)
+
+        # Whoever returns to a vacant flat has her own household again, and leaves the door's new one unused.
+        offered_ids = {household.pk for household in households.values() if household}
+        delete_unused_households(offered_ids - {person.household_id for person in new_people})
         reviews.review_households_of_newcomers((person.household_id for person in new_people), now)
     return new_people
 

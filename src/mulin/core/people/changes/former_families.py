@@ -12,7 +12,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from django.db import transaction
-from django.db.models import BigIntegerField, Exists, OuterRef, Q, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet, TextField
 from django.db.models.functions import Cast
 
 from mulin.core.dates import start_of_day
@@ -33,8 +33,8 @@ def _list_suspect_ids(households: QuerySet[Household]) -> list[int]:
     newcomers = Person.objects.filter(came_later, household=OuterRef("household")).exclude(pk=OuterRef("pk"))
     departed = Person.objects.filter(Exists(newcomers), household__in=households, left_on__isnull=False)
 
-    left_ids = moves.exclude(old="").values(key=Cast("old", BigIntegerField()))
-    left_by_move = households.filter(Exists(Person.objects.filter(household=OuterRef("pk"))), pk__in=left_ids)
+    has_people = Exists(Person.objects.filter(household=OuterRef("pk")))
+    left_by_move = households.alias(key=Cast("pk", TextField())).filter(has_people, key__in=moves.values("old"))
     return sorted({*departed.values_list("household", flat=True), *left_by_move.values_list("pk", flat=True)})
 
 
