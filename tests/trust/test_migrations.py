@@ -27,6 +27,8 @@ REVIEWED: dict[str, str] = {
     "timebank/0006_proof_moves_out.py: DeleteModel Proof": "in Django's state only; `people` takes the table",
     "people/0020_delete_former_values.py: DeleteModel FormerValue": "its rows are moved into the journal first",
     "people/0024_erased_counts.py: DeleteModel ContactCount": "its rows are copied to `ErasedCount` first",
+    "rounds/0016_delete_doubt.py: DeleteModel Doubt": "the words stay; an open review goes to the secretary first",
+    "rounds/0017_open_columns.py: RemoveField counts_after_leaving": "every row with entries now counts after leaving",
     **{
         f"voice/0023_surveys_move_out.py: DeleteModel {name}": "in Django's state only; `surveys` takes the table"
         for name in ("SurveyWords", "SurveyAnswer", "Invitation", "Survey", "PopulationFigure")
