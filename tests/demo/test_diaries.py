@@ -7,7 +7,8 @@ from collections import Counter
 from mulin.apps.diary.models import DiaryAddition, DiaryEntry, DiaryThing, DiaryVoice, Way
 from mulin.apps.diary.queries.entries import load_due_diary_items, select_open_diary_items
 from mulin.apps.voice.models import Matter, Voice
-from mulin.core.gate import Viewer
+from mulin.core.access.models import Login
+from mulin.core.access.viewers import build_login_viewer
 from mulin.demo import build
 from mulin.demo.diaries import WRITERS, load_diary_entries
 
@@ -50,8 +51,9 @@ def test_voices_drawn_from_them_were_answered_or_became_matters(demo: build.Demo
 
 def test_diaries_have_both_overdue_and_due_items(demo: build.DemoInfo) -> None:
     late_flags = []
-    for author in set(DiaryEntry.objects.values_list("author", flat=True)):
-        open_items = select_open_diary_items(Viewer(ref=author, name=""))
+    for username in ("gh-worker", "yx-worker"):
+        author = build_login_viewer(Login.objects.get(username=username), today=demo.today)
+        open_items = select_open_diary_items(author)
         late_flags += [due_item.late for due_item in load_due_diary_items(open_items, today=demo.today)]
 
     assert set(late_flags) == {True, False}

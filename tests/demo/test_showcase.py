@@ -144,7 +144,7 @@ def test_a_morning_has_few_tasks_and_fewer_overdue(
 
 def list_overdue_types(username: str, now: datetime) -> list[str]:
     viewer = build_login_viewer(Login.objects.get(username=username), today=now.date())
-    tasks = list_open_tasks(viewer, now=now)
+    tasks = [task for task in list_open_tasks(viewer, now=now) if not task.kind.suggestion]  # those are never overdue
     return [task.kind.name for task in tasks if task.due < now.date() or (task.ends and task.ends <= now)]
 
 
@@ -152,7 +152,7 @@ def list_overdue_types(username: str, now: datetime) -> list[str]:
 def test_the_first_screens_show_a_well_run_community(settings: Any) -> None:
     settings.MULIN_MODE = "demo"
     # The demo leaves a few tasks overdue on purpose, to show how they look.
-    most_overdue = {"gh-worker": 4, "gh-secretary": 4, "gh-property": 1, "office-1": 9, "callback": 0, "steward": 0}
+    most_overdue = {"gh-worker": 4, "gh-secretary": 4, "gh-property": 1, "office-1": 6, "callback": 0, "steward": 0}
     for username, limit in most_overdue.items():
         overdue_types = list_overdue_types(username, END)
         assert len(overdue_types) <= limit, (username, overdue_types)

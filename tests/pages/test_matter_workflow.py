@@ -96,6 +96,7 @@ def test_matter_judged_unsolved_after_delivery_is_reopened(
     worker.goto(f"{server.url}/desk/voice/{matter_number}/")
     open_next_step(worker, "受理")
     worker.get_by_label("标题").fill("大门台阶缺一块")
+    worker.get_by_label("照片一并发给单位").check()
     worker.get_by_text("添加公开说明").click()
     worker.get_by_label(re.compile("^说明")).fill("雨天容易滑倒，要补平。")
     worker.get_by_label("类别").select_option("shared")
