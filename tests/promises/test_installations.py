@@ -45,6 +45,7 @@ KEPT_ROW_QUERIES = (
     "SELECT number, hash FROM timebank_row",
 )
 LATER_APP_TABLES = ("election_election", "collective_contract", "culture_activity", "sharing_loan")
+DELETED_MODELS = {"rounds.Doubt"}  # a migration drops their rows, so a restore has none to erase
 SURVEY_ANSWERS = "SELECT id FROM voice_surveyanswer"
 COLUMNS = "SELECT m.name, c.* FROM sqlite_master m, pragma_table_info(m.name) c WHERE m.type = 'table'"
 SQLITE_SCHEMA_QUERIES = (
@@ -87,7 +88,9 @@ def count_rows_by_table(home: Home) -> dict[str, int]:
         tables = select_rows(home, "SELECT name FROM pragma_table_list WHERE type = 'table' AND schema = 'main'")
 
     count_queries = [f"SELECT '{name}', COUNT(*) FROM {name}" for _query, name in tables]  # noqa: S608
-    return {name: row_count for _query, name, row_count in select_rows(home, *count_queries)}
+    row_counts = {name: row_count for _query, name, row_count in select_rows(home, *count_queries)}
+    row_counts.pop("sqlite_schema", None)  # its rows are the tables and indexes themselves
+    return row_counts
 
 
 def check_same_tables_as_a_new_installation(home: Home) -> None:
@@ -250,7 +253,7 @@ def test_an_old_set_opens_and_its_keys_name_models_of_today(commit: str, tmp_pat
         assert backup.damaged == []
 
     assert keys.living.keys() >= {"voice.SurveyAnswer", "voice.DiaryEntry"}
-    assert keys.living.keys() <= {stored_label(model) for model in keys_file.rolled()}
+    assert keys.living.keys() - DELETED_MODELS <= {stored_label(model) for model in keys_file.rolled()}
     for label, _dot, name in (field.rpartition(".") for field in keys.emptied):
         assert hasattr(model_of(label), name)
 
