@@ -187,12 +187,14 @@ def _files_in_a_folder_of_their_own(settings: object, _folders: Iterator[Path]) 
 
 @pytest.fixture(autouse=True)
 def _no_time_is_noted() -> Iterator[None]:
-    """Forget the time that a test's worker noted, so that later tests and fixtures may travel without being doubted."""
+    """Forget the times that a test's worker noted, so that later tests and fixtures may travel without an alarm."""
     from mulin.core import clock  # settings first
+    from mulin.operations.upkeep.system_status import HEARTBEAT_FILE  # settings first
 
-    path = clock._get_state_path()
+    state_path = clock._get_state_path()
     yield
-    path.unlink(missing_ok=True)
+    state_path.unlink(missing_ok=True)
+    state_path.with_name(HEARTBEAT_FILE).unlink(missing_ok=True)
 
 
 @pytest.fixture(autouse=True)
