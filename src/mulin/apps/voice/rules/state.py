@@ -23,6 +23,7 @@ class RoundResult(StrEnum):
     UNJUDGED = "unjudged"  # nobody evaluated; never counted as solved
     AGAIN = "again"  # closed, and then a speaker said that it is broken again
     MERGED = "merged"  # continues in another matter, and is counted there
+    WITHDRAWN = "withdrawn"  # nobody asks for it any more; counted in no rate
 
 
 @dataclass(frozen=True)
@@ -67,6 +68,7 @@ class Outcome(StrEnum):
     SOLVED = "solved"
     EXPLAINED = "explained"
     UNJUDGED = "unjudged"
+    WITHDRAWN = "withdrawn"  # its last speaker withdrew; neither solved nor overdue
 
 
 LIVE = frozenset(
@@ -218,6 +220,18 @@ class MatterState:
     entered_late_at: datetime | None = None  # when the start of this round was typed, if that was on a later day
     hotline_deadlines: Mapping[str, datetime] = field(default_factory=dict)  # by voice
     uncapped_due: datetime | None = None  # when its own clock runs out, while a hotline's deadline is earlier
+    withdrawn_at: datetime | None = None  # when its last speaker's withdrawal was typed, until it is kept or ended
+    ends_at: datetime | None = None  # when it then ends by itself; never for a danger or a hotline ticket
+
+    @property
+    def awaits_withdrawal_decision(self) -> bool:
+        """Return whether the last speaker has withdrawn, and a worker has yet to keep or end the matter."""
+        return self.withdrawn_at is not None and self.phase in LIVE
+
+    @property
+    def is_held_back(self) -> bool:
+        """Return whether nothing goes to units until that decision; work on a danger or a hotline ticket goes on."""
+        return self.awaits_withdrawal_decision and self.ends_at is not None
 
     @property
     def hotline_due(self) -> datetime | None:
