@@ -140,18 +140,6 @@ def _dead_rows_are_removed(request: pytest.FixtureRequest, django_db_blocker: Dj
             empty_snapshot.restore()
 
 
-@pytest.fixture(autouse=True)
-def _prebuilt_data_is_replayed(request: pytest.FixtureRequest) -> Iterator[None]:
-    """Let functions marked `@prebuilt` replay the SQL that they ran in an earlier test of the same file.
-
-    A replay is only safe while the test has written nothing else, so `track_writes` watches the test's statements.
-    """
-    from tests.prebuilt import track_writes  # settings first
-
-    with track_writes(str(request.path)):
-        yield
-
-
 @pytest.fixture(scope="session")
 def _folders(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     """Return an endless supply of new folder paths."""

@@ -24,7 +24,6 @@ from mulin.core.places.actions import add_place
 from mulin.core.records.checks import run_integrity_checks
 from tests.browsing import Page
 from tests.core.access.sign_in_steps import sign_in
-from tests.prebuilt import prebuilt
 from tests.world import build_jpeg
 
 NOW = datetime(2026, 12, 28, 10, 0, tzinfo=ZoneInfo("Asia/Shanghai"))
@@ -96,16 +95,11 @@ class NewStreet:
         return self.open("/desk/worklog/new/", role).send(**values)
 
 
-@prebuilt
-def _build_new_street() -> NewStreet:
-    return NewStreet()
-
-
 @pytest.fixture
 def street(db: None, time_machine: TimeMachineFixture) -> NewStreet:
     """A new street on Monday, 28 December 2026."""
     time_machine.move_to(NOW, tick=True)
-    return _build_new_street()
+    return NewStreet()
 
 
 def build_photo(name: str = "photo.jpg", colour: str = "olive") -> SimpleUploadedFile:

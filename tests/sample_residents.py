@@ -11,7 +11,6 @@ from mulin.core.people import encryption, search
 from mulin.core.people.models import Household, IdentityNumber, Mark, Person
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
-from tests.prebuilt import prebuilt
 from tests.world import NOON, World
 
 DAY = date(2026, 6, 30)  # the day that ages are counted to: `lu` turns 80 on it, `gu` the day after
@@ -91,7 +90,6 @@ def _add_identity_number(person: Person, born: str, serial: str) -> str:
     return number
 
 
-@prebuilt
 def build_roll(world: World) -> Roll:
     """Add the twelve to a world, whose own residents stay. `lu` is a member of the party branch."""
     hb = _get_or_create_place("community", "HB", "河埠头社区", world.street)

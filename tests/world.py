@@ -17,7 +17,6 @@ from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import build_name_key
-from tests.prebuilt import prebuilt
 
 NOON = datetime(2026, 3, 2, 4, 0, tzinfo=UTC)  # a Monday, 12:00 in Shanghai
 
@@ -107,7 +106,6 @@ def _create_person(name: str, door: Place, year: int) -> Person:
     return person
 
 
-@prebuilt
 def build_world() -> World:
     """Create the test street."""
     street = _create_place(PlaceKind.STREET, "BG", "百果街道", None, phone="000-12345678")

@@ -18,7 +18,6 @@ from mulin.core.groups.actions import appoint_to_office, create_group
 from mulin.core.groups.models import Group, GroupKind, Office
 from mulin.core.places.actions import add_place, get_or_create_door
 from mulin.core.places.models import Kind, Place
-from tests.prebuilt import prebuilt
 
 NOW = datetime(2026, 11, 24, 2, 0, tzinfo=UTC)  # ten in the morning in Shanghai
 TODAY = date(2026, 11, 24)
@@ -59,7 +58,6 @@ def make_viewer(role: str, at: Place) -> Viewer:
     return Viewer(ref=f"login:{role}", name=role, grants=tuple(Grant(verb, at.path) for verb in ROLES[role].verbs))
 
 
-@prebuilt
 def build() -> Street:
     street = make_place(None, Kind.STREET, "BG", "百果街道")
     gh = make_place(street, Kind.COMMUNITY, "GH", "桂花新村社区")

@@ -18,7 +18,6 @@ from mulin.operations.create_admin import create_or_reset_admin
 from mulin.operations.tick import run_minute_tick
 from tests.browsing import Page
 from tests.core.access.sign_in_steps import sign_in
-from tests.prebuilt import prebuilt
 
 ADMIN = "steward"
 SECRETARY = "桂明月"
@@ -159,7 +158,6 @@ def add_residents(site: Installation, names: Sequence[str], party_members: Seque
     members_preview.submit()
 
 
-@prebuilt
 def set_up_installation() -> None:
     """Set up a street with two communities, its staff, every practice, ten residents and a party branch."""
     staff = (
@@ -173,7 +171,6 @@ def set_up_installation() -> None:
     add_residents(site, RESIDENTS, PARTY_MEMBERS)
 
 
-@prebuilt
 def set_up_small_installation() -> None:
     """Set up one community with a secretary, one worker, every practice, forty residents and a party branch."""
     site = set_up_street(["桂花社区 0571-88001234"], [f"{SECRETARY} 书记 桂花社区", f"{WORKER} 社工 桂花社区"])

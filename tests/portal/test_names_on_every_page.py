@@ -37,7 +37,6 @@ from tests.browsing import Page
 from tests.core.people.hundred_lines import ROWS, UNUSUAL_NAMES, plant_roll
 from tests.new_street import NewStreet
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
-from tests.prebuilt import prebuilt
 
 TEXT = "\n".join(row.line for row in ROWS)
 ASKED_LINES = [row.line for row in ROWS if row.answers == ["?"]]
@@ -49,7 +48,6 @@ SINGLE_ANSWERS = {
 
 
 @pytest.fixture
-@prebuilt
 def names(street: NewStreet) -> dict[Person, str]:
     """The residents whom the table's answers mean; a namesake is missing, and so fails a test."""
     return {person: name for name, person in plant_roll(street.community).items()}

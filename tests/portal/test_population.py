@@ -23,7 +23,6 @@ from mulin.core.people.population import Population
 from mulin.core.refusals import Refusal
 from tests.core.street_setup import sign_in_with_role
 from tests.grids import build_grids
-from tests.prebuilt import prebuilt
 from tests.queries import no_query_per_row
 from tests.sample_month import TYPED, type_june
 from tests.sample_residents import Roll, build_roll
@@ -42,7 +41,6 @@ def world() -> World:
 
 
 @pytest.fixture
-@prebuilt
 def roll(world: World) -> Roll:
     Person.objects.all().delete()
     residents = build_roll(world)

@@ -34,7 +34,6 @@ from mulin.portal.search import page_names
 from tests.apps.rounds.running_tables import create_table, set_answer
 from tests.browsing import Page
 from tests.new_street import NewStreet
-from tests.prebuilt import prebuilt
 
 BOX = {"X-Search-Box": "1"}
 CAR = RoundQuestion("car", "text", "车辆")
@@ -42,7 +41,6 @@ NOTHING = "没有找到相关的居民、记录或功能"
 
 
 @pytest.fixture
-@prebuilt
 def street(db: None) -> NewStreet:
     """A new installation in which 葛秀兰 has a telephone, a car, a daughter and a landlord."""
     street = NewStreet()

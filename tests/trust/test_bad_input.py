@@ -30,7 +30,6 @@ from mulin.core.records.models import Attachment, Entry
 from tests.browsers import signed_in
 from tests.core.records.test_attachments import build_huge_png, build_photo_with_gps
 from tests.media_folder import get_media_folder
-from tests.prebuilt import prebuilt
 from tests.world import World, build_jpeg, build_world
 
 pytestmark = pytest.mark.django_db
@@ -47,7 +46,6 @@ def world() -> World:
 
 
 @pytest.fixture
-@prebuilt
 def number(world: World) -> str:
     """A matter whose unit has promised."""
     now = timezone.now()

@@ -7,7 +7,6 @@ import pytest
 from mulin.apps.care.models import Pair
 from tests.apps.care.town import enlist_as_helper, pair_everybody, record_need
 from tests.browsers import signed_in
-from tests.prebuilt import prebuilt
 from tests.world import World, build_world
 
 
@@ -17,7 +16,6 @@ def world() -> World:
 
 
 @pytest.fixture
-@prebuilt
 def pair(world: World) -> Pair:
     """李志强 helps 王桂芳. Two workers hold a role in their community."""
     for name in ("gh-colleague", "gh-worker"):

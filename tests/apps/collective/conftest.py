@@ -11,7 +11,6 @@ from mulin.core.records import checks
 from tests.apps.collective.cooperative import Cooperative
 from tests.apps.collective.village import Village
 from tests.browsers import signed_in
-from tests.prebuilt import prebuilt
 from tests.world import World, build_world
 
 
@@ -21,13 +20,11 @@ def world(db: None) -> World:
 
 
 @pytest.fixture
-@prebuilt
 def village(world: World) -> Village:
     return Village()
 
 
 @pytest.fixture
-@prebuilt
 def coop(world: World) -> Cooperative:
     return Cooperative(world.gh)
 

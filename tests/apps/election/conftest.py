@@ -3,7 +3,6 @@ from __future__ import annotations
 import pytest
 
 from tests.apps.election.election_setup import Poll
-from tests.prebuilt import prebuilt
 from tests.world import World, build_world
 
 
@@ -13,14 +12,12 @@ def world(db: None) -> World:
 
 
 @pytest.fixture
-@prebuilt
 def hall(world: World) -> Poll:
     """An election by representatives. `list_representatives` lists forty-one and signs them in; nobody stands yet."""
     return Poll(world.committee, by=world.clerk).list_representatives()
 
 
 @pytest.fixture
-@prebuilt
 def town(world: World) -> Poll:
     """Twelve voters are registered and their list is posted."""
     return Poll(world.committee, "residents", by=world.clerk).register()

@@ -38,7 +38,6 @@ from tests.apps.election.election_setup import CREW, FOUR_WIN, Poll
 from tests.browsers import signed_in
 from tests.engines.typeset.pdf_text import extract_pdf_text
 from tests.markup import compact_markup
-from tests.prebuilt import prebuilt
 from tests.queries import no_query_per_row
 from tests.staff_pages import read_rows
 
@@ -260,7 +259,6 @@ def test_the_community_says_who_holds_which_office(hall):
 
 
 @pytest.fixture
-@prebuilt
 def counting_town(world):
     """An election of twelve voters, with an objection, a proxy and a sealed box, whose count has begun."""
     poll = Poll(world.committee, "residents").register(hung=21)  # the list was posted 21 days ago

@@ -26,11 +26,9 @@ from mulin.core.refusals import Refusal
 from tests.apps.governance.meeting_setup import ACTING, add_resident, appoint_member, as_resident
 from tests.core.street_setup import NOW, later, make_group, make_viewer, sign_in_with_role
 from tests.news_stories import list_lines
-from tests.prebuilt import prebuilt
 
 
 @pytest.fixture
-@prebuilt
 def people(town):
     """Twenty-one adults behind eleven doors: three adults or two households are a tenth.
 

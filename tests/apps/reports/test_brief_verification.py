@@ -15,7 +15,6 @@ from mulin.core.dates import to_local_date
 from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from tests.apps.reports.briefs import ASKING, build_deputy, create_matter, create_published_brief
-from tests.prebuilt import prebuilt
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
@@ -27,7 +26,6 @@ def list_findings() -> list[tuple[str, str]]:
 
 
 @pytest.fixture
-@prebuilt
 def published_brief(world: World) -> Brief:
     new_brief, _numbers = create_published_brief(world)
     assert not list_findings()

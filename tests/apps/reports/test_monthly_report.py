@@ -40,7 +40,6 @@ from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.refusals import Changed, Refusal
 from tests.apps.reports.briefs import create_matter, create_two_matters, sign_in_secretary
 from tests.browsers import signed_in
-from tests.prebuilt import prebuilt
 from tests.queries import no_query_per_row
 from tests.world import World, later
 
@@ -50,7 +49,6 @@ W = "{http://schemas.openxmlformats.org/wordprocessingml/2006/main}"
 LINK = re.compile(r'href="(/office/month/2026-03/rows/[^"]+)">(\d+)<')  # the address of a figure's rows, and the figure
 
 
-@prebuilt
 def record_march(world: World) -> None:
     """Record a March with two matters and four voices.
 

@@ -38,7 +38,6 @@ from mulin.core.places.models import Grid
 from mulin.portal.todo.rows import list_task_items
 from tests.core.street_setup import sign_in_with_role
 from tests.grids import build_grids
-from tests.prebuilt import prebuilt
 from tests.queries import no_query_per_row
 from tests.sample_residents import Roll, build_roll
 from tests.staff_pages import read_rows
@@ -48,7 +47,6 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
-@prebuilt
 def world() -> World:
     new_world = build_world()
     Person.objects.all().delete()

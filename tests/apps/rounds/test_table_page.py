@@ -28,7 +28,6 @@ from tests.apps.rounds.running_tables import set_answer
 from tests.browsing import Page
 from tests.contact_pages import mark_as_alone
 from tests.new_street import NewStreet, street
-from tests.prebuilt import prebuilt
 from tests.queries import no_query_per_row
 from tests.roll_pages import add_neighbouring_community, read_csv
 from tests.round_pages import get_stop, press_table_action, type_cell
@@ -69,7 +68,6 @@ def write_cell(street: NewStreet, stop: Stop, question: RoundQuestion, value: st
 
 
 @pytest.fixture
-@prebuilt
 def fees(street: NewStreet) -> str:
     """The address of `FEES`. 贺敏 is 6 and 段建军 101; he lives alone, and 高立群 has said that he does not."""
     for name, year in (("高立群", 1950), ("贺敏", 2020), ("段建军", 1925)):

@@ -21,7 +21,6 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Place
 from mulin.core.records import checks, tasks
 from tests.boundary_values import day, moment
-from tests.prebuilt import prebuilt
 from tests.world import World, build_world
 
 DAY = timedelta(days=1)
@@ -134,7 +133,6 @@ class Town:
         return [str(task.due) for task in tasks.list_open_tasks(self.world.clerk, now=self.now, only=kind)]
 
 
-@prebuilt
 def town() -> Town:
     world = build_world()
     now = timezone.now()

@@ -8,7 +8,6 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Grid, GridPlace, Place
 from tests.apps.sheets.form_filling import Desk
 from tests.browsers import signed_in
-from tests.prebuilt import prebuilt
 from tests.sample_residents import Roll, build_roll
 from tests.world import World, build_world
 
@@ -19,7 +18,6 @@ def world(db: None) -> World:
 
 
 @pytest.fixture
-@prebuilt
 def roll(world: World) -> Roll:
     Person.objects.all().delete()
     sample_roll = build_roll(world)

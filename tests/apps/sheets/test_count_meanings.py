@@ -19,7 +19,6 @@ from mulin.core.people.changes.contacts import replace_contacts
 from mulin.core.people.models import ContactRecord, Mark, Person
 from tests.apps.sheets.form_filling import build_sheet, read_rows, read_text, type_into
 from tests.apps.sheets.test_count_tables import JUNE
-from tests.prebuilt import prebuilt
 from tests.sample_month import TYPED, type_june
 
 GROUPED = build_sheet(
@@ -32,7 +31,6 @@ GROUPED = build_sheet(
 
 
 @pytest.fixture
-@prebuilt
 def june(world, roll):
     type_june(world, roll)
 

@@ -13,14 +13,12 @@ from mulin.core.people.actions.marks import add_resident_mark
 from mulin.core.people.changes.erasure import erase_person
 from mulin.portal.places.actions import merge_communities
 from tests.apps.sheets.form_filling import build_sheet, read_rows
-from tests.prebuilt import prebuilt
 from tests.sample_month import TYPED, type_june
 
 HEADS = "社区 上月末人数 出生 迁入 死亡 迁出 本月末人数 本月末户数"
 
 
 @pytest.fixture(autouse=True)
-@prebuilt
 def june(world, roll):
     type_june(world, roll)
 

@@ -29,12 +29,10 @@ from mulin.core.questions import Question
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from tests.apps.surveys import surveys
-from tests.prebuilt import prebuilt
 from tests.world import World, later
 
 
 @pytest.fixture
-@prebuilt
 def published_survey(world: World) -> Survey:
     return surveys.publish_answered_survey(world.street, world.clerk, total=60)
 

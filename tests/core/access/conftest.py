@@ -18,7 +18,6 @@ from mulin.core.groups.models import Group
 from mulin.core.people import search
 from mulin.core.people.models import Person
 from mulin.core.places.models import Kind, Place
-from tests.prebuilt import prebuilt
 
 NOW = datetime(2026, 11, 24, 2, 0, tzinfo=UTC)  # ten in the morning in Shanghai
 LONG_AGO = date(2020, 1, 1)  # the pages ask the real clock
@@ -74,7 +73,6 @@ def now() -> datetime:
 
 
 @pytest.fixture
-@prebuilt
 def town(db: None) -> Town:
     street = create_place(Kind.STREET, "BG", "柏果街道")
     here = create_place(Kind.COMMUNITY, "GH", "桂花社区", street)

@@ -25,7 +25,6 @@ from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.spreadsheet import read_spreadsheet
 from mulin.core.spreadsheet.fields import guess_column_mapping
 from tests.core.street_setup import NOW, TODAY, Street, build, make_group, make_place, sign_in_with_role
-from tests.prebuilt import prebuilt
 
 pytestmark = pytest.mark.django_db
 LATER = (TODAY + timedelta(days=90)).isoformat()
@@ -69,7 +68,6 @@ def read_xlsx_rows(content: bytes) -> list[tuple[object, ...]]:
 
 
 @pytest.fixture
-@prebuilt
 def town() -> Street:
     """Two estates with a building 5 each, and somebody on every list.
 

@@ -24,7 +24,6 @@ from mulin.core.imports.value_descriptions import build_parsed_preview
 from mulin.core.spreadsheet import read_spreadsheet
 from tests.apps.collective.village import Village
 from tests.core.spreadsheet.files import build_xlsx
-from tests.prebuilt import prebuilt
 from tests.world import build_world
 
 # For each kind: the CSV lines of its headings and three rows, then what is shown for the first row as "cell → value".
@@ -168,7 +167,6 @@ NOTES = ("", "注：金额单位为万元", "单位：平方米", "合计,9")
 
 
 @pytest.fixture
-@prebuilt
 def village(db):
     build_world()
     return Village()

@@ -40,7 +40,6 @@ from mulin.core.people.models import Consent, Mark, MarkKind, Person
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 from tests.grids import build_grids
-from tests.prebuilt import prebuilt
 from tests.queries import record_statements
 from tests.sample_residents import DAY, Roll, build_roll
 from tests.world import NOON, World, build_world
@@ -51,7 +50,6 @@ STEWARD = Viewer(ref="login:steward", grants=(Grant("people.read", "BG/"),))
 
 
 @pytest.fixture
-@prebuilt
 def world() -> World:
     town = build_world()
     Person.objects.all().delete()

@@ -40,7 +40,6 @@ from mulin.core.people.models import Person
 from tests.core.street_setup import sign_in_with_role
 from tests.grids import build_grids
 from tests.markup import compact_markup
-from tests.prebuilt import prebuilt
 from tests.queries import no_query_per_row
 from tests.sample_residents import Roll, build_roll
 from tests.staff_pages import read_rows
@@ -50,7 +49,6 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
-@prebuilt
 def world() -> World:
     town = build_world()
     Person.objects.all().delete()

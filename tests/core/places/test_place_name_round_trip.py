@@ -10,7 +10,6 @@ from mulin.core.places import address, queries
 from mulin.core.places.actions import format_door_name, get_or_create_door
 from mulin.core.places.models import Kind, Place
 from tests.core.street_setup import NOW, build, make_place
-from tests.prebuilt import prebuilt
 
 TO_FULL_WIDTH = str.maketrans({chr(sign): chr(sign + 0xFEE0) for sign in range(0x21, 0x7F)} | {" ": "\u3000"})
 NUMBER = st.integers(1, 99999).map(str)
@@ -37,7 +36,6 @@ def test_every_name_of_a_door_is_read_back(building, building_word, unit, number
 
 
 @pytest.fixture
-@prebuilt
 def town(db):
     """The community `town.gh` and the village `town.yx`, with many kinds of address. `town.at` creates a door."""
     town = build()

@@ -10,7 +10,6 @@ from django.test import Client
 
 from mulin.core.people.models import Person
 from tests.browsers import signed_in
-from tests.prebuilt import prebuilt
 from tests.world import World, build_world
 
 
@@ -21,7 +20,6 @@ def world(db: None, settings: Any) -> World:
 
 
 @pytest.fixture
-@prebuilt
 def people(world: World) -> dict[str, Person]:
     """Four residents registered at 00:30 local time, which is the day before in UTC."""
     Person.objects.all().delete()

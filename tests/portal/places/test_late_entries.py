@@ -40,7 +40,6 @@ from tests.apps.culture.activity_setup import Class
 from tests.browsing import Page
 from tests.new_street import NOW, NewStreet, finish_import, list_verify_findings
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
-from tests.prebuilt import prebuilt
 from tests.roll_pages import get_person, preview_list
 
 
@@ -223,18 +222,13 @@ def test_a_renaming_holds_from_its_day_and_a_wrong_day_is_taken_back(street: New
     assert (count_numberings(4), count_numberings(14)) == (2, 1)
 
 
-@prebuilt
-def _merge_on_the_20th() -> None:
+@pytest.fixture
+def merged(street: NewStreet) -> NewStreet:
+    """桂花社区 went into 荷塘社区, where only 何莲 lived, on 20 December."""
     other = add("BG/", "community", "HT", "荷塘社区")
     create_group(key="HT:committee", kind="committee", name="荷塘社区居委会", place=other, **as_system())
     add_person(name="何莲", place=other, **as_system())
     merge_communities(place=get_place("BG/GH/"), into=other, on=date(2026, 12, 20), **as_system())
-
-
-@pytest.fixture
-def merged(street: NewStreet) -> NewStreet:
-    """桂花社区 went into 荷塘社区, where only 何莲 lived, on 20 December."""
-    _merge_on_the_20th()
     clear_community_cache()
     return street
 
