@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime, timedelta
 
+from mulin.apps.voice.actions.consequences import dispatch_transaction
 from mulin.apps.voice.actions.dispatch_proofs import record_delivery, record_dispatch_opened
 from mulin.apps.voice.models import Dispatch
 from mulin.apps.voice.queries.dispatches import list_undelivered_dispatches, load_unit_reaches, match_urgent_matters
@@ -27,4 +28,5 @@ def settle_unanswered_dispatches(now: datetime) -> None:
         if reaches[dispatch.unit_id].has_login:
             record_dispatch_opened(dispatch, told_at)
         else:
-            record_delivery(Dispatch.objects.filter(pk=dispatch.pk), Dispatch.Proof.TOLD, told_at)
+            with dispatch_transaction(dispatch, now=told_at):
+                record_delivery(Dispatch.objects.filter(pk=dispatch.pk), Dispatch.Proof.TOLD, told_at)

@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice import attention_tasks
 from mulin.apps.voice.actions.alarms import queue_call_request, queue_danger_alarm
+from mulin.apps.voice.actions.consequences import voice_transaction
 from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries.emergency_phones import DUTY
@@ -225,7 +226,7 @@ def _detect_latest_danger(voice: Voice) -> Danger:
 
 def raise_voice_urgency(*, number: str, by: Viewer, now: datetime) -> Voice:
     """Mark a report as urgent, also one that was lowered by mistake; an urgent one stays as it is."""
-    with write_to_register(by=by, now=now) as writer:
+    with voice_transaction(number, by=by, now=now) as writer:
         voice = _lock_voice_for_worker(number, by)
         if not voice.danger:
             open_danger(voice, _detect_latest_danger(voice), now, with_alarm=True)
@@ -235,7 +236,7 @@ def raise_voice_urgency(*, number: str, by: Viewer, now: datetime) -> Voice:
 
 def lower_voice_urgency(*, number: str, by: Viewer, now: datetime, seen: int | None = None) -> Voice:
     """Mark a report as not urgent; only new words or a worker raise it again."""
-    with write_to_register(by=by, now=now) as writer:
+    with voice_transaction(number, by=by, now=now) as writer:
         voice = _lock_voice_for_worker(number, by)
         require_nothing_added_since(voice, seen)
         if voice.danger:

@@ -12,6 +12,7 @@ from django.db.models import Q
 
 from mulin.apps.voice.actions import attention
 from mulin.apps.voice.actions.alarms import queue_call_request
+from mulin.apps.voice.actions.consequences import voice_transaction
 from mulin.apps.voice.actions.locking import (
     get_represented_speaker,
     lock_voice,
@@ -31,7 +32,7 @@ Question = Voice.DangerQuestion
 
 def confirm_danger(*, number: str, by: Viewer, now: datetime) -> Voice:
     """Raise the alarm because somebody is in danger; this holds also after "no" and after the report was accepted."""
-    with write_to_register(by=by, now=now) as writer:
+    with voice_transaction(number, by=by, now=now) as writer:
         voice = lock_voice(number)
         require_speaker_or_worker(by, voice)
         require_active_voice(voice)

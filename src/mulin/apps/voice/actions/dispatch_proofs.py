@@ -6,6 +6,7 @@ from datetime import datetime
 
 from django.db.models import Q, QuerySet
 
+from mulin.apps.voice.actions.consequences import dispatch_transaction
 from mulin.apps.voice.models import Dispatch
 
 
@@ -23,5 +24,6 @@ def record_dispatch_opened(dispatch: Dispatch, now: datetime) -> None:
         return
 
     unopened = Dispatch.objects.filter(pk=dispatch.pk, opened_at=None)
-    record_delivery(unopened, Dispatch.Proof.OPENED, now)
-    unopened.update(opened_at=now)
+    with dispatch_transaction(dispatch, now=now):
+        record_delivery(unopened, Dispatch.Proof.OPENED, now)
+        unopened.update(opened_at=now)

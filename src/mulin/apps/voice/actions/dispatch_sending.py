@@ -8,6 +8,7 @@ from datetime import datetime, timedelta
 from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy
 
+from mulin.apps.voice.actions.consequences import dispatch_transaction
 from mulin.apps.voice.actions.dispatch_proofs import record_delivery
 from mulin.apps.voice.models import Dispatch
 from mulin.apps.voice.queries.dispatch_messages import build_dispatch_message, compute_message_key
@@ -107,7 +108,7 @@ def send_dispatch(work: JobRun) -> None:
         with work.keep_lease_alive():
             failure = _send_in_one_way(dispatch, way, reach, now, may_repeat=may_repeat)
 
-        with work.step():
+        with work.step(), dispatch_transaction(dispatch, now=now):
             if failure is None:
                 _record_accepted_message(attempt, dispatch, way, now)
             else:
@@ -132,7 +133,7 @@ def fetch_dispatch_receipt(work: JobRun) -> None:
         receipt = sending.fetch_sms_receipt(dispatch.mobile, key, sent_at=dispatch.sent_at, now=now)
 
     repeat = work.facts["repeat"] + 1
-    with work.step():
+    with work.step(), dispatch_transaction(dispatch, now=now):
         if receipt.is_delivered:
             record_delivery(attempt, Dispatch.Proof.RECEIPT, now)
         elif receipt.failure:

@@ -14,6 +14,7 @@ from mulin.apps.voice import search
 from mulin.apps.voice.actions import attention, notifying, receipts, recordings, speakers
 from mulin.apps.voice.actions.closing_places import move_voice_to_closing_place
 from mulin.apps.voice.actions.consent import require_guardian_consent, set_voice_publication_consent
+from mulin.apps.voice.actions.consequences import voice_transaction
 from mulin.apps.voice.actions.dispatch_texts import list_sealed_dispatch_texts
 from mulin.apps.voice.actions.former_places import follow_merged_place, record_places_since_heard
 from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH, NOWHERE, ProblemLocation, erase_voice_location
@@ -415,7 +416,7 @@ def add_voice_supplement(
     if not text:  # allowed only with a recording
         text = RECORDING_PLACEHOLDER
 
-    with write_to_register(by=by, now=now) as writer:
+    with voice_transaction(number, by=by, now=now) as writer:
         if idempotency.claim_form_token(key, now=now) is not None:
             return None
         voice = lock_voice(number)
@@ -544,7 +545,7 @@ def _erase_withdrawn_voice(writer: RegisterWriter, voice: Voice, *, by: Viewer, 
 
 def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = False, on: date | None = None) -> Voice:
     """Withdraw one's own report (voice); a matter with other reports continues. `forget` also erases the text."""
-    with write_to_register(by=by, now=now) as writer:
+    with voice_transaction(number, by=by, now=now) as writer:
         locked_matter = speakers.lock_matter_of_voice(writer, number)
         voice = lock_voice(number)
         require_speaker_or_worker(by, voice)

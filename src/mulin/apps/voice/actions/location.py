@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import attention, notifying
+from mulin.apps.voice.actions.consequences import voice_transaction
 from mulin.apps.voice.actions.locking import (
     get_represented_speaker,
     lock_voice,
@@ -116,7 +117,7 @@ def erase_voice_location(voice: Voice) -> None:
 
 def set_voice_location(*, number: str, text: str, at_home: bool, by: Viewer, now: datetime) -> Voice:
     """Record the problem location that a speaker gave when asked, for the unit; the voice's words stay unchanged."""
-    with write_to_register(by=by, now=now) as writer:
+    with voice_transaction(number, by=by, now=now) as writer:
         voice = lock_voice(number)
         gate.require_permission(by, "voice.record", voice)
         require_active_voice(voice)

@@ -8,6 +8,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import notifying
+from mulin.apps.voice.actions.consequences import voice_transaction
 from mulin.apps.voice.actions.location import parse_problem_location
 from mulin.apps.voice.actions.locking import (
     get_represented_speaker,
@@ -20,7 +21,6 @@ from mulin.apps.voice.queries.speaker_choices import SpeakerChoice, map_speaker_
 from mulin.core.gate import Viewer
 from mulin.core.notifications.actions import readdress_pending_notifications
 from mulin.core.records import search as search_index
-from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 
 
@@ -44,7 +44,7 @@ def _set_door_consent(voice: Voice, *, is_on: bool) -> None:
 
 def set_speaker_choice(*, number: str, choice: SpeakerChoice, is_on: bool, by: Viewer, now: datetime) -> Voice:
     """Switch one of a speaker's choices; repeating it changes nothing."""
-    with write_to_register(by=by, now=now) as writer:
+    with voice_transaction(number, by=by, now=now) as writer:
         voice = lock_voice(number)
         require_speaker_or_worker(by, voice)
         require_active_voice(voice)

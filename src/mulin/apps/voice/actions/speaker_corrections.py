@@ -16,6 +16,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions import speakers
+from mulin.apps.voice.actions.consequences import voice_transaction
 from mulin.apps.voice.actions.evaluations import delete_evaluation
 from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
 from mulin.apps.voice.actions.transition import MatterTransaction
@@ -130,7 +131,7 @@ def reassign_voice_speaker(
     The new speaker's card opens the voice, pending notifications are readdressed, and an evaluation that the
     wrong person was asked for is removed. Pass `slip_astray` if the receipt went to the wrong person, to invalidate it.
     """
-    with write_to_register(by=by, now=now) as writer:
+    with voice_transaction(number, by=by, now=now) as writer:
         locked = speakers.lock_matter_of_voice(writer, number)
         voice = lock_voice(number)
         gate.require_permission(by, "voice.record", voice)

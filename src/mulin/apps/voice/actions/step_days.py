@@ -12,6 +12,7 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy as _
 
+from mulin.apps.voice.actions.consequences import derive_consequences
 from mulin.apps.voice.actions.deadlines import (
     compute_dates_after_pause,
     compute_dates_after_resuming,
@@ -324,3 +325,4 @@ def follow_corrected_matter_days(matter: Matter, old_days: Mapping[str, Any], wr
     for step in list_steps(writer.list_thread_entries(matter.thread)):
         if step.name in old_days:
             _save_step_time(matter, step, old_days[step.name])
+    derive_consequences(matter, by=writer.by, now=writer.now)

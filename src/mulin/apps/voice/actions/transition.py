@@ -14,6 +14,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import notifying, speaker_marks
 from mulin.apps.voice.actions.confidential import forbid_naming_confidential_callers
+from mulin.apps.voice.actions.consequences import derive_consequences
 from mulin.apps.voice.actions.dispatch_projection import save_matter_dispatches
 from mulin.apps.voice.actions.escalations import save_matter_escalations
 from mulin.apps.voice.actions.projection import save_matter_state
@@ -77,6 +78,7 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
     saved_rounds: tuple[RoundState, ...] = field(init=False)
     saved_marks: dict[str, SpeakerMark] = field(init=False)
     saved_state: rules.MatterState = field(init=False)  # before `new_entries`
+    is_saved: bool = field(default=False, init=False)
 
     def __post_init__(self) -> None:
         self.saved_state = self.state
@@ -173,6 +175,9 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
 
         notifying.notify_matter_speakers(self.matter, self.new_entries, self.writer)
         self.new_entries = []
+
+        derive_consequences(self.matter, by=self.writer.by, now=self.writer.now, state=self.state)
+        self.is_saved = True
         return self.matter
 
 
@@ -202,3 +207,5 @@ def matter_transaction(
         if not locked.is_replay and by.can("matter.open", locked.matter.place_path):
             locked.date_steps(on)
         yield locked
+        if not (locked.is_replay or locked.is_saved):  # it wrote on the matter's reports or dispatches
+            derive_consequences(locked.matter, by=by, now=now)

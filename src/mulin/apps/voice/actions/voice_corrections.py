@@ -17,6 +17,7 @@ from typing import Any
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import correcting, notifying, speakers
+from mulin.apps.voice.actions.consequences import voice_transaction
 from mulin.apps.voice.actions.locking import (
     get_represented_speaker,
     lock_voice,
@@ -184,7 +185,7 @@ def correct_voice_phone(
 
     Only staff must give a reason. `on_roll` corrects the number in the speaker's resident record too.
     """
-    with write_to_register(by=by, now=now) as writer:
+    with voice_transaction(number, by=by, now=now) as writer:
         locked_matter = speakers.lock_matter_of_voice(writer, number)
         voice = lock_voice(number)
         _require_reason_of_staff(by, voice, reason)
@@ -260,7 +261,7 @@ def correct_voice_photos(
     BadFile
         A photo is invalid.
     """
-    with write_to_register(by=by, now=now) as writer:
+    with voice_transaction(number, by=by, now=now) as writer:
         voice = lock_voice(number)
         _require_reason_of_staff(by, voice, reason)
         is_already_submitted = idempotency.claim_form_token(key, now=now) is not None
