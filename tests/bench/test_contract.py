@@ -194,3 +194,36 @@ def test_a_given_database_is_used_only_if_it_is_empty_or_a_demo(
     demo_details = json.dumps([day, seed, resident_count, action_count])
     Once.objects.create(key=build.BUILT_KEY, at=world.NOON, result=demo_details)
     town.set_up_django_in_folder(tmp_path, url)
+
+
+def test_a_mistyped_page_is_refused_before_the_town_is_built(capsys: pytest.CaptureFixture[str]) -> None:
+    exit_code = cli.main(["bench", "pages", "home", "dsek"])
+
+    assert exit_code == 2
+    assert "没有叫 dsek 的页面；有：home、matter_list、" in capsys.readouterr().out
+
+
+def test_single_pages_miss_no_figure_and_never_replace_the_published_run(
+    fake: SimpleNamespace, tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    page = tmp_path / "performance.md"
+
+    assert cli.main(["bench", "pages", "home", "--quick"]) == 0
+    assert "missing" not in capsys.readouterr().out
+
+    assert cli.main(["bench", "pages", "home", "--quick", "--markdown", str(page)]) == 2
+    assert not page.exists()
+    assert cli.main(["bench", "ledger", "home", "--quick"]) == 2
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize("size", [town.TownSize(residents=1500, matters=0), town.TownSize(residents=5000, matters=600)])
+def test_a_kept_town_of_another_size_is_refused(size: town.TownSize, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(town, "migrate_database", lambda: None)  # the test's database is migrated
+    day, seed, resident_count, action_count = "2026-03-02", 1, 5000, 1
+    demo_details = json.dumps([day, seed, resident_count, action_count])
+    Once.objects.create(key=build.BUILT_KEY, at=world.NOON, result=demo_details)
+
+    town.build_benchmark_town(town.TownSize(residents=5007, matters=0))
+    with pytest.raises(bench.Missing, match="has 5,000 residents and 0 matters, not"):
+        town.build_benchmark_town(size)

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from mulin.apps.voice.models import Matter, Voice
-from mulin.bench import contract, pages
+from mulin.bench import contract, pages, report
 from mulin.bench.pages import measuring, routes, thread_clones
 from mulin.bench.pages.town import SEED, TownSize
 from mulin.core.records import checks
@@ -56,7 +56,7 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     list(thread_clones.clone_matters_to_target_count(TINY.matters, others=10, seed=SEED))
     assert Matter.objects.count() == TINY.matters
 
-    figures = list(pages.bench_all_pages(TINY, rounds=1, times=1))
+    figures = list(pages.bench_pages(TINY, rounds=1, times=1))
     measured_names = (figure.name for figure in figures if figure.value is not None)
     assert contract.list_missing_benchmark_measurements("pages", measured_names) == []
 
@@ -83,6 +83,10 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     measured_pages = {name.partition(".")[0] for name in query_counts_before}
     assert query_counts_before["table_open.queries"] == query_counts_before["table_50.queries"]
     assert measured_pages >= PAGES_THAT_MUST_BE_MEASURED
+    assert {*measured_pages, "ballot_save"} == set(report.list_labelled_subjects("pages"))  # the names that it takes
+
+    named_figures = pages.bench_pages(TINY, rounds=1, times=1, only=["slip", "grids"])
+    assert {figure.name.partition(".")[0] for figure in named_figures} == {"town", "slip", "grids", "memory"}
 
     # With twice as many matters, each page sends as many queries as before.
     list(thread_clones.clone_matters_to_target_count(2 * TINY.matters, others=10, seed=SEED + 1))

@@ -65,6 +65,8 @@ def _format_usage(action: argparse.Action) -> str:
         return flags
 
     value = "|".join(action.choices) if action.choices else action.metavar or action.dest.upper()
-    if action.nargs == "?":
+    if action.nargs == "*":
+        value = f"[{value} ...]"
+    elif action.nargs == "?":
         value = f"[{value}]"
     return f"{flags} {value}".strip()

@@ -39,6 +39,7 @@ class Options:
     database: str = "sqlite"
     quick: bool = False
     million: bool = False
+    pages: tuple[str, ...] = ()  # the only ones to measure; empty for all
     files: dict[str, Path] = field(default_factory=dict)  # --train, --test, --topics, --pbf, --pmed
 
 

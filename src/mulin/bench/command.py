@@ -30,6 +30,10 @@ def run_bench_command(args: argparse.Namespace) -> int:
             print(f"{name:10} {bench.load_benchmark(name).TITLE}")
         return 0
 
+    if args.pages and (args.name != "pages" or args.all or args.markdown):
+        print("不能测量：页面名称只能跟在 pages 后面，且不能与 --all、--markdown 同用。")
+        return 2
+
     if args.all:
         results = [_run_benchmark_in_subprocess(name, args) for name in bench.list_benchmark_names()]
     else:
@@ -50,7 +54,14 @@ def _build_benchmark_options(args: argparse.Namespace) -> bench.Options:
         data_folder = Path(os.environ["MULIN_DATA"])
 
     files = {key: getattr(args, key) for key in FILES if getattr(args, key)}
-    return bench.Options(data=data_folder, database=args.database, quick=args.quick, million=args.million, files=files)
+    return bench.Options(
+        data=data_folder,
+        database=args.database,
+        quick=args.quick,
+        million=args.million,
+        pages=tuple(args.pages),
+        files=files,
+    )
 
 
 def _run_benchmark_in_process(name: str, args: argparse.Namespace) -> dict[str, Any]:
@@ -84,9 +95,8 @@ def _run_benchmark_in_process(name: str, args: argparse.Namespace) -> dict[str, 
         )
         record_and_print_measurement(bench.Figure("run.peak_mb", round(bench.get_peak_memory_mb()), "MB"))
 
-    missing_names = contract.list_missing_benchmark_measurements(
-        name, (figure.name for figure in figures if figure.value is not None)
-    )
+    measured_names = (figure.name for figure in figures if figure.value is not None)
+    missing_names = [] if options.pages else contract.list_missing_benchmark_measurements(name, measured_names)
     for missing_name in missing_names:
         print(f"{missing_name:34} {'—':>12}        missing")
 

@@ -72,6 +72,11 @@ def _load_labels() -> dict[str, dict[str, str]]:
     return tomllib.loads(Path(__file__).with_name("labels.toml").read_text(encoding="utf-8"))
 
 
+def list_labelled_subjects(bench: str) -> list[str]:
+    """Return the names of what a benchmark measures in several ways, such as its pages."""
+    return [name for name in _load_labels()[bench] if "." not in name]
+
+
 def find_figure_label(bench: str, name: str) -> str | None:
     """Return what a figure measures in words: its own label, or those of its subject and its metric."""
     name, _at, size = name.partition("@")

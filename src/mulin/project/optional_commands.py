@@ -45,6 +45,9 @@ def add_bench_parser(commands: Any) -> None:
     """Add the `bench` subcommand to the argument parser."""
     parser = commands.add_parser("bench", help="run benchmarks and compare with similar software")
     parser.add_argument("name", nargs="?", default="", help="the benchmark to run")
+    parser.add_argument(
+        "pages", nargs="*", default=[], metavar="PAGE", help="for pages: measure only these, such as home or desk"
+    )
     parser.add_argument("--list", action="store_true", help="name the benchmarks")
     parser.add_argument("--all", action="store_true", help="run every benchmark, each in a process of its own")
     parser.add_argument(

@@ -8,11 +8,11 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 
-from mulin.bench import Figure, Options, get_peak_memory_mb
+from mulin.bench import Figure, Missing, Options, get_peak_memory_mb, report
 from mulin.bench.cluster import provide_database_url
 from mulin.bench.pages import town
 from mulin.bench.pages.town import FULL, QUICK, TownSize
@@ -21,11 +21,20 @@ TITLE = "pages: CPU and queries of a request at 50,000 residents and 20,000 matt
 
 
 def run(options: Options) -> Iterator[Figure]:
-    """Build or reuse the benchmark town, then measure its pages."""
+    """Build or reuse the benchmark town, then measure its pages, or those that were named."""
+    _require_known_pages(options.pages)
+
     size = QUICK if options.quick else FULL
     rounds, times = (3, 5) if options.quick else (5, 10)
     with _use_benchmark_town(size, options):
-        yield from bench_all_pages(size, rounds=rounds, times=times)
+        yield from bench_pages(size, rounds=rounds, times=times, only=options.pages)
+
+
+def _require_known_pages(names: Collection[str]) -> None:
+    """Refuse a mistyped name now, and not after the minutes in which the town is built."""
+    known_names = report.list_labelled_subjects("pages")
+    if unknown_names := [name for name in names if name not in known_names]:
+        raise Missing(f"没有叫 {'、'.join(unknown_names)} 的页面；有：{'、'.join(known_names)}")
 
 
 def bench_community_page(options: Options) -> Iterator[Figure]:
@@ -53,8 +62,11 @@ def _use_benchmark_town(size: TownSize, options: Options) -> Iterator[None]:
             town.close_database_connections()
 
 
-def bench_all_pages(size: TownSize, *, rounds: int, times: int) -> Iterator[Figure]:
-    """Measure every listed page of the town that is in the database."""
+def bench_pages(size: TownSize, *, rounds: int, times: int, only: Collection[str] = ()) -> Iterator[Figure]:
+    """Measure the listed pages of the town that is in the database, or `only` those of these names.
+
+    The large tables of all pages are added either way, as they weigh on other pages too, such as the office's 待办.
+    """
     from mulin.apps.voice.models import Matter
     from mulin.bench.pages import baseline_views, elections, measuring, routes
     from mulin.core.people.models import Person
@@ -64,10 +76,14 @@ def bench_all_pages(size: TownSize, *, rounds: int, times: int) -> Iterator[Figu
     pages = {route.name: route for route in routes.list_benchmarked_pages(routes.format_today())}
     town.update_planner_statistics()  # listing the pages has added their large tables
     for route in pages.values():
-        yield from measuring.bench_page(route, yardstick=pages[route.yardstick], rounds=rounds, times=times)
+        if not only or route.name in only:
+            yield from measuring.bench_page(route, yardstick=pages[route.yardstick], rounds=rounds, times=times)
 
-    yield from elections.bench_ballot_saving()
-    yield _bench_monthly_indicators()
+    if not only or "ballot_save" in only:
+        yield from elections.bench_ballot_saving()
+    if not only:
+        yield _bench_monthly_indicators()
+
     baseline_views.delete_baseline_benchmark_voices()
     yield Figure("memory.peak_mb", round(get_peak_memory_mb(), 1), "MB", note=f"load {measuring.format_load_average()}")
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import os
 import shutil
 import sys
@@ -15,6 +16,7 @@ from mulin.bench import Missing
 from mulin.operations.installing.schema_dump import migrate_database
 
 SEED = 1
+RESIDENT_TOLERANCE = 0.05  # households are seeded whole, so a town has a few more or fewer
 
 
 @dataclass(frozen=True)
@@ -109,16 +111,25 @@ def update_planner_statistics() -> None:
         cursor.execute("ANALYZE")
 
 
-def is_benchmark_town_built(size: TownSize) -> bool:
-    """Return whether the database already holds a benchmark town of this size."""
+def _require_town_of_size(size: TownSize) -> None:
+    """Refuse a town of another size, whose figures would be taken for those of this one."""
     from django.db import connection
 
     from mulin.apps.voice.models import Matter
     from mulin.demo import build
 
-    if "voice_matter" not in connection.introspection.table_names():
-        return False
-    return build.find_installed_demo() is not None and Matter.objects.count() >= size.matters
+    demo = build.find_demo_info()
+    resident_count = demo.residents if demo else 0  # as it was built, before any large table was added
+    matter_count = Matter.objects.count()
+    has_residents = math.isclose(resident_count, size.residents, rel_tol=RESIDENT_TOLERANCE)
+    if has_residents and matter_count == size.matters:
+        return
+
+    remedy = f"Delete {size.folder}" if connection.vendor == "sqlite" else "Name an empty database in DATABASE_URL"
+    raise Missing(
+        f"The town has {resident_count:,} residents and {matter_count:,} matters, "
+        f"not {size.residents:,} and {size.matters:,}. {remedy}, and it is built anew."
+    )
 
 
 def build_benchmark_town(size: TownSize) -> None:
@@ -127,14 +138,15 @@ def build_benchmark_town(size: TownSize) -> None:
     Raises
     ------
     Missing
-        The town that was built fails the integrity checks.
+        The town is of another size, or was built and fails the integrity checks.
     """
     from django.db import connection
 
     from mulin.demo import build
 
-    if is_benchmark_town_built(size):
+    if build.find_installed_demo():
         migrate_database()
+        _require_town_of_size(size)
         return
 
     if connection.vendor == "sqlite":
@@ -149,6 +161,7 @@ def build_benchmark_town(size: TownSize) -> None:
 
     if findings:
         raise Missing("；".join(findings[:5]))
+    _require_town_of_size(size)
 
 
 def switch_to_database_copy(size: TownSize) -> None:
