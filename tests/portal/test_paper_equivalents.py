@@ -10,7 +10,7 @@ from django.urls import URLPattern, URLResolver, get_resolver
 
 from mulin.core.web.pages import PageAccess
 from mulin.portal.paper import FORMS
-from mulin.portal.paper_equivalents import EXEMPT_PAGES, MACHINE_ENDPOINTS, OFFLINE_EQUIVALENTS
+from tests.portal.paper_equivalents import EXEMPT_PAGES, MACHINE_ENDPOINTS, OFFLINE_EQUIVALENTS
 
 
 def list_page_access(resolver: URLResolver, prefix: str = "") -> Iterator[tuple[str, PageAccess]]:

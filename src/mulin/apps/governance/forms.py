@@ -76,12 +76,6 @@ class ReasonForm(forms.Form):
     reason = PublicTextField(label=_("理由（公开）"), max_length=200)
 
 
-class MandateEndForm(ReasonForm):
-    """The form for why and when a mandate ended."""
-
-    on = ActDayField(label=_("终止日期"))
-
-
 class MandateForm(TokenForm):
     """The form for a mandate from an assembly to the representatives: subjects, source and period."""
 

@@ -424,20 +424,6 @@ def find_task_handlers(
     return handlers
 
 
-def split_task_keys(tasks: Sequence[Task], viewer: Viewer, now: datetime) -> tuple[set[str], set[str]]:
-    """Return the keys of the viewer's own tasks (我的 on 待办), and those of the tasks that a colleague handles."""
-    assignees = find_task_assignees(tasks, viewer, to_local_date(now), now)
-    own_keys = set()
-    colleagues_keys = set()
-    for task in tasks:
-        assignee = assignees[compute_task_hash(task)]
-        if assignee.is_mine:
-            own_keys.add(task.key)
-        elif assignee.is_handler:
-            colleagues_keys.add(task.key)
-    return own_keys, colleagues_keys
-
-
 def may_assign_task(viewer: Viewer, task: Task) -> bool:
     """Return whether the viewer may put a task of her list in a colleague's name."""
     is_in_charge = viewer.can(ASSIGN, task.place) if task.place else viewer.can_somewhere(ASSIGN)

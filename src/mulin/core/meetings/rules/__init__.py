@@ -44,7 +44,6 @@ from mulin.core.meetings.rules.tally import (
     require_plausible_tally,
 )
 from mulin.core.meetings.rules.validity import (
-    ACTS,
     SIGN_IN_LEAD_TIME,
     ProcedureViolation,
     count_notice_days_late,
@@ -54,7 +53,6 @@ from mulin.core.meetings.rules.validity import (
 )
 
 __all__ = [
-    "ACTS",
     "HELD_PHASES",
     "LOCAL",
     "MAX_TIME_AHEAD",

@@ -18,7 +18,6 @@ from mulin.core.meetings.rules.state import HELD_PHASES, AgendaItemState, Meetin
 from mulin.core.refusals import Refusal
 
 SIGN_IN_LEAD_TIME = timedelta(hours=3)  # how long before the start people may sign in
-ACTS = ("notice", "open", "vote", "close", "post_minutes", "confirm", "resolve", "post_resolution")
 
 
 @dataclass(frozen=True)
@@ -35,8 +34,8 @@ def list_meeting_action_violations(
 ) -> list[ProcedureViolation]:
     """List the procedure violations that an action would cause at a moment; empty if there are none.
 
-    `act` is one of `ACTS`. `item` is an agenda item's order, that is, its number on the agenda and its key in
-    `meeting.items`; the acts "vote" and "resolve" use it. For "notice", `at` is when the notice is posted.
+    `act` is a key of `_CHECKS_BY_ACTION`. `item` is an agenda item's order, that is, its number on the agenda and its
+    key in `meeting.items`; the acts "vote" and "resolve" use it. For "notice", `at` is when the notice is posted.
     """
     return list(_CHECKS_BY_ACTION[act](procedure, meeting, at, item))
 
