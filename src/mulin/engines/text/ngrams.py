@@ -19,7 +19,6 @@ from mulin.engines.text.tokens import normal
 
 _BITS = 21  # a code point is below 2**21
 _LAST_CHARACTER_MASK = (1 << _BITS) - 1
-MAX_NGRAM_LENGTH = 3
 Grams = npt.NDArray[np.int64]
 Floats = npt.NDArray[np.float32]
 
