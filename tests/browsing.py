@@ -88,7 +88,10 @@ class Page:
             values[name].append(value)
 
         for name, value in typed.items():
-            option_path = ".//select[@name=$name]//option[starts-with(normalize-space(), $text)]/@value"
+            option_path = (
+                ".//select[@name=$name]//option[starts-with(normalize-space(), $text)]/@value"
+                " | .//label[starts-with(normalize-space(), $text)]/input[@name='unit'][@name=$name]/@value"
+            )
             # lxml refuses control characters in an XPath variable.
             may_be_option_text = isinstance(value, str) and value and value.isprintable()
             options = form.xpath(option_path, name=name, text=value) if may_be_option_text else []

@@ -270,7 +270,7 @@ for name in ("judge_undo", "slip_clear"):
     not_a_page(f"voice:{name}", "a button of her list")
 page("voice:slip", done, prepare=her_slip)
 page("voice:judge", done, prepare=her_slip)
-for name in ("more", "again", "confirm", "show", "hide", "withdraw", "forget", "own_phone", "own_photos"):
+for name in ("more", "again", "confirm", "show", "hide", "withdraw", "forget", "restore", "own_phone", "own_photos"):
     page(f"voice:{name}", done, prepare=her_slip)
 page("voice:intake", sign_in=as_worker, desk=True)
 page("voice:tickets", sign_in=as_worker, desk=True)
@@ -316,6 +316,7 @@ page("voice:voice_do", lambda: waiting() | {"what": "open"}, sign_in=as_worker, 
 page("voice:desk", sign_in=as_worker, desk=True)
 page("voice:desk", query="?state=late", sign_in=as_office, desk=True)
 page("voice:voice_desk", waiting, query="?back=next", sign_in=as_worker, desk=True)
+page("voice:matter_desk", running, query="?do=ask", sign_in=as_worker, desk=True)
 page("voice:matter_desk", running, query="?do=promise", sign_in=as_worker, desk=True)
 page("voice:matter_desk", running, query="?do=correct", sign_in=as_worker, desk=True)
 page("voice:matter_desk", running, sign_in=as_worker, desk=True)

@@ -38,6 +38,7 @@ OFFLINE_EQUIVALENTS = {
     "voice:hide": OfflineEquivalent("voice:hers", "own"),
     "voice:withdraw": OfflineEquivalent("voice:hers", "own"),
     "voice:forget": OfflineEquivalent("voice:hers", "own"),
+    "voice:restore": OfflineEquivalent("voice:hers", "own"),
     "voice:me_too": OfflineEquivalent("voice:intake", "say"),
     "voice:recognise": OfflineEquivalent("voice:known", "own"),
     "voice:thread": OfflineEquivalent("voice:thread", "say"),

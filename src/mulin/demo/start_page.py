@@ -82,7 +82,7 @@ ROLES = (
     DemoRole(
         "office",
         gettext_lazy("街道办"),
-        gettext_lazy("查看街道概览，催办、督办、转派事项"),
+        gettext_lazy("查看街道概览，催办、督办、改派事项"),
         "building-2",
         username="office-1",
         to="reports:office",

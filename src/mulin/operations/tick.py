@@ -16,7 +16,7 @@ from mulin.apps.sharing.actions import request_expiry
 from mulin.apps.surveys.actions import lifecycle as surveys
 from mulin.apps.timebank.actions import anchoring, claims
 from mulin.apps.timebank.actions import departures as help_departures
-from mulin.apps.voice.actions import deadlines, holidays, unit_contacts, verdicts
+from mulin.apps.voice.actions import deadlines, holidays, unit_contacts, verdicts, withdrawals
 from mulin.core.access import rate_limits
 from mulin.core.access.actions import seal_pending_access_log
 from mulin.core.dates import to_local_date
@@ -79,6 +79,7 @@ def _apply_time_triggered_changes(now: datetime) -> None:
     former_families.separate_former_families()
     participants.create_guests_for_name_only_sign_ups(now=now)
     verdicts.close_evaluation_windows(now=now)
+    withdrawals.end_undecided_matters(now=now)
     deadlines.resume_expired_pauses(now=now)
     _follow_working_calendar(now)
     deadlines.escalate_overdue_matters(now=now)

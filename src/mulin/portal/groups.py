@@ -356,7 +356,7 @@ def dissolve_organisation(request: Request, group: UUID) -> HttpResponse:
             group=organisation, by=viewer, now=timezone.now(), on=form.cleaned_data["on"]
         ),
         ActDayForm,
-        note=_("撤销后不能再向该单位派单。在办事项不会自动转派，请先手动转派。"),
+        note=_("撤销后不能再向该单位派单。在办事项不会自动改派，请先手动改派。"),
         success=_("已撤销，不能再向该单位派单。"),
     )
     return serve_action(

@@ -167,7 +167,7 @@ def _list_outcomes_of_discussed_matters(meetings: QuerySet[Meeting]) -> Iterator
             continue
 
         phase, outcome = states_by_number[number]
-        is_delivered = phase == Phase.DONE or (phase == Phase.CLOSED and outcome != Outcome.EXPLAINED)
+        is_delivered = phase == Phase.DONE or outcome in {Outcome.SOLVED, Outcome.UNJUDGED}
         counts_in = {"raised": True, "decided": decided, "delivered": is_delivered, "solved": outcome == Outcome.SOLVED}
         yield from (CountedMatter(path, name, number) for name, applies in counts_in.items() if applies)
 

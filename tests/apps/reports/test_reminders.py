@@ -43,7 +43,7 @@ def build_reminder_args(world: World, days: int = 1) -> dict[str, Any]:
 def test_an_urging_waits_with_the_unit_and_the_community_until_it_is_answered(world: World) -> None:
     reminder_args = build_reminder_args(world)
     matter_before = Matter.objects.get()
-    for outsider in (world.worker, world.unit):
+    for outsider in (world.stranger, world.unit):
         with pytest.raises(Http404):
             reminders.remind_responsible_unit(**reminder_args, by=outsider)
 
@@ -113,7 +113,7 @@ def test_past_month_report_names_who_held_a_late_matter_then(world: World) -> No
     assert len(sentences) == 10  # every summary has the same ten sentences
     assert first_sentence == "2026年3月，百果街道收到诉求1条。"
     assert f"{world.property.name}1件" in holders_sentence
-    assert last_sentence == "街道催办1次，督办1件。"
+    assert last_sentence == "催办1次，街道督办1件。"
 
     # Later reports compare themselves with March: as last month, and as a year ago.
     assert build_summary_sentences(april_report, "百果街道")[0].endswith("收到诉求0条（上月1条）。")

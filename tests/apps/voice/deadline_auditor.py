@@ -35,6 +35,7 @@ class Owed:
     day: date
     asked: date | None = None
     kept: bool = False
+    released: bool = field(default=False, compare=False)
 
 
 @dataclass
@@ -59,6 +60,9 @@ class Days:
                 self.klass[number] = payload["class"]
             if entry.verb == "reopened":
                 self.owed[number] = {}
+            if entry.verb == "ended_as_withdrawn" or (entry.verb == "asked" and "from" in payload):
+                for promise in list(self.open(number)):
+                    promise.released = True
             if entry.verb in MOVES:
                 self._apply_entry(entry, number, payload)
                 touched_numbers.add(number)
@@ -107,7 +111,7 @@ class Days:
 
     def open(self, number: str) -> Iterator[Owed]:
         """The matter's promises that are not kept yet."""
-        return (promise for promise in self.owed.get(number, {}).values() if not promise.kept)
+        return (promise for promise in self.owed.get(number, {}).values() if not (promise.kept or promise.released))
 
     def _check_stored_promises(self, number: str) -> None:
         matter = Matter.objects.get(thread__number=number)
@@ -123,14 +127,14 @@ class Days:
 
         assert stored_promises == self.owed[number]
 
-        if matter.phase == "promised":
+        if matter.phase == "promised" and not matter.ends_at:
             nearest_day = min(promise.day for promise in self.open(number))
             deadline = datetime.combine(nearest_day + timedelta(days=1), datetime.min.time(), ZONE)
             assert matter.due_at.astimezone(ZONE) == deadline
 
     def _check_late_matters(self, now: datetime) -> None:
         today = now.astimezone(ZONE).date()
-        promised_matters = Matter.objects.filter(phase="promised")
+        promised_matters = Matter.objects.filter(phase="promised", ends_at=None)
         numbers = set(promised_matters.values_list("thread__number", flat=True))
         late_matters = promised_matters.filter(build_state_condition("late", now))
         late_numbers = set(late_matters.values_list("thread__number", flat=True))

@@ -69,6 +69,7 @@ from mulin.apps.voice.actions import (
     unit_contacts,
     voice_corrections,
     voiding,
+    withdrawals,
     withheld_texts,
 )
 from mulin.apps.voice.actions.dispatch_texts import ReleasedContent
@@ -150,6 +151,7 @@ def open_matter(s: Scene, speaker: Person | None = None) -> str:
         released_words.review_released_words: OPENER,
         intake.confirm_transcribed_voice_text: f"{OWN} but not recorder",
         intake.withdraw_voice: OWN,
+        withdrawals.undo_voice_withdrawal: OWN,
         speaker_actions.run_action_on_own_voice: OWN,
         location.set_voice_location: "voice.record",
         location.transfer_voice_to_community: OPENER,
@@ -186,6 +188,7 @@ def test_who_may_act_on_a_voice(s: Scene) -> None:
     # This action leaves out what it refuses, so success is a list that is not empty.
     do(receipts.issue_receipts_for_printing, numbers=[number], succeeded=bool)
     do(intake.withdraw_voice, number=number)
+    do(withdrawals.undo_voice_withdrawal, number=number)
 
     # The following actions get a new voice each.
     do(speaker_corrections.reassign_voice_speaker, number=record_voice_with_parties(s), person=s.world.li)
@@ -344,7 +347,10 @@ def test_who_may_open_link_and_merge_matters(s: Scene) -> None:
         matters.decide_extension_request: "matter.open but not unit",
         deadlines.pause_matter_clock: "matter.open but not unit",
         deadlines.resume_matter_clock: OPENER,
-        reminders.remind_responsible_unit: "matter.steer",
+        withdrawals.keep_withdrawn_matter: OPENER,
+        withdrawals.end_withdrawn_matter: OPENER,
+        withdrawals.take_up_withdrawn_matter: OPENER,
+        reminders.remind_responsible_unit: OPENER,
         reminders.supervise_matter: "matter.steer",
         reminders.end_matter_supervision: "matter.steer",
     }
@@ -409,10 +415,15 @@ def test_who_may_answer_a_matter(s: Scene) -> None:
     do(finishing.finish_matter, number=open_matter(s), text="换了", photos=[], without_photo=True)
     do(unit_actions.explain_why_matter_unsolvable, number=open_matter(s), text="不归我们管", ground="物业合同")
 
-    # A matter that a unit has declined is assigned again only by those who steer.
+    withdrawn_number = open_matter(s)
+    intake.withdraw_voice(number=withdrawn_number, by=s.worker, now=s.now)
+    do(withdrawals.keep_withdrawn_matter, number=withdrawn_number, by=s.worker)
+    do(withdrawals.end_withdrawn_matter, number=withdrawn_number, by=s.worker)
+    do(withdrawals.take_up_withdrawn_matter, number=withdrawn_number, by=s.worker)
+
     returned_number = open_matter(s)
     do(unit_actions.decline_matter, number=returned_number, reason="不是我们的灯")
-    do(matters.assign_matter_to_unit, number=returned_number, unit=s.world.property, allowed="matter.steer", by=s.clerk)
+    matters.assign_matter_to_unit(number=returned_number, unit=s.world.property, by=s.worker, now=s.now)
     unit_actions.accept_matter(number=returned_number, by=unit, now=s.now)
 
     referred_number = open_matter(s)

@@ -111,7 +111,7 @@ def test_the_office_urges_a_late_unit(world: World) -> None:
 
     signed_in("unit-gh-property", role=None, place=world.gh).get(f"/unit/matter/{number}/")
     assert read_button(office, desk_url) == "催办"
-    assert read_button(worker, desk_url) == ""
+    assert read_button(worker, desk_url) == "催办"
 
 
 def test_the_unit_reads_no_name_no_words_and_no_form_of_the_staff(world: World) -> None:

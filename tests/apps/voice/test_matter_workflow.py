@@ -241,8 +241,8 @@ def test_declined_goes_to_the_office_the_same_moment(world: World) -> None:
     assert (matter.holder, matter.phase) == (world.office, "returned")
 
     with pytest.raises(Http404):
-        matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=later(hours=4))
-    matter = matters.assign_matter_to_unit(number=number, unit=world.water, by=world.clerk, now=later(hours=4))
+        matters.assign_matter_to_unit(number=number, unit=world.water, by=world.stranger, now=later(hours=4))
+    matter = matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=later(hours=4))
     assert (matter.holder, matter.phase, matter.level) == (world.water, "asked", 0)
 
 

@@ -29,6 +29,7 @@ from mulin.apps.voice.actions import (
     speakers,
     unit_actions,
     verdicts,
+    withdrawals,
 )
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.receipts import Receipt
@@ -228,7 +229,7 @@ class Street:
         )
 
     def do_propose(self) -> None:
-        promised_matter = self.choose_recent_row(Matter.objects.filter(phase="promised"))
+        promised_matter = self.choose_recent_row(Matter.objects.filter(phase="promised", due_at__isnull=False))
         if promised_matter:
             number = promised_matter.thread.number
             promised_day = to_local_date(promised_matter.due_at)
@@ -237,7 +238,7 @@ class Street:
             promised_day = to_local_date(self.now)
 
         due = promised_day + timedelta(days=self.dice.randrange(-1, 9))
-        by = self.dice.choice([self.world.unit, self.choose_viewer()])
+        by = self.dice.choice([self.world.unit, self.world.worker, self.choose_viewer()])
         unit_actions.propose_commitment_date(number=number, due=due, text="忙", by=by, now=self.now)
         with suppress(Refusal, Http404):
             self.do_agree()
@@ -340,6 +341,17 @@ class Street:
                 now=self.now,
                 forget=self.dice.random() < 0.5,
             )
+
+    def do_decide_withdrawal(self) -> None:
+        voice = self.choose_recent_row(Voice.objects.filter(state="withdrawn"))
+        number = voice.thread.number if voice else self.choose_voice_number()
+        steps = (
+            withdrawals.keep_withdrawn_matter,
+            withdrawals.end_withdrawn_matter,
+            withdrawals.take_up_withdrawn_matter,
+            withdrawals.undo_voice_withdrawal,
+        )
+        self.dice.choice(steps)(number=number, by=self.world.clerk, now=self.now)
 
     def do_answer(self) -> None:
         if self.dice.random() < 0.2:

@@ -238,8 +238,6 @@ def load_matter(number: str) -> Matter:
 def test_who_received_it_first_stays_responsible_until_the_other_agrees(world: World) -> None:
     number = create_accepted_matter(world)
     deadline = load_matter(number).due_at
-    with pytest.raises(Refusal, match="已有单位签收"):
-        matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=later(hours=2))
 
     # The property company proposes a handover, which neither it nor a stranger can accept.
     unit_actions.propose_matter_handover(

@@ -192,6 +192,7 @@ class People:
                 crowd.followers.add(fact.get("voice"))
         else:
             crowd.gone.update(fact.get("gone", []))
+            crowd.gone.difference_update(fact.get("back", []))
             crowd.followers.update(fact.get("follow", []))
 
         promoted_followers = set(fact.get("judge", []))

@@ -163,6 +163,8 @@ def build_summary_sentences(report: MonthReport, place_name: str) -> list[str]:
     judged = _("居民确认解决%(solved)s件，评为未解决%(not_solved)s件。") % get_totals("solved", "not_solved")
     if report.get_total_line("unjudged").n:
         judged += _("另有%(unjudged)s件未评价，不计入解决。") % get_totals("unjudged")
+    if report.get_total_line("withdrawn").n:
+        judged += _("%(withdrawn)s件因反映人撤回而结案，不计入解决和逾期。") % get_totals("withdrawn")
 
     if report.get_total_line("meetings").n or get_feature_switches().is_on_within("meetings", month.place):
         meetings = _("召开会议%(meetings)s次，%(decided)s个议题已有结果。") % get_totals("meetings", "decided")
@@ -170,7 +172,7 @@ def build_summary_sentences(report: MonthReport, place_name: str) -> list[str]:
         meetings = _("未启用会议功能，无会议统计数据。")
 
     late = _("截至月底逾期%(n)s件%(then)s。") if report.has_month_ended else _("截至今日逾期%(n)s件%(then)s。")
-    steering = _("催办%(urged)s次。") if is_community_alone() else _("街道催办%(urged)s次，督办%(watched)s件。")
+    steering = _("催办%(urged)s次。") if is_community_alone() else _("催办%(urged)s次，街道督办%(watched)s件。")
     return [
         heard,
         _describe_top_category(report),

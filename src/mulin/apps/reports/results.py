@@ -110,6 +110,7 @@ def _count_reports(scope: ResultScope) -> Result:
             "delivered": "承办单位办结{}项",
             "solved": "居民确认解决{}件",
             "not_solved": "评为未解决{}件",
+            "withdrawn": "因反映人撤回结案{}件",
         }
         sentences += join_counted_clauses(*((_select_counted(name, scope).count(), clauses[name]) for name in clauses))
     total = build_total("reports", Heading.SERVICES, sentences, "事项", _link_matters(place=scope.path))

@@ -17,7 +17,7 @@ from mulin.apps.voice.queries import as_of
 from mulin.apps.voice.queries.past_places import select_place_at, select_round_place
 from mulin.apps.voice.queries.rates import JUDGED
 from mulin.apps.voice.rules.deadlines import FIRST_RESPONSE_TIME
-from mulin.apps.voice.rules.state import RoundResult
+from mulin.apps.voice.rules.state import UNRATED_RESULTS, RoundResult
 from mulin.core.people import participation
 from mulin.core.records import indicator_definitions
 from mulin.core.records.indicator_definitions import (
@@ -37,7 +37,7 @@ def _list_matter_rounds_in_period(span: MonthRange, column: str) -> QuerySet[Rou
     months = [day.year * 100 + day.month for day in (span.first, span.last)]  # stored as numbers such as 202611
     rounds = Round.objects.annotate(counted_in=select_round_place(column))
     rounds = rounds.filter(**{f"{column}__range": months}, counted_in__startswith=span.path)
-    return rounds.exclude(result=RoundResult.MERGED).order_by(f"-{column}", "-pk")
+    return rounds.exclude(result__in=UNRATED_RESULTS).order_by(f"-{column}", "-pk")
 
 
 def _measure_matters_answered_in_time(span: MonthRange) -> Iterator[Observation]:

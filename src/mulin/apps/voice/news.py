@@ -40,7 +40,9 @@ def _list_commitments_in_period(scope: ResultScope) -> QuerySet[Commitment]:
     commitments = Commitment.objects.alias(**places).filter(was_made_here | fell_due_here, dropped_at=None)
     # A merge ends what a unit still owed in the absorbed matter. What it had delivered by then still counts.
     ended_by_merge = Q(matter__phase=Phase.MERGED, delivered_at=None)
-    return commitments.exclude(ended_by_merge).select_related("matter__thread", "owner").order_by("due_on", "pk")
+    is_held_back = Q(matter__ends_at__isnull=False, delivered_at=None)
+    commitments = commitments.exclude(ended_by_merge | is_held_back)
+    return commitments.select_related("matter__thread", "owner").order_by("due_on", "pk")
 
 
 def _format_commitment_dates(commitment: Commitment, today: date) -> str:

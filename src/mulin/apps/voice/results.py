@@ -257,7 +257,8 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
     stories = [
         (matter, story)
         for matter, story in map_matter_stories(matters, scope).items()
-        if story.stage != Stage.RUNNING or decisions[matter.thread.number] or matter == longest_overdue
+        if story.stage != Stage.WITHDRAWN
+        and (story.stage != Stage.RUNNING or decisions[matter.thread.number] or matter == longest_overdue)
     ]
     offered_matters = {matter for matter, _story in stories[:MAX_STORIES]}
     stories.sort(key=lambda told: told[1].stage != Stage.SOLVED)  # among equal weights, what is confirmed comes first

@@ -88,6 +88,7 @@ urlpatterns = [
     path("slip/<str:number>/hide/", receipts.confirm_action_on_own_voice, {"what": "hide"}, name="hide"),
     path("slip/<str:number>/withdraw/", receipts.confirm_action_on_own_voice, {"what": "withdraw"}, name="withdraw"),
     path("slip/<str:number>/forget/", receipts.confirm_action_on_own_voice, {"what": "forget"}, name="forget"),
+    path("slip/<str:number>/restore/", receipts.confirm_action_on_own_voice, {"what": "restore"}, name="restore"),
     path("desk/say/", intake.show_walk_in_intake_form, name="intake"),
     path("desk/say/chat/", pasted_chat.paste_group_chat, name="paste_chat"),
     path("desk/alike/", intake.show_similar_items_while_typing, name="desk_alike"),

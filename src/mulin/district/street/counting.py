@@ -18,7 +18,7 @@ from mulin.apps.voice.queries.matters import build_state_condition
 from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import RateKind
-from mulin.apps.voice.rules.state import RoundResult
+from mulin.apps.voice.rules.state import UNRATED_RESULTS
 from mulin.core.dates import shift_month, to_local_date
 from mulin.core.indicators import compute
 from mulin.core.indicators.queries import IndicatorCell, IndicatorCount, IndicatorHistory
@@ -70,7 +70,7 @@ def _list_count_queries(period: Period, now: datetime) -> Iterator[CountQuery]:
     yield CountQuery(due_commitments, "matter__category", {"due": ALL, "on_time": ON_TIME})
 
     # A round is one cycle in which a matter is answered and then evaluated; reopening the matter starts another.
-    rounds = Round.objects.exclude(result=RoundResult.MERGED)
+    rounds = Round.objects.exclude(result__in=UNRATED_RESULTS)
     # Of a rate's conditions, "all" is the denominator, "good" the numerator and "silent" those left without a verdict.
     answered = rates.build_rate_conditions(RateKind.ANSWERED, now)
     solved = rates.build_rate_conditions(RateKind.SOLVED, now)

@@ -41,7 +41,7 @@ MATTER_FIELDS: dict[str, Schema] = {
     "place_name_en": TEXT,
     "state": {"enum": ["running", "judging", "closed"]},
     "phase": TEXT,
-    "outcome": {"enum": ["solved", "explained", "unjudged", None]},
+    "outcome": {"enum": ["solved", "explained", "unjudged", "withdrawn", None]},
     "holder": TEXT,
     "holder_en": TEXT,
     "level": COUNT,

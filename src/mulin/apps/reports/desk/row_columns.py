@@ -34,6 +34,7 @@ RESULTS = {
     RoundResult.UNJUDGED: _("未评价"),
     RoundResult.AGAIN: _("问题复发"),
     RoundResult.MERGED: _("已合并"),
+    RoundResult.WITHDRAWN: _("已撤回"),
 }
 MATTER = pgettext_lazy("kind", "事项")
 UNIT = _("承办单位")

@@ -18,7 +18,7 @@ from mulin.apps.voice.queries.past_places import annotate_opening_place
 from mulin.apps.voice.queries.rates import RateSet
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import RateKind
-from mulin.apps.voice.rules.state import RoundResult
+from mulin.apps.voice.rules.state import UNRATED_RESULTS, RoundResult
 from mulin.core import gate
 from mulin.core.dates import ZONE, to_local_date
 from mulin.core.gate import Viewer
@@ -75,7 +75,7 @@ def _list_brief_commitments(brief: Brief) -> QuerySet[Commitment]:
 
 
 def _list_brief_handling_rounds(brief: Brief) -> QuerySet[Round]:
-    return Round.objects.filter(matter__briefs=brief).exclude(result=RoundResult.MERGED)
+    return Round.objects.filter(matter__briefs=brief).exclude(result__in=UNRATED_RESULTS)
 
 
 @dataclass(frozen=True)

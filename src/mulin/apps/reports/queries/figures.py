@@ -17,7 +17,7 @@ from mulin.apps.voice.queries.past_places import (
 )
 from mulin.apps.voice.queries.rates import JUDGED
 from mulin.apps.voice.rules.matter import LIVE, Phase
-from mulin.apps.voice.rules.state import RoundResult
+from mulin.apps.voice.rules.state import Outcome, RoundResult
 from mulin.core.places.models import Kind
 
 # A pin would reveal the home of somebody who is ill, frail or in a quarrel.
@@ -70,8 +70,8 @@ def build_overview_figure_queries(today: date) -> dict[str, FigureQuery]:
     work undone or by dropping it afterwards.
     """
     delivered = Q(delivered_at__isnull=False)
-    overdue = Q(delivered_at=None, dropped_at=None, due_on__lt=today, matter__phase__in=[*LIVE])
-    given_up = Q(delivered_at=None, dropped_at__date__gt=F("due_on"))
+    overdue = Q(delivered_at=None, dropped_at=None, due_on__lt=today, matter__phase__in=[*LIVE], matter__ends_at=None)
+    given_up = Q(delivered_at=None, dropped_at__date__gt=F("due_on")) & ~Q(matter__outcome=Outcome.WITHDRAWN)
     open_public_matters = Matter.objects.filter(phase__in=[*LIVE], thread__public=True)
     return {
         "opened": _build_matter_count_query(Matter.objects.exclude(phase=Phase.MERGED), select_place_at("opened_at")),

@@ -156,6 +156,7 @@ FIGURE_TYPES = {
     "solved": _build_ended_rounds_figure(RoundResult.SOLVED),
     "not_solved": _build_ended_rounds_figure(*NOT_SOLVED),
     "unjudged": _build_ended_rounds_figure(RoundResult.UNJUDGED),
+    "withdrawn": _build_ended_rounds_figure(RoundResult.WITHDRAWN),
     "reopened": FigureType(rows=_list_reopened_rounds, breakdown_by="", order="started_at"),
     "late": FigureType(rows=_list_overdue_matters, breakdown_by="", order="due_at"),
     "raised": FigureType(rows=_list_escalations, breakdown_by="", order="at"),

@@ -56,6 +56,7 @@ NAMES: dict[str, str | Promise] = {
     "solved": _("居民确认解决"),
     "not_solved": _("居民评为未解决"),
     "unjudged": _("未评价"),
+    "withdrawn": _("撤回结案"),
     "reopened": _("重办"),
     "late": _("当前逾期"),
     "late_then": _("月底逾期"),
@@ -233,7 +234,7 @@ def _build_report_lines_by_section(
         "doing": [
             *build_total_lines("opened"),
             *build_breakdown_lines("opened", "category", category_names),
-            *build_total_lines("promised", "delivered"),
+            *build_total_lines("promised", "delivered", "withdrawn"),
         ],
         "judged": build_total_lines("solved", "not_solved", "unjudged", "reopened"),
         "decided": build_total_lines("decided"),

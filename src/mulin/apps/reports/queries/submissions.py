@@ -103,6 +103,9 @@ def _map_figures_to_labels(month: Month) -> dict[str, str]:
 
 def _compare_figures(month: Month, earlier: NumbersByFigure, later: NumbersByFigure) -> Iterator[FigureChange]:
     for name, label in _map_figures_to_labels(month).items():
+        if name not in earlier:  # the report was handed in before that figure was counted
+            continue
+
         was = Counter(earlier[name])
         now = Counter(later[name])
         page = _PAGES_OF_RECORDS.get(name, "voice:thread")

@@ -16,6 +16,7 @@ from mulin.apps.voice.models import Assistance, Matter
 from mulin.apps.voice.queries.assistance import list_assisting_units
 from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.rules.assistance import ASSISTANCE_ASKED, ASSISTANCE_ENDED, ASSISTANCE_REPORTED
+from mulin.apps.voice.rules.guards import require_matter_not_held_back
 from mulin.apps.voice.rules.state import LIVE
 from mulin.core import gate
 from mulin.core.gate import Viewer
@@ -60,6 +61,7 @@ def add_assisting_unit(
         if locked.is_replay:
             return locked.matter
 
+        require_matter_not_held_back(locked.state.ends_at)
         require(part, _("请填写协办内容。"))
         require(
             unit.answers and unit.ended_on is None, _("%(unit)s目前不承接事项，请选择其他单位。") % {"unit": unit.title}

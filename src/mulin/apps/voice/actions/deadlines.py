@@ -279,7 +279,7 @@ def _escalate_overdue_matter_one_level(locked: MatterTransaction, now: datetime)
     matter = locked.matter
 
     # Checked again under the lock: the caller chose the matter from an unlocked query.
-    if state.phase not in LIVE:
+    if state.phase not in LIVE or state.is_held_back:
         return 0
     thresholds = get_escalation_threshold_hours(get_matter_response_class(locked))
     steps_passed = count_steps_passed(state.escalation_steps, matter.holder.kind)

@@ -544,7 +544,7 @@ def _erase_withdrawn_voice(writer: RegisterWriter, voice: Voice, *, by: Viewer, 
 
 
 def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = False, on: date | None = None) -> Voice:
-    """Withdraw one's own report (voice); a matter with other reports continues. `forget` also erases the text."""
+    """Withdraw one's own report (voice); after the last, its matter awaits a decision. `forget` erases the text."""
     with voice_transaction(number, by=by, now=now) as writer:
         locked_matter = speakers.lock_matter_of_voice(writer, number)
         voice = lock_voice(number)
@@ -563,9 +563,11 @@ def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = Fal
             writer.update_thread(voice.thread, state=Voice.State.WITHDRAWN, due=None)
             move_voice_to_closing_place(writer, voice)
 
+        # This comes before the erasure, after which a danger or a hotline ticket would look like any other report.
+        speakers.refresh_matter_evaluators([voice], writer, done_at=done_at)
         if forget:
             _erase_withdrawn_voice(writer, voice, by=by, now=now)
-        speakers.refresh_matter_evaluators([voice], writer, done_at=done_at)
+            speakers.refresh_matter_evaluators([voice], writer, done_at=done_at)
     return voice
 
 

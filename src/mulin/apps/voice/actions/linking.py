@@ -26,6 +26,7 @@ from mulin.apps.voice.actions.locking import require_active_voice, require_voice
 from mulin.apps.voice.actions.matter_creation import compute_voice_clock_start, create_voice_links
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
+from mulin.apps.voice.actions.withdrawal_wait import take_up_locked_matter
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.voices import list_identical_voices
 from mulin.apps.voice.rules import act_times, deadlines
@@ -132,6 +133,7 @@ def link_voice_to_matter(
 
     With `same`, the community's waiting voices with identical text are linked too. A voice changes the
     matter's clock and who evaluates it, so another community's matter needs the permission there as well.
+    A matter that ended as withdrawn goes on.
     """
     with write_to_register(by=by, now=now) as writer:
         locked = lock_matter(writer, matter)
@@ -142,6 +144,7 @@ def link_voice_to_matter(
             raise Refusal(_("该事项属于其他社区。请将诉求转给该社区，或请街道办合并。"))
         require_voice_waiting(locked_voice)
         locked.date_steps(on)
+        take_up_locked_matter(locked, locked.matter)
 
         identical_voices = lock_voices_to_link_together(locked_voice, by=by, same=same)
         return attach_voices_to_matter(writer, locked, [locked_voice, *identical_voices], reason)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from datetime import date, datetime
+from typing import Any
 from uuid import UUID
 
 from django.utils.translation import gettext as _
@@ -18,15 +19,17 @@ from mulin.apps.voice.actions.linking import attach_voices_to_matter, lock_voice
 from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
 from mulin.apps.voice.actions.locking import require_active_voice, require_voice_waiting
 from mulin.apps.voice.actions.matter_creation import clean_matter_text, create_matter
-from mulin.apps.voice.actions.projection import save_commitment_dates
+from mulin.apps.voice.actions.projection import save_commitment_dates, save_released_commitments
 from mulin.apps.voice.actions.released_words import propose_public_words, store_words_review
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
 from mulin.apps.voice.models import CallRequest, Matter
 from mulin.apps.voice.queries.routes import AssignmentReason
+from mulin.apps.voice.queries.withdrawals import is_owed_to_public
 from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
-from mulin.apps.voice.rules.guards import require_step_possible
-from mulin.apps.voice.rules.matter import HANDOVER_PHASES, MatterState, Phase
+from mulin.apps.voice.rules.guards import require_matter_not_held_back, require_step_possible
+from mulin.apps.voice.rules.matter import MatterState, Phase
+from mulin.apps.voice.rules.state import UNASSIGNED
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core import gate
 from mulin.core.access.second_person import require_second_person
@@ -39,7 +42,7 @@ from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.records import idempotency
 from mulin.core.records import search as search_index
 from mulin.core.records.writing import write_to_register
-from mulin.core.refusals import Changed, Refusal
+from mulin.core.refusals import Changed, Refusal, require
 
 
 def open_matter(
@@ -109,13 +112,19 @@ def _apply_unit_assignment(
     if not unit.answers or unit.ended_on is not None:
         raise Refusal(_("%(unit)s目前不承接事项，请选择其他单位。") % {"unit": unit.title})
 
-    payload = {
+    payload: dict[str, Any] = {
         "to": str(unit.uuid),
         "to_name": unit.name,
         "level": unit.level,
         "text": message.strip(),
         "why": reason or "",
     }
+    holder = locked.matter.holder
+    is_at_work = locked.state.phase not in UNASSIGNED
+    if is_at_work and unit != holder:
+        payload |= {"from": str(holder.uuid), "from_name": holder.name}
+        if locked.state.phase in {Phase.PROMISED, Phase.PLANNED}:
+            payload["date_cancelled"] = True
     locked.apply_entry("asked", payload)
 
 
@@ -166,10 +175,21 @@ def edit_dispatch_texts(*, number: str, contents: Mapping[str, ReleasedContent],
 
 
 def require_matter_assignable(matter: Matter) -> None:
-    """Refuse to assign a matter that a unit has already taken on."""
-    if matter.phase in HANDOVER_PHASES:
-        raise Refusal(_("该事项已有单位签收。如需更换承办单位，请使用“转派”。"))
+    """Refuse to assign a matter on which nobody is to work."""
     require_step_possible(matter, "asked")
+    require_matter_not_held_back(matter.ends_at)
+
+
+def _require_unit_replaceable(locked: MatterTransaction, unit: Group) -> None:
+    """Refuse a reassignment that would only wipe out what was promised."""
+    has_answered = locked.state.phase in {Phase.ACCEPTED, Phase.PROMISED, Phase.PLANNED}
+    require(not (has_answered and unit == locked.matter.holder), _("该单位已是本事项的承办单位。"))
+
+    entries = locked.writer.list_thread_entries(locked.thread)
+    require(
+        not is_owed_to_public(locked.matter, locked.state, entries),
+        _("该事项还有会议决议或竞选时的承诺未办结，不能改派。如需其他单位参与，请增加协办单位。"),
+    )
 
 
 def assign_matter_to_unit(
@@ -183,15 +203,14 @@ def assign_matter_to_unit(
     key: str = "",
     on: date | None = None,
 ) -> Matter:
-    """Ask a unit to take on a matter; a returned matter is reassigned by the sub-district office only."""
-    with matter_transaction(number, None, by=by, now=now, key=key, on=on) as locked:
-        is_returned = locked.state.phase is Phase.RETURNED
-        permission = "matter.steer" if is_returned else "matter.open"
-        gate.require_permission(by, permission, locked.matter)
+    """Ask a unit to take on a matter; one that had it is released, and a day that it missed stays missed."""
+    with matter_transaction(number, "matter.open", by=by, now=now, key=key, on=on) as locked:
         if locked.is_replay:
             return locked.matter
         require_matter_assignable(locked.matter)
+        _require_unit_replaceable(locked, unit)
         _apply_unit_assignment(locked, unit, message, why)
+        save_released_commitments(locked.state, locked.acted_at)
         locked.store_result(number)
         return locked.save_and_notify()
 

@@ -18,6 +18,7 @@ from mulin.apps.voice.actions.transition import MatterTransaction, forbid_publis
 from mulin.apps.voice.models import Channel, Commitment, Evaluation, Matter, Voice, VoiceKind
 from mulin.apps.voice.queries.conflicts_of_interest import is_person_in_responsible_unit, is_speaker_in_responsible_unit
 from mulin.apps.voice.queries.routes import build_meeting_assignment_reason
+from mulin.apps.voice.queries.withdrawals import PLEDGE_SOURCE
 from mulin.apps.voice.rules.act_times import place_on_day
 from mulin.apps.voice.rules.matter import ANSWERING, JUDGING, LIVE, Phase
 from mulin.core import events
@@ -321,7 +322,7 @@ def on_election_pledge_made(event: PledgeMade) -> None:
             kind=VoiceKind.IDEA,
             place=group.place,
             with_slip=False,
-            source_key=f"pledge:{event.pledge}",
+            source_key=f"{PLEDGE_SOURCE}{event.pledge}",
         )
 
         number = receipt.voice.thread.number

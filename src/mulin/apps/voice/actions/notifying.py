@@ -58,6 +58,8 @@ SILENT_EVENT_TYPES = frozenset(
         "linked",
         "unlinked",
         "speakers_marked",
+        "speakers_left",
+        "kept_after_withdrawal",
         "asked",
         "call_wanted",
         "called",
@@ -267,7 +269,10 @@ def _withdraw_outdated_invitations(matter: Matter, event_types: set[str], now: d
 
 def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer: RegisterWriter) -> None:
     """Notify a matter's speakers and followers of its new entries, in Chinese."""
-    announced = [entry for entry in entries if entry.verb not in SILENT_EVENT_TYPES]
+    # A new unit is no news until it answers, unless she would wait in vain for the former one.
+    announced = [
+        entry for entry in entries if entry.verb not in SILENT_EVENT_TYPES or "date_cancelled" in entry.payload
+    ]
     if not announced:
         return
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Iterator
-from datetime import date
+from datetime import date, datetime
 from typing import Any
 
 from mulin.apps.voice.actions.closing_places import move_matter_to_closing_place
@@ -28,7 +28,7 @@ def build_matter_db_values(state: rules.MatterState) -> dict[str, Any]:
         "level": state.level,
         "round": state.round,
         "clock_start": state.clock_start,
-        "due_at": state.due,
+        "due_at": state.running_due,
         "ticket_due_at": state.hotline_due if state.hotline_deadlines else None,
         "told": state.escalation_steps,
         "handover": state.handover,
@@ -37,6 +37,8 @@ def build_matter_db_values(state: rules.MatterState) -> dict[str, Any]:
         "milestone": state.milestone,
         "window_ends": state.window_ends,
         "closed_at": state.closed_at,
+        "withdrawn_at": state.withdrawn_at,
+        "ends_at": state.ends_at,
         "merged_into": state.merged_into,
         "judged_yes": sum(evaluation.solved for evaluation in state.evaluations_by_speaker.values()),
         "judged_count": len(state.evaluations_by_speaker),
@@ -113,7 +115,7 @@ def save_matter_state(
         state=str(state.outcome or state.phase),
         holder=matter.holder.name,
         holder_ref=str(matter.holder.uuid),
-        due=state.due,
+        due=state.running_due,
         public=True,
         continues_in=state.merged_into,
     )
@@ -130,6 +132,11 @@ def save_commitment_dates(matter: Matter, state: rules.MatterState) -> None:
         if (commitment.due_on, commitment.first_on, commitment.wanted_on) != days:
             commitment.due_on, commitment.first_on, commitment.wanted_on = days
             commitment.save(update_fields=["due_on", "first_on", "wanted_on"])
+
+
+def save_released_commitments(state: rules.MatterState, at: datetime) -> None:
+    """Mark as dropped the commitments from which the units have been released."""
+    Commitment.objects.filter(uuid__in=state.released_commitment_ids, dropped_at=None).update(dropped_at=at)
 
 
 def _round_rows_match_replayed_state(matter: Matter, state: rules.MatterState) -> bool:
@@ -151,9 +158,9 @@ def _round_rows_match_replayed_state(matter: Matter, state: rules.MatterState) -
 def _commitment_rows_match_replayed_state(matter: Matter, state: rules.MatterState) -> bool:
     """Return whether the current round's `Commitment` rows agree with `state.commitments`.
 
-    A row gets `dropped_at` in two cases. If the resolution that imposed the commitment is revoked, the commitment is
-    released and leaves `state.commitments`, so its row is left out here. If the unit explains that the matter cannot
-    be solved, the commitment stays in the state, so its row is still compared.
+    A row gets `dropped_at` in two cases. If the unit is released from the commitment, as when the matter is
+    reassigned or withdrawn, it leaves `state.commitments`, so its row is left out here. If the unit explains that the
+    matter cannot be solved, the commitment stays in the state, so its row is still compared.
     """
     stored_promises = set()
     for commitment in matter.commitments.all():

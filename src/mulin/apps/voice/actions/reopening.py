@@ -1,4 +1,4 @@
-"""Putting an answered or referred report back before a worker."""
+"""Putting an answered, referred or withdrawn report back before a worker."""
 
 from __future__ import annotations
 
@@ -30,7 +30,13 @@ def return_voice_to_waiting(
         raise Refusal(
             _("只有已当场答复或已转出的诉求可以重新受理，当前状态：%(state)s。") % {"state": voice.get_state_display()}
         )
+    return make_voice_wait_again(writer, voice, payload, on_behalf_of=on_behalf_of)
 
+
+def make_voice_wait_again(
+    writer: RegisterWriter, voice: Voice, payload: Mapping[str, object], *, on_behalf_of: str
+) -> EntryData:
+    """Make a locked report wait again, whatever ended it, and return the entry."""
     entry = writer.add_entry(
         voice.thread, "back_to_waiting", {**payload, "was": voice.state}, on_behalf_of=on_behalf_of
     )

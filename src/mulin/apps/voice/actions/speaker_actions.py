@@ -9,7 +9,7 @@ from django.db import models
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.actions import evaluation_checks, evaluations, intake
+from mulin.apps.voice.actions import evaluation_checks, evaluations, intake, withdrawals
 from mulin.apps.voice.models import Voice
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -27,6 +27,7 @@ class SpeakerAction(models.TextChoices):
     HIDE = "hide", gettext_lazy("不再公开原话")
     WITHDRAW = "withdraw", gettext_lazy("撤回")
     FORGET = "forget", gettext_lazy("撤回并删除原话")
+    RESTORE = "restore", gettext_lazy("恢复已撤回的反映")
 
 
 WITH_WORDS = frozenset({SpeakerAction.MORE, SpeakerAction.AGAIN})
@@ -65,5 +66,6 @@ def run_action_on_own_voice(
         SpeakerAction.HIDE: lambda: intake.set_voice_publication_consent(number=number, public=False, by=by, now=now),
         SpeakerAction.WITHDRAW: lambda: intake.withdraw_voice(number=number, by=by, now=now, on=on),
         SpeakerAction.FORGET: lambda: intake.withdraw_voice(number=number, by=by, now=now, forget=True, on=on),
+        SpeakerAction.RESTORE: lambda: withdrawals.undo_voice_withdrawal(number=number, by=by, now=now),
     }
     actions[what]()

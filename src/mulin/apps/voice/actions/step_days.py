@@ -308,7 +308,7 @@ def _save_step_time(matter: Matter, step: Step, was: date) -> None:
         commitments.filter(uuid=payload["id"]).update(promised_at=moment)
     elif verb == "delivered":
         commitments.filter(uuid__in=[payload["id"], *payload.get("also", ())]).update(delivered_at=moment)
-    elif verb in {"explained", "declined"}:
+    elif verb in {"explained", "declined", "asked"}:
         commitments.filter(dropped_at__date=was).update(dropped_at=moment)
     elif verb == "judged":
         _move_evaluation(matter, payload["voice"], was, moment)

@@ -18,6 +18,7 @@ from mulin.apps.voice.actions.consequences import derive_consequences
 from mulin.apps.voice.actions.dispatch_projection import save_matter_dispatches
 from mulin.apps.voice.actions.escalations import save_matter_escalations
 from mulin.apps.voice.actions.projection import save_matter_state
+from mulin.apps.voice.actions.withdrawal_wait import begin_wait_if_speakers_left
 from mulin.apps.voice.actions.withheld_texts import withhold_personal_details
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import act_times
@@ -158,9 +159,10 @@ class MatterTransaction(FoldedTransaction[rules.MatterState]):
 
     def save_and_notify(self) -> Matter:
         """Save the matter's columns and notify its speakers; call this once, after the last entry."""
-        # This may add one more entry, which changes the marks in `self.state`, so it comes before anything is saved.
+        # These may add entries, which change `self.state`, so they come before anything is saved.
         if any(entry.verb in speaker_marks.SPEAKER_CHANGING_EVENT_TYPES for entry in self.new_entries):
             speaker_marks.update_matter_evaluator_flags(self)
+        begin_wait_if_speakers_left(self, self.matter, before=self.saved_state)
 
         save_matter_state(self.writer, self.matter, self.state, self.saved_rounds)
         marks = compute_evaluator_flags(self.state)

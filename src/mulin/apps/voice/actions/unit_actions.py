@@ -19,6 +19,7 @@ from mulin.apps.voice.actions import commitments
 from mulin.apps.voice.actions.deadlines import clean_due_date
 from mulin.apps.voice.actions.finishing import finish_matter
 from mulin.apps.voice.actions.photos import Photo, store_public_photos
+from mulin.apps.voice.actions.projection import save_released_commitments
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
 from mulin.apps.voice.actions.unit_words import note_unit_words
 from mulin.apps.voice.models import CallRequest, Commitment, Matter
@@ -120,8 +121,7 @@ def decline_matter(
             "declined", {"reason": clean_reason, "back_to": str(office.uuid), "back_to_name": office.name}
         )
         note_unit_words(locked, clean_reason, needs_others=True)
-        appointments = Commitment.objects.filter(uuid__in=locked.state.released_commitment_ids, dropped_at=None)
-        appointments.update(dropped_at=locked.acted_at)
+        save_released_commitments(locked.state, locked.acted_at)
         return locked.save_and_notify()
 
 
@@ -417,7 +417,7 @@ def propose_matter_handover(
 def require_not_own_handover(matter: Matter, by: Viewer) -> None:
     """Refuse the answer to a handover to somebody who belongs only to the unit that proposed it."""
     is_own_request = str(matter.holder.uuid) in by.groups and matter.handover not in by.groups
-    require(not is_own_request, _("须由接收单位自行签收，转派单位不能代签。"))
+    require(not is_own_request, _("须由接收单位自行签收，申请改派的单位不能代签。"))
 
 
 def accept_or_refuse_handover(

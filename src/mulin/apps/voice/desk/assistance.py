@@ -75,6 +75,7 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
             lambda form: assistance.add_assisting_unit(**arguments, **form.cleaned_data),
             build_adding_form,
             guard=partial(require_step_possible, matter, ASSISTANCE_ASKED),
+            offered=matter.ends_at is None,
             note=_("系统按协办单位的派单方式发消息，未送达的列入待办。主办单位和办理时限不变，可随时取消协办。"),
             icon="users-round",
             group=_("跟进"),

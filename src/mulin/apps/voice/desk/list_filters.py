@@ -86,7 +86,7 @@ def build_search_filter() -> SearchFilter:
 
 def _is_filtered_to_open_matters(request: Request) -> bool:
     states = set(request.GET.getlist("state"))
-    not_open_states = {"judging", "solved", "explained", "unjudged", "unsolved", "closed", ""}
+    not_open_states = {"judging", "solved", "explained", "unjudged", "withdrawn", "unsolved", "closed", ""}
     return bool(states) and states.isdisjoint(not_open_states)
 
 

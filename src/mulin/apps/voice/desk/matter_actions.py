@@ -23,9 +23,10 @@ from mulin.apps.voice.desk.act_days import add_act_day_field
 from mulin.apps.voice.desk.matter_editing import build_editing_actions
 from mulin.apps.voice.desk.relayed_answers import read_who_answered_and_when
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
+from mulin.apps.voice.desk.steering import build_steering_actions
 from mulin.apps.voice.forms import build_single_textarea_form, matter_handling
 from mulin.apps.voice.forms.intake import build_public_textarea_form
-from mulin.apps.voice.forms.reminders import EndSupervisionForm, SuperviseForm, UrgeForm
+from mulin.apps.voice.forms.reminders import EndSupervisionForm, SuperviseForm
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.matters import find_matter_by_number, has_only_resolved_commitments
 from mulin.apps.voice.rules import guards
@@ -47,7 +48,7 @@ DATED_ACTIONS = frozenset(
     {
         *("urge", "watch", "look", "unwatch", "reply", "ask", "refer", "agree", "pause", "resume", "accept"),
         *("promise", "deliver", "report", "propose", "plan", "handover", "decline", "explain", "take"),
-        *("call", "category", "merge", "unmerge", "split", "unlink"),
+        *("call", "category", "merge", "unmerge", "split", "unlink", "insist"),
     }
 )
 FREQUENT = ("urge", "deliver", "reply", "ask", "report", "propose", "handover", "decline")  # shown outside the menu too
@@ -74,6 +75,7 @@ class MatterActions:
         # Each group of actions needs one permission. Those named "matter.…" come from the viewer's roles. The others
         # depend on the viewer's part in this matter; the responsible unit and workers acting for it have them all.
         groups: tuple[tuple[str, Callable[[], Actions]], ...] = (
+            ("matter.open", partial(build_steering_actions, self.matter, self.viewer, self.kwargs["now"])),
             (reminders.STEER_PERMISSION, self._build_supervision_actions),  # "matter.steer"
             # Any unit that has ever made a commitment on the matter, or answered it, may also reply.
             ("reply", self._build_reply_actions),
@@ -194,14 +196,6 @@ class MatterActions:
         supervision_action = partial(follow_up, guard=self._build_guard("watched"), icon="eye")
         note = _("督办要求将公开。到检查日期，该事项会列入待办。")
         return {
-            "urge": follow_up(
-                _("催办"),
-                self._run_with_all_fields(reminders.remind_responsible_unit),
-                UrgeForm,
-                guard=self._build_guard("urged"),
-                icon="megaphone",
-                note=_("催办内容将公开，并列入各承办单位的待办，直至单位回复。"),
-            ),
             "watch": supervision_action(_("督办"), supervise, SuperviseForm, offered=not is_watched, note=note),
             "look": supervision_action(_("继续督办"), supervise, SuperviseForm, offered=is_watched, note=note),
             "unwatch": follow_up(
@@ -228,24 +222,12 @@ class MatterActions:
     def _build_matter_dispatch_actions(self) -> Actions:
         matter = self.matter
         follow_up = partial(Action, group=_("跟进"))
-        may_assign = matter.phase != Phase.RETURNED or gate.has_permission(
-            self.viewer, reminders.STEER_PERMISSION, matter
-        )
 
         def review_extension(form: Any) -> None:
             fields = {**form.cleaned_data, "agreed": form.cleaned_data["agreed"] == "yes"}
             matters.decide_extension_request(**self.kwargs, **fields)
 
         return {
-            "ask": follow_up(
-                _("重新派单") if matter.phase == Phase.ASKED else _("派单"),
-                self._run_with_all_fields(matters.assign_matter_to_unit),
-                partial(matter_forms.build_unit_assignment_form, matter),
-                guard=partial(matters.require_matter_assignable, matter),
-                offered=may_assign,
-                note=_("系统按该单位的派单方式发消息，未送达的列入待办。单位签收后，反映人会收到通知。办理时限不变。"),
-                icon="send",
-            ),
             "refer": follow_up(
                 _("转外部门"),
                 self._run_with_named_fields(referrals.refer_matter_outside, "where", "due", "key"),
@@ -404,10 +386,11 @@ class MatterActions:
                 icon="clipboard-list",
             ),
             "handover": unit_action(
-                _("转派"),
+                _("申请改派"),
                 self._run_with_all_fields(unit_actions.propose_matter_handover),
                 partial(matter_forms.build_handover_form, matter),
                 guard=self._build_guard("handover_proposed"),
+                offered=not self.is_worker,  # a worker needs nobody's consent to reassign
                 note=_("对方签收前仍由原单位负责，办理时限不变。"),
                 icon="send",
             ),
@@ -420,7 +403,7 @@ class MatterActions:
                 ),
                 build_public_textarea_form(_("退单理由（公开）")),
                 guard=self._require_declinable,
-                note=_("退单后，事项将退回等待重新派单，办理时限不变。"),
+                note=_("退单后，事项将退回等待改派，办理时限不变。"),
                 icon="undo-2",
             ),
             "explain": unit_action(
@@ -442,7 +425,7 @@ class MatterActions:
             )
 
         return Action(
-            _("答复转派"),
+            _("答复改派"),
             save_handover_answer,
             matter_handling.AnswerHandoverForm,
             guard=partial(unit_actions.require_not_own_handover, self.matter, self.viewer),

@@ -42,12 +42,14 @@ def list_matter_tags(matter: Matter, *, is_urgent: bool) -> Iterator[tuple[str, 
     """Yield a label and colour for each special condition of a matter, such as reopened or paused."""
     if is_urgent and matter.phase in LIVE:
         yield _("紧急"), "warm"
+    if matter.withdrawn_at:
+        yield _("反映人已撤回"), "gold"
     if matter.round > 1 and matter.phase in LIVE:
         yield _("未解决重办"), "warm"
     if matter.proposal:
         yield _("申请延期"), "gold"
     if matter.handover:
-        yield _("转派中"), "gold"
+        yield _("改派中"), "gold"
     if matter.paused_until:
         yield _("已挂起"), ""
     if matter.speaker_count > 1:
@@ -84,7 +86,7 @@ def _build_matter_deadline_cell(matter: Matter, now: datetime) -> Cell:
     if matter.phase in JUDGING and matter.window_ends:
         return Cell(note=_("回访截至 %(day)s") % {"day": format_deadline(matter.window_ends)})
     promised_on = getattr(matter, "promised_on", None)
-    if not promised_on:
+    if not promised_on or matter.ends_at:
         return build_deadline_cell(matter.due_at, now)
 
     # `due_at` is already capped by a hotline ticket's deadline, but a commitment's date is not.

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.forms import matter_handling
 from mulin.apps.voice.models import Commitment, Matter
-from mulin.apps.voice.queries import response_classes, routes
+from mulin.apps.voice.queries import response_classes
 from mulin.apps.voice.queries.matters import list_matter_commitments
 from mulin.apps.voice.queries.similar import SimilarItem, find_similar_items
 from mulin.apps.voice.queries.unit import find_finishing_unit
@@ -99,17 +99,8 @@ def build_extension_review_form(matter: Matter, *form_args: Any) -> forms.Form:
     return matter_handling.ReviewExtensionForm(*form_args, commitments=awaiting_approval)
 
 
-def build_unit_assignment_form(matter: Matter, *form_args: Any) -> forms.Form:
-    """Build the form for assigning a matter (派单), suggesting the unit that the routing rules name."""
-    units = list_units_for_place(matter.place_path)
-    suggestions = routes.suggest_responsible_units(
-        matter.place_path, [matter.category], units=units, day=timezone.localdate()
-    )
-    return matter_handling.AssignUnitForm(*form_args, units=units, suggested=suggestions.get(matter.category))
-
-
 def build_handover_form(matter: Matter, *form_args: Any) -> forms.Form:
-    """Build the form for handing a matter over to another unit (转派)."""
+    """Build the form for handing a matter over to another unit (改派)."""
     return matter_handling.MatterHandoverForm(
         *form_args, units=[unit for unit in list_units_for_place(matter.place_path) if unit != matter.holder]
     )

@@ -89,7 +89,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
                 number=number, unit=data["unit"], message=data["message"], by=by, now=now, on=data["on"]
             ),
             asks_day=True,
-            note=_("所选事项均派给该单位，办理时限不变。"),
+            note=_("所选事项均派给该单位，办理时限不重新计算。已有单位在办的，原单位的承诺随之取消。"),
         )
 
     def build_reminder_action(ticked: Sequence[Matter]) -> Action:
@@ -102,7 +102,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
                 number=number, text=data["text"], due=data["due"], by=by, now=now, on=data["on"]
             ),
             asks_day=True,
-            note=_("催办内容将公开，并列入各承办单位的待办，直至单位回复。"),
+            note=_("催办按各单位的派单方式发出，反映人能在办理记录中看到。"),
         )
 
     def merge_one_matter(number: str, data: dict[str, Any], now: datetime) -> None:
@@ -133,7 +133,7 @@ def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
 
     permissions_and_actions = {
         "ask": ("matter.open", BulkAction(_("派单"), build_assign_action, icon="send")),
-        "urge": (reminders.STEER_PERMISSION, BulkAction(_("催办"), build_reminder_action, icon="megaphone")),
+        "urge": ("matter.open", BulkAction(_("催办"), build_reminder_action, icon="megaphone")),
         "join": ("matter.open", BulkAction(_("合并"), build_merge_action, icon="merge")),
         "answer": ("matter.open", BulkAction(_("批量答复"), build_reply_action, icon="pencil-line")),
         "print": ("voice.read", BulkAction(_("打印清单"), icon="printer")),  # served by the list's view itself

@@ -276,6 +276,7 @@ def _describe_final_outcome(matter: Matter) -> str:
         Outcome.SOLVED: _("已结案：反映人确认已解决。"),
         Outcome.EXPLAINED: _("已结案：已向反映人解释，问题未解决。"),
         Outcome.UNJUDGED: _("已结案：反映人未评价，不计为解决。"),
+        Outcome.WITHDRAWN: _("已结案：反映人已撤回。"),
     }[Outcome(matter.outcome)]
 
 

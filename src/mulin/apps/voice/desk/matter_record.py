@@ -28,6 +28,7 @@ from mulin.apps.voice.desk.matter_actions import MatterActions
 from mulin.apps.voice.desk.matter_columns import list_matter_tags
 from mulin.apps.voice.desk.matter_progress import FOLLOW_UP, NextStep, build_progress_steps, compute_matter_next_step
 from mulin.apps.voice.desk.public_texts import READ_WITHHELD, build_withheld_text_action
+from mulin.apps.voice.desk.withdrawals import build_withdrawal_actions
 from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries import categories, history, response_classes
 from mulin.apps.voice.queries.assistance import list_assisting_units
@@ -286,6 +287,7 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     actions |= build_assistance_actions(matter, viewer, now)
     actions |= build_link_actions(request, matter, now)
     if gate.has_permission(viewer, "matter.open", matter):
+        actions |= build_withdrawal_actions(matter, viewer, now)
         actions[READ_WITHHELD] = build_withheld_text_action(matter, viewer, now)
     # `serve_record` answers 404 to an action that is not in `actions`. That is right for a posted form, whereas an old
     # link to such an action only opens the matter's page.

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from datetime import datetime
+from datetime import datetime, timedelta
 from functools import cached_property, partial
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -32,6 +32,8 @@ from mulin.apps.voice.queries import categories, voices
 from mulin.apps.voice.queries.categories import CategorySuggestion
 from mulin.apps.voice.queries.similar import SimilarItem, find_similar_items
 from mulin.apps.voice.queries.similarity_index import UNCLOSED_PHASES
+from mulin.apps.voice.rules.rounds import RECURRENCE_DAYS
+from mulin.apps.voice.rules.state import Outcome
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.groups.queries import get_community_committee
@@ -192,8 +194,21 @@ class VoiceActions:
         nearby = gate.filter_visible(nearby.exclude(pk__in=[matter.pk for matter in similar]), self.viewer, "list")
         latest = list(nearby.select_related("thread").order_by("-opened_at", "-pk")[:MAX_LISTED_MATTERS])
 
+        withdrawn = Matter.objects.filter(
+            place_path__below=get_community_path(self.voice.place_path),
+            outcome=Outcome.WITHDRAWN,
+            closed_at__gte=self.now - timedelta(days=RECURRENCE_DAYS),
+        )
+        sections = {
+            _("疑似同一事项"): similar,
+            _("本社区在办事项"): latest,
+            _("已撤回的事项（关联后恢复办理）"): list(
+                withdrawn.select_related("thread").order_by("-closed_at", "-pk")[:MAX_LISTED_MATTERS]
+            ),
+        }
+
         choices = []
-        for heading, section_matters in ((_("疑似同一事项"), similar), (_("本社区在办事项"), latest)):
+        for heading, section_matters in sections.items():
             if section_matters:
                 choices.append((heading, [_format_matter_choice(matter) for matter in section_matters]))
         return ChooseMatterForm(*form_args, matters=choices, same=self.identical_count)

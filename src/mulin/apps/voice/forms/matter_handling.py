@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any
+from typing import Any, cast
 from uuid import UUID
 
 from django import forms
+from django.forms.boundfield import BoundWidget
+from django.utils.html import format_html
 from django.utils.translation import gettext, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
@@ -228,7 +230,7 @@ class MatterHandoverForm(TokenForm):
     """A form for choosing the unit that is asked to take a matter over."""
 
     unit = UnitField(empty=_("请选择单位"))
-    text = PublicTextField(label=_("转派理由（公开）"), max_length=300)
+    text = PublicTextField(label=_("改派理由（公开）"), max_length=300)
 
     def __init__(self, *args: Any, units: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -245,19 +247,37 @@ class AnswerHandoverForm(forms.Form):
 
 
 class AssignUnitForm(TokenForm):
-    """A form for choosing the unit to which a matter is assigned."""
+    """A form for choosing the unit to which a matter is given; each has a note, and the likeliest come first."""
 
-    unit = UnitField(empty=_("请选择单位"))
+    LIKELY_COUNT = 4
+
+    unit = UnitField(empty="", widget=forms.RadioSelect)
     message = PublicTextField(label=_("派单说明（公开）"), required=False, max_length=300)
 
-    def __init__(self, *args: Any, units: Any, suggested: UnitSuggestion | None, **kwargs: Any) -> None:
+    def __init__(
+        self, *args: Any, notes_by_unit: Mapping[Group, str], suggested: UnitSuggestion | None, **kwargs: Any
+    ) -> None:
         super().__init__(*args, **kwargs)
         self.suggested = suggested
-        field = self.fields["unit"]
-        field.set_unit_choices(units)  # type: ignore[attr-defined]
+        field = cast("UnitField", self.fields["unit"])
+        field.set_unit_choices(list(notes_by_unit))
+        field.choices = [
+            (str(unit.uuid), format_html("{} <small>{}</small>", unit.title, note))
+            for unit, note in notes_by_unit.items()
+        ]
         if suggested:
             field.initial = str(suggested.unit.uuid)
             field.help_text = suggested.explanation
+
+    @property
+    def likely_units(self) -> list[BoundWidget]:
+        """The first units' radio buttons."""
+        return self["unit"].subwidgets[: self.LIKELY_COUNT]
+
+    @property
+    def further_units(self) -> list[BoundWidget]:
+        """The other units' radio buttons."""
+        return self["unit"].subwidgets[self.LIKELY_COUNT :]
 
     def clean(self) -> dict[str, Any]:
         """Add the routing reason only if the suggested unit was chosen."""
@@ -266,6 +286,12 @@ class AssignUnitForm(TokenForm):
         if self.suggested and data.get("unit") == self.suggested.unit:
             data["why"] = self.suggested.why
         return data
+
+
+class InsistForm(TokenForm):
+    """A form for the reason why a returned matter goes back to the unit that returned it."""
+
+    message = PublicTextField(label=_("仍由该单位办理的理由（公开）"), max_length=300)
 
 
 class EditMatterForm(forms.Form):

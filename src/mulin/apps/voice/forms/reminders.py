@@ -20,7 +20,7 @@ def _make_future_date_default(days: int) -> Callable[[], date]:
 class UrgeForm(TokenForm):
     """A form for a reminder to a matter's responsible unit, with the date by which it must respond."""
 
-    text = PublicTextField(label=_("催办内容（公开）"), max_length=300)
+    text = PublicTextField(label=_("催办内容（公开）"), required=False, max_length=300)
     due = PlannedDayField(label=_("回复期限"), initial=_make_future_date_default(days=2), help_text=_("办理时限不变。"))
 
 

@@ -52,6 +52,10 @@ class Matter(models.Model):
     milestone = models.CharField(max_length=300, blank=True)
     window_ends = models.DateTimeField(null=True)  # the end of the rating period
     closed_at = models.DateTimeField(null=True)
+    # While a worker has to decide on the last speaker's withdrawal. With `ends_at` the matter is held back from its
+    # units, has no `due_at`, and ends then by itself.
+    withdrawn_at = models.DateTimeField(null=True)
+    ends_at = models.DateTimeField(null=True)
     merged_into = models.CharField(max_length=24, blank=True)
     judged_yes = models.PositiveIntegerField(default=0)  # counted evaluations that say "solved"
     judged_count = models.PositiveIntegerField(default=0)
@@ -68,6 +72,7 @@ class Matter(models.Model):
             models.Index(fields=["-opened_at", "-id", "phase"], name="matter_latest"),  # any page of the list
             models.Index(fields=["phase", "outcome", "place_path"], name="matter_settled"),  # counts of what grows
             models.Index(fields=["closed_at"], name="matter_closed"),
+            models.Index(fields=["ends_at"], condition=models.Q(ends_at__isnull=False), name="matter_held_back"),
             models.Index(fields=["handover"], condition=~models.Q(handover=""), name="matter_handover"),
             models.Index(
                 fields=["withheld_since"], condition=models.Q(withheld_since__isnull=False), name="matter_withheld"

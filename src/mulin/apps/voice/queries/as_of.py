@@ -39,7 +39,7 @@ from mulin.apps.voice.rules.act_times import get_act_time
 from mulin.apps.voice.rules.corrections import list_steps
 from mulin.apps.voice.rules.matter import LIVE, compute_matter_state_from_entries
 from mulin.apps.voice.rules.rounds import SATISFIED_THRESHOLD
-from mulin.apps.voice.rules.state import MatterState, RoundResult
+from mulin.apps.voice.rules.state import UNRATED_RESULTS, MatterState, RoundResult
 from mulin.core.groups.models import Group
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import EntryData, group_entries_by_thread
@@ -100,15 +100,15 @@ def select_past_round_result(until: datetime) -> Combinable:
     # read from the matter's last closure up to March. If a next round had begun by then, that closure might be the next
     # round's, so it is not used.
     next_round = Round.objects.filter(matter=OuterRef("matter"), number=OuterRef("number") + 1, started_at__lt=until)
-    was_merged = Q(result=RoundResult.MERGED)  # such a round ended without a closure to read
-    may_have_changed = _match_ended_rounds_changed_since(until) & ~was_merged & ~Exists(next_round)
+    was_cut_short = Q(result__in=UNRATED_RESULTS)  # such a round ended without a closure to read
+    may_have_changed = _match_ended_rounds_changed_since(until) & ~was_cut_short & ~Exists(next_round)
 
-    # 2. The round's matter was merged into another in April, so in March the round was still running.
-    was_merged_later = was_merged & Q(ended_at__gte=until)
+    # 2. The round's matter was merged or withdrawn in April, so in March the round was still running.
+    was_cut_short_later = was_cut_short & Q(ended_at__gte=until)
 
     return Case(
         When(may_have_changed, then=_select_last_closing_outcome(until)),
-        When(was_merged_later, then=Value(str(RoundResult.RUNNING))),
+        When(was_cut_short_later, then=Value(str(RoundResult.RUNNING))),
         default=F("result"),
         output_field=CharField(),
     )
@@ -199,7 +199,7 @@ def _compute_overdue_matters_from_entries(ends: Sequence[datetime]) -> dict[date
     for thread, entries in group_entries_by_thread(running_entries):
         for until in ends:
             state = _compute_past_state(entries, until)
-            if state is None or state.phase not in LIVE:
+            if state is None or state.phase not in LIVE or state.is_held_back:
                 continue
             if state.due is not None and state.due <= until:
                 overdue[until][thread] = state.due, state.holder

@@ -49,6 +49,11 @@ def is_viewer_of_unit(viewer: Viewer, unit: Group) -> bool:
     return unit.kind == GroupKind.OFFICE and viewer.can("matter.steer", unit.place_path)
 
 
+def is_own_committee(unit: Group, matter: Matter) -> bool:
+    """Return whether a unit is the committee of the community that handles a matter."""
+    return unit.kind == GroupKind.COMMITTEE and matter.place_path.startswith(unit.place_path)
+
+
 @dataclass(frozen=True)
 class UnitReach:
     """The ways in which a unit gets a matter here and now; an address without a gateway is left out."""

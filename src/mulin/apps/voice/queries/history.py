@@ -48,9 +48,9 @@ _WORDINGS = {
     "recategorised": EntryWording(icon="layers"),
     "edited": EntryWording(pgettext_lazy("history", "编辑标题和说明"), "file-text"),
     "asked": EntryWording(_("派单给%(to_name)s"), "send"),
-    "handover_proposed": EntryWording(_("申请转派给%(to_name)s"), "send", "gold"),
-    "handover_accepted": EntryWording(_("%(to_name)s签收转派")),
-    "handover_refused": EntryWording(_("%(to_name)s拒收转派"), "circle-x"),
+    "handover_proposed": EntryWording(_("申请改派给%(to_name)s"), "send", "gold"),
+    "handover_accepted": EntryWording(_("%(to_name)s签收改派")),
+    "handover_refused": EntryWording(_("%(to_name)s拒收改派"), "circle-x"),
     "accepted": EntryWording(pgettext_lazy("history", "签收")),
     "acceptance_taken_back": EntryWording(pgettext_lazy("history", "撤回签收"), "undo-2"),
     "declined": EntryWording(_("退单，交%(back_to_name)s"), "undo-2", "warm"),
@@ -78,6 +78,10 @@ _WORDINGS = {
     "discussed": EntryWording(icon="vote"),
     "merged": EntryWording(_("合并到 %(into)s"), "merge"),
     "unmerged": EntryWording(pgettext_lazy("history", "取消合并"), "split"),
+    "speakers_left": EntryWording(icon="undo-2", tone="gold"),
+    "ended_as_withdrawn": EntryWording(_("结案：反映人已撤回"), "flag"),
+    "taken_up_again": EntryWording(icon="rotate-ccw"),
+    "withdrawal_taken_back": EntryWording(icon="rotate-ccw"),
     "replied": EntryWording(icon="message-circle-heart"),
     "put_right": EntryWording(icon="pencil-line", tone="gold"),
     "voice_put_right": EntryWording(icon="pencil-line", tone="gold"),
@@ -88,6 +92,10 @@ _WORDINGS = {
     "dispatch_link_renewed": EntryWording(icon="link"),
     "call_wanted": EntryWording(pgettext_lazy("history", "请社区联系反映人"), "phone"),
     "called": EntryWording(_("已联系反映人"), "phone"),
+}
+_WORDINGS_BY_PAYLOAD_KEY = {
+    ("opened", "out_of"): EntryWording(icon="split"),  # split out of another matter
+    ("asked", "from"): EntryWording(_("从%(from_name)s改派给%(to_name)s"), "send"),
 }
 _JUDGED_SOLVED = EntryWording(_("回访：反映人确认已解决"), "message-circle-heart")
 _JUDGED_UNSOLVED = EntryWording(_("回访：反映人表示未解决"), "message-circle-heart", "warm")
@@ -102,8 +110,9 @@ def _choose_timeline_entry_wording(line: HistoryLine) -> EntryWording:
         return EntryWording(_OUTCOMES[payload["outcome"]], "flag")
     if line.verb == "late_told" and payload["step"] >= deadlines.LEADERS:
         return _WORDINGS[line.verb]._replace(title=_("已逾期，自动上报街道领导班子"))
-    if line.verb == "opened" and "out_of" in payload:  # split out of another matter
-        return EntryWording(icon="split")
+    for (verb, key), wording in _WORDINGS_BY_PAYLOAD_KEY.items():
+        if line.verb == verb and key in payload:
+            return wording
     if line.verb == "withdrawn" and "anew" not in payload:  # with `anew`, staff typed a mistyped voice in again
         return EntryWording(_("反映人撤回诉求"), "undo-2")
     return _WORDINGS.get(line.verb, EntryWording())

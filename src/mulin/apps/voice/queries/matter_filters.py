@@ -30,6 +30,7 @@ STATES = {
     "reopened": _("未解决重办"),
     "explained": _("已解释，未解决"),
     "unjudged": _("未评价"),
+    "withdrawn": _("已撤回"),
 }
 FLAGS = {
     "late": _("逾期"),
@@ -53,6 +54,7 @@ _CONDITIONS = {
     "reopened": Q(round__gt=1, phase__in=[*LIVE]),
     "explained": Q(outcome=Outcome.EXPLAINED),
     "unjudged": Q(outcome=Outcome.UNJUDGED),
+    "withdrawn": Q(outcome=Outcome.WITHDRAWN),
     "closed": Q(phase=Phase.CLOSED),
     "paused": Q(paused_until__isnull=False),
 }
@@ -73,7 +75,8 @@ def _match_matters_ever_late(now: datetime) -> Q:
     late_entries = Entry.objects.filter(thread=OuterRef("thread")).filter(records_lateness | corrected_when_late)
 
     is_late_now = build_state_condition("late", now)
-    return is_late_now | Q(Exists(answered_late)) | Q(Exists(delivered_late)) | Q(Exists(late_entries))
+    was_late = Q(Exists(answered_late)) | Q(Exists(delivered_late)) | Q(Exists(late_entries))
+    return is_late_now | (was_late & ~Q(outcome=Outcome.WITHDRAWN))
 
 
 def match_matter_flag(flag: str, viewer: Viewer, now: datetime) -> Q:

@@ -358,8 +358,8 @@ def count_matters_by_state(within: Q, *names: str, now: datetime) -> dict[str, i
     """Count the matters in each of the named states.
 
     Unfinished matters are few and found by phase; closed ones grow without bound and are counted separately.
-    Only a closed matter can be "solved". "unsolved" occurs in both groups: it covers the matters that were closed with
-    any other outcome, and those that were reopened and are being worked on again.
+    Only a closed matter can be "solved". "unsolved" occurs in both groups: it covers the matters that were closed as
+    explained or unjudged, and those that were reopened and are being worked on again.
     """
     aggregates = {name: Count("pk", filter=build_state_condition(name, now)) for name in names if name != "solved"}
     unfinished = Matter.objects.filter(within, phase__in=[*LIVE, *JUDGING])
@@ -368,7 +368,7 @@ def count_matters_by_state(within: Q, *names: str, now: datetime) -> dict[str, i
     if "solved" in names or "unsolved" in names:
         closed_by_outcome = count_closed_matters_by_outcome(within)
         counts["solved"] = closed_by_outcome.get(Outcome.SOLVED, 0)
-        closed_unsolved = sum(closed_by_outcome.values()) - counts["solved"]
+        closed_unsolved = closed_by_outcome.get(Outcome.EXPLAINED, 0) + closed_by_outcome.get(Outcome.UNJUDGED, 0)
         reopened = counts.get("unsolved", 0)
         counts["unsolved"] = reopened + closed_unsolved
     return {name: counts[name] for name in names}

@@ -102,8 +102,11 @@ def _describe_matter_progress(matter: Matter, now: datetime) -> str:
             Outcome.SOLVED: _("反映人确认已解决，已结案。"),
             Outcome.EXPLAINED: _("已结案：无法办理，已说明原因。"),
             Outcome.UNJUDGED: _("没收到评价，这件事先结案。没解决请告诉我们。"),
+            Outcome.WITHDRAWN: _("反映人已撤回，不再办理。"),
         }
         return endings[Outcome(matter.outcome)]
+    if matter.ends_at:
+        return _("反映人已撤回，社区正在确认是否继续办理。")
     is_overdue = matter.due_at and matter.due_at <= now
     if is_overdue and matter.phase in LIVE and matter.phase != Phase.MEETING:
         return _("%(unit)s应在%(day)s前办理，现已逾期。") % facts

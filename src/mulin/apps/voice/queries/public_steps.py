@@ -74,11 +74,17 @@ def _build_evaluation_progress_step(matter: Matter, phase: Phase) -> PublicStep:
 
 
 def build_public_progress_steps(matter: Matter, lines: Sequence[HistoryLine] = ()) -> list[PublicStep]:
-    """Build a matter's four public progress steps; its history `lines` give the date it was first reported."""
+    """Build a matter's public progress steps; its history `lines` give the date it was first reported."""
     heard_at = next((line.heard_at for line in lines if line.heard_at), matter.opened_at)
     phase = Phase(matter.phase)
+    reported = PublicStep(_("已反映"), format_short_date(to_local_date(heard_at)), "done")
+    if matter.outcome == Outcome.WITHDRAWN:
+        return [reported, PublicStep(_("反映人已撤回"), _("不再办理"), "done")]
+    if matter.ends_at:
+        return [reported, PublicStep(_("反映人已撤回"), _("社区正在确认是否继续办理"), "now")]
+
     return [
-        PublicStep(_("已反映"), format_short_date(to_local_date(heard_at)), "done"),
+        reported,
         _build_assignment_progress_step(matter, phase),
         _build_unit_work_progress_step(matter, phase),
         _build_evaluation_progress_step(matter, phase),

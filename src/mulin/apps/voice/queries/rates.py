@@ -16,7 +16,7 @@ from mulin.apps.voice.queries import as_of
 from mulin.apps.voice.queries.cached_counts import select_community_path
 from mulin.apps.voice.queries.past_places import select_round_place
 from mulin.apps.voice.rules.rates import MIN_SAMPLE_SIZE, Rate, RateKind
-from mulin.apps.voice.rules.state import RoundResult
+from mulin.apps.voice.rules.state import UNRATED_RESULTS, RoundResult
 
 KEY = "mulin.rate-rules"
 SECONDS = 60
@@ -71,15 +71,15 @@ def _filter_matter_rounds_for_rates(scope: RateScope, month_field: str) -> Query
     rounds = Round.objects.filter(**{f"{month_field}__in": scope.months})
     rounds = rounds.alias(counted_in=select_round_place(month_field))
     if scope.until:
-        # A merged round is left out only if the merge had happened by then.
-        rounds = rounds.exclude(result=RoundResult.MERGED, ended_at__lt=scope.until)
+        # A merged or withdrawn round is left out only if that had happened by then.
+        rounds = rounds.exclude(result__in=UNRATED_RESULTS, ended_at__lt=scope.until)
         rounds = rounds.annotate(
             stood=as_of.select_past_round_result(scope.until),
             rated_then=as_of.select_past_rating_count(scope.until, pleased=False),
             pleased_then=as_of.select_past_rating_count(scope.until, pleased=True),
         )
     else:
-        rounds = rounds.exclude(result=RoundResult.MERGED)
+        rounds = rounds.exclude(result__in=UNRATED_RESULTS)
 
     if scope.place:
         rounds = rounds.filter(counted_in__below=scope.place)

@@ -165,6 +165,9 @@ _TELLERS: dict[str, Callable[[Payload, str], ResidentNews]] = {
     ),
     "linked_to": lambda _payload, _unit: ResidentNews("之前也有人反映，已合并办理。进度请凭回执查看", "已合并办理"),
     "opened": lambda _payload, _unit: ResidentNews("社区已受理"),
+    "asked": lambda payload, _unit: ResidentNews(
+        f"已改由{payload['to_name']}办理，原定的时间取消", "已换单位，原定时间取消", payload["text"]
+    ),
     "accepted": lambda payload, unit: ResidentNews(f"{unit}已接单", "承办单位已接单", payload["text"]),
     "declined": lambda payload, _unit: ResidentNews(
         f"原承办单位已退回，由{payload['back_to_name']}重新安排",
@@ -207,6 +210,8 @@ _TELLERS: dict[str, Callable[[Payload, str], ResidentNews]] = {
     "merged": lambda payload, _unit: ResidentNews(
         f"邻居也反映了这件事，已合并办理，事项编号{payload['into']}", "已合并办理", payload["reason"]
     ),
+    "ended_as_withdrawn": lambda _payload, _unit: ResidentNews("反映人已撤回，不再办理", "已撤回，不再办理"),
+    "taken_up_again": lambda payload, _unit: ResidentNews(f"已恢复办理，由{payload['holder_name']}负责", "已恢复办理"),
     "unmerged": lambda payload, _unit: ResidentNews("已恢复单独办理", note=payload["reason"]),
 }
 

@@ -15,6 +15,7 @@ OUTCOME_LABELS: dict[str, Step] = {
     Outcome.SOLVED: ("done", _("已解决")),
     Outcome.EXPLAINED: ("closed", _("已解释，未解决")),
     Outcome.UNJUDGED: ("closed", _("未评价")),
+    Outcome.WITHDRAWN: ("closed", _("已撤回")),
 }
 PHASE_LABELS: dict[str, Step] = {
     Phase.OPEN: ("", _("待安排")),
@@ -58,6 +59,7 @@ _OUTCOMES: dict[str, StaffStatus] = {
     Outcome.SOLVED: StaffStatus(_("已解决"), "tag tag--solved"),
     Outcome.EXPLAINED: StaffStatus(_("已解释，未解决"), "tag"),
     Outcome.UNJUDGED: StaffStatus(_("未评价"), "tag"),
+    Outcome.WITHDRAWN: StaffStatus(_("已撤回"), "tag"),
 }
 
 

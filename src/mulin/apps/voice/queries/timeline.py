@@ -143,6 +143,15 @@ def _describe_withdrawal_entry(payload: dict[str, Any]) -> tuple[str, str]:
     return _("反映人已撤回"), ""
 
 
+def _describe_assignment_entry(payload: dict[str, Any]) -> tuple[str, str]:
+    names = {"unit": NAMES.translate_name(payload["to_name"])}
+    headline = _("已安排%(unit)s办理") % names
+    if "from" in payload:
+        names["former"] = NAMES.translate_name(payload["from_name"])
+        headline = _("已改由%(unit)s办理，%(former)s不再办理") % names
+    return headline, "\n".join(filter(None, (payload["text"], describe_assignment_reason(payload.get("why", "")))))
+
+
 def _describe_link_entry(payload: dict[str, Any]) -> tuple[str, str]:
     reason = payload.get("reason", "")
     if "same_as" in payload:
@@ -195,7 +204,8 @@ def _name_supervisor() -> str:
 
 
 def _build_supervision_params(payload: dict[str, Any]) -> dict[str, str]:
-    return {**_build_unit_and_day_params(payload), "who": _name_supervisor()}
+    who = pgettext("supervisor", "社区") if payload.get("by") == "community" else _name_supervisor()
+    return {**_build_unit_and_day_params(payload), "who": who}
 
 
 _LEVELS: dict[int, Callable[[], str]] = {
@@ -262,6 +272,7 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
         payload["where"],
     ),
     "withdrawn": _describe_withdrawal_entry,
+    "withdrawal_taken_back": lambda _payload: (_("反映人恢复了已撤回的反映"), ""),
     "entered_by_mistake": lambda _payload: (_("录入有误，已撤销"), ""),
     "redacted": lambda payload: (_("应本人要求，原话已删除"), ""),
     "linked_to": lambda payload: (_("已合并到 %(number)s") % {"number": payload["matter"]}, ""),
@@ -287,10 +298,7 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
         payload["reason"],
     ),
     "edited": lambda payload: (_("已修改标题和说明"), payload["title"]),
-    "asked": lambda payload: (
-        _("已安排%(unit)s办理") % {"unit": NAMES.translate_name(payload["to_name"])},
-        "\n".join(part for part in (payload["text"], describe_assignment_reason(payload.get("why", ""))) if part),
-    ),
+    "asked": _describe_assignment_entry,
     "handover_proposed": lambda payload: (
         _("申请转交%(unit)s，对方接单前仍由%(holder)s负责")
         % {"unit": NAMES.translate_name(payload["to_name"]), "holder": NAMES.translate_name(payload["holder_name"])},
@@ -368,6 +376,13 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
     "released": lambda payload: (_("决议 %(resolution)s 已撤销，该项不再办理") % payload, payload["what"]),
     "merged": lambda payload: (_("已与 %(number)s 合并办理") % {"number": payload["into"]}, payload["reason"]),
     "unmerged": lambda payload: (_("已取消合并"), payload["reason"]),
+    "speakers_left": lambda _payload: (_("反映人已全部撤回，由社区决定是否继续办理"), ""),
+    "kept_after_withdrawal": lambda _payload: (_("社区决定继续办理"), ""),
+    "ended_as_withdrawn": lambda _payload: (_("因反映人撤回而结案，不计为解决"), ""),
+    "taken_up_again": lambda payload: (
+        _("已恢复办理，由%(unit)s负责") % {"unit": NAMES.translate_name(payload["holder_name"])},
+        "",
+    ),
     "replied": lambda payload: (_("公开答复"), payload["text"]),
     "put_right": describe_correction,
     "voice_put_right": describe_correction,
@@ -399,6 +414,7 @@ AUTOMATIC_ACTOR_LABELS: dict[str, Callable[[], str]] = {  # entries that no pers
     "holiday_skipped": lambda: _("系统提示"),
     "missed": lambda: _("系统提示"),
     "speakers_marked": lambda: _("系统统计"),
+    "speakers_left": lambda: _("系统提示"),
 }
 WORDING_EVENT_TYPES = frozenset({"opened", "edited"})
 TICKET_EVENT_TYPES = frozenset({"ticket_noted", "ticket_reply_saved", "ticket_replied", "ticket_reply_taken_back"})
@@ -411,6 +427,7 @@ PRIVATE |= {"lost_slip_linked", "lost_slip_unlinked"}
 VOICE_EVENT_TYPES = (PRIVATE - {"corrected"}) | {
     *("heard", "speaker_corrected", "answered", "passed_on", "referred", "withdrawn", "entered_by_mistake"),
     *("redacted", "linked_to", "unlinked_from", "opened", "petition_received", "back_to_waiting"),
+    "withdrawal_taken_back",
 }
 SECOND_PERSON_TEXTS: dict[str, Callable[[], str]] = {  # what the speaker did, told to the speaker: 您 goes before it
     "heard": lambda: _("反映了问题，社区已登记"),
@@ -420,6 +437,7 @@ SECOND_PERSON_TEXTS: dict[str, Callable[[], str]] = {  # what the speaker did, t
     "consented": lambda: _("同意公开原话"),
     "consent_withdrawn": lambda: _("不再公开原话"),
     "withdrawn": lambda: _("撤回了反映"),
+    "withdrawal_taken_back": lambda: _("恢复了已撤回的反映"),
     "redacted": lambda: _("要求删除原话，已删除"),
 }
 

@@ -9,6 +9,7 @@ from django.db.models import Case, Q, QuerySet, When
 
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.rules import utilities
+from mulin.apps.voice.rules.state import DANGER_CLASS as DANGER_CLASS  # noqa: PLC0414  other modules take it from here
 from mulin.core import gate
 from mulin.core.danger.words import Danger
 from mulin.core.gate import Viewer
@@ -16,7 +17,6 @@ from mulin.core.gate import Viewer
 TIME_TO_TAKE = timedelta(minutes=15)  # then the secretary is told; a local default
 TIME_TO_ANSWER = timedelta(minutes=2)  # whether somebody is in danger; then the duty worker is told to ring
 JUST_TYPED = timedelta(minutes=10)
-DANGER_CLASS = "danger"
 UTILITY_CLASS = "utility"
 ORDINARY_CLASS = "ordinary"
 

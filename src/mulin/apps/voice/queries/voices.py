@@ -22,6 +22,7 @@ from mulin.apps.voice.queries.matters import PAGE_RELATIONS, can_report_recurren
 from mulin.apps.voice.queries.speaker_input import Supplement, list_voice_supplements
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
 from mulin.apps.voice.queries.urgency import URGENCY_RANK, get_urgency_rank
+from mulin.apps.voice.queries.withdrawals import require_withdrawal_undoable
 from mulin.apps.voice.rules.corrections import VOICE_CORRECTED, list_steps
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.apps.voice.rules.state import MatterState
@@ -37,6 +38,7 @@ from mulin.core.records.models import Entry
 from mulin.core.records.queries import annotate_latest_register_hash
 from mulin.core.records.search import build_column_search_filter, contains_all_search_words
 from mulin.core.records.writing import parse_entry_rows
+from mulin.core.refusals import find_refusal
 
 MOBILE_NUMBER_DIGITS = 11  # digits of a number; a country code may stand before them
 MAX_BATCH_SIZE = 200  # slips of one print run
@@ -255,6 +257,7 @@ class SpeakerPage:
     is_active: bool  # neither taken back nor entered by mistake
     may_judge: bool
     may_say_again: bool
+    may_undo_withdrawal: bool
     called_link: VoiceLink | None  # what came of ringing the speaker in this round
     head: str  # of the register when the matter was read
 
@@ -421,6 +424,7 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
         is_active=live,
         may_judge=chance.may_judge,
         may_say_again=may_say_again,
+        may_undo_withdrawal=not live and not find_refusal(lambda: require_withdrawal_undoable(voice, matter, now)),
         called_link=link if was_rung_this_round else None,
         head=getattr(link, "head", ""),
     )

@@ -182,6 +182,8 @@ def find_obstacle_to_correcting_report(phase: str, outcome: str, *, judged: bool
     """Return why a matter's results can no longer be corrected, or "" while no speaker has answered."""
     if phase == Phase.MERGED:
         return _("该事项已合并到其他事项，请先取消合并。")
+    if outcome == Outcome.WITHDRAWN:
+        return _("该事项已按撤回结案，请先恢复办理。")
     if judged or outcome not in {Outcome.NONE, Outcome.UNJUDGED}:
         return _("反映人已评价，不能再更正。如需说明，请使用“答复反映人”。")
     return ""

@@ -6,6 +6,7 @@ from collections.abc import Iterable
 
 from mulin.apps.voice.rules.assistance import ASSISTANCE_ASKED, ASSISTANCE_REPORTED
 from mulin.apps.voice.rules.state import MatterState, Phase
+from mulin.apps.voice.rules.withdrawals import MATTER_TAKEN_UP
 from mulin.core.records.writing import EntryData
 
 _UNASSIGNED = frozenset({Phase.OPEN, Phase.RETURNED, Phase.MEETING})
@@ -56,6 +57,8 @@ def list_handed_units(entries: Iterable[EntryData]) -> set[str]:
             units.add(entry.payload["to"])
         elif entry.verb == "promised" and "resolution" in entry.payload:
             units.add(entry.payload["owner"])
+        elif entry.verb == MATTER_TAKEN_UP:
+            units.add(entry.payload["holder"])
     return units
 
 

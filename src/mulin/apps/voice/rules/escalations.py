@@ -31,7 +31,7 @@ def _list_spells(entries: Sequence[EntryData], get_hours: Callable[[MatterState]
         if state is None:
             continue
 
-        due = state.due if state.phase in LIVE else None
+        due = state.running_due if state.phase in LIVE else None
         hours_by_step = get_hours(state)
         if spells and (spells[-1].due, spells[-1].hours_by_step) == (due, hours_by_step):
             continue

@@ -6,7 +6,7 @@ The fold asks this for every entry, and the matter's page for every action that 
 from __future__ import annotations
 
 from collections.abc import Collection
-from datetime import date
+from datetime import date, datetime
 from typing import Protocol
 
 from django.utils.functional import Promise
@@ -14,22 +14,19 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.rules import assistance
 from mulin.apps.voice.rules.handovers import HANDOVER_PHASES
-from mulin.apps.voice.rules.state import ANSWERING, JUDGING, LIVE, MatterState, Phase
+from mulin.apps.voice.rules.state import ANSWERING, JUDGING, LIVE, MatterState, Outcome, Phase
 from mulin.core.refusals import require
 
 # By type of entry: the phases in which it may be written, and the refusal in any other.
 _PHASES_BY_STEP: dict[str, tuple[Collection[Phase], str | Promise]] = {
-    "asked": (
-        {Phase.OPEN, Phase.ASKED, Phase.RETURNED, Phase.ACCEPTED, Phase.PLANNED},
-        _("该事项已有单位签收或正在回访，不能再派单。"),
-    ),
+    "asked": (ANSWERING, _("该事项不在办理中，不能派单或改派。")),
     "accepted": ({Phase.ASKED, Phase.OPEN, Phase.RETURNED}, _("该事项不是待签收状态。")),
     "promised": (ANSWERING, _("该事项不在办理中，不能承诺。")),
     "date_proposed": ({Phase.PROMISED}, _("该事项尚无承诺，无法修改日期。")),
     "milestone": (ANSWERING, _("该事项不在办理中，不能列入计划。")),
     "progress": (ANSWERING | {Phase.MEETING}, _("该事项不在办理中，不能反馈进展。")),
     "explained": (ANSWERING, _("该事项不在办理中，不能提交“无法办理”。")),
-    "handover_proposed": (HANDOVER_PHASES, _("事项只能在签收后、作出承诺前转派。如尚未签收，请使用“退单”。")),
+    "handover_proposed": (HANDOVER_PHASES, _("事项只能在签收后、作出承诺前改派。如尚未签收，请使用“退单”。")),
     "paused": (ANSWERING, _("该事项当前未在计时。")),
     "urged": (LIVE, _("该事项不在办理中，无需催办或督办。")),
     "watched": (LIVE, _("该事项不在办理中，无需催办或督办。")),
@@ -70,7 +67,17 @@ def require_step_possible(matter: _MatterStanding, verb: str) -> None:
         case "handover_proposed":
             require(not matter.handover, _("该事项正在等待其他单位签收。"))
         case "handover_accepted" | "handover_refused":
-            require(matter.handover, _("该事项没有待处理的转派申请。"))
+            require(matter.handover, _("该事项没有待处理的改派申请。"))
+
+
+def require_matter_not_held_back(ends_at: datetime | None) -> None:
+    """Refuse to give a unit work, or to chase it, while a worker has yet to decide on the last withdrawal."""
+    require(ends_at is None, _("反映人已撤回，请先选择“继续办理”或“按撤回结案”。"))
+
+
+def require_matter_ended_as_withdrawn(outcome: str) -> None:
+    """Refuse to take up a matter that is running, or that its speakers' verdict has closed."""
+    require(outcome == Outcome.WITHDRAWN, _("只有按撤回结案的事项可以恢复办理。"))
 
 
 def require_matter_unfinished(matter: _MatterStanding) -> None:

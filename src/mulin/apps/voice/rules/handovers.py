@@ -61,7 +61,7 @@ def apply_handover_proposed(state: MatterState, entry: EntryData) -> MatterState
 def apply_handover_accepted(state: MatterState, entry: EntryData) -> MatterState:
     """Make the unit that accepted a handover responsible for the matter; the deadline is unchanged."""
     payload = entry.payload
-    require(payload["to"] == state.handover, _("该事项没有待处理的转派申请。"))
+    require(payload["to"] == state.handover, _("该事项没有待处理的改派申请。"))
     level = max(state.level, payload["level"])
     owners = state.involved_units | {state.holder, payload["to"]}
     return replace(state, phase=Phase.ACCEPTED, holder=payload["to"], level=level, involved_units=owners, handover="")

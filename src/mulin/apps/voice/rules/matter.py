@@ -26,6 +26,7 @@ from mulin.apps.voice.rules import (
     speakers,
     tickets,
     unit_answers,
+    withdrawals,
 )
 from mulin.apps.voice.rules.handovers import HANDOVER_PHASES
 from mulin.apps.voice.rules.pausing import NO_PAUSE
@@ -177,6 +178,10 @@ def _apply_title_edited(state: MatterState, entry: EntryData) -> MatterState:
 
 def _apply_unit_assigned(state: MatterState, entry: EntryData) -> MatterState:
     payload = entry.payload
+    is_taken_from_unit = "from" in payload  # 改派
+    if is_taken_from_unit:
+        state = state.without_open_commitments()
+    require(is_taken_from_unit or state.phase is not Phase.PROMISED, _("该事项已有单位作出承诺，请使用“改派”。"))
     return replace(
         state, phase=Phase.ASKED, holder=payload["to"], level=max(state.level, payload["level"]), milestone=""
     )
@@ -192,16 +197,8 @@ def _apply_matter_declined(state: MatterState, entry: EntryData) -> MatterState:
     if state.phase is not Phase.PROMISED:
         return returned
 
-    # The unit came and saw that the work is not its own, so its appointment ends. An early one must not shorten the
-    # time of whoever gets the matter next.
-    appointment_ids = {appointment.id for appointment in state.open_commitments}
-    deadlines = [state.due, *(appointment.replaced_deadline for appointment in state.open_commitments)]
-    return replace(
-        returned,
-        due=max(filter(None, deadlines), default=None),
-        commitments=tuple(commitment for commitment in state.commitments if commitment.delivered),
-        released_commitment_ids=state.released_commitment_ids | appointment_ids,
-    )
+    # The unit came and saw that the work is not its own, so its appointment ends.
+    return replace(returned.without_open_commitments(), milestone=state.milestone, proposed_day=state.proposed_day)
 
 
 def _apply_milestone_under_resolution(state: MatterState, entry: EntryData) -> MatterState:
@@ -411,6 +408,10 @@ _TRANSITIONS: dict[str, Callable[[Any, EntryData], MatterState]] = {
     "met": _apply_meeting_held,
     "merged": _apply_matter_merged,
     "unmerged": _apply_matter_unmerged,
+    withdrawals.SPEAKERS_LEFT: withdrawals.apply_speakers_left,
+    withdrawals.MATTER_KEPT: withdrawals.apply_matter_kept,
+    withdrawals.MATTER_WITHDRAWN: withdrawals.apply_matter_withdrawn,
+    withdrawals.MATTER_TAKEN_UP: withdrawals.apply_matter_taken_up,
     "urged": _keep_state_unchanged,
     "watched": _apply_supervision_started,
     "unwatched": _apply_supervision_ended,
@@ -528,11 +529,13 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
 
     # These entries amend an earlier step. Their transitions return the complete state, with its clock and rounds.
     if entry.verb in _AMENDING_EVENT_TYPES:
-        return unit_answers.track_undoable_answer(state, transition(state, entry), entry)
+        amended = withdrawals.track_wait(transition(state, entry), entry)
+        return unit_answers.track_undoable_answer(state, amended, entry)
 
     is_escalation = entry.verb == "late_told"  # it needs the deadline in force, even if that is a hotline's
     after = transition(state, entry) if is_escalation else _apply_entry_with_hotline_deadline(state, entry)
     after = _drop_outdated_handover(state, after, entry)
+    after = withdrawals.track_wait(after, entry)
     after = _note_answer_author(after, entry)
     after = _track_rounds_and_undo_data(state, after, entry)
     return unit_answers.track_undoable_answer(state, after, entry)

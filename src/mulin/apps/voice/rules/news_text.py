@@ -11,6 +11,7 @@ from typing import Literal, NamedTuple
 
 from mulin.apps.voice.rules.act_times import get_act_day
 from mulin.apps.voice.rules.corrections import list_steps
+from mulin.apps.voice.rules.withdrawals import MATTER_TAKEN_UP, MATTER_WITHDRAWN
 from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.publications.news import ensure_full_stop, format_chinese_count
 from mulin.core.publications.result_text import extract_headline, join_recorded_texts
@@ -106,6 +107,7 @@ class Stage(Enum):
     REOPENED = "未解决，重新办理"
     PLANNED = "已列入计划"
     RUNNING = "办理中"
+    WITHDRAWN = "反映人已撤回，不再办理"
 
 
 FINISHED_STAGES = (Stage.SOLVED, Stage.DONE, Stage.UNJUDGED)
@@ -115,6 +117,8 @@ _STAGES = {
     "delivered": Stage.DONE,
     "explained": Stage.EXPLAINED,
     "reopened": Stage.REOPENED,
+    MATTER_WITHDRAWN: Stage.WITHDRAWN,
+    MATTER_TAKEN_UP: Stage.RUNNING,
 }
 
 

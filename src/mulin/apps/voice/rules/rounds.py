@@ -12,6 +12,7 @@ from enum import StrEnum
 
 from mulin.apps.voice.rules.act_times import DONE_AT, get_act_time
 from mulin.apps.voice.rules.state import MatterState, RoundResult, RoundState
+from mulin.apps.voice.rules.withdrawals import MATTER_TAKEN_UP, MATTER_WITHDRAWN
 from mulin.core.records.writing import EntryData
 
 ANSWER_EVENT_TYPES = frozenset({"promised", "milestone", "delivered", "explained"})
@@ -95,6 +96,10 @@ def update_matter_rounds_for_entry(
         last = _recount_matter_round(last, before, entry, RoundResult(entry.payload["outcome"]))
     elif entry.verb == "merged":
         last = replace(last, ended_at=get_act_time(entry), result=RoundResult.MERGED)
+    elif entry.verb == MATTER_WITHDRAWN:
+        last = replace(last, ended_at=get_act_time(entry), result=RoundResult.WITHDRAWN)
+    elif entry.verb == MATTER_TAKEN_UP:
+        last = _update_running_round(replace(last, ended_at=None, result=RoundResult.RUNNING), before, after, entry)
     elif entry.verb in {"met", "unmerged"}:  # after a meeting, or an undone merge, the same round runs again
         last = replace(_start_matter_round(after), started_at=last.started_at, answered_at=last.answered_at)
     elif last.ended_at is None:

@@ -177,6 +177,7 @@ def apply_evaluator_flag_changes(state: MatterState, payload: Mapping[str, Any])
     """Update a matter's state with reports' shared authors, withdrawals, new evaluators and void evaluations."""
     first_voice_by_repeat = payload.get("same", state.first_voice_by_repeat)
     newly_withdrawn_voices = set(payload.get("gone", ()))
+    returning_voices = set(payload.get("back", ()))
     followers_now_evaluating = set(payload.get("judge", ()))
     voices_with_void_evaluation = payload.get("unjudged", ())
 
@@ -187,7 +188,7 @@ def apply_evaluator_flag_changes(state: MatterState, payload: Mapping[str, Any])
     return replace(
         state,
         first_voice_by_repeat=first_voice_by_repeat,
-        withdrawn_voices=state.withdrawn_voices | newly_withdrawn_voices,
+        withdrawn_voices=(state.withdrawn_voices | newly_withdrawn_voices) - returning_voices,
         follower_voices=state.follower_voices - followers_now_evaluating,
         evaluations_by_voice=evaluations,
     )
@@ -202,6 +203,7 @@ def build_evaluator_flags_payload(
 
     - "same" is the whole new map from each repeat to its speaker's first voice.
     - "gone" lists the newly withdrawn voices. `departed_numbers` are all that are withdrawn now.
+    - "back" lists the voices whose withdrawal was taken back.
     - "judge" lists the followers that may evaluate from now on, which the caller names in `judge`.
     """
     # A follower's identity is not confirmed, so it is not counted as the same speaker as any other voice.
@@ -218,6 +220,8 @@ def build_evaluator_flags_payload(
         payload["same"] = first_voice_by_repeat
     if newly_withdrawn := sorted({*departed_numbers} - state.withdrawn_voices):
         payload["gone"] = newly_withdrawn
+    if returning := sorted(state.withdrawn_voices.intersection(state.voices).difference(departed_numbers)):
+        payload["back"] = returning
     if new_evaluators := sorted({*judge} & state.follower_voices):
         payload["judge"] = new_evaluators
     return payload

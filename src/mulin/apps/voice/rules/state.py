@@ -11,6 +11,7 @@ from mulin.core.dates import end_of_day
 
 FIRST_RULES = date(2000, 1, 1)  # entries that do not name the version of their class mean the first one
 MEETING_LEVEL = 3
+DANGER_CLASS = "danger"  # the response class of a danger
 
 
 class RoundResult(StrEnum):
@@ -24,6 +25,9 @@ class RoundResult(StrEnum):
     AGAIN = "again"  # closed, and then a speaker said that it is broken again
     MERGED = "merged"  # continues in another matter, and is counted there
     WITHDRAWN = "withdrawn"  # nobody asks for it any more; counted in no rate
+
+
+UNRATED_RESULTS = (RoundResult.MERGED, RoundResult.WITHDRAWN)  # from its end on, such a round is in no rate
 
 
 @dataclass(frozen=True)
@@ -74,6 +78,7 @@ class Outcome(StrEnum):
 LIVE = frozenset(
     {Phase.OPEN, Phase.ASKED, Phase.ACCEPTED, Phase.RETURNED, Phase.PROMISED, Phase.PLANNED, Phase.MEETING}
 )
+UNASSIGNED = frozenset({Phase.OPEN, Phase.RETURNED, Phase.MEETING})  # the holder only looks for a unit
 IN_THE_PLAN = "已纳入规划："  # begins a milestone that was set under a resolution
 JUDGING = frozenset({Phase.DONE, Phase.EXPLAINED})
 ANSWERING = frozenset({Phase.ASKED, Phase.ACCEPTED, Phase.PROMISED, Phase.PLANNED, Phase.RETURNED, Phase.OPEN})
@@ -222,6 +227,8 @@ class MatterState:
     uncapped_due: datetime | None = None  # when its own clock runs out, while a hotline's deadline is earlier
     withdrawn_at: datetime | None = None  # when its last speaker's withdrawal was typed, until it is kept or ended
     ends_at: datetime | None = None  # when it then ends by itself; never for a danger or a hotline ticket
+    phase_before_withdrawal: Phase | None = None  # the phase and deadline when it ended so, for taking it up again
+    due_before_withdrawal: datetime | None = None
 
     @property
     def awaits_withdrawal_decision(self) -> bool:
@@ -232,6 +239,11 @@ class MatterState:
     def is_held_back(self) -> bool:
         """Return whether nothing goes to units until that decision; work on a danger or a hotline ticket goes on."""
         return self.awaits_withdrawal_decision and self.ends_at is not None
+
+    @property
+    def running_due(self) -> datetime | None:
+        """Return the deadline by which the matter is chased and shown; one that is held back is never overdue."""
+        return None if self.is_held_back else self.due
 
     @property
     def hotline_due(self) -> datetime | None:
@@ -291,6 +303,23 @@ class MatterState:
     def open_commitments(self) -> tuple[CommitmentState, ...]:
         """Return the undelivered commitments."""
         return tuple(commitment for commitment in self.commitments if not commitment.delivered)
+
+    @property
+    def due_without_appointments(self) -> datetime | None:
+        """Return the deadline if the open commitments end; an early appointment must not shorten anybody's time."""
+        deadlines = [self.due, *(commitment.replaced_deadline for commitment in self.open_commitments)]
+        return max(filter(None, deadlines), default=None)
+
+    def without_open_commitments(self) -> MatterState:
+        """Return a copy of the state in which nothing is promised, planned or requested any more."""
+        return replace(
+            self,
+            due=self.due_without_appointments,
+            commitments=tuple(commitment for commitment in self.commitments if commitment.delivered),
+            released_commitment_ids=self.released_commitment_ids | {promise.id for promise in self.open_commitments},
+            milestone="",
+            proposed_day=None,
+        )
 
     @property
     def can_be_declined(self) -> bool:

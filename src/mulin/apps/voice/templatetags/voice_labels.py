@@ -20,13 +20,17 @@ _OWN_ACTIONS = {
     "confirm": gettext_lazy("记录无误，我确认"),
     "forget": gettext_lazy("撤回并删除原话"),
     "withdraw": gettext_lazy("撤回反映"),
+    "restore": gettext_lazy("不撤回了，请继续办"),
 }
 _OWN_ACTION_EFFECTS = {
     "show": gettext_lazy("社区核对后，您的原话将显示在这件事的公开页面上，不显示姓名。您可以随时取消公开。"),
     "hide": gettext_lazy("您的原话将从公开页面移除。"),
     "confirm": gettext_lazy("请确认社工代您记录的内容无误。如有出入，请补充说明，原记录和补充都会保留。"),
     "forget": gettext_lazy("原话和您留下的姓名、电话将被永久删除，无法恢复。台账中只保留“应本人要求，原话已删除”。"),
-    "withdraw": gettext_lazy("撤回后，社区不再办理您的这条反映。如果邻居也反映了这件事，社区会继续办理。"),
+    "withdraw": gettext_lazy(
+        "撤回后，不再通知您，也不再请您评价。如果邻居也反映了这件事，或社区认为仍需处理，会继续办理；否则就此结束。"
+    ),
+    "restore": gettext_lazy("恢复后，社区会继续办理您的这条反映。"),
 }
 _RATE_QUESTIONS = {
     "answered": gettext_lazy("是否按时答复"),

@@ -453,12 +453,13 @@ _SUCCESS_MESSAGES: dict[str, Callable[[], str]] = {
     SpeakerAction.HIDE: lambda: _("您的原话已不再公开。"),
     SpeakerAction.WITHDRAW: lambda: _("您的反映已撤回。"),
     SpeakerAction.FORGET: lambda: _("已撤回，原话已删除。"),
+    SpeakerAction.RESTORE: lambda: _("您的反映已恢复，社区会继续办理。"),
 }
 
 
 @declare_page_access(everybody=True, post=True)
 def confirm_action_on_own_voice(request: Request, number: str, what: str) -> HttpResponse:
-    """Confirm, then run a speaker's action: confirm, publish or hide the words, withdraw, or withdraw and erase."""
+    """Confirm, then run a speaker's action: confirm, publish or hide the words, withdraw, erase, or restore."""
     viewer = request.viewer  # a phone that only remembers the report must not publish or erase its words
     voice = voices.get_own_voice_or_404(viewer, number)
     if request.method == "POST":
