@@ -151,6 +151,7 @@ NO_POLICY = {
     "voice.Dispatch": "reached only from its matter, which has a policy, or by its link",
     "voice.UnitContact": "its one page asks for the verb and the place",
     "voice.Assistance": "reached only from its matter, which has a policy",
+    "voice.NextStep": "reached only from its matter, or as a task at the viewer's places",
     "voice.Escalation": "listed only by the monthly report of its place",
     "voice.FormerPlace": "only says for which place a report counts a row",
     "voice.Evaluation": "reached only from its matter or voice, which have policies",

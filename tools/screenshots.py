@@ -51,7 +51,9 @@ GUIDE_PICTURES = {
     "worker-intake": Picture("worker", "/desk/say/"),
     "worker-note": Picture("worker", "/desk/diary/write/", size=PHONE),
     "worker-matter": Picture("worker", "/desk/matters/?state=late", (FIRST_ROW,)),
-    "worker-post": Picture("worker", "/desk/matters/?state=late", (FIRST_ROW, "main a[href^='/post/']:visible")),
+    "worker-post": Picture(
+        "worker", "/desk/matters/?state=late", (FIRST_ROW, ".record summary", "main a[href^='/post/']:visible")
+    ),
     "worker-people": Picture("worker", "/desk/people/?age=80"),
     "worker-building": Picture("worker", "/desk/buildings/", ("main tbody tr:nth-child(7) a",)),
     "worker-table": Picture("worker", "/desk/rounds/", ("main tbody a:has-text('医保')",)),

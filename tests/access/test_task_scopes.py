@@ -24,7 +24,6 @@ NARROWED_BY = {
     "meetings.attend": UNIT,
     "resolutions.announced": UNIT,
     "steps.handed": LOGIN_UUID,
-    "voice.assist": UNIT,
     "voice.diary_follow": LOGIN,
     "voice.diary_watched": LOGIN,
 }

@@ -28,13 +28,16 @@ from mulin.apps.voice.actions import (
     alarms,
     assistance,
     danger_question,
+    deadlines,
     evaluations,
     finishing,
     intake,
+    matters,
     reminders,
     tickets,
     unit_actions,
 )
+from mulin.apps.voice.actions.consequences import derive_consequences
 from mulin.apps.voice.models import Dispatch, Matter
 from mulin.core import jobs
 from mulin.core.access.handed_steps import store_handed_step
@@ -171,11 +174,35 @@ def assign_matter(scene: Scene) -> None:
 def fail_to_reach_unit(scene: Scene) -> None:
     open_matter(scene)
     Dispatch.objects.update(mobile="13800000316", failed_way="sms", failure="not_delivered")
+    derive_consequences(Matter.objects.get(), by=scene.worker, now=scene.now)
 
 
 def assign_danger(scene: Scene) -> None:
     open_matter(scene)
     Matter.objects.update(klass="danger")
+    derive_consequences(Matter.objects.get(), by=scene.worker, now=scene.now)
+
+
+def assign_to_committee(scene: Scene) -> None:
+    matters.assign_matter_to_unit(number=open_matter(scene), unit=scene.world.committee, by=scene.worker, now=scene.now)
+
+
+def assign_to_office(scene: Scene) -> None:
+    matters.assign_matter_to_unit(number=open_matter(scene), unit=scene.world.office, by=scene.worker, now=scene.now)
+
+
+def report_late_matter_to_office(scene: Scene) -> None:
+    open_matter(scene)
+    for _level in ("community", "office"):
+        deadlines.escalate_overdue_matters(now=scene.now + timedelta(days=12))
+
+
+def return_matter(scene: Scene) -> None:
+    unit_actions.decline_matter(number=open_matter(scene), reason="不是我们的灯", by=scene.world.unit, now=scene.now)
+
+
+def withdraw_only_report(scene: Scene) -> None:
+    intake.withdraw_voice(number=open_matter(scene), by=scene.worker, now=scene.now)
 
 
 def ask_second_unit(scene: Scene) -> None:

@@ -190,10 +190,13 @@ def test_not_solved_twice_makes_the_next_step_the_offices(world: World, time_mac
     assert list_assignees("voice.overdue") == [OFFICE]
 
 
-def test_a_returned_matter_is_the_offices_own_task(world: World) -> None:
+def test_a_returned_matter_is_its_handlers_task_and_the_offices_too_once_late(world: World, time_machine: Any) -> None:
     number = open_matter_for_new_voice(world)
     unit_actions.decline_matter(number=number, reason="不归我们管", by=world.unit, now=later(hours=2))
-    assert list_own_kinds(OFFICE) == ["voice.returned"]
+    assert (list_own_kinds(WORKER), list_own_kinds(OFFICE)) == (["voice.returned"], [])
+
+    time_machine.move_to(later(days=8))
+    assert (list_own_kinds(WORKER), list_own_kinds(OFFICE)) == (["voice.returned"], ["voice.overdue"])
 
 
 def test_a_claim_lapses_when_the_worker_moves_to_another_community(world: World) -> None:
@@ -366,8 +369,7 @@ def test_the_list_of_own_matters_follows_the_tasks_handler(world: World) -> None
 
 def test_a_matter_whose_task_only_the_office_has_is_not_the_workers_too(world: World) -> None:
     number = open_unassigned_matter(world)
-    matters.assign_matter_to_unit(number=number, unit=world.property, by=get_viewer(WORKER), now=timezone.now())
-    unit_actions.decline_matter(number=number, reason="不归物业管", by=world.unit, now=timezone.now())
+    matters.assign_matter_to_unit(number=number, unit=world.office, by=get_viewer(WORKER), now=timezone.now())
 
     for name in (WORKER, OFFICE):
         page = Page(sign_in(world, name), f"/desk/matter/{number}/")

@@ -110,6 +110,14 @@ class MatterLate:
 
 
 @dataclass(frozen=True)
+class GroupDissolved:
+    """Event: the organisation with the uuid `group` was dissolved."""
+
+    group: str
+    at: datetime
+
+
+@dataclass(frozen=True)
 class MeetingWanted:
     """Event: a matter reached the highest escalation level and must go on a meeting's agenda."""
 

@@ -31,6 +31,7 @@ from mulin.core.records import checks
 from mulin.core.records.holidays import NOTICES
 from mulin.core.records.workdays import WorkingCalendar
 from mulin.core.refusals import Refusal
+from tests.browsers import signed_in
 from tests.news_stories import list_stories
 from tests.world import NOON, World, build_jpeg, later
 
@@ -303,6 +304,7 @@ def list_escalations(number: str) -> list[str]:
 
 
 def test_late_matter_is_escalated_one_step_at_a_time_and_never_twice(world: World) -> None:
+    signed_in("office-1", "office", world.street)  # only an office with an account is told
     number = open_matter(world)
     end = load_matter(number).due_at
 
@@ -341,6 +343,7 @@ def test_late_matter_is_escalated_one_step_at_a_time_and_never_twice(world: Worl
 
 
 def test_the_offices_own_late_matter_goes_only_to_its_leaders(world: World) -> None:
+    signed_in("office-1", "office", world.street)  # only an office with an account is told
     number = open_matter(world)
     matters.assign_matter_to_unit(number=number, unit=world.office, by=world.worker, now=NOON)
     end = load_matter(number).due_at

@@ -131,7 +131,7 @@ def open_page(browser: Client, number: str, query: str = "") -> Page:
 
 
 def read_main_buttons(page: Page) -> list[str]:
-    return [button.text_content().strip() for button in page.main.xpath('.//a[contains(@class, "button--primary")]')]
+    return [button.text_content().strip() for button in page.main.xpath('.//*[contains(@class, "button--primary")]')]
 
 
 def list_running_units() -> list[str]:
@@ -145,13 +145,14 @@ def test_a_gas_leak_stays_urgent_until_the_unit_is_told(world: World, worker: Cl
     page = form.submit(title="3幢楼道有燃气异味", ask=str(world.water.uuid))
 
     assert "请通知自来水营业所。" in page.tree.text_content()
-    assert page.main.xpath('.//div[@class="record__name"]//span/text()') == ["待签收", "待致电", "紧急"]
-    assert read_main_buttons(page) == ["致电 0571-88001234"]
+    assert "下一步： 您 告知自来水营业所， 请立即办理 紧急" in page.text
+    assert page.main.xpath('.//a[.="致电 0571-88001234"]/@href') == ["tel:057188001234"]
+    assert read_main_buttons(page) == ["我已告知"]
     assert list_tasks(world.worker) == ["voice.dispatch_urgent"]
 
     page = page.press("我已告知")
-    assert "已由桂花新村居委会 · gh-worker告知（12:00）。等待自来水营业所签收。" in page.text
-    assert read_main_buttons(page) == []
+    assert "已由桂花新村居委会 · gh-worker告知（12:00）。" in page.text
+    assert "下一步： 自来水营业所 签收" in page.text
     assert list_tasks(world.worker) == []
 
     page.press("撤回告知")
@@ -181,7 +182,7 @@ def test_without_a_gateway_the_text_is_copied_and_copying_proves_nothing(world: 
     page = open_page(worker, number)
     assert "桂花新村物业还不知道这件事。该单位未登记电话" in page.text
 
-    page = page.follow_main_button()
+    page = page.follow("复制到微信")
     assert page.main.xpath("string(.//textarea)") == (
         "新派单：楼道灯不亮。地点：桂花新村社区 3幢二单元。请于3月9日前办理。详情和办理结果请致电社区 000-12345678。"
     )
@@ -201,7 +202,7 @@ def test_opening_the_page_is_proof_only_for_the_unit_and_is_no_acceptance(world:
     assert page.status == 200
     assert "我已告知" not in page.text
     assert list_tasks(world.worker) == []
-    assert "单位已打开（12:00）。等待桂花新村物业签收。" in open_page(worker, number).text
+    assert "单位已打开（12:00）。" in open_page(worker, number).text
 
 
 def test_an_sms_that_the_gateway_only_took_becomes_a_call_after_half_an_hour(
@@ -469,9 +470,9 @@ def test_an_assisting_unit_is_one_call_and_hears_of_its_release_only_if_it_knew(
     to_units = Notification.objects.filter(app="direct")
 
     assistance.add_assisting_unit(**arguments)
-    assert list_tasks(world.worker) == ["voice.dispatch_call"]
+    assert list_tasks(world.worker) == ["voice.dispatch_call", "voice.handle"]
     assistance.remove_assisting_unit(**arguments)
-    assert list_tasks(world.worker) == []
+    assert list_tasks(world.worker) == ["voice.handle"]
     assert not to_units.exists()
 
     assistance.add_assisting_unit(**arguments)

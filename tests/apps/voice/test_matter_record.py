@@ -29,8 +29,7 @@ def read_button(client: Client, path: str) -> str:
     if "<textarea" in page.text:  # only a unit's page opens with a form
         assert path.startswith("/unit/")
         return re.findall(r'button--primary">([^<]+)</button>', page.text)[0]
-    primary = page.context["action_menu"].primary
-    return str(primary.label) if primary else ""
+    return "".join(re.findall(r'button--primary"[^>]*>([^<]+)<', page.text.partition("<main")[2]))
 
 
 def test_the_filled_button_follows_whose_turn_it_is(world: World) -> None:
@@ -49,17 +48,17 @@ def test_the_filled_button_follows_whose_turn_it_is(world: World) -> None:
     assert read_button(colleague, desk_url) == "派单"
 
     matters.assign_matter_to_unit(number=number, unit=world.property, by=world.worker, now=now)
-    assert read_buttons() == ("复制到微信", "办结")
+    assert read_buttons() == ("我已告知", "办结")
     assert read_buttons() == ("", "办结")  # the unit has opened its page, and nobody accepts in its name unasked
 
     response = unit.post(f"/unit/matter/{number}/?do=accept")
     assert response.status_code == 302
-    assert read_buttons() == ("承诺时限", "办结")
+    assert read_buttons() == ("", "办结")
 
     unit_actions.make_commitment(
         number=number, what="换灯", due=today + timedelta(days=1), by=world.unit, now=timezone.now()
     )
-    assert read_buttons() == ("办结", "办结")
+    assert read_buttons() == ("", "办结")
 
     later_day = today + timedelta(days=3)
     unit_actions.propose_commitment_date(
@@ -80,24 +79,21 @@ def test_the_filled_button_follows_whose_turn_it_is(world: World) -> None:
         assert f'href="/desk/judge/{number}/"' not in page
         assert 'name="solved"' not in page
 
-    steps = colleague.get(desk_url).context["steps"]
-    assert [(step.name, step.state) for step in steps[-2:]] == [("办结", "done"), ("解决", "now")]
+    assert "<b>1 位反映人</b>评价" in colleague.get(desk_url).text
 
     answers = {"heard": True, "solved": True, "satisfied": 5, "how": "phone"}
     evaluations.record_evaluation(voice=number, by=world.callback, now=timezone.now(), **answers)  # type: ignore[arg-type]
-    assert colleague.get(desk_url).context["steps"][-1].state == "done"
+    assert "已结案：反映人确认已解决。" in colleague.get(desk_url).text
 
 
-def test_silence_does_not_tick_the_last_step(world: World) -> None:
+def test_silence_is_not_shown_as_solved(world: World) -> None:
     number = open_matter(world, "灯", NOON, world.property)
     unit_actions.make_commitment(number=number, what="换灯", due=NOON.date(), by=world.unit, now=NOON)
     deliver_promise(world, number, "换灯", NOON)
     verdicts.close_evaluation_windows(now=NOON + timedelta(days=30))
     page = signed_in("gh-worker", "worker", world.gh).get(f"/desk/matter/{number}/")
 
-    last_step = page.context["steps"][-1]
-    assert (last_step.name, last_step.state) == ("未评价", "todo")
-    assert "tag--solved" not in page.text
+    assert "已结案：反映人未评价，不计为解决。" in page.text
 
 
 def test_the_office_urges_a_late_unit(world: World) -> None:
@@ -107,7 +103,7 @@ def test_the_office_urges_a_late_unit(world: World) -> None:
     office = signed_in("office-1", "office", world.street)
     worker = signed_in("gh-worker", "worker", world.gh)
 
-    assert read_button(office, desk_url) == "复制到微信"  # a unit is not urged before it knows
+    assert read_button(office, desk_url) == "我已告知"  # a unit is not urged before it knows
 
     signed_in("unit-gh-property", role=None, place=world.gh).get(f"/unit/matter/{number}/")
     assert read_button(office, desk_url) == "催办"
@@ -156,8 +152,8 @@ def test_what_the_committee_holds_is_its_workers_own_turn(world: World) -> None:
     worker = signed_in("yx-worker", "worker", world.gh)
     office = signed_in("office-1", "office", world.street)
 
-    assert worker.get(desk_url).context["turn"].is_viewers_turn is True
-    assert office.get(desk_url).context["turn"].is_viewers_turn is False
+    assert worker.get(desk_url).context["head"].is_viewers_turn is True
+    assert office.get(desk_url).context["head"].is_viewers_turn is False
 
 
 def test_the_office_is_not_offered_to_decline_a_matter(world: World) -> None:

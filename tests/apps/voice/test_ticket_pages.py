@@ -44,7 +44,7 @@ def test_a_ticket_is_typed_in_replied_to_and_extended(world: World) -> None:
 
     unit = signed_in("unit-gh-property", None, world.gh)
     desk_url = f"/desk/voice/{number}/"
-    assert "办理时限（按热线）" in unit.get(f"/unit/matter/{number}/").text
+    assert "热线时限为" in unit.get(f"/unit/matter/{number}/").text
     assert "延期和挂起均不影响该时限" in unit.get(f"/unit/matter/{number}/?do=promise").text
 
     # The reply to the hotline is drafted, and counts as edited only once it differs from the draft.

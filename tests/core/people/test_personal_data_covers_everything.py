@@ -141,6 +141,7 @@ NOBODY = {
     "voice.Dispatch": "whether a unit has a matter, and the unit's mobile; no resident",
     "voice.UnitContact": "addresses of a unit, without names; no resident",
     "voice.Assistance": "which unit helps with a matter",
+    "voice.NextStep": "which staff or unit must act on a matter; no resident",
     "voice.Escalation": "when an overdue matter was to be reported upwards",
     "voice.FormerPlace": "the community or building in which a register number lay; no door",
     "takedowns.TextReview": "a register number, and a reference to the login that checked its texts",

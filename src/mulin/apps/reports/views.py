@@ -105,7 +105,9 @@ def build_brief_context(brief: Brief, *, now: datetime) -> dict[str, Any]:
     return {
         "brief": brief,
         "counted": evidence,
-        "matters": [(matter, get_public_status(matter.phase, matter.outcome)) for matter in evidence.matters],
+        "matters": [
+            (matter, get_public_status(matter.phase, matter.outcome, matter.holder.kind)) for matter in evidence.matters
+        ],
         "sentences": build_brief_sentences(brief, evidence),
         "places": render_bar_list(place_bars, name_matter_unit),
         "categories": render_bar_list(category_bars, name_matter_unit),

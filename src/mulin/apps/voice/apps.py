@@ -18,7 +18,6 @@ class VoiceConfig(AppConfig):
             checks,
             deadline_tasks,
             defaults,
-            dispatch_tasks,
             distances,
             figures,
             group_posts,
@@ -32,14 +31,17 @@ class VoiceConfig(AppConfig):
             results,
             retention,
             search,
+            step_tasks,
             tasks,
             ticket_rows,
         )
         from mulin.apps.voice.actions import (
             consent,
+            consequences,
             faults,
             help_calls,
             meetings,
+            next_steps,
             notifying,
             projection,
             speakers,
@@ -70,6 +72,7 @@ class VoiceConfig(AppConfig):
         _register_jobs()
         post_migrate.connect(defaults.create_voice_defaults, sender=self)
         post_migrate.connect(projection.backfill_matter_rounds, sender=self)
+        post_migrate.connect(next_steps.backfill_next_steps, sender=self)
         checks.register_checks()
         news.register_news()
         tasks.register_tasks()
@@ -77,10 +80,11 @@ class VoiceConfig(AppConfig):
         help_calls.register_help_call_job()
         public_text_tasks.register_public_text_tasks()
         deadline_tasks.register_deadline_tasks()
-        dispatch_tasks.register_dispatch_tasks()
+        step_tasks.register_step_tasks()
         meetings.subscribe_to_meeting_events()
         speakers.subscribe_to_people_events()
         events.subscribe(events.HelpCalled, help_calls.on_help_called)
+        events.subscribe(events.GroupDissolved, consequences.on_group_dissolved)
         events.subscribe(events.FaultFound, faults.on_fault_found)
         events.subscribe(events.ConsentWithdrawn, consent.on_consent_withdrawn)
         register_meeting_input(self.label, pre_meeting_input.list_pre_meeting_voices)

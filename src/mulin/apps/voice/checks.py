@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from django.db.models import Count
 
 from mulin.apps.voice.actions import recordings, speaker_marks
+from mulin.apps.voice.actions.next_steps import find_next_step_mismatches
 from mulin.apps.voice.actions.projection import find_projection_mismatches
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules import matter as rules
@@ -24,6 +25,7 @@ def _find_matter_mismatches(matter: Matter, entries: list[EntryData]) -> Iterato
 
     mismatches = (
         *find_projection_mismatches(matter, state),
+        *find_next_step_mismatches(matter, state, entries),
         *speaker_marks.find_evaluator_flag_mismatches(matter, state),
     )
     for mismatch in mismatches:
@@ -33,7 +35,7 @@ def _find_matter_mismatches(matter: Matter, entries: list[EntryData]) -> Iterato
 def _verify_matters() -> Iterator[int | Finding]:
     """Recompute every matter from its entries and compare it with the stored rows."""
     all_matters = Matter.objects.prefetch_related(
-        "holder", "rounds__unit", "commitments", "assistance__unit", speaker_marks.FLAGGED_LINKS_PREFETCH
+        "holder", "rounds__unit", "commitments", "assistance__unit", "next_steps", speaker_marks.FLAGGED_LINKS_PREFETCH
     )
     matters = {matter.thread_id: matter for matter in all_matters.iterator(chunk_size=2000)}
     for thread_id, entries in group_entries_by_thread(Entry.objects.filter(thread__matter__isnull=False)):

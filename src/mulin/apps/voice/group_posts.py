@@ -30,7 +30,7 @@ def build_group_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]
 
 
 def _build_matter_group_chat_post(matter: Matter, now: datetime) -> GroupPost:
-    _style, status = get_public_status(matter.phase, matter.outcome)
+    _style, status = get_public_status(matter.phase, matter.outcome, matter.holder.kind)
     facts = [(_("当前进度"), str(status))]
     if matter.phase == Phase.MERGED:
         facts.append((_("编号"), matter.merged_into))

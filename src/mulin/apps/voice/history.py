@@ -31,7 +31,7 @@ def _describe_voice_status(voice: Voice) -> str:
     if link is None or voice.state != Voice.State.LINKED:
         return voice.get_state_display()
     matter = link.matter
-    status = get_staff_status(matter.phase, matter.outcome)
+    status = get_staff_status(matter.phase, matter.outcome, matter.holder.kind)
     return _("；").join([matter.title, str(status.label), *_describe_commitments(matter)])
 
 
@@ -43,7 +43,7 @@ def _load_latest_voices(person: Person, viewer: Viewer, limit: int) -> list[Voic
     spoken = Voice.objects.filter(Q(speaker=person) | Q(spoken_by=person))
     visible = gate.filter_visible(spoken, viewer, "list").exclude(state=Voice.State.MISTAKE)
     visible = visible.annotate(link=FilteredRelation("links", condition=Q(links__undone_at=None)))
-    visible = visible.select_related("thread", "words", "link__matter")  # type: ignore[misc]
+    visible = visible.select_related("thread", "words", "link__matter__holder")  # type: ignore[misc]
     latest = visible.order_by("-heard_at", "-pk")[:limit]
     voices: list[Voice] = list(dict.fromkeys(latest))  # the join repeats a voice that has several links
 

@@ -47,7 +47,10 @@ def register_public_texts() -> None:
         "voice",
         registry.PublicTexts(
             # A take-down leaves these alone. The first two are private, and the others hold codes.
-            untouched=("voice.Voice", "voice.CallRequest", "voice.Matter.category", "voice.Decision", "voice.Dispatch"),
+            untouched=(
+                *("voice.Voice", "voice.CallRequest"),
+                *("voice.Matter.category", "voice.Decision", "voice.Dispatch", "voice.NextStep"),
+            ),
             quotes=_list_quoted_voices,
             # Called during a take-down for copies of the texts outside the thread. Here those are the open forms.
             rewrite_copies=_outdate_open_forms,

@@ -32,7 +32,7 @@ def iter_matter_export_rows(rows: QuerySet[Matter]) -> Iterator[tuple[object, ..
     )
     for matter in rows.select_related("thread", "holder").iterator(chunk_size=500):
         community = get_community_title(matter.place_path)
-        status = get_staff_status(matter.phase, matter.outcome).label
+        status = get_staff_status(matter.phase, matter.outcome, matter.holder.kind).label
         due = to_last_second(matter.due_at)
         opened = to_local_date(matter.opened_at)
         description_cells = (

@@ -60,7 +60,7 @@ def _build_ticket_row(reply: HotlineReply) -> SourceRow:
     matter = reply.matter
     if matter:
         category = matter.category
-        state = str(get_staff_status(matter.phase, matter.outcome).label)
+        state = str(get_staff_status(matter.phase, matter.outcome, matter.holder.kind).label)
     else:
         category = voice.category
         state = voice.get_state_display()

@@ -20,6 +20,7 @@ from typing import Any, NamedTuple, TypeVar
 from django.db.models import Model
 
 from mulin.apps.voice import search
+from mulin.apps.voice.actions.next_steps import backfill_next_steps
 from mulin.apps.voice.actions.projection import backfill_matter_rounds
 from mulin.apps.voice.models import CallRequest, Commitment, Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.rules.matter import Phase
@@ -452,3 +453,4 @@ def clone_matters_to_target_count(matters: int, *, others: int, seed: int) -> It
 
     town.save_number_series()
     backfill_matter_rounds(using="default")
+    backfill_next_steps()

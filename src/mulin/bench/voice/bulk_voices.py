@@ -15,6 +15,7 @@ from typing import Any
 
 from mulin.apps.voice import search
 from mulin.apps.voice.actions.deadlines import compute_response_deadline, get_response_class_on_date
+from mulin.apps.voice.actions.next_steps import backfill_next_steps
 from mulin.apps.voice.actions.projection import backfill_matter_rounds, build_matter_db_values
 from mulin.apps.voice.models import Channel, Matter, ResponseClass, Voice, VoiceKind, VoiceLink
 from mulin.apps.voice.rules import matter as rules
@@ -75,6 +76,7 @@ class VoiceGenerator:
             self._insert_batch_of_voices(list(islice(self.words, size)))
             yield start + size
         backfill_matter_rounds(using="default")
+        backfill_next_steps()
 
     def _issue_next_register_number(self, code: str, year: int) -> str:
         series = self.series.get((code, year))

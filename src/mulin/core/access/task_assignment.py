@@ -29,6 +29,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_uuid
 from mulin.core.places.grids import GridMap
+from mulin.core.places.paths import list_path_prefixes
 from mulin.core.records.models import Entry
 from mulin.core.records.tasks import Task, TaskType, find_listed_tasks
 
@@ -142,6 +143,14 @@ def find_claimed_keys(kind: TaskType, keys: Iterable[str]) -> set[str]:
     return {key for key in keys if _hash_task_key(kind.name, key) in claimed_hashes}
 
 
+def copy_task_claim(key: str, *, former_types: Iterable[str], type_name: str) -> None:
+    """Give a task the latest claim that it had under other names, unless it has one."""
+    former_hashes = [_hash_task_key(name, key) for name in former_types]
+    claims = TakenTask.objects.filter(mark__in=former_hashes).order_by("-at")
+    if claim := claims.values("login_id", "at", "assigned_by_id", "acknowledged").first():
+        TakenTask.objects.get_or_create(mark=_hash_task_key(type_name, key), defaults=claim)
+
+
 def _get_task_thread_number(task: Task) -> str:
     """Return the part of a task's key before any slash; for a task about a register thread, that is its number."""
     thread_number, _slash, _rest = task.key.partition("/")
@@ -168,13 +177,17 @@ def _load_claims(task_hashes: Collection[str]) -> dict[str, _Claim]:
     }
 
 
-def _find_last_staff_authors(tasks: Iterable[Task], staff: Container[str]) -> dict[str, str]:
-    """Return the staff member who last wrote in each task's thread, by thread number."""
+def _list_staff_authors(tasks: Iterable[Task], staff: Container[str]) -> dict[str, list[str]]:
+    """Return the staff who wrote in each task's thread, the last one first, by thread number."""
     entries = Entry.objects.filter(
         thread__number__in={_get_task_thread_number(task) for task in tasks}, actor__startswith="login:"
     )
-    rows = entries.values_list("thread__number", "actor").annotate(last=Max("seq")).order_by("last")
-    return {number: actor for number, actor, _last in rows if actor in staff}  # a later author replaces an earlier
+    rows = entries.values_list("thread__number", "actor").annotate(last=Max("seq")).order_by("-last")
+    authors = defaultdict[str, list[str]](list)
+    for number, actor, _last in rows:
+        if actor in staff:
+            authors[number].append(actor)
+    return authors
 
 
 def _supervises(viewer: Viewer, colleague: Viewer) -> bool:
@@ -196,12 +209,17 @@ class _Roster:
         self.staff = load_staff(today)
         self.absences = load_absences(today)
         self.role_paths = sorted({role.path for role in self.staff.roles}, key=len, reverse=True)
+        self.local_refs = {role.ref for role in self.staff.roles if len(list_path_prefixes(role.path)) > 1}
         self.list_heads = cache(self._list_heads)
         self.build_assignee = cache(self._build_assignee)  # hundreds of tasks share a few assignees
 
     def find_role_path(self, place: str) -> str:
         """Return the nearest place at or above this one at which a role is held: both have the same heads."""
         return next(filter(place.startswith, self.role_paths), place)
+
+    def find_last_author(self, kind: TaskType, authors: Iterable[str]) -> str:
+        """Return the first of a thread's authors who counts as having worked on a task of this type, or ""."""
+        return next((ref for ref in authors if not kind.local or ref in self.local_refs), "")
 
     def _list_heads(self, verb: str, place: str) -> list[str]:
         """Return the staff who hold a permission at a place: the nearest first, and among them the widest role.
@@ -355,7 +373,7 @@ def _list_preferred_candidates(kind: TaskType, circumstances: _Circumstances) ->
 def _group_tasks_into_batches(tasks_by_hash: Mapping[str, Task], roster: _Roster, grids: GridMap) -> list[_Batch]:
     """Group tasks by their circumstances, so that the candidates are worked out once for each group."""
     claims = _load_claims(list(tasks_by_hash))
-    authors = _find_last_staff_authors(tasks_by_hash.values(), roster.staff.viewers)
+    authors = _list_staff_authors(tasks_by_hash.values(), roster.staff.viewers)
 
     tasks_by_circumstances = defaultdict[_Circumstances, dict[str, Task]](dict)
     for task_hash, task in tasks_by_hash.items():
@@ -364,7 +382,7 @@ def _group_tasks_into_batches(tasks_by_hash: Mapping[str, Task], roster: _Roster
             type_name=task.kind.name,
             role_path=roster.find_role_path(task.place),
             arranger=task.by,
-            last_author=authors.get(_get_task_thread_number(task), ""),
+            last_author=roster.find_last_author(task.kind, authors.get(_get_task_thread_number(task), ())),
             grid_worker=grid.worker if grid else "",
             claim=claims.get(task_hash),
         )

@@ -13,6 +13,7 @@ from django.db.models import Max
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import UNKNOWN, get_precision, start_of_day, to_local_date, to_optional_local_date, to_period_end
+from mulin.core.events import GroupDissolved, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.eligibility import require_eligible_for_office
 from mulin.core.groups.life_events import build_office_vacancy_key
@@ -181,6 +182,7 @@ def dissolve_group(*, group: Group, by: Viewer, now: datetime, on: date | None =
         # The empty title stands for a vacant seat among delegates, who are members without an office.
         for title in {"", *locked_group.offices.values_list("title", flat=True)}:
             fill_vacancy(build_office_vacancy_key(locked_group, title))
+        publish_event(GroupDissolved(str(locked_group.uuid), now))
 
     return locked_group
 

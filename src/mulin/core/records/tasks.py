@@ -112,6 +112,11 @@ class TaskType:
         is never overdue, and is in no badge, message or figure.
     icon
         Its icon, where that of its app does not fit.
+    local
+        It is a community's own work. Somebody from the office who wrote last in its thread does not take it over.
+    variant
+        The column with the name under which each row is listed. Such a type is not registered itself; its variants
+        are (`build_task_variant`), and one query reads them all.
     sign
         Deprecated and ignored.
     """
@@ -145,6 +150,9 @@ class TaskType:
     suggestion: bool = False
     since: Column = ""
     keeps_due: bool = False
+    local: bool = False
+    variant: str = ""
+    variant_of: TaskType | None = None
 
 
 @dataclass(frozen=True)
@@ -195,6 +203,16 @@ def register(*kinds: TaskType) -> None:
         _KINDS.add(kind.name, kind)
 
 
+def build_task_variant(shared: TaskType, *, name: str, **changes: Any) -> TaskType:
+    """Return the type of those rows of `shared` whose `variant` column holds this name; the columns stay the same."""
+    rows = partial(_list_variant_rows, shared, name)
+    return replace(shared, name=name, rows=rows, variant="", variant_of=shared, **changes)
+
+
+def _list_variant_rows(shared: TaskType, name: str, viewer: Viewer, now: datetime) -> QuerySet[Any]:
+    return shared.rows(viewer, now).filter(**{shared.variant: name})
+
+
 def register_recusal(name: str, recusal: Recusal) -> None:
     """Register a conflict of interest that withholds tasks from a party to them."""
     _recusals.add(name, recusal)
@@ -243,7 +261,11 @@ def list_record_tasks(key: str, type_names: Iterable[str], viewer: Viewer, now: 
 
 def _narrow_type_to_key(kind: TaskType, key: str) -> TaskType:
     column = F(kind.key) if isinstance(kind.key, str) else kind.key
-    return replace(kind, rows=lambda viewer, now: kind.rows(viewer, now).alias(task_key=column).filter(task_key=key))
+    return replace(
+        kind,
+        rows=lambda viewer, now: kind.rows(viewer, now).alias(task_key=column).filter(task_key=key),
+        variant_of=_narrow_type_to_key(kind.variant_of, key) if kind.variant_of else None,
+    )
 
 
 def _list_tasks_of_types(task_types: list[TaskType], viewer: Viewer, now: datetime) -> list[Task]:
@@ -261,9 +283,9 @@ def _list_tasks_of_types(task_types: list[TaskType], viewer: Viewer, now: dateti
     recused = _find_recused_task_keys(statements, {kind.verb for kind in task_types})
 
     tasks = []
-    for kind in task_types:
+    for kind, loaded_tasks in _load_tasks_of_types(task_types, statements):
         is_always_listed = is_always_listed_task(kind)
-        for task in _load_tasks_with_kept_sql(kind, statements):
+        for task in loaded_tasks:
             is_enabled = is_always_listed or switches.is_enabled_for(kind.name, viewer, task.place)
             if not is_enabled or (kind.verb, task.key) in recused:
                 continue
@@ -418,8 +440,34 @@ def _load_tasks_with_kept_sql(kind: TaskType, statements: kept_sql.ViewerStateme
     return _build_tasks(kind, kept_sql.fetch_rows(statement), statements.now)
 
 
+def _load_tasks_of_types(
+    task_types: Iterable[TaskType], statements: kept_sql.ViewerStatements
+) -> Iterator[tuple[TaskType, Iterator[Task]]]:
+    """Yield each type with its tasks; the variants of one type are read in one query."""
+    rows_by_shared_type: dict[str, Mapping[str, list[Sequence[Any]]]] = {}
+    for kind in task_types:
+        shared = kind.variant_of
+        if shared is None:
+            yield kind, _load_tasks_with_kept_sql(kind, statements)
+            continue
+
+        if shared.name not in rows_by_shared_type:
+            rows_by_shared_type[shared.name] = _load_rows_by_variant(shared, statements, keeps_sql=_may_keep_sql(kind))
+        yield kind, _build_tasks(kind, rows_by_shared_type[shared.name].get(kind.name, ()), statements.now)
+
+
+def _load_rows_by_variant(
+    shared: TaskType, statements: kept_sql.ViewerStatements, *, keeps_sql: bool
+) -> dict[str, list[Sequence[Any]]]:
+    statement = statements.prepare(shared.name if keeps_sql else None, partial(_select_task_columns, shared))
+    rows_by_variant = defaultdict[str, list[Sequence[Any]]](list)
+    for *columns, name in kept_sql.fetch_rows(statement):
+        rows_by_variant[name].append(columns)
+    return rows_by_variant
+
+
 def _select_task_columns(kind: TaskType, viewer: Viewer, now: datetime) -> QuerySet[Any, Any]:
-    """Return a type's rows as its day, followed by the texts of `_TEXT_COLUMNS`."""
+    """Return a type's rows as its day, followed by the texts of `_TEXT_COLUMNS` and its `variant`, if it has one."""
     rows = kind.rows(viewer, now)
     # A type's columns may name expressions that its `rows` adds with `alias()`. A bare `none()` does not have those.
     if isinstance(rows, EmptyQuerySet):
@@ -428,6 +476,8 @@ def _select_task_columns(kind: TaskType, viewer: Viewer, now: datetime) -> Query
     columns = {name: getattr(kind, name) for name in _TEXT_COLUMNS}
     if not kind.place and any(column.name == "place_path" for column in rows.model._meta.fields):
         columns["place"] = "place_path"
+    if kind.variant:
+        columns["variant"] = kind.variant
 
     # `core.access` records who has taken a task under a hash of the task's key, so the key's spelling must not change.
     # It is the database's own cast to text, which for a UUID on SQLite differs from Python's `str`.

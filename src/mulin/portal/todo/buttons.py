@@ -10,6 +10,7 @@ _VERBS_AND_TYPES = (
     (pgettext_lazy("task", "签收"), "voice.unit_accept"),
     (pgettext_lazy("task", "承诺"), "voice.unit_promise"),
     (pgettext_lazy("task", "办结"), "voice.unit_deliver resolutions.duty"),
+    (pgettext_lazy("task", "办理"), "voice.handle voice.office_handle"),
     (pgettext_lazy("task", "回访"), "voice.judgement"),
     (pgettext_lazy("task", "收听"), "voice.unheard"),
     (pgettext_lazy("task", "处置"), "voice.danger voice.danger_untaken rounds.help"),
@@ -33,7 +34,7 @@ _VERBS_AND_TYPES = (
             "voice.diary_follow care.follow_up care.found"
         ),
     ),
-    (pgettext_lazy("task", "催办"), "voice.urged_in_vain sharing.late"),
+    (pgettext_lazy("task", "催办"), "voice.urged_in_vain voice.supervise sharing.late"),
     (pgettext_lazy("task", "核实"), "voice.possible_danger care.danger care.confirm people.review district.alarm"),
     (
         pgettext_lazy("task", "核对"),
@@ -50,7 +51,7 @@ _VERBS_AND_TYPES = (
         ),
     ),
     (pgettext_lazy("task", "复核"), "care.emergency press.unreviewed"),
-    (pgettext_lazy("task", "确认"), "culture.hours resolutions.force rounds.reply rounds.renewal"),
+    (pgettext_lazy("task", "确认"), "voice.withdrawn culture.hours resolutions.force rounds.reply rounds.renewal"),
     (pgettext_lazy("task", "导入"), "culture.paste"),
     (
         pgettext_lazy("task", "安排"),

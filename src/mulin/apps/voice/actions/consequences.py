@@ -9,10 +9,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import datetime
+from functools import partial
 
+from mulin.apps.voice.actions.next_steps import save_next_steps
 from mulin.apps.voice.models import Dispatch, Matter
 from mulin.apps.voice.rules.matter import compute_matter_state_from_entries
-from mulin.apps.voice.rules.state import MatterState
+from mulin.apps.voice.rules.state import LIVE, MatterState
+from mulin.core.events import GroupDissolved
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records.locking import lock_row, lock_row_or_404
 from mulin.core.records.writing import RegisterWriter, write_to_register
@@ -28,6 +31,8 @@ def derive_consequences(matter: Matter, *, by: Viewer, now: datetime, state: Mat
             matter = lock_row_or_404(Matter, "thread", "holder", pk=matter.pk)
             state = compute_matter_state_from_entries(writer.list_thread_entries(matter.thread))
         assert state is not None  # noqa: S101  a row is created only with an `opened` entry
+
+        save_next_steps(matter, state, partial(writer.list_thread_entries, matter.thread))
 
 
 @contextmanager
@@ -47,3 +52,9 @@ def dispatch_transaction(dispatch: Dispatch, *, now: datetime) -> Iterator[None]
         matter = lock_row_or_404(Matter, pk=dispatch.matter_id)
         yield
         derive_consequences(matter, by=SYSTEM, now=now)
+
+
+def on_group_dissolved(event: GroupDissolved) -> None:
+    """Have the open matters of a unit that was dissolved given to another."""
+    for matter in Matter.objects.filter(holder__uuid=event.group, phase__in=[*LIVE]).order_by("thread__number"):
+        derive_consequences(matter, by=SYSTEM, now=event.at)

@@ -22,6 +22,7 @@ from mulin.apps.voice.actions.projection import save_commitment_dates
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, matter_transaction
 from mulin.apps.voice.models import Commitment, Matter, ResponseClass
 from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
+from mulin.apps.voice.queries.next_steps import list_office_grants
 from mulin.apps.voice.queries.urgency import DANGER_CLASS
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
@@ -204,6 +205,12 @@ def resume_locked_matter_clock(locked: MatterTransaction, now: datetime) -> None
     save_commitment_dates(locked.matter, locked.state)
 
 
+def _get_last_step_with_recipient(now: datetime) -> int:
+    """Return the highest step of escalation at which somebody would get the task."""
+    has_office_staff = list_office_grants(to_local_date(now)).exists()
+    return get_last_escalation_step() if has_office_staff else deadlines.COMMUNITY
+
+
 def _list_overdue_matters(now: datetime) -> QuerySet[Matter, tuple[str, str, date, datetime | None, int, str]]:
     """Return the overdue matters that can still be escalated; `told` is how many steps have been taken."""
     late = Matter.objects.filter(phase__in=[*LIVE], due_at__lte=now, told__lt=get_last_escalation_step())
@@ -237,11 +244,12 @@ def escalate_overdue_matters(*, now: datetime) -> int:
         return 0
 
     response_classes = {(row.code, row.starts_on): row for row in ResponseClass.objects.all()}
+    last_step = _get_last_step_with_recipient(now)
     steps = 0
     for number, code, starts_on, due, told, holder_kind in overdue:
         steps_taken = count_steps_passed(told, holder_kind)
         thresholds = get_escalation_threshold_hours(response_classes[code, starts_on])
-        if deadlines.is_escalation_due(due, steps_taken, thresholds, now=now):
+        if steps_taken < last_step and deadlines.is_escalation_due(due, steps_taken, thresholds, now=now):
             with write_to_register(by=SYSTEM, now=now) as writer:
                 steps += _escalate_overdue_matter_one_level(lock_matter(writer, number), now)
     return steps

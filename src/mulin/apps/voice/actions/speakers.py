@@ -14,6 +14,7 @@ from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import speaker_marks, verdicts
+from mulin.apps.voice.actions.consequences import derive_consequences
 from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
 from mulin.apps.voice.models import Matter, Voice
@@ -59,6 +60,8 @@ def refresh_matter_evaluators(
             if locked.state.phase in JUDGING:
                 verdicts.recompute_outcome_after_leaving(locked)
             locked.save_and_notify()
+        else:  # an erased report may have been the matter's danger
+            derive_consequences(locked.matter, by=writer.by, now=writer.now, state=locked.state)
 
 
 def lock_matter_of_voice(writer: RegisterWriter, number: str) -> MatterTransaction | None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from datetime import datetime
 from functools import partial
 from typing import Any
@@ -13,13 +12,11 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.actions import assistance
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.desk.act_days import add_act_day_field
-from mulin.apps.voice.desk.matter_progress import NextStep
 from mulin.apps.voice.forms.corrections import AssistanceReportForm, AssistingUnitForm
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.queries.assistance import list_matter_assistance, list_open_assistance
+from mulin.apps.voice.queries.assistance import list_matter_assistance
 from mulin.apps.voice.rules.assistance import ASSISTANCE_ASKED, ASSISTANCE_ENDED, ASSISTANCE_REPORTED
 from mulin.apps.voice.rules.guards import require_step_possible
-from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.workbench import Action
@@ -91,14 +88,3 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
             group=_("跟进"),
         )
     return actions
-
-
-def find_assisting_unit_next_step(matter: Matter, viewer: Viewer, actions: Mapping[str, Action]) -> NextStep | None:
-    """Return the next step of a viewer whose unit has a part to do and does not answer for the matter, or None."""
-    if REPORT not in actions or not actions[REPORT].is_offered or gate.has_permission(viewer, "answer", matter):
-        return None
-    if not list_open_assistance().filter(matter=matter, unit__uuid__in=viewer.groups).exists():
-        return None
-
-    text = _("该事项由%(unit)s主办，本单位协办。完成后请反馈协办情况。") % {"unit": matter.holder.title}
-    return NextStep(text, REPORT, is_viewers_turn=True)

@@ -28,6 +28,7 @@ from mulin.apps.voice.queries.dispatches import (
     is_viewer_of_unit,
     load_unit_reaches,
 )
+from mulin.apps.voice.queries.next_steps import OWN_PARTIES
 from mulin.apps.voice.rules.state import LIVE, Phase
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
@@ -40,14 +41,14 @@ from mulin.core.notifications.models import Channel
 from mulin.core.records import undo_window
 from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.web.pages import Request
-from mulin.core.workbench import Action, Link
+from mulin.core.workbench import Action
 
 COPY = "copy"
 RESEND = "resend"
 
 
 class Status(StrEnum):
-    """Where a dispatch stands; the value is also the style of its bar."""
+    """Where a dispatch stands."""
 
     DELIVERED = "delivered"
     UNDER_WAY = "under-way"
@@ -94,16 +95,6 @@ class DispatchBar:
     def can_be_taken_back(self) -> bool:
         """Whether its only proof is 我已告知."""
         return self.dispatch.proof == Dispatch.Proof.TOLD
-
-    @property
-    def tag(self) -> tuple[str, str]:
-        """The status as a label and a colour."""
-        return {
-            Status.DELIVERED: (_("已送达"), ""),
-            Status.UNDER_WAY: (_("等待送达"), ""),
-            Status.CALL: (_("待致电"), "gold"),
-            Status.FAILED: (_("发送失败"), "warm"),
-        }[self.status]
 
     @property
     def phone(self) -> str:
@@ -237,11 +228,15 @@ class MatterDispatches:
         if own_dispatches:
             self.running = self._list_running()
 
+    def _is_followed(self, dispatch: Dispatch) -> bool:
+        """Return whether a worker must see that a unit is told: the office has the work on its own list."""
+        is_on_staff_list = dispatch.unit.kind in OWN_PARTIES and not self.is_urgent
+        return not (is_on_staff_list or is_viewer_of_unit(self.request.viewer, dispatch.unit))
+
     @cached_property
     def all_bars(self) -> list[DispatchBar]:
-        """The dispatches that a worker follows, the tasks first; she does not follow one to her own unit."""
-        viewer = self.request.viewer
-        followed = [dispatch for dispatch in self.running if not is_viewer_of_unit(viewer, dispatch.unit)]
+        """The dispatches that a worker follows, the tasks first."""
+        followed = [dispatch for dispatch in self.running if self._is_followed(dispatch)]
         if not (self.is_worker and followed):
             return []
 
@@ -260,22 +255,6 @@ class MatterDispatches:
             return True
         typed_at = bar.dispatch.told_recorded_at or delivered_at
         return bar.can_be_taken_back and undo_window.find_undo_deadline(typed_at, self.now) is not None
-
-    @property
-    def holders_bar(self) -> DispatchBar | None:
-        """The bar of the responsible unit, while it has not accepted the matter."""
-        if self.matter.phase != Phase.ASKED:
-            return None
-        return next((bar for bar in self.bars if bar.is_holders), None)
-
-    @property
-    def undelivered_label(self) -> str:
-        """The status of that bar for the step indicator, or "" if the unit has the matter."""
-        bar = self.holders_bar
-        if bar is None or bar.status is Status.DELIVERED:
-            return ""
-        label, _colour = bar.tag
-        return label
 
     @property
     def chosen_bar(self) -> DispatchBar | None:
@@ -298,21 +277,6 @@ class MatterDispatches:
     def resend_label(self) -> str:
         """The label of the button that sends again."""
         return _("修改号码并重发") if has_sms_gateway() else _("重新发送")
-
-    def find_main_button(self) -> str | Link:
-        """Return the call that is to be made, the action that copies if there is no number, or "" without a task."""
-        if not (self.bars and self.bars[0].is_task):
-            return ""
-
-        phone = self.bars[0].phone
-        if not phone:
-            return COPY
-        return Link(_("致电 %(phone)s") % {"phone": phone}, f"tel:{phone.replace('-', '').replace(' ', '')}", "phone")
-
-    @property
-    def offers_copy_beside_call(self) -> bool:
-        """Whether the header needs a button of its own for copying."""
-        return isinstance(self.find_main_button(), Link)
 
     def build_actions(self) -> dict[str, Action]:
         """Return a worker's actions; the rules refuse a form that is sent after its dispatch has ended."""
@@ -379,7 +343,7 @@ def describe_new_dispatch(number: str, unit_title: str, now: datetime) -> str:
     """Say, right after a matter was assigned, what has been done about telling the unit and no more."""
     dispatch = Dispatch.objects.filter(matter__thread__number=number, ended_at=None).order_by("pk").last()
     unit = {"unit": unit_title}
-    if dispatch is None:
+    if dispatch is None or (dispatch.unit.kind in OWN_PARTIES and not is_matter_urgent(dispatch.matter)):
         return _("由%(unit)s办理。") % unit
     if dispatch.call_from > now:
         return _("系统将发消息通知%(unit)s。") % unit

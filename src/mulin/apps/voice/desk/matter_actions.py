@@ -29,6 +29,7 @@ from mulin.apps.voice.forms.intake import build_public_textarea_form
 from mulin.apps.voice.forms.reminders import EndSupervisionForm, SuperviseForm
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.matters import find_matter_by_number, has_only_resolved_commitments
+from mulin.apps.voice.queries.next_steps import OWN_PARTIES, is_viewer_of_party
 from mulin.apps.voice.rules import guards
 from mulin.apps.voice.rules.matter import LIVE, MatterState, Phase, compute_matter_state_from_entries
 from mulin.core import gate
@@ -64,7 +65,9 @@ class MatterActions:
         self.viewer = request.viewer
         # The keyword arguments that every action on a matter takes.
         self.kwargs: dict[str, Any] = {"number": matter.thread.number, "by": request.viewer, "now": now}
-        self.is_holder = str(matter.holder.uuid) in self.viewer.groups  # the holder is the responsible unit
+        # The holder is the responsible unit.
+        is_holders_staff = is_viewer_of_party(self.viewer, OWN_PARTIES.get(matter.holder.kind), matter.place_path)
+        self.is_holder = is_holders_staff or str(matter.holder.uuid) in self.viewer.groups
         # A worker outside that unit records its answers for it, under a menu heading that says so.
         self.is_worker = self.viewer.can("matter.open", matter.place_path)
         self.for_unit = not self.is_holder and self.is_worker
@@ -290,7 +293,7 @@ class MatterActions:
             "accept": unit_action(
                 _("签收"),
                 self._run_with_named_fields(unit_actions.accept_matter, relayed=True),
-                offered=matter.phase == Phase.ASKED,
+                offered=matter.phase == Phase.ASKED and matter.holder.kind not in OWN_PARTIES,
                 note=_("签收后，承办单位名称将公开，反映人会收到通知，办理时限不变。10 分钟内可撤回签收。"),
                 icon="check",
             ),

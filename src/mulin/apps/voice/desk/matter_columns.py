@@ -57,7 +57,7 @@ def list_matter_tags(matter: Matter, *, is_urgent: bool) -> Iterator[tuple[str, 
 
 
 def build_status_cell(matter: Matter) -> Cell:
-    status = get_staff_status(matter.phase, matter.outcome)
+    status = get_staff_status(matter.phase, matter.outcome, matter.holder.kind)
     return Cell(status.label, style=status.style)
 
 

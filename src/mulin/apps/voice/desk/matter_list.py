@@ -156,7 +156,7 @@ def _print_matters(ticked: Sequence[Matter]) -> HttpResponse:
             matter.title,
             matter.where,
             matter.holder.title,
-            str(get_staff_status(matter.phase, matter.outcome).label),
+            str(get_staff_status(matter.phase, matter.outcome, matter.holder.kind).label),
             format_deadline(matter.due_at),
         ]
         for matter in ticked

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import replace
-from datetime import datetime
 from typing import Any, NamedTuple
 
 from django.contrib import messages
@@ -17,7 +16,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import unit_actions
 from mulin.apps.voice.actions.withheld_texts import is_writing_as_unit
-from mulin.apps.voice.desk.assistance import build_assistance_actions, find_assisting_unit_next_step
+from mulin.apps.voice.desk.assistance import build_assistance_actions
 from mulin.apps.voice.desk.corrections import build_matter_correction_action
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.desk.dispatches import MatterDispatches
@@ -26,7 +25,7 @@ from mulin.apps.voice.desk.link_actions import build_link_actions
 from mulin.apps.voice.desk.lost_receipts import list_lost_receipt_links
 from mulin.apps.voice.desk.matter_actions import MatterActions
 from mulin.apps.voice.desk.matter_columns import list_matter_tags
-from mulin.apps.voice.desk.matter_progress import FOLLOW_UP, NextStep, build_progress_steps, compute_matter_next_step
+from mulin.apps.voice.desk.matter_head import MatterHead
 from mulin.apps.voice.desk.public_texts import READ_WITHHELD, build_withheld_text_action
 from mulin.apps.voice.desk.withdrawals import build_withdrawal_actions
 from mulin.apps.voice.models import Commitment, Matter, Voice
@@ -47,8 +46,7 @@ from mulin.apps.voice.queries.speaker_input import (
     list_locations_for_unit,
     load_locations_and_supplements,
 )
-from mulin.apps.voice.queries.status_labels import get_staff_status
-from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
+from mulin.apps.voice.queries.timeline import HistoryLine
 from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
@@ -121,13 +119,13 @@ def _has_withheld_photos(voice: Voice) -> bool:
     return voice.photos_withheld and not voice.confidential and voice.state not in Voice.GONE
 
 
-def _build_matter_context(
-    request: Request, matter: Matter, next_step: NextStep, dispatches: MatterDispatches, now: datetime
-) -> dict[str, Any]:
+def _build_matter_context(request: Request, head: MatterHead) -> dict[str, Any]:
+    matter = head.matter
+    now = head.now
     viewer = request.viewer
     is_staff = viewer.can("voice.read", matter.place_path)
     voices = list_linked_voices(matter)
-    lines = build_thread_history(matter.thread)
+    lines = head.lines
     speaker_input = load_locations_and_supplements(matter, staff=is_staff, voices=voices)
 
     corrections = history.load_correction_details(matter.thread, lines) if is_staff else None
@@ -148,13 +146,12 @@ def _build_matter_context(
     return {
         "matter": matter,
         "works_here": is_staff,
-        "status": get_staff_status(matter.phase, matter.outcome),
-        "tags": list(list_matter_tags(matter, is_urgent=dispatches.is_urgent)),
-        "steps": build_progress_steps(matter, lines, now, undelivered=dispatches.undelivered_label),
-        "dispatches": dispatches,
+        "actions": head.actions,
+        "tags": list(list_matter_tags(matter, is_urgent=False)),  # the head says that it is urgent
+        "dispatches": head.dispatches,
         "due": build_deadline_cell(matter.due_at, now),
         "follow_up_due": build_deadline_cell(follow_up_ends, now),
-        "turn": next_step,
+        "head": head,
         "tabs": tabs,
         "timeline": timeline,
         "from_speakers": speaker_input,
@@ -166,7 +163,7 @@ def _build_matter_context(
         "promises": commitments,
         "assisting": list_assisting_units(matter, lines),
         "extensions": list(history.build_entry_timeline(extension_requests)),
-        "handler": get_matter_handler_name(matter, lines, now),
+        "handler": lambda: get_matter_handler_name(head.handlers, lines),
         "category": categories.get_category_name(matter.category),
         "klass": response_classes.describe_response_class(matter),
         "community": get_community_title(matter.place_path),
@@ -239,28 +236,15 @@ def _list_menu_links(matter: Matter, viewer: Viewer, actions: Mapping[str, Actio
     number = matter.thread.number
     menu_group = _("整理") if "edit" in actions else _("跟进")
     links = [
-        Link(_("打印派工单"), reverse("voice:carried", args=[number]), "printer", menu_group, frequent=is_staff),
+        Link(_("打印派工单"), reverse("voice:carried", args=[number]), "printer", menu_group),
         Link(_("预览公开页面"), reverse("voice:thread", args=[number]), "eye", menu_group),
     ]
+    if is_staff:
+        links.append(Link(_("发到群里"), reverse("group-post", args=[number]), "send", menu_group))
     if is_staff and gate.has_permission(viewer, "matter.open", matter):
         links += _list_ticket_links(matter)
         links += list_lost_receipt_links(matter, viewer)
     return links
-
-
-def _choose_main_button(
-    matter: Matter, next_step: NextStep, follow_ups: Sequence[Link], *, is_staff_page: bool, finishes_here: bool
-) -> str | Link:
-    """Return the page's primary button: a link, the name of an action, or "" for no button."""
-    if matter.merged_into:
-        # A unit may open the working page only of a matter in which it is involved, so it gets the public page.
-        target_page = "voice:matter_desk" if is_staff_page else "voice:thread"
-        return Link(_("打开合并后的事项"), reverse(target_page, args=[matter.merged_into]), "arrow-right")
-    if finishes_here:  # the form on the page has its own button
-        return ""
-    if next_step.step == FOLLOW_UP:  # this step is chosen only if there are `follow_ups`
-        return follow_ups[0]
-    return next_step.step
 
 
 def _serve_matter(request: Request, number: str, action_name: str, url_name: str) -> HttpResponse:
@@ -294,35 +278,28 @@ def _serve_matter(request: Request, number: str, action_name: str, url_name: str
     if action_name and (action_name in actions or request.method == "POST"):
         set_requested_action(request, action_name)
 
-    follow_ups = _list_follow_up_links(matter, viewer)
-    may_record_follow_up_call = bool(follow_ups)
-    next_step = compute_matter_next_step(matter, viewer, actions, now, rings=may_record_follow_up_call)
-    next_step = find_assisting_unit_next_step(matter, viewer, actions) or next_step
-
     is_staff_page = url_name == "voice:matter_desk"
     finishes_here = not is_staff_page and _is_unit_ready_to_finish(matter, viewer, actions)
-    if finishes_here:
-        # A `frequent` action has a shortcut outside the menu. The page with the finishing form shows none of them.
+    if finishes_here or is_staff_page:
+        # A `frequent` action has a shortcut outside the menu. Staff have the keys of the next step instead.
         actions = {name: replace(action, frequent=False) for name, action in actions.items()}
 
+    url = reverse(url_name, args=[number])
+    head = MatterHead(matter, viewer, actions, dispatches, _list_follow_up_links(matter, viewer), url, now)
     list_link = Link(_("事项"), reverse("voice:desk", query={"state": "running"}))
     record = Record(
         title=matter.title,
         number=number,
-        url=reverse(url_name, args=[number]),
+        url=url,
         parent=list_link if is_staff_page else Link(_("本单位事项"), reverse("voice:unit")),
         template="voice/matter_finish.html" if finishes_here else "voice/matter_desk.html",
-        # Beside 复制到微信, the button for the residents' group would be pressed by mistake.
-        group_post=number if is_staff_page and not dispatches.find_main_button() else "",
         facts="voice/matter_side.html",
         dated=matter if gate.has_permission(viewer, "matter.open", matter) else None,
-        context=lambda: _build_matter_context(request, matter, next_step, dispatches, now) | {"actions": actions},
+        context=lambda: _build_matter_context(request, head),
     )
 
     links = _list_menu_links(matter, viewer, actions, is_staff=is_staff_page)
-    main_button = dispatches.find_main_button() or _choose_main_button(
-        matter, next_step, follow_ups, is_staff_page=is_staff_page, finishes_here=finishes_here
-    )
+    main_button = "" if finishes_here else head.main_key  # the form on the page has its own button
     # A unit is not asked to confirm personal details, as its actions publish none.
     with skip_public_text_checks() if is_writing_as_unit(viewer, matter) else nullcontext():
         return serve_record(request, record, actions, next_step=main_button, links=links)

@@ -11,6 +11,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Matter
+from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
 from mulin.apps.voice.rules.relayed_answers import UNIT_ROLES, RelayedAnswer
 from mulin.core.access.models import Login
 from mulin.core.forms.fields import MomentField
@@ -51,7 +52,7 @@ def add_who_answered_fields(form: AnyForm, action_name: str, matter: Matter, vie
 
     The committee counts as the worker's own unit.
     """
-    is_own_unit = str(matter.holder.uuid) in viewer.groups or matter.holder.kind == GroupKind.COMMITTEE
+    is_own_unit = is_viewer_of_unit(viewer, matter.holder) or matter.holder.kind == GroupKind.COMMITTEE
     if action_name not in RELAYABLE_ACTIONS or is_own_unit:
         return form
     # The page always posts `told_by`, if only as "". A POST that lacks the key altogether is accepted without these

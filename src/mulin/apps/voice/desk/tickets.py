@@ -154,7 +154,7 @@ def _build_ticket_columns(replies: dict[int, HotlineReply], now: datetime) -> li
         matter = replies[voice.pk].matter
         if not matter:
             return Cell(voice.get_state_display(), style="tag")
-        status = get_staff_status(matter.phase, matter.outcome)
+        status = get_staff_status(matter.phase, matter.outcome, matter.holder.kind)
         return Cell(status.label, style=status.style)
 
     def build_ticket_deadline_cell(voice: Voice) -> Cell:

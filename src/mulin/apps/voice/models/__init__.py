@@ -4,6 +4,7 @@ from mulin.apps.voice.models.categories import Category, Decision, Learnt
 from mulin.apps.voice.models.dispatches import Dispatch, UnitContact
 from mulin.apps.voice.models.emergency import EmergencyPhones
 from mulin.apps.voice.models.matters import Assistance, CallRequest, Commitment, Evaluation, Matter, Round, VoiceLink
+from mulin.apps.voice.models.next_steps import NextStep
 from mulin.apps.voice.models.past import Escalation, FormerPlace
 from mulin.apps.voice.models.petitions import Petition, PetitionRule
 from mulin.apps.voice.models.rules import RateRule, ResponseClass, Route
@@ -25,6 +26,7 @@ __all__ = [
     "FormerPlace",
     "Learnt",
     "Matter",
+    "NextStep",
     "Petition",
     "PetitionRule",
     "Posted",

@@ -5,12 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import NamedTuple
 
-from django.db.models import F, QuerySet
-
 from mulin.apps.voice.models import Assistance, Matter
 from mulin.apps.voice.queries.timeline import HistoryLine
 from mulin.apps.voice.rules.assistance import ASSISTANCE_ASKED, ASSISTANCE_ENDED, ASSISTANCE_REPORTED
-from mulin.apps.voice.rules.state import LIVE
 from mulin.core.groups.queries import NAMES
 
 
@@ -26,11 +23,6 @@ class AssistingUnit(NamedTuple):
 def list_matter_assistance(matter: Matter) -> list[Assistance]:
     """Return the rows of a matter's assisting units, in the order in which they were added."""
     return list(Assistance.objects.filter(matter=matter).select_related("unit").order_by("pk"))
-
-
-def list_open_assistance() -> QuerySet[Assistance]:
-    """Return the unfinished parts of running matters, except those of a unit that has become responsible."""
-    return Assistance.objects.filter(done=False, matter__phase__in=[*LIVE]).exclude(unit=F("matter__holder"))
 
 
 def list_assisting_units(matter: Matter, lines: Iterable[HistoryLine]) -> list[AssistingUnit]:

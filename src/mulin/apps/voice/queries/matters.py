@@ -18,6 +18,7 @@ from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.queries import categories, reminders, response_classes, status_labels
 from mulin.apps.voice.queries.assistance import AssistingUnit, list_assisting_units
 from mulin.apps.voice.queries.cached_counts import count_closed_matters_by_outcome
+from mulin.apps.voice.queries.next_steps import OWN_PARTIES, describe_step_to_residents, select_steps_with_units
 from mulin.apps.voice.queries.past_places import get_shown_path, select_place_at
 from mulin.apps.voice.queries.public_steps import PublicStep, build_public_progress_steps
 from mulin.apps.voice.queries.speaker_input import MAX_VOICES_SHOWN
@@ -76,7 +77,8 @@ _TIMELESS_STATE_CONDITIONS = {
     "returned": Q(phase=Phase.RETURNED),  # declined by the unit, so the sub-district office must reassign it
     "climbed": _LIVE & Q(level__gt=0),  # escalated
     "proposals": _LIVE & Q(proposal__isnull=False),  # a later deadline awaits approval
-    "asked": Q(phase=Phase.ASKED),  # assigned to a unit that has not yet accepted or declined it
+    # Assigned to a unit that has not yet accepted or declined it.
+    "asked": Q(phase=Phase.ASKED) & ~Q(holder__kind__in=sorted(OWN_PARTIES)),
     "meeting": Q(phase=Phase.MEETING),  # a meeting has to take it up
 }
 
@@ -178,6 +180,7 @@ ROW_FIELDS = (
     "due_at",
     "holder__name",
     "holder__name_en",
+    "holder__kind",
     "place_path",
 )
 
@@ -192,7 +195,7 @@ def build_matter_rows(rows: Iterable[tuple[Any, ...]], *, now: datetime) -> list
     matter_rows = []
     for row in rows:
         number, title, phase, outcome, round_number, proposal, opened_at, window_ends, *other_fields = row
-        clock_start, due_at, holder_name, holder_name_en, place_path = other_fields
+        clock_start, due_at, holder_name, holder_name_en, holder_kind, place_path = other_fields
         matter_rows.append(
             MatterRow(
                 number=number,
@@ -206,7 +209,7 @@ def build_matter_rows(rows: Iterable[tuple[Any, ...]], *, now: datetime) -> list
                 holder=choose_localized_name(holder_name, holder_name_en),
                 nearness=deadlines.classify_deadline(due_at, start=clock_start, now=now),
                 due=to_last_second(due_at),
-                step=status_labels.get_public_status(phase, outcome),
+                step=status_labels.get_public_status(phase, outcome, holder_kind),
                 place_path=place_path,
             )
         )
@@ -263,6 +266,7 @@ class MatterPage:
     share: tuple[int, int, int]  # the speakers who say it is solved, those who evaluated, and all of them
     place_name: str
     today: date
+    next_step: str  # who does what by when
     handover: str = ""  # the name of the unit that is asked to take over
 
     @property
@@ -350,6 +354,7 @@ def build_matter_page(matter: Matter, *, now: datetime, voices: Sequence[Voice] 
         share=(matter.judged_yes, matter.judged_count, matter.speaker_count),
         place_name=" · ".join(part for part in (get_community_title(get_shown_path(matter)), matter.where) if part),
         today=to_local_date(now),
+        next_step=describe_step_to_residents(matter, select_steps_with_units().filter(matter=matter), now),
         handover=Group.objects.get(uuid=matter.handover).name if matter.handover else "",
     )
 

@@ -6,11 +6,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
 
-from django.db.models import F, Q
+from django.db.models import F, Prefetch, Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.matters import build_matter_page
+from mulin.apps.voice.queries.next_steps import describe_step_to_residents, select_steps_with_units
 from mulin.apps.voice.queries.timeline import HistoryLine
 from mulin.apps.voice.queries.voices import build_speaker_page
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Outcome, Phase, compute_matter_state_from_entries
@@ -93,10 +94,6 @@ def _describe_voice_progress(voice: Voice, now: datetime) -> str:
 
 
 def _describe_matter_progress(matter: Matter, now: datetime) -> str:
-    facts = {
-        "unit": matter.holder.title,
-        "day": format_short_date(to_deadline_day(matter.due_at)) if matter.due_at else "",
-    }
     if matter.phase == Phase.CLOSED:
         endings = {
             Outcome.SOLVED: _("反映人确认已解决，已结案。"),
@@ -105,21 +102,7 @@ def _describe_matter_progress(matter: Matter, now: datetime) -> str:
             Outcome.WITHDRAWN: _("反映人已撤回，不再办理。"),
         }
         return endings[Outcome(matter.outcome)]
-    if matter.ends_at:
-        return _("反映人已撤回，社区正在确认是否继续办理。")
-    is_overdue = matter.due_at and matter.due_at <= now
-    if is_overdue and matter.phase in LIVE and matter.phase != Phase.MEETING:
-        return _("%(unit)s应在%(day)s前办理，现已逾期。") % facts
-
-    sentences = {
-        Phase.ACCEPTED: _("%(unit)s已接单。"),
-        Phase.PROMISED: _("%(unit)s正在办理，承诺%(day)s前办好。"),
-        Phase.PLANNED: _("%(unit)s已列入计划，%(day)s前完成下一步。"),
-        Phase.MEETING: _("这件事将提交会议讨论。"),
-        Phase.DONE: _("%(unit)s说已办好，正在请反映人评价。"),
-        Phase.EXPLAINED: _("%(unit)s答复无法办理，正在请反映人评价。"),
-    }
-    return sentences.get(Phase(matter.phase), _("社区已受理，现由%(unit)s负责。")) % facts
+    return describe_step_to_residents(matter, matter.next_steps.all(), now)
 
 
 def _map_voices_to_latest_evaluations(voices: Sequence[Voice]) -> dict[int, Evaluation]:
@@ -218,7 +201,9 @@ def build_public_report(voice: Voice, *, now: datetime) -> OwnReport:
 
 def _build_plain_reports(voices: Sequence[Voice], now: datetime) -> list[OwnReport]:
     links = VoiceLink.objects.filter(voice__in=voices, undone_at=None).order_by("-matter_id")
-    matters = {link.voice_id: link.matter for link in links.select_related("matter__thread", "matter__holder")}
+    links = links.select_related("matter__thread", "matter__holder")
+    links = links.prefetch_related(Prefetch("matter__next_steps", select_steps_with_units()))
+    matters = {link.voice_id: link.matter for link in links}
 
     reports = []
     for voice in voices:

@@ -9,6 +9,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
 from mulin.apps.voice.models import Matter
+from mulin.apps.voice.queries.status_labels import get_shown_phase
 from mulin.apps.voice.queries.timeline import HistoryLine
 from mulin.apps.voice.rules.matter import JUDGING, Outcome, Phase
 from mulin.core.dates import to_local_date
@@ -76,7 +77,7 @@ def _build_evaluation_progress_step(matter: Matter, phase: Phase) -> PublicStep:
 def build_public_progress_steps(matter: Matter, lines: Sequence[HistoryLine] = ()) -> list[PublicStep]:
     """Build a matter's public progress steps; its history `lines` give the date it was first reported."""
     heard_at = next((line.heard_at for line in lines if line.heard_at), matter.opened_at)
-    phase = Phase(matter.phase)
+    phase = Phase(get_shown_phase(matter.phase, matter.holder.kind))
     reported = PublicStep(_("已反映"), format_short_date(to_local_date(heard_at)), "done")
     if matter.outcome == Outcome.WITHDRAWN:
         return [reported, PublicStep(_("反映人已撤回"), _("不再办理"), "done")]

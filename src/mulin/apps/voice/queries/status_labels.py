@@ -7,6 +7,7 @@ from typing import NamedTuple
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
+from mulin.apps.voice.queries.next_steps import OWN_PARTIES
 from mulin.apps.voice.rules.matter import Outcome, Phase
 
 Step = tuple[str, Promise | str]
@@ -31,9 +32,14 @@ PHASE_LABELS: dict[str, Step] = {
 MERGED: Step = ("", _("已合并办理"))
 
 
-def get_public_status(phase: str, outcome: str) -> Step:
+def get_shown_phase(phase: str, holder_kind: str) -> str:
+    """Return the phase that a matter is shown in: the committee and the office sign for nothing, and are at work."""
+    return Phase.PROMISED if phase == Phase.ASKED and holder_kind in OWN_PARTIES else phase
+
+
+def get_public_status(phase: str, outcome: str, holder_kind: str) -> Step:
     """Return the tag style and label of a matter's status for residents."""
-    return OUTCOME_LABELS[outcome] if outcome else PHASE_LABELS.get(phase, MERGED)
+    return OUTCOME_LABELS[outcome] if outcome else PHASE_LABELS.get(get_shown_phase(phase, holder_kind), MERGED)
 
 
 class StaffStatus(NamedTuple):
@@ -63,6 +69,6 @@ _OUTCOMES: dict[str, StaffStatus] = {
 }
 
 
-def get_staff_status(phase: str, outcome: str) -> StaffStatus:
+def get_staff_status(phase: str, outcome: str, holder_kind: str) -> StaffStatus:
     """Return a matter's status label for staff; `get_public_status` gives the one for residents."""
-    return _OUTCOMES[outcome] if outcome else _STATUSES[phase]
+    return _OUTCOMES[outcome] if outcome else _STATUSES[get_shown_phase(phase, holder_kind)]

@@ -1,36 +1,21 @@
-"""SQL conditions for the matters on which a staff member is barred from the next step, or must leave it to the office.
+"""SQL conditions for the matters on which a staff member is barred from the next step.
 
 The actions decide from a matter's folded state. Lists cannot fold each row, so they ask the same of its entries here.
 """
 
 from __future__ import annotations
 
-from django.db.models import Exists, OuterRef, Q, QuerySet, Subquery, TextField, Value
-from django.db.models.functions import Cast, Coalesce, Replace, TruncDate
+from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.db.models.functions import TruncDate
 
 from mulin.apps.voice.models import Assistance, Commitment, Matter, Round, VoiceLink
-from mulin.apps.voice.queries.reminders import select_payload_value
 from mulin.apps.voice.rules.assistance import ASSISTANCE_REPORTED
 from mulin.apps.voice.rules.matter import JUDGING, UNIT_ANSWER_EVENT_TYPES
 from mulin.core.access.queries import match_units_of_viewer
 from mulin.core.dates import ZONE
 from mulin.core.gate import Viewer
-from mulin.core.groups.models import Group, GroupKind
+from mulin.core.groups.models import Group
 from mulin.core.records.models import Entry
-
-STEER_PERMISSION = "matter.steer"
-
-
-def match_matters_escalated_to_office(prefix: str = "") -> Q:
-    """Return the condition for matters that were reopened as not solved and that the office now holds."""
-    return Q((f"{prefix}round__gt", 1), (f"{prefix}holder__kind", GroupKind.OFFICE))
-
-
-def match_matters_not_left_to_office(viewer: Viewer, prefix: str = "") -> Q:
-    """Return the condition that leaves matters escalated to the office out of a community worker's tasks."""
-    return ~match_matters_escalated_to_office(prefix) | viewer.build_scope_filter(
-        STEER_PERMISSION, f"{prefix}place_path"
-    )
 
 
 def _list_own_work_under_evaluation(viewer: Viewer) -> QuerySet[Matter]:
@@ -79,22 +64,3 @@ def match_voices_barred_to_caller(viewer: Viewer) -> Q:
 
     links = VoiceLink.objects.filter(matter__in=_list_own_work_under_evaluation(viewer), undone_at=None)
     return recorded | Q(pk__in=links.values("voice"))
-
-
-def _strip_dashes(uuid: Cast) -> Replace:
-    """Return a uuid's text without dashes: a payload has them, but a uuid column has none on SQLite."""
-    return Replace(uuid, Value("-"), Value(""), output_field=TextField())
-
-
-def exclude_own_extension_requests(commitments: QuerySet[Commitment], viewer: Viewer) -> QuerySet[Commitment]:
-    """Leave out the commitments whose later date the viewer requested for the unit, and so may not approve."""
-    commitments = commitments.annotate(bare_uuid=_strip_dashes(Cast("uuid", TextField())))
-
-    requests = Entry.objects.filter(thread=OuterRef("matter__thread"), verb="date_proposed")
-    requests = requests.alias(commitment=_strip_dashes(Cast(select_payload_value("id"), TextField())))
-    # Older entries name no commitment and apply to all.
-    requests = requests.filter(Q(commitment=OuterRef("bare_uuid")) | ~Q(payload__contains='"id":'))
-
-    latest_requester = Subquery(requests.order_by("-seq").values("actor")[:1])
-    requester = Coalesce(latest_requester, Value(""))  # with NULL, `exclude` would drop a commitment without a request
-    return commitments.alias(requester=requester).exclude(requester=viewer.ref)

@@ -1,0 +1,123 @@
+"""Reading a matter's next steps: whose they are, which one a page names, and how residents are told it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from datetime import date, datetime
+
+from django.db.models import Exists, Q, QuerySet
+from django.utils.translation import gettext as _
+
+from mulin.apps.voice.models import Matter, NextStep
+from mulin.apps.voice.rules.next_steps import Act, Party
+from mulin.apps.voice.rules.state import Phase
+from mulin.core.access.models import RoleGrant
+from mulin.core.dates import to_deadline_day, to_local_date
+from mulin.core.gate import Viewer
+from mulin.core.groups.models import GroupKind
+from mulin.core.i18n.date_formats import format_short_date
+from mulin.core.places.queries import is_community_alone
+
+OWN_PARTIES: dict[str, Party] = {GroupKind.COMMITTEE: Party.COMMUNITY, GroupKind.OFFICE: Party.OFFICE}
+PLACE_LOOKUP = "matter__place_path"
+_RANKS: dict[str, int] = {act: rank for rank, act in enumerate(Act)}
+_ACTS_THAT_WAIT = (Act.TELL, Act.REASSIGN)  # no page names them before their time
+_ACTS_ON_OTHERS_WORK = (Act.FOLLOW_UP, Act.SUPERVISE)
+_ACTS_BEHIND_THE_COUNTER = (Act.TELL, Act.REVIEW, Act.TAKE, Act.DECIDE)
+
+
+def list_office_grants(today: date) -> QuerySet[RoleGrant]:
+    """Return the roles by which somebody works for the sub-district office."""
+    return RoleGrant.objects.current(today).filter(role="office", login__is_active=True)
+
+
+def list_viewer_steps(viewer: Viewer, now: datetime) -> QuerySet[NextStep]:
+    """Return the steps that are for a viewer, now or later; an office without an account leaves its own to others."""
+    at_own_places = viewer.build_scope_filter("matter.open", PLACE_LOOKUP)
+    stands_in_for_office = at_own_places & ~Q(act=Act.SUPERVISE) & ~Exists(list_office_grants(to_local_date(now)))
+    works_for_office = viewer.build_scope_filter("matter.steer", PLACE_LOOKUP) | stands_in_for_office
+
+    is_viewers = (Q(party=Party.COMMUNITY) & at_own_places) | (Q(party=Party.OFFICE) & works_for_office)
+    if viewer.groups:
+        is_viewers |= Q(party=Party.UNIT, unit__in=sorted(viewer.groups))
+
+    steps = NextStep.objects.filter(is_viewers)
+    for name in filter(None, (viewer.ref, *sorted(viewer.groups))):
+        steps = steps.exclude(barred__contains=name)
+    return steps
+
+
+def is_viewer_of_party(viewer: Viewer, party: str | None, place_path: str) -> bool:
+    """Return whether a viewer is on the staff of a place's community, or of the office, whichever `party` is."""
+    if not viewer.can("matter.open", place_path):
+        return False
+    # Where one community runs the installation, its secretary steers.
+    works_in_office = viewer.can("matter.steer", place_path) and not is_community_alone()
+    return party == (Party.OFFICE if works_in_office else Party.COMMUNITY)
+
+
+def is_viewer_barred(step: NextStep, viewer: Viewer) -> bool:
+    """Return whether a viewer must leave a step to somebody else."""
+    return not {viewer.ref, *viewer.groups}.isdisjoint(step.barred.split())
+
+
+def select_steps_with_units() -> QuerySet[NextStep]:
+    """Return all steps in the order of their deadlines, with what a page says of them."""
+    return NextStep.objects.select_related("unit", "commitment").order_by("due_at", "pk")
+
+
+def choose_leading_step(steps: Iterable[NextStep], now: datetime) -> NextStep | None:
+    """Return the step that a page names, out of a matter's steps in the order of their deadlines."""
+
+    def is_named(step: NextStep) -> bool:
+        is_still_to_come = step.act in _ACTS_THAT_WAIT and step.since is not None and step.since > now
+        return not is_still_to_come and step.act not in _ACTS_ON_OTHERS_WORK
+
+    return min(filter(is_named, steps), key=lambda step: _RANKS[step.act], default=None)
+
+
+def choose_working_step(steps: Iterable[NextStep], now: datetime) -> NextStep | None:
+    """Return the step of whoever has the work, which is the one that residents wait for."""
+    steps = list(steps)
+    work = [step for step in steps if step.act not in _ACTS_BEHIND_THE_COUNTER]
+    return choose_leading_step(work or steps, now)
+
+
+def _get_resident_sentence(matter: Matter, step: NextStep) -> str:
+    if step.act == Act.HANDLE and matter.phase == Phase.PROMISED:
+        act = Act.DELIVER
+    elif step.act == Act.HANDLE and matter.phase == Phase.PLANNED:
+        act = Act.MILESTONE
+    else:
+        act = Act(step.act)
+
+    if act is Act.EVALUATE and matter.phase == Phase.EXPLAINED:
+        return _("%(unit)s答复无法办理，正在请反映人评价。")
+    return {
+        Act.ASSIGN: _("%(unit)s正在安排办理单位，期限是%(day)s。"),
+        Act.REASSIGN: _("正在另找办理单位，期限是%(day)s。"),
+        Act.ACCEPT: _("已交给%(unit)s，请其在%(day)s前答复。"),
+        Act.PROMISE: _("%(unit)s已接单，%(day)s前答复何时办好。"),
+        Act.DELIVER: _("%(unit)s正在办理，承诺%(day)s前办好。"),
+        Act.MILESTONE: _("%(unit)s已列入计划，%(day)s前完成下一步。"),
+        Act.MEET: _("这件事将提交会议讨论。"),
+        Act.EVALUATE: _("%(unit)s说已办好，正在请反映人评价。"),
+        Act.DECIDE: _("反映人已撤回，社区正在确认是否继续办理。"),
+    }.get(act) or _("%(unit)s正在办理，%(day)s前答复。")
+
+
+def describe_step_to_residents(matter: Matter, steps: Iterable[NextStep], now: datetime) -> str:
+    """Return who does what by when, as one sentence; "" for a matter that has ended."""
+    step = None if matter.phase in {Phase.CLOSED, Phase.MERGED} else choose_working_step(steps, now)
+    if step is None:
+        return ""
+
+    # Staff owe an urgent assignment at once, but residents were given the matter's deadline.
+    due = matter.due_at if step.act in {Act.ASSIGN, Act.REASSIGN} else step.due_at
+    unit = step.unit if step.unit and step.act != Act.REASSIGN else matter.holder
+    facts = {"unit": unit.title, "day": format_short_date(to_deadline_day(due)) if due else ""}
+
+    is_overdue = due is not None and due <= now and step.act not in {Act.MEET, Act.EVALUATE, Act.DECIDE}
+    if is_overdue:
+        return _("%(unit)s应在%(day)s前办理，现已逾期。") % facts
+    return _get_resident_sentence(matter, step) % facts
