@@ -287,7 +287,7 @@ CASES = {
     "voice.unit_deliver": Case("apps.voice:who_may_answer_a_matter", FINISH_MATTER),
     "voice.unit_milestone": Case("", FINISH_MATTER, then=situations.plan_next_step, days=4),
     "voice.unit_promise": Case("apps.voice:who_may_answer_a_matter", Step("do=promise")),
-    "voice.withdrawn": Case("", Step("do=keep"), then=situations.withdraw_only_report),
+    "voice.withdrawn": Case("", Step(), then=situations.withdraw_only_report),
     "voice.withheld_text": Case("", Step(), then=situations.report_progress_with_a_name),
     "voice.urged": Case("", Step("do=reply"), then=situations.remind_unit),
     "voice.urged_in_vain": Case("", Step("do=urge"), then=situations.remind_unit, days=10),

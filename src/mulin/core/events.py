@@ -69,7 +69,7 @@ class DeliveryTakenBack:
 
 @dataclass(frozen=True)
 class MatterClosed:
-    """Event: a matter was closed; `outcome` is solved, explained or unjudged."""
+    """Event: a matter was closed after its rating period; `outcome` is solved, explained or unjudged."""
 
     number: str
     outcome: str

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date
 
 import pytest
@@ -11,12 +12,15 @@ from time_machine import TimeMachineFixture
 from mulin.apps.reports.queries.figures import build_overview_figure_queries
 from mulin.apps.voice.actions import matters, reminders, unit_actions
 from mulin.apps.voice.models import Commitment, Matter, Route
+from mulin.core.access.capabilities import ROLES
+from mulin.core.gate import Grant, Viewer
 from mulin.core.notifications.models import Notification
 from mulin.core.refusals import Refusal
 from tests.apps.voice.test_matter_workflow import is_register_intact, open_sample_matter, record_sample_voice
 from tests.apps.voice.test_meeting_resolutions import publish_resolution
 from tests.browsers import signed_in
 from tests.browsing import Page
+from tests.open_tasks import list_tasks_starting_with
 from tests.world import NOON, World, later
 
 pytestmark = pytest.mark.django_db
@@ -110,3 +114,23 @@ def test_what_a_meeting_gave_a_unit_is_not_reassigned(world: World, number: str)
 
     with pytest.raises(Refusal, match="会议决议"):
         matters.assign_matter_to_unit(number=number, unit=world.property, by=world.worker, now=later(days=4))
+
+
+def list_reminder_tasks(viewer: Viewer, days: int) -> list[str]:
+    return [task.kind.name for task in list_tasks_starting_with("voice.urged", viewer, now=later(days=days))]
+
+
+def test_unanswered_reminder_of_a_worker_goes_to_her_secretary(world: World, number: str) -> None:
+    secretary = replace(world.colleague, grants=tuple(Grant(verb, world.gh.path) for verb in ROLES["secretary"].verbs))
+    arguments = {"number": number, "text": "", "due": date(2026, 3, 4)}
+    reminders.remind_responsible_unit(by=world.worker, now=later(hours=2), **arguments)
+
+    assert list_reminder_tasks(world.unit, days=1) == ["voice.urged_unit"]
+    assert list_reminder_tasks(secretary, days=1) == []
+    assert list_reminder_tasks(secretary, days=3) == ["voice.urged_in_vain"]
+    assert list_reminder_tasks(world.clerk, days=3) == []
+
+    # Repeating the office's reminder does not answer it.
+    reminders.remind_responsible_unit(by=world.clerk, now=later(hours=3), **arguments)
+    reminders.remind_responsible_unit(by=world.worker, now=later(hours=4), **arguments)
+    assert list_reminder_tasks(world.clerk, days=3) == ["voice.urged_in_vain"]

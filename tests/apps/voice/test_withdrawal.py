@@ -36,6 +36,7 @@ from mulin.apps.voice.rules.month import Month
 from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
 from mulin.core.events import MeetingWanted, publish_event
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.notifications.models import Notification
 from mulin.core.refusals import Refusal
 from tests.apps.voice.matter_states import apply_entry, build_opened_state
 from tests.apps.voice.test_matter_workflow import (
@@ -47,6 +48,7 @@ from tests.apps.voice.test_matter_workflow import (
 from tests.apps.voice.test_meeting_resolutions import publish_resolution
 from tests.browsers import signed_in
 from tests.browsing import Page
+from tests.open_tasks import list_tasks_starting_with
 from tests.world import World, later
 
 pytestmark = pytest.mark.django_db
@@ -325,3 +327,24 @@ def test_pages_say_what_happens_and_lead_back(world: World, time_machine: TimeMa
     assert "您已撤回" not in slip.press("不撤回了，请继续办").text
     assert (load_matter(number).phase, load_matter(number).speaker_count) == ("asked", 1)
     assert is_register_intact()
+
+
+def test_only_the_decision_is_a_task_and_nothing_is_after_the_end(world: World) -> None:
+    number = open_own_matter(world)
+    unit_actions.request_call_to_reporting_resident(number=number, text="哪一层", by=world.unit, now=later(hours=2))
+    unit_actions.accept_matter(number=number, by=world.unit, now=later(hours=2))
+    reminders.remind_responsible_unit(number=number, text="", due=date(2026, 3, 3), by=world.clerk, now=later(hours=3))
+    assert Notification.objects.filter(number=number, done_at=None).exists()
+
+    def list_tasks() -> list[list[str]]:
+        return [
+            [task.kind.name for task in list_tasks_starting_with("voice.", viewer, now=at("03-04T09:00"))]
+            for viewer in (world.worker, world.unit)
+        ]
+
+    withdraw(number)
+    assert list_tasks() == [["voice.withdrawn"], []]
+    assert not Notification.objects.filter(number=number, done_at=None).exists()
+
+    withdrawals.end_withdrawn_matter(number=number, by=world.worker, now=at("03-03T09:00"))
+    assert list_tasks() == [[], []]

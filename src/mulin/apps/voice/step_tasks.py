@@ -92,7 +92,7 @@ def register_step_tasks() -> None:
     """Register each step's heading and page; `rules/next_steps.py` decides who has which step, and when."""
     extensions_url = partial(reverse, "voice:desk", query={"flag": "proposals"})
     tasks.register(
-        _for_staff(StepTask.WITHDRAWN, _("反映人已撤回，确认是否继续"), icon="undo-2", local=True),
+        _for_staff(StepTask.WITHDRAWN, _("反映人已撤回，确认是否继续"), "end_withdrawn", icon="undo-2", local=True),
         _for_staff(StepTask.ASSIGN, _("派单"), "ask", icon="send"),
         _for_staff(StepTask.ESCALATED, _("提级事项待派单"), "ask", icon="send"),
         _for_staff(StepTask.RETURNED, _("退单待改派"), "ask", icon="undo-2"),

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime, timedelta
+from functools import partial
 
 from django.db.models import Exists, F, OuterRef, Q, QuerySet, TextField, Value
 from django.db.models.functions import Cast, Concat
@@ -24,7 +25,8 @@ from mulin.core.records.models import Entry
 
 MATTER_PLACE_LOOKUP = "matter__place_path"
 ENTRY_PLACE_LOOKUP = "thread__matter__place_path"
-RUNNING = Q(thread__matter__phase__in=[*LIVE])
+SECRETARY_PERMISSION = "community.see"
+RUNNING = Q(thread__matter__phase__in=[*LIVE], thread__matter__ends_at=None)  # and not held back
 
 
 def _list_matters_awaiting_evaluation(viewer: Viewer, _now: datetime) -> QuerySet[Matter]:
@@ -48,23 +50,25 @@ def _list_reminders_to_unit(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
 def _list_reminders_at_viewer_places(viewer: Viewer, _now: datetime) -> QuerySet[Entry]:
     """Return the unanswered reminders that the viewer has to answer at the viewer's places.
 
-    A community worker gets all of them. The sub-district office, which is recognised by `STEER_PERMISSION`, gets only
-    those on matters for which the office itself is the responsible unit.
+    A community worker gets all of the office's. The sub-district office, which is recognised by `STEER_PERMISSION`,
+    gets only those on matters for which the office itself is the responsible unit.
     """
-    is_asked_as_worker = ~viewer.build_scope_filter(STEER_PERMISSION, ENTRY_PLACE_LOOKUP)
+    is_in_office = viewer.build_scope_filter(STEER_PERMISSION, ENTRY_PLACE_LOOKUP)
     is_held_by_office = Q(thread__matter__holder__kind=GroupKind.OFFICE)
-    is_addressed_to_viewer = is_asked_as_worker | is_held_by_office
+    is_addressed_to_viewer = (~is_in_office & ~reminders.BY_COMMUNITY) | (is_in_office & is_held_by_office)
     return (
-        reminders.list_unanswered_reminders()
+        reminders.list_unanswered_reminders_of_each_level()
         .filter(RUNNING, viewer.build_scope_filter("matter.open", ENTRY_PLACE_LOOKUP), is_addressed_to_viewer)
         .exclude(actor=viewer.ref)
     )
 
 
 def _list_overdue_reminders(viewer: Viewer, now: datetime) -> QuerySet[Entry]:
-    unanswered = reminders.list_unanswered_reminders().filter(
-        RUNNING, viewer.build_scope_filter(STEER_PERMISSION, ENTRY_PLACE_LOOKUP)
-    )
+    """Return the reminders left unanswered: the office's for the office, and a community's for its secretary."""
+    in_scope = partial(viewer.build_scope_filter, column=ENTRY_PLACE_LOOKUP)
+    is_for_office = in_scope(STEER_PERMISSION) & ~reminders.BY_COMMUNITY
+    is_for_secretary = in_scope(SECRETARY_PERMISSION) & ~in_scope("office.see") & reminders.BY_COMMUNITY
+    unanswered = reminders.list_unanswered_reminders_of_each_level().filter(RUNNING, is_for_office | is_for_secretary)
     # The day is stored as ISO text, which sorts as dates do.
     due_text = Cast(reminders.select_payload_value("due"), TextField())
     return unanswered.alias(day=due_text).filter(day__lt=to_local_date(now).isoformat())
@@ -87,6 +91,7 @@ def _build_reminder_task_type(
         rows=rows,
         day=reminders.select_payload_value("due"),
         text=Concat("thread__title", Value(" · "), reminders.select_payload_value("text"), output_field=TextField()),
+        refine=lambda task, _today: replace(task, text=task.text.removesuffix(" · ")),  # a reminder needs no text
         key="thread__number",
         url=lambda number: reverse(page, args=[number]),
         place=ENTRY_PLACE_LOOKUP,
@@ -133,7 +138,7 @@ def register_tasks() -> None:
         _build_reminder_task_type("urged_unit", _("回复催办"), verb="", rows=_list_reminders_to_unit),
         _build_reminder_task_type("urged", _("回复催办"), verb="matter.open", rows=_list_reminders_at_viewer_places),
         replace(
-            _build_reminder_task_type("urged_in_vain", _("催办未回复"), STEER_PERMISSION, _list_overdue_reminders),
+            _build_reminder_task_type("urged_in_vain", _("催办未回复"), SECRETARY_PERMISSION, _list_overdue_reminders),
             due=lambda day: day + timedelta(days=1),  # it is listed only when the unit's day is over
         ),
         _build_reminder_task_type(

@@ -52,6 +52,8 @@ from mulin.core.dates import to_local_date
 from mulin.core.events import VoiceHeard, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
+from mulin.core.notifications.delivery_records import expire_pending_notifications
+from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Person
 from mulin.core.people.rules import phone
 from mulin.core.places.models import Place
@@ -562,6 +564,8 @@ def withdraw_voice(*, number: str, by: Viewer, now: datetime, forget: bool = Fal
         if voice.thread.kind == "voice":  # a thread that has become a matter's keeps the matter's state
             writer.update_thread(voice.thread, state=Voice.State.WITHDRAWN, due=None)
             move_voice_to_closing_place(writer, voice)
+
+        expire_pending_notifications(Notification.objects.filter(app=notifying.APP, number=number), now)
 
         # This comes before the erasure, after which a danger or a hotline ticket would look like any other report.
         speakers.refresh_matter_evaluators([voice], writer, done_at=done_at)

@@ -40,7 +40,7 @@ from mulin.core.workbench import Action, Link
 # By step, the action that takes it and those that stand beside that one.
 _OWN_KEYS: dict[str, tuple[str, ...]] = {
     Act.DECIDE: ("end_withdrawn", "keep"),
-    Act.REASSIGN: ("ask", "refer"),
+    Act.REASSIGN: ("ask", "insist", "refer"),
     Act.TELL: ("", "ask"),  # its key is the button of its dispatch
     Act.REVIEW: ("agree",),
     Act.TAKE: ("take",),

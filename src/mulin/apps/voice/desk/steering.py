@@ -77,7 +77,7 @@ def _describe_insisting(matter: Matter) -> str:
 
 
 def _describe_reminder(matter: Matter) -> str:
-    text = _("催办%(unit)s：%(way)s。反映人能在办理记录中看到这次催办。")
+    text = _("催办%(unit)s：%(way)s。反映人会看到这次催办。到期仍无答复的，列入书记或街道的待办。")
     return text % {"unit": matter.holder.title, "way": _describe_way(matter.holder, matter)}
 
 

@@ -1,23 +1,26 @@
-"""The office's open reminders and supervisions, read from register entries."""
+"""Open reminders and supervisions, read from register entries."""
 
 from __future__ import annotations
 
 from collections.abc import Collection
 from datetime import datetime
 
-from django.db.models import Exists, JSONField, OuterRef, QuerySet
+from django.db.models import Exists, JSONField, OuterRef, Q, QuerySet
 from django.db.models.fields.json import KeyTextTransform
 from django.db.models.functions import Cast
 
 from mulin.apps.voice.queries.act_days import match_done_before
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.matter import UNIT_ANSWER_EVENT_TYPES
+from mulin.apps.voice.rules.withdrawals import MATTER_WITHDRAWN
 from mulin.core.records.models import SHOWN_PAYLOAD, Entry
 
 RESPONSE_EVENT_TYPES = UNIT_ANSWER_EVENT_TYPES | {
     *("progress", "replied", "declined", "date_proposed", "brought_forward", "handover_proposed"),
     *("asked", "paused", "met", "discussed"),  # it is with somebody else now, or waits for something else
+    MATTER_WITHDRAWN,
 }
+BY_COMMUNITY = Q(verb="urged", payload__contains='"by":"community"')  # the payload is JSON text
 
 
 def select_payload_value(name: str) -> KeyTextTransform:
@@ -25,10 +28,14 @@ def select_payload_value(name: str) -> KeyTextTransform:
     return KeyTextTransform(name, Cast(SHOWN_PAYLOAD, JSONField()))
 
 
-def _list_unsuperseded_entries(verb: str, ends: Collection[str], until: datetime | None = None) -> QuerySet[Entry]:
+def _list_unsuperseded_entries(
+    verb: str, ends: Collection[str], until: datetime | None = None, *, ignored: Q | None = None
+) -> QuerySet[Entry]:
     """Return each thread's last entry of a type, unless an entry of one of the `ends` types followed it."""
     entries = Entry.objects.filter(match_done_before(until)) if until else Entry.objects.all()
     later = entries.filter(thread=OuterRef("thread"), seq__gt=OuterRef("seq"), verb__in=sorted({verb, *ends}))
+    if ignored:
+        later = later.exclude(ignored)
     if "settled" in ends:  # a closure that was taken back ends nothing
         later = exclude_undone_verdicts(later)
     return entries.filter(~Exists(later), verb=verb)
@@ -37,6 +44,12 @@ def _list_unsuperseded_entries(verb: str, ends: Collection[str], until: datetime
 def list_unanswered_reminders() -> QuerySet[Entry]:
     """Return the reminder entries after which nobody has recorded a step."""
     return _list_unsuperseded_entries("urged", RESPONSE_EVENT_TYPES)
+
+
+def list_unanswered_reminders_of_each_level() -> QuerySet[Entry]:
+    """Return those reminders, and also the office's last one where only the community has repeated it since."""
+    of_office = _list_unsuperseded_entries("urged", RESPONSE_EVENT_TYPES, ignored=BY_COMMUNITY).exclude(BY_COMMUNITY)
+    return of_office | list_unanswered_reminders().filter(BY_COMMUNITY)
 
 
 def list_active_supervisions(until: datetime | None = None) -> QuerySet[Entry]:

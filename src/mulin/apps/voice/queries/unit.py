@@ -35,7 +35,7 @@ def list_active_unit_matters(units: tuple[int, ...]) -> QuerySet[Matter]:
 def _list_commitments_on_others_matters(units: tuple[int, ...]) -> QuerySet[Commitment]:
     """Return these units' open commitments on matters that other units hold."""
     commitments = Commitment.objects.filter(
-        owner__in=units, delivered_at=None, dropped_at=None, matter__phase__in=[*LIVE]
+        owner__in=units, delivered_at=None, dropped_at=None, matter__phase__in=[*LIVE], matter__ends_at=None
     )
     return commitments.exclude(matter__holder__in=units)
 

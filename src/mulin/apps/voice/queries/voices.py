@@ -25,7 +25,7 @@ from mulin.apps.voice.queries.urgency import URGENCY_RANK, get_urgency_rank
 from mulin.apps.voice.queries.withdrawals import require_withdrawal_undoable
 from mulin.apps.voice.rules.corrections import VOICE_CORRECTED, list_steps
 from mulin.apps.voice.rules.matter import JUDGING
-from mulin.apps.voice.rules.state import MatterState
+from mulin.apps.voice.rules.state import MatterState, Outcome
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
@@ -495,6 +495,8 @@ def list_open_call_requests(viewer: Viewer) -> QuerySet[CallRequest]:
     requests = CallRequest.objects.filter(done_at__isnull=True).filter(
         viewer.build_scope_filter("voice.record", "matter__place_path")
     )
+    # Nobody is left to ring in a matter that is held back or has ended as withdrawn.
+    requests = requests.filter(matter__ends_at=None).exclude(matter__outcome=Outcome.WITHDRAWN)
     return requests.select_related("matter__thread", "unit").order_by("asked_at")
 
 
