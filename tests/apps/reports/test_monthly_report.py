@@ -93,7 +93,7 @@ def test_what_happened_is_counted(world: World, office: Client) -> None:
     # "heard" counts all voices, and "about" those that are linked to a matter. "opened" and "late" count matters.
     assert counts == {
         "heard": 4, "about": 3, "opened": 2, "promised": 1, "delivered": 1, "solved": 1, "not_solved": 0, "unjudged": 0,
-        "reopened": 0, "late": 1, "raised": 1, "meetings": 0, "urged": 0, "watched": 0, "decided": 0,
+        "reopened": 0, "late": 1, "raised": 1, "meetings": 0, "urged": 0, "watched": 0, "decided": 0, "withdrawn": 0,
     }  # fmt: skip
     assert [(key, figures.get_count("heard", key=key)) for key in figures.list_breakdown_keys("heard")] == [
         ("counter", 2),

@@ -148,15 +148,13 @@ def test_one_firms_overdue_matters_of_last_month_are_two_links_from_the_overdue_
     assert other_units_number not in csv_text
 
 
-def test_only_the_office_urges_several_at_once(world: World) -> None:
+def test_a_worker_urges_several_at_once(world: World) -> None:
     numbers = [open_matter(world, title, NOON, world.property) for title in "ab"]
     fields = {"n": numbers, "text": "请回话", "due": timezone.localdate().isoformat()}
 
     workers_response = signed_in("gh-worker", "worker", world.gh).post(f"{LIST}?do=urge", fields)
-    offices_response = signed_in("office-1", "office", world.street).post(f"{LIST}?do=urge", fields)
 
-    assert workers_response.status_code == 404
-    assert offices_response.status_code == 302
+    assert workers_response.status_code == 302
     assert Entry.objects.filter(verb="urged").count() == Matter.objects.count() == 2
 
 
