@@ -14,6 +14,7 @@ class VoiceConfig(AppConfig):
     def ready(self) -> None:
         """Register the app's policies, retention, search, checks, tasks and event handlers."""
         from mulin.apps.voice import (
+            address_book,
             attention_tasks,
             checks,
             deadline_tasks,
@@ -55,6 +56,7 @@ class VoiceConfig(AppConfig):
         from mulin.core.records import entry_text
 
         policies.register_policies()
+        address_book.register_address_book()
         results.register_results()
         import_types.register_imports()
         group_posts.register_group_posts()

@@ -16,7 +16,7 @@ from mulin.core import jobs
 from mulin.core.clock import FIRST_POSSIBLE_TIME, JUMP_THRESHOLD, is_misdated
 from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import JobRun
-from mulin.core.notifications import backends, confidential, contacts, delivery_records, kinds, rules, sending
+from mulin.core.notifications import backends, confidential, contacts, delivery_records, kinds, reach, rules, sending
 from mulin.core.notifications.actions import MANUAL_CHANNELS
 from mulin.core.notifications.backends import GATEWAY_SETTINGS, TemplateBackend, find_channel_backend
 from mulin.core.notifications.failures import Failure
@@ -27,6 +27,7 @@ from mulin.core.notifications.message import (
 )
 from mulin.core.notifications.models import Channel, Notification, Wish, build_recipient_filter
 from mulin.core.notifications.sending import SendResult
+from mulin.core.notifications.unit_messages import find_addressed_unit
 
 JOB_NAME = "notifications.deliver"
 BATCH_SIZE = 200
@@ -51,7 +52,9 @@ def release_misdated_notifications(now: datetime) -> None:
 
 
 def _list_pending_gateway_messages() -> QuerySet[Notification]:
-    return Notification.objects.filter(build_recipient_filter(), done_at=None, way__in=list(GATEWAY_SETTINGS))
+    return Notification.objects.filter(
+        build_recipient_filter(), done_at=None, way__in=[*GATEWAY_SETTINGS, sending.ROBOT]
+    )
 
 
 def _find_requested_mobile(notification: Notification) -> str:
@@ -73,6 +76,8 @@ def get_recipient_address(notification: Notification) -> str:
     """Return the mobile number, e-mail address or openid to which a notification goes."""
     if mobile := _find_requested_mobile(notification):
         return mobile
+    if unit := find_addressed_unit(notification):
+        return reach.map_unit_addresses(unit).get(notification.way, "")
 
     person = notification.person
     if person is None:
@@ -246,10 +251,13 @@ def _send_message_group(group: list[Notification], now: datetime) -> None:
         fall_back_to_call_or_visit(group, now)
         return
 
+    unit = find_addressed_unit(group[0]) if way == sending.ROBOT else None
+    robot = sending.get_unit_robot(unit.uuid) if unit else None
+
     unsent_notifications = list(group)
     try:
         for notifications, message in _compose_gateway_messages(group, gateway):
-            result = sending.send_message(way, message, now=now)
+            result = sending.send_message(way, message, now=now, robot=robot)
             if not result.is_accepted:
                 _handle_send_failure(unsent_notifications, result, now)
                 return

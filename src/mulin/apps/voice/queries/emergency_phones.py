@@ -22,7 +22,7 @@ from mulin.core.danger.words import Danger
 from mulin.core.danger.work_reports import read_danger_in_work_report
 from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.groups.models import Group
-from mulin.core.notifications import backends
+from mulin.core.notifications import backends, reach
 from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.models import Channel, Wish
 from mulin.core.parsing.phones import find_mainland_mobile, is_mobile_number
@@ -30,8 +30,8 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path, list_path_prefixes
 from mulin.core.records.calendar import get_cached_calendar
 
-DUTY = "duty"
-SECRETARY = "secretary"
+DUTY = reach.DUTY
+SECRETARY = reach.SECRETARY
 ADVICE_LASTS = timedelta(days=1)  # after the speaker's last words, also when a worker has taken the report
 
 
