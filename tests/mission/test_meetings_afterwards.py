@@ -288,3 +288,27 @@ def test_a_form_outlives_the_deletion_of_its_record(small_site: Installation) ->
     assert all(text in record.text for text in ("多装插座 年底完工", FIRST, SECOND))
     assert len(record.main.xpath(".//img")) == 1
     assert "未重复保存" in question.press("恢复并保存").text
+
+
+@pytest.mark.parametrize("way", ["居民听证会", "民生恳谈会"])
+def test_a_meeting_that_was_written_up_leaves_no_minutes_overdue(
+    small_site: Installation, time_machine: TimeMachineFixture, way: str
+) -> None:
+    form = small_site.open("/desk/meetings/new/", SECRETARY).submit(way=way, title="停车收费")
+    meeting = form.submit(starts_at="2026-12-10T14:00", room="会议室")
+    meeting.follow("新增议题").submit(title="停车每月收费100元")
+    is_hearing = way == "居民听证会"
+    if is_hearing:
+        meeting.follow("应到名单").follow("新增人员").press("加入名单", names="\n".join(MEMBERS), affected="on")
+
+    small_site.move_to(time_machine, "2026-12-11T09:00")
+    form = small_site.open(meeting.url, SECRETARY).follow("补记")
+    attendance = {"posted_on": "2026-12-01", **form.choose(*MEMBERS[:6])} if is_hearing else {}
+    form.submit(headcount=20, **attendance, **{"result-1": "照此施行。"})
+
+    small_site.move_to(time_machine, "2027-03-01T09:00")
+    assert Meeting.objects.get().procedure
+    assert "公布纪要" not in small_site.open("/desk/tasks/", SECRETARY).text
+    record = small_site.open(meeting.url, SECRETARY)
+    assert "逾期" not in record.text
+    assert "逾期" not in record.follow("公布纪要").text

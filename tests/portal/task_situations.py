@@ -21,6 +21,7 @@ from mulin.apps.collective.models import Asset, Books, Contract
 from mulin.apps.culture.actions import lessons
 from mulin.apps.culture.models import Lesson
 from mulin.apps.deliberation import actions as deliberation
+from mulin.apps.deliberation.models import Duty
 from mulin.apps.press.actions import article_review, permits
 from mulin.apps.press.models import Article, Permit
 from mulin.apps.timebank.models import RuleSet
@@ -44,7 +45,7 @@ from mulin.core.access.handed_steps import store_handed_step
 from mulin.core.access.models import Login
 from mulin.core.gate import SYSTEM
 from mulin.core.groups.actions import appoint_unless_terms_overlap
-from mulin.core.groups.queries import get_community_committee
+from mulin.core.groups.queries import get_community_committee, get_subdistrict_office
 from mulin.core.jobs.models import Job, State
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.rules.tally import ChannelCount
@@ -370,3 +371,7 @@ def hand_over_disposal_list(scene: Scene) -> None:
         kind="voice.words", until=scene.now, asked_by=scene.clerk.ref, days=1, listed="{}", size=0
     )
     store_handed_step(reverse("archives-list", args=[appraisal.uuid]), taker, giver, scene.now)
+
+
+def give_duty_to_office(_scene: Scene) -> None:
+    Duty.objects.update(owner=get_subdistrict_office())

@@ -268,6 +268,14 @@ class ResolutionTookEffect:
 
 
 @dataclass(frozen=True)
+class AdoptedDraftChanged:
+    """Event: something was recorded on a lease or payout that the resolution with this number had adopted."""
+
+    resolution: str
+    at: datetime
+
+
+@dataclass(frozen=True)
 class CommitmentAppraised:
     """Event: a person evaluated a matter's result at a meeting; `groups` are the units of the recording staff."""
 
@@ -525,6 +533,14 @@ class FamiliesSeparated:
     former_household: int
     joined_at: datetime
     was_shared: bool
+
+
+@dataclass(frozen=True)
+class DataRequestChanged:
+    """Event: the data request with this number was answered, or it changed whether its applicant knows the answer."""
+
+    number: str
+    at: datetime
 
 
 @dataclass(frozen=True)

@@ -470,8 +470,8 @@ def _call_delegates_meeting(
 
 def _vote_on_lease_and_payout(
     sitting: MeetingSeeder, delegates: list[Person], new_lease: Contract, plan: Payout
-) -> dict[str, str]:
-    """Pass both drafts; return the text of each resolution's duty, by the resolution's number."""
+) -> list[str]:
+    """Pass both drafts, and return the numbers of their resolutions."""
     now = sitting.begins
     # Item 1 is the expiring lease, 2 the new one and 3 the payout.
     with sitting.batch_writes(now):
@@ -480,26 +480,22 @@ def _vote_on_lease_and_payout(
         sitting.record_item_outcome(1, "不照老合同续签，见下一个议题。", now)
         lease_resolution = _pass_resolution(sitting, 2, motions.format_draft_motion(new_lease), seats, now)
         payout_resolution = _pass_resolution(sitting, 3, motions.format_draft_motion(plan), seats, now)
-    return {lease_resolution: "签老厂房的新合同", payout_resolution: "把收益发给成员"}
+    return [lease_resolution, payout_resolution]
 
 
 def _carry_out_resolutions(
     stage: DemoContext, numbers: list[str], new_lease: Contract, plan: Payout, *, starts_on: date, now: datetime
 ) -> None:
-    """Put the resolutions in force, sign the lease, pay the payout and report the duties as done."""
+    """Put the resolutions in force, then sign the lease and pay the payout, which closes their duties."""
     action_kwargs = _build_secretary_kwargs(stage, "HT", now)
-    duties = []
     for number in numbers:
-        resolution = deliberation.put_resolution_in_force(number=number, **action_kwargs)
-        duties.append((number, resolution.duties.get().uuid))
+        deliberation.put_resolution_in_force(number=number, **action_kwargs)
 
     day = TODAY - timedelta(days=_CARRIED_OUT_DAYS_AGO)
     contracts.sign_contract(
         contract=new_lease, signed_on=day, starts_on=starts_on, paper=_get_notice_photo(), **action_kwargs
     )
     payouts.record_payout_payment(payout=plan, on=day, **action_kwargs)
-    for number, duty in duties:
-        deliberation.record_duty_done(number=number, duty=duty, text="办好了。", **action_kwargs)
 
 
 def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
@@ -526,26 +522,18 @@ def seed_renegotiated_lease(stage: DemoContext) -> Timeline:
     sitting = _call_delegates_meeting(stage, meeting.thread.number, delegates, drafted_at, action_kwargs)
 
     yield sitting.begins
-    duties_by_resolution = _vote_on_lease_and_payout(sitting, delegates, new_lease, plan)
+    resolution_numbers = _vote_on_lease_and_payout(sitting, delegates, new_lease, plan)
 
     yield (closed_at := sitting.begins + timedelta(hours=1))
     sitting.close_meeting(closed_at)
 
     yield (posted_at := _get_datetime_days_ago(stage, 69))
     sitting.post_drafted_minutes(posted_at, signed=sitting.seats)
-    _post_resolutions(stage, duties_by_resolution, due=starts_on, now=posted_at)
+    for number in resolution_numbers:
+        deliberation.post_resolution(number=number, where=WALL, **_build_secretary_kwargs(stage, "HT", posted_at))
 
     yield (carried_out_at := _get_datetime_days_ago(stage, _CARRIED_OUT_DAYS_AGO))
-    _carry_out_resolutions(stage, list(duties_by_resolution), new_lease, plan, starts_on=starts_on, now=carried_out_at)
-
-
-def _post_resolutions(stage: DemoContext, duties_by_resolution: dict[str, str], *, due: date, now: datetime) -> None:
-    """Give each of HT's resolutions its one duty, for the village committee, and post it."""
-    action_kwargs = _build_secretary_kwargs(stage, "HT", now)
-    committee = stage.staff.groups["HT:committee"]
-    for number, duty_text in duties_by_resolution.items():
-        deliberation.add_resolution_duty(number=number, owner=committee, what=duty_text, due=due, **action_kwargs)
-        deliberation.post_resolution(number=number, where=WALL, **action_kwargs)
+    _carry_out_resolutions(stage, resolution_numbers, new_lease, plan, starts_on=starts_on, now=carried_out_at)
 
 
 def seed_collective_assets(stage: DemoContext, communities: set[str]) -> Iterator[Timeline]:

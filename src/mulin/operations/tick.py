@@ -9,7 +9,7 @@ from datetime import datetime
 from mulin.apps.care.actions import absence, pair_ending, pairing, visits
 from mulin.apps.collective.actions import resolutions
 from mulin.apps.culture.actions import lottery, participants, recording_uploads
-from mulin.apps.deliberation.actions import notifying, working_days
+from mulin.apps.deliberation.actions import adopted_drafts, notifying, working_days
 from mulin.apps.press.actions import article_review
 from mulin.apps.rounds.actions import following
 from mulin.apps.sharing.actions import request_expiry
@@ -88,6 +88,7 @@ def _apply_time_triggered_changes(now: datetime) -> None:
     pairing.begin_agreed_pairs(now=now)
     visits.cancel_lapsed_visits(now=now)
     following.follow_due_tables(now=now)
+    adopted_drafts.catch_up_with_adopted_drafts(now=now)  # before anybody is reminded of what was done
     notifying.send_due_duty_reminders(now=now)
     resolutions.put_expiring_contracts_on_agenda(now=now)
     surveys.finalize_closed_surveys(now=now)

@@ -171,7 +171,7 @@ def hold_meeting(village, secretary):
     return payout_url, meeting, roll, {"mover": roll["荷大"], "seconder": roll["荷二"], "channel": "hand"}
 
 
-def test_a_dividend_takes_ten_forms_with_its_minutes_and_each_step_is_named(village, time_machine):
+def test_a_dividend_takes_nine_forms_with_its_minutes_and_each_step_is_named(village, time_machine):
     secretary = Secretary(village, time_machine)
     payout_url, meeting, _roll, vote = hold_meeting(village, secretary)  # forms 1 to 4
 
@@ -192,10 +192,6 @@ def test_a_dividend_takes_ten_forms_with_its_minutes_and_each_step_is_named(vill
     assert payout.state == "paid"
     assert payout.decided_on == day(ago=21)  # `hold_meeting` returned a day after the meeting, and 20 more have passed
     assert secretary.forms == 9
-
-    duty = Resolution.objects.get().duties.get()
-    secretary.take_next_step(resolution, text="发完了", duty=duty.uuid)  # form 10 reports the resolution carried out
-    assert secretary.forms == 10
     assert Resolution.objects.get().state == "delivered"
     assert list(checks.run_integrity_checks()) == []
 

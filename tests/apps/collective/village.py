@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+from collections.abc import Sequence
 from datetime import date, datetime, timedelta
 from typing import Any
 
@@ -149,11 +150,18 @@ class Village:
         meetings.record_notice_posted(number=number, posted_at=arguments["now"], where="公开栏", **arguments)
         return {"number": number, "by": SYSTEM, "now": starts_at}
 
-    def pass_resolution(self, row: Any, procedure: str = "member_assembly", aside: str = "", text: str = "") -> str:
+    def pass_resolution(
+        self,
+        row: Any,
+        procedure: str = "member_assembly",
+        aside: str = "",
+        text: str = "",
+        duties: Sequence[dict[str, Any]] = (),
+    ) -> str:
         """Pass a resolution about the row, unanimously, 140 days ago, and return its number.
 
         It is put in force 20 days later. `aside` is the name of an attendee who has a personal interest in the matter
-        and does not vote. `text` replaces the motion that is otherwise worded from the row.
+        and does not vote. `text` replaces the motion that is otherwise worded from the row; `duties` are typed ones.
         """
         arguments = self.open_meeting(row, procedure)
         roll = row.books.group.meetings.get(thread__number=arguments["number"]).roll.order_by("pk")
@@ -163,21 +171,26 @@ class Village:
             meetings.record_attendee_recusal(seat=seats.pop(aside), order=1, **arguments)
         area = {"area": _OWNERS_AREA, "area_yes": _OWNERS_AREA} if procedure == "owners_major" else {}
         text = text or motions.format_draft_motion(row)
-        return self.vote_on_resolution(arguments, list(seats.values()), text, **area)
+        return self.vote_on_resolution(arguments, list(seats.values()), text, duties, **area)
 
-    def vote_on_resolution(self, how: dict[str, Any], seats: list[Any], text: str, **area: int) -> str:
+    def vote_on_resolution(
+        self, how: dict[str, Any], seats: list[Any], text: str, duties: Sequence[dict[str, Any]] = (), **area: int
+    ) -> str:
         motion = floor.propose_motion(item=1, text=text, mover=seats[0], **how).uuid
         floor.second_motion(motion=motion, seat=seats[1], **how)
         floor.close_debate(motion=motion, **how)
         all_in_favour = ChannelCount("hand", yes=len(seats), no=0, abstain=0, **area)
         floor.record_vote_count(motion=motion, counts=[all_in_favour], **how)
-        number = floor.create_resolution(motion=motion, **how).thread.number
+        resolution = floor.create_resolution(motion=motion, **how)
+        number = resolution.thread.number
         meetings.record_agenda_item_result(order=1, text="通过", **how)
         meetings.close_meeting(**how)
         resolution_arguments = how | {"number": number}
-        floor.add_resolution_duty(
-            owner=self.doer, what="照办", due=to_local_date(how["now"]) + timedelta(days=300), **resolution_arguments
-        )
+        if not duties and not resolution.duties.exists():  # a draft's own motion brings its duty
+            duties = [{"owner": self.doer, "what": "照办"}]
+        for duty in duties:
+            typed_duty = {"due": to_local_date(how["now"]) + timedelta(days=300), **duty}
+            floor.add_resolution_duty(**typed_duty, **resolution_arguments)
         floor.post_resolution(where="公开栏", **resolution_arguments)
         floor.put_resolution_in_force(**resolution_arguments | {"now": how["now"] + timedelta(days=20)})
         return number

@@ -268,9 +268,8 @@ def test_a_corrected_day_of_posting_replaces_the_last_day_that_people_were_given
     post_second_resolution(story, now)
     resolution = Resolution.objects.get(state="posted")
     original_last_day = resolution.posted_until
-    notices_before = set(
-        Notification.objects.filter(about=story.waiting, done_at=None).values_list("number", "stale_at")
-    )
+    pending_notices = Notification.objects.filter(about=story.waiting, done_at=None, kind=notifying.POSTED)
+    notices_before = set(pending_notices.values_list("number", "stale_at"))
 
     # A notice that is still undelivered at `stale_at` expires. These expire when the posting ends.
     assert {stale_at for _number, stale_at in notices_before} == {end_of_day(original_last_day)}
@@ -280,8 +279,10 @@ def test_a_corrected_day_of_posting_replaces_the_last_day_that_people_were_given
         row=resolution, days={"resolution_posted_0": now - timedelta(days=1)}, by=story.keeper, now=now
     )
     corrected_last_day = original_last_day - timedelta(days=1)
-    pending_notices = Notification.objects.filter(about=story.waiting, done_at=None)
     assert sorted(notice.number for notice in pending_notices) == sorted(number for number, _stale_at in notices_before)
     expected_text = f"张贴日期已更正：张贴在北门，公示至{corrected_last_day.month}月{corrected_last_day.day}日"
     for notice in pending_notices:
         assert expected_text in notice.text
+
+    message_to_unit = Notification.objects.get(about=story.waiting, done_at=None, kind="resolution.duty")
+    assert f"公示至{corrected_last_day.month}月{corrected_last_day.day}日" in message_to_unit.text

@@ -6,6 +6,7 @@ undecided any draft that has been voted on but is not yet in force.
 
 from __future__ import annotations
 
+from dataclasses import replace
 from datetime import date
 
 from django.urls import reverse
@@ -133,22 +134,59 @@ def find_undecided_draft(number: str) -> Draft | None:
     )
 
 
+def _format_draft_duty(draft: Draft) -> str:
+    if isinstance(draft, Payout):
+        return f"发放“{draft.title}”"
+    if isinstance(draft, Contract):
+        return f"签订{draft.what}的合同"
+    return f"变更{draft.contract.what}的合同"
+
+
 def _build_draft_proposal_for_meeting(number: str) -> drafts.DraftProposal | None:
     draft = find_undecided_draft(number)
     if draft is None:
         return None
 
     if isinstance(draft, Payout):
-        duty = f"发放“{draft.title}”"
         due_on = draft.pay_on
     elif isinstance(draft, Contract):
-        duty = f"签订{draft.what}的合同"
         due_on = draft.starts_on
     else:
-        duty = f"把{draft.contract.what}合同的变更书面告知承租方"
         due_on = date.min  # no day of its own: the vote then sets the earliest possible one
 
-    return drafts.DraftProposal(format_draft_motion(draft), get_draft_decision_category(draft), duty, due_on)
+    return drafts.DraftProposal(
+        motion=format_draft_motion(draft),
+        subject=get_draft_decision_category(draft),
+        duty=_format_draft_duty(draft),
+        due=due_on,
+        owner=str(draft.books.group.uuid),
+    )
+
+
+def _find_adopted_draft(resolution: str) -> Draft | None:
+    return (
+        Payout.objects.filter(resolution=resolution).first()
+        or Contract.objects.filter(resolution=resolution).first()
+        or Amendment.objects.filter(resolution=resolution).first()
+    )
+
+
+def _find_outcome_of_resolution(resolution: str) -> drafts.DraftOutcome | None:
+    """Return how far a resolution's draft has come. A payout is carried out once no household is still owed."""
+    draft = _find_adopted_draft(resolution)
+    if draft is None:
+        return None
+
+    outcome = drafts.DraftOutcome(draft.thread.number, _format_draft_duty(draft))
+    if isinstance(draft, Amendment):
+        return replace(outcome, text="合同已按决议变更。", done_on=draft.in_force_on, needs_work=False)
+    if isinstance(draft, Payout) and draft.state == Payout.State.PAID:
+        return replace(outcome, text=f"已向成员发放{_format_chinese_amount(draft.paid)}。", done_on=draft.pay_on)
+    if isinstance(draft, Contract) and draft.signed_on:
+        return replace(outcome, text="合同已签订。", done_on=draft.signed_on)
+    if isinstance(draft, Contract) and draft.state == Contract.State.DROPPED:
+        return replace(outcome, text="合同草案已作废，不再签订。", is_dropped=True)
+    return outcome
 
 
 def _find_step_after_resolution(resolution: str) -> drafts.DraftNextStep | None:
@@ -163,4 +201,7 @@ def _find_step_after_resolution(resolution: str) -> drafts.DraftNextStep | None:
 
 def register_draft_motion_provider() -> None:
     """Register draft contracts, amendments and payouts as a source of motions for meetings."""
-    drafts.register("collective", drafts.DraftSource(_build_draft_proposal_for_meeting, _find_step_after_resolution))
+    source = drafts.DraftSource(
+        _build_draft_proposal_for_meeting, _find_step_after_resolution, _find_outcome_of_resolution
+    )
+    drafts.register("collective", source)

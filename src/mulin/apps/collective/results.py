@@ -11,7 +11,7 @@ from django.db.models import Sum
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.collective import board_text, queries
-from mulin.apps.collective.models import OPENING, RETURNED, Statement
+from mulin.apps.collective.models import OPENING, RETURNED, Payout, Statement
 from mulin.core.publications import news, results
 from mulin.core.publications.results import (
     Heading,
@@ -47,7 +47,9 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
         period = board_text.format_date_range(statement.first, statement.last)
         clauses = [name + board_text.format_yuan(fen).replace(" ", "") for name, fen in sums.items() if fen]
         sentences = ["，".join([f"{thread.holder}公布{period}的账目", *clauses]) + "。"]
-        sentences += [text for _number, text in board_text.describe_recent_payouts(board)[:1]]
+        # What the accounts said of a payout that was still to be decided or paid has been overtaken since.
+        paid_payouts = [payout for payout in board["payouts"] if payout["state"] == Payout.State.PAID]
+        sentences += [text for _number, text in board_text.describe_recent_payouts({"payouts": paid_payouts[:1]})]
         yield replace(
             results.build_record_result(thread, Heading.SERVICES, sentences, "集体资产", "collective:statement"),
             key=f"account:{thread.number}",

@@ -39,6 +39,14 @@ def _describe_duty_postponed(fact: Fact) -> tuple[str, str]:
     return _("原定时限 %(was)s 早于决议生效日，顺延至 %(due)s") % days, fact["what"]
 
 
+def _describe_draft_progress(fact: Fact) -> tuple[str, str]:
+    if fact["stands"] == "delivered":
+        return _("决议的 1 项分工已办结"), fact["text"]
+    if fact["stands"]:
+        return _("决议的 1 项分工不再办理"), fact["text"]
+    return _("更正：决议的 1 项分工尚未办结"), ""
+
+
 def _describe_objection_answered(fact: Fact) -> tuple[str, str]:
     headline = _("第 %(order)s 条异议成立") if fact["upheld"] else _("已答复第 %(order)s 条异议，维持决议")
     return headline % fact, fact["reason"]
@@ -95,6 +103,8 @@ _RESOLUTION_DESCRIBERS: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "resolution_in_force": lambda _fact: (_("决议已生效，开始办理"), ""),
     "duty_done": lambda fact: (_("1 项分工已办结"), fact["text"]),
     "duty_detached": lambda fact: (_("关联事项已不在办理中，该项分工单独办理"), fact["what"]),
+    "duty_attached": lambda fact: (_("该项分工以集体资产账目的登记为准"), fact["what"]),
+    "draft_progressed": _describe_draft_progress,
     "objection_raised": lambda fact: (_("收到第 %(order)s 条异议") % fact, ""),
     "objection_recounted": describe_recount,
     "objection_answered": _describe_objection_answered,

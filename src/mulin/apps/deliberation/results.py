@@ -9,7 +9,9 @@ from dataclasses import replace
 from django.db.models import Q, QuerySet
 from django.urls import reverse
 
-from mulin.apps.deliberation.models import Duty, Resolution
+from mulin.apps.deliberation.models import Duty, Resolution, ResolvedMatter
+from mulin.apps.deliberation.queries.duties import IS_ON_MATTER
+from mulin.apps.deliberation.rules.resolution import EXPLAINED
 from mulin.apps.deliberation.worklog import annotate_seat_counts
 from mulin.core.dates import to_local_date
 from mulin.core.meetings.models import AgendaItem, Meeting
@@ -173,7 +175,9 @@ def _list_duties(scope: ResultScope) -> Iterator[Result]:
     """Yield the open duties, and those of earlier resolutions done in the period. A matter tells of its own."""
     was_done_later = scope.match_period("done_at") & Q(resolution__passed_at__lt=scope.start)
     is_open = Q(done_at=None, resolution__passed_at__lt=scope.end)
-    duties = Duty.objects.filter(was_done_later | is_open, number="", resolution__place_path__below=scope.path)
+    dropped_numbers = ResolvedMatter.objects.filter(state=EXPLAINED).values("number")
+    duties = Duty.objects.filter(was_done_later | is_open, ~IS_ON_MATTER, resolution__place_path__below=scope.path)
+    duties = duties.exclude(number__in=dropped_numbers, done_at=None)
     duties = duties.exclude(resolution__state=Resolution.State.REVOKED).select_related("owner", "resolution__thread")
 
     for duty in duties.order_by("due_on", "pk"):

@@ -31,17 +31,23 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.apps.deliberation.models import Duty, Motion, Opinion, Resolution, ResolutionObjection
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.groups.models import GroupKind
 from mulin.core.meetings.models import Invitation, Meeting
 from mulin.core.meetings.queries import HELD_STATES, load_meeting_state
 from mulin.core.meetings.rules.powers import is_vote_only_a_proposal
 from mulin.core.meetings.rules.shipped_procedures import SHIPPED
 from mulin.core.records import tasks
 from mulin.core.records.entry_times import select_last_entry_time
+from mulin.core.records.models import Entry
 from mulin.core.records.tasks import Task, TaskType
+from mulin.core.worklog.entry_text import WRITTEN_UP
 from mulin.core.worklog.queries import select_writeups_awaiting_answers
 
 MANAGE_PERMISSION = "meeting.call"
+STEER = "matter.steer"
+OF_OFFICE = Q(owner__kind=GroupKind.OFFICE)
 DAY = timedelta(days=1)
 WEEK = timedelta(days=7)
 State = Meeting.State
@@ -74,10 +80,26 @@ def _list_unanswered_invitations(viewer: Viewer, now: datetime) -> QuerySet[Invi
     return gate.filter_visible(invitations, viewer, "answer")
 
 
-def _list_open_duties_without_matter(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
-    """Return the open duties without a matter; a duty with a matter is tracked there as a commitment."""
+def _match_own_duties(viewer: Viewer) -> Q:
+    """Match the duties of the viewer's units; the office's staff are known by their role."""
+    return Q(owner__uuid__in=viewer.groups) | OF_OFFICE & viewer.build_scope_filter(STEER, "owner__place_path")
+
+
+def _list_reportable_duties(viewer: Viewer) -> QuerySet[Duty]:
+    """Return the open duties that end by a report; one on a matter, a lease or a payout has its task there."""
     duties = Duty.objects.filter(number="", done_at=None, resolution__state=ResolutionState.IN_FORCE)
     return gate.filter_visible(duties, viewer, "report")
+
+
+def _list_duties_to_do(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
+    """Return the duties that the viewer does, or reports for a unit. The office's are on its own list alone."""
+    return _list_reportable_duties(viewer).filter(~OF_OFFICE | _match_own_duties(viewer))
+
+
+def _list_due_duties_of_office(viewer: Viewer, now: datetime) -> QuerySet[Duty]:
+    """Return the office's duties that the community follows up, from their deadline on."""
+    duties = _list_reportable_duties(viewer).filter(OF_OFFICE, due_on__lte=to_local_date(now))
+    return duties.exclude(_match_own_duties(viewer))
 
 
 def _list_accepted_invitations(viewer: Viewer, now: datetime) -> QuerySet[Invitation]:
@@ -91,9 +113,9 @@ def _list_accepted_invitations(viewer: Viewer, now: datetime) -> QuerySet[Invita
 
 def _list_duties_in_posted_resolutions(viewer: Viewer, _now: datetime) -> QuerySet[Duty]:
     """Return the duties of the viewer's units in posted resolutions, while the units can still object."""
-    if not viewer.groups:
+    if not viewer.groups and not viewer.can_somewhere(STEER):
         return Duty.objects.none()
-    duties = Duty.objects.filter(owner__uuid__in=viewer.groups, resolution__state=ResolutionState.POSTED)
+    duties = Duty.objects.filter(_match_own_duties(viewer), resolution__state=ResolutionState.POSTED)
     return gate.filter_visible(duties, viewer, "list")
 
 
@@ -134,6 +156,13 @@ def _drop_resolution_task_for_proposals(task: Task, _today: date) -> Task | None
     if only_advises and _has_only_proposals_left(task.key):
         return None
     return replace(task, text=meeting["title"])
+
+
+def _build_written_up_filter() -> Exists:
+    """Match the meetings that a write-up ended, like `MeetingState.is_written_up`. Their results are public already."""
+    closings = Entry.objects.filter(thread=OuterRef("thread"), verb="closed", at=OuterRef("at"))
+    is_ending = Q(verb="recorded") | Q(Exists(closings), verb=WRITTEN_UP)
+    return Exists(Entry.objects.filter(is_ending, thread=OuterRef("thread")))
 
 
 def _build_meeting_task_types() -> list[TaskType]:
@@ -188,8 +217,11 @@ def _build_meeting_task_types() -> list[TaskType]:
         TaskType(
             "meetings.minutes",
             _("公布纪要"),
-            rows=_build_meeting_organiser_task_query(Meeting, Q(state=State.HELD), ~Q(procedure="")),
+            rows=_build_meeting_organiser_task_query(
+                Meeting, Q(state=State.HELD), ~Q(procedure=""), ~_build_written_up_filter()
+            ),
             day=minutes_due_at,
+            since=closing_typed_at,
             url=_make_task_url_builder("meetings:keep", "minutes"),
             **common_options,
         ),
@@ -259,6 +291,19 @@ def _build_resolution_task_types() -> list[TaskType]:
     common_options["pile_url"] = lambda: reverse("deliberation:resolutions_desk")
     unanswered_objections = ResolutionObjection.objects.filter(resolution=OuterRef("pk"), answer="")
     first_answer_due_on = Subquery(unanswered_objections.order_by("due_on").values("due_on")[:1])
+    duty_type = TaskType(
+        "resolutions.duty",
+        _("办结决议分工"),
+        verb="",
+        rows=_list_duties_to_do,
+        day="due_on",
+        text="what",
+        whom="owner__name",
+        key="uuid",
+        url=lambda key: reverse("deliberation:duty", args=[UUID(key)]),
+        covers=("deliberation.Duty.due_on",),
+        place="resolution__place_path",
+    )
 
     return [
         TaskType(
@@ -301,18 +346,13 @@ def _build_resolution_task_types() -> list[TaskType]:
             url=_make_task_url_builder("deliberation:resolution"),
             place="resolution__place_path",
         ),
-        TaskType(
-            "resolutions.duty",
-            _("办结决议分工"),
-            verb="",
-            rows=_list_open_duties_without_matter,
-            day="due_on",
-            text="what",
-            whom="owner__name",
-            key="uuid",
-            url=lambda key: reverse("deliberation:duty", args=[UUID(key)]),
-            covers=("deliberation.Duty.due_on",),
-            place="resolution__place_path",
+        duty_type,
+        replace(
+            duty_type,
+            name="resolutions.follow_up",
+            title=_("跟进街道的决议分工"),
+            verb=MANAGE_PERMISSION,
+            rows=_list_due_duties_of_office,
         ),
     ]
 

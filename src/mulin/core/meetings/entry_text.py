@@ -25,7 +25,7 @@ def _describe_adjournment(fact: dict[str, Any]) -> tuple[str, str]:
 
 
 def _describe_material_sent(fact: dict[str, Any]) -> tuple[str, str]:
-    headline = _("已补录此前发放的纸质材料") if "handed_at" in fact else _("已发送议题材料")
+    headline = _("已补录此前发放的纸质材料") if "handed_at" in fact else _("已公布议题材料")
     return headline, fact["text"][:_MATERIAL_EXCERPT_LENGTH]
 
 

@@ -8,9 +8,10 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any
 
-from mulin.apps.collective.models import Books, Entered
+from mulin.apps.collective.models import Books, Decided, Entered
 from mulin.apps.collective.policies import KEEPER_PERMISSION
 from mulin.core.dates import to_local_date
+from mulin.core.events import AdoptedDraftChanged, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.models import Thread
@@ -64,6 +65,8 @@ class BooksTransaction(ActionTransaction):
         row.save()
         self.record_row_hashes(row.thread, verb, [row], **facts)
         self.writer.update_thread(row.thread, state=getattr(row, "state", row.thread.state))
+        if isinstance(row, Decided) and row.resolution:
+            publish_event(AdoptedDraftChanged(row.resolution, self.writer.now))
 
 
 @contextmanager

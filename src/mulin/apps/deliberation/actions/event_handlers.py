@@ -7,7 +7,8 @@ from datetime import datetime
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.deliberation.actions import notifying
+from mulin.apps.deliberation.actions import duty_notices, notifying
+from mulin.apps.deliberation.actions.adopted_drafts import on_adopted_draft_changed
 from mulin.apps.deliberation.actions.remarks import on_remark_registered_as_voice
 from mulin.apps.deliberation.actions.resolution_transaction import resolution_transaction
 from mulin.apps.deliberation.actions.vote_counts import on_meeting_sitting_changed
@@ -84,6 +85,7 @@ def on_delivery_taken_back(event: DeliveryTakenBack) -> None:
 
             # The news of a duty is recognised by its time, which is the moment when the duty was done.
             mistaken_news = Notification.objects.filter(about=number, at__in=done_at_by_duty.values())
+            mistaken_news = mistaken_news.exclude(kind=duty_notices.KIND)
             retracting.retract_notifications(
                 mistaken_news, text=f"更正：决议 {number} 中此前通知已办结的一项登记有误，仍在办理中。", now=event.at
             )
@@ -116,6 +118,7 @@ def on_matter_verdict_undone(event: events.MatterVerdictUndone) -> None:
     resolved_matters = ResolvedMatter.objects.filter(number=event.number)
     for number in resolved_matters.values_list("resolution__thread__number", flat=True):
         announcements = retracting.list_notifications_created_at(number, event.decided_at)
+        announcements = announcements.exclude(kind=duty_notices.KIND)
         retracting.retract_notifications(
             announcements, text=f"决议 {number} 的上一条通知有误（反映人误操作），请忽略。", now=event.at
         )
@@ -130,7 +133,7 @@ def on_meeting_closing(event: MeetingClosing) -> None:
 
 
 def register_event_handlers() -> None:
-    """Subscribe to the events of residents' reports (voices), matters and meetings."""
+    """Subscribe to the events of residents' reports (voices), matters, drafts and meetings."""
     events.subscribe(events.RemarkHeard, on_remark_registered_as_voice)
     events.subscribe(CommitmentDelivered, on_commitment_delivered)
     events.subscribe(MatterDelivered, on_matter_delivered)
@@ -138,5 +141,6 @@ def register_event_handlers() -> None:
     events.subscribe(MatterClosed, on_matter_closed)
     events.subscribe(MatterReopened, on_matter_reopened)
     events.subscribe(events.MatterVerdictUndone, on_matter_verdict_undone)
+    events.subscribe(events.AdoptedDraftChanged, on_adopted_draft_changed)
     events.subscribe(MeetingClosing, on_meeting_closing)
     events.subscribe(events.SittingChanged, on_meeting_sitting_changed)

@@ -18,6 +18,7 @@ from django.db.models import Exists, OuterRef, Q
 from django.utils.translation import gettext as _
 from django.utils.translation import override
 
+from mulin.apps.deliberation.actions import duty_notices
 from mulin.apps.deliberation.actions.resolution_transaction import ResolutionTransaction, resolution_transaction
 from mulin.apps.deliberation.models import (
     Duty,
@@ -30,21 +31,24 @@ from mulin.apps.deliberation.models import (
     Speech,
 )
 from mulin.apps.deliberation.rules.resolution import EXPLAINED
+from mulin.apps.deliberation.rules.resolution import Resolution as ResolutionState
 from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.i18n.date_formats import format_brief_time, format_chinese_date
 from mulin.core.meetings import audience, rules
 from mulin.core.meetings.audience import AgendaTopics, Recipient, format_for_quoting, shorten_title
 from mulin.core.meetings.models import AgendaItem, Attendance, Meeting
-from mulin.core.notifications import direct_recipients, private_notices
+from mulin.core.notifications import direct_recipients, private_notices, retracting
 from mulin.core.notifications.actions import NO_DETAILS, Addressee, MessageDetails
 from mulin.core.notifications.contacts import Contact
+from mulin.core.notifications.models import Notification
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 
 APP = "deliberation"
 # Kinds of message that a later step makes obsolete.
 POSTED = "resolution.posted"
 DUE = "resolution.due"
+DRAFT_DONE = "resolution.draft_done"
 MAX_TITLE_LENGTH = 20  # characters of a resolution that name it in a provider's template
 
 
@@ -135,7 +139,7 @@ def _list_duty_owner_recipients(motion_ids: list[int], topics: AgendaTopics) -> 
         return
 
     is_on_motions = Q(resolution__motion__in=motion_ids) if motion_ids else Q()
-    duties = Duty.objects.filter(is_on_motions | Q(number__in=topics.numbers))
+    duties = Duty.objects.filter(is_on_motions | Q(number__in=topics.numbers), owner__answers=True)
     for duty in duties.prefetch_related("owner").order_by("pk"):
         yield Recipient(direct_recipients.build_unit_addressee(duty.owner, topics.place_path))
 
@@ -205,7 +209,7 @@ def _notify_resolution_audience(
     """Send news of a resolution to everyone concerned with its agenda item or its matters.
 
     `skip_speakers_of` are the numbers of matters whose own notifications already carry this news. Their speakers
-    are left out, so that they do not hear it twice.
+    are left out, so that they do not hear it twice. So are the units with a duty, which `duty_notices` tells.
     """
     resolution = locked.row
     meeting_state = rules.replay_meeting_entries(locked.writer.list_thread_entries(resolution.meeting.thread))
@@ -213,6 +217,8 @@ def _notify_resolution_audience(
 
     skipped_matters = [number for number in skip_speakers_of if number]
     already_told = _list_matter_follower_keys(resolution.meeting, meeting_state, skipped_matters)
+    for duty in resolution.duties.select_related("owner"):
+        already_told.add(direct_recipients.build_unit_addressee(duty.owner, resolution.place_path).number)
 
     resolved_matters = locked.state.matters
     everybody = audience.list_meeting_recipients(
@@ -285,21 +291,29 @@ def notify_resolution_in_force(locked: ResolutionTransaction) -> None:
     """Notify the people concerned that a resolution is in force, listing each duty's unit and deadline."""
     _cancel_pending_resolution_notices(locked, POSTED)
     matter_numbers = {duty.number for duty in locked.state.duties.values()}
-    duties = _describe_duties_with_deadlines(locked.row.duties.select_related("owner").order_by("due_on", "pk"))
+    open_duties = locked.row.duties.filter(done_at=None).select_related("owner").order_by("due_on", "pk")
+    duties = _describe_duties_with_deadlines(open_duties)
     # Each matter notifies its own speakers, but only of the duties about that matter. If all duties are about one
     # matter, its speakers have heard everything and are skipped. Otherwise everybody gets the full list.
     fully_told_matters = matter_numbers if len(matter_numbers) == 1 else ()
     short = ShortMessage("决议已生效", note=duties)
-    _notify_resolution_audience(locked, f"已生效：{duties}。", short, skip_speakers_of=fully_told_matters)
+    news = f"已生效：{duties}。" if duties else "已生效。"
+    _notify_resolution_audience(locked, news, short, skip_speakers_of=fully_told_matters)
 
 
-def notify_duty_done(locked: ResolutionTransaction, name: str, result_note: str = "") -> None:
+def cancel_outdated_due_reminders(locked: ResolutionTransaction) -> None:
+    """Cancel the waiting reminders of a resolution in which no duty is due any more."""
+    today = to_local_date(locked.writer.now)
+    if not any(open_duty.due <= today for open_duty in locked.state.left):
+        _cancel_pending_resolution_notices(locked, DUE)
+
+
+def notify_duty_done(
+    locked: ResolutionTransaction, name: str, result_note: str = "", details: MessageDetails = NO_DETAILS
+) -> None:
     """Notify the people concerned that a duty of a resolution is done; `name` is the duty's uuid."""
     duty = locked.state.duties[name]
-    today = to_local_date(locked.writer.now)
-    open_duties = locked.state.left
-    if not any(open_duty.due <= today for open_duty in open_duties):
-        _cancel_pending_resolution_notices(locked, DUE)
+    cancel_outdated_due_reminders(locked)
 
     short = ShortMessage(
         "决议中的这一项已办结", title=shorten_title(duty.what, MAX_TITLE_LENGTH), note=format_for_quoting(result_note)
@@ -309,7 +323,31 @@ def notify_duty_done(locked: ResolutionTransaction, name: str, result_note: str 
         f"中的“{shorten_title(duty.what)}”已办结。{format_for_quoting(result_note)}",
         short,
         skip_speakers_of=[duty.number],
+        details=details,
     )
+
+
+def notify_draft_progress(locked: ResolutionTransaction, before: ResolutionState, text: str) -> None:
+    """Notify the people concerned that an adopted draft was carried out or dropped, or correct that news."""
+    state = locked.state
+    progress = state.matters[state.draft]
+    duty_ids = [duty_id for duty_id, duty in state.duties.items() if duty.number == state.draft]
+    if progress == before.matters[state.draft] or not duty_ids:  # only its day was corrected
+        return
+
+    if progress == EXPLAINED:
+        notify_duties_unfeasible(locked, state.draft)
+    elif progress:
+        notify_duty_done(locked, duty_ids[0], text, MessageDetails(kind=DRAFT_DONE))
+    else:
+        number = locked.row.thread.number
+        announcements = Notification.objects.filter(about=number, kind=DRAFT_DONE)
+        last_announced_at = announcements.order_by("pk").values_list("at", flat=True).last()
+        retracting.retract_notifications(
+            announcements.filter(at=last_announced_at),
+            text=f"更正：决议 {number} 中此前通知已办结的一项尚未办完，仍在办理中。",
+            now=locked.writer.now,
+        )
 
 
 def notify_duties_unfeasible(locked: ResolutionTransaction, number: str) -> None:
@@ -338,7 +376,12 @@ def notify_resolution_revoked(locked: ResolutionTransaction, on_matters: Iterabl
 
 
 def send_due_duty_reminders(*, now: datetime) -> None:
-    """Send one reminder for each duty that has reached its deadline and is not done."""
+    """Remind the units of duties that are due or overdue, and tell the others concerned once of each such duty."""
+    duty_notices.adopt_unknown_standings(Q(), now)
+    for number in duty_notices.list_resolutions_with_news_by_date(now):
+        with resolution_transaction(number, by=SYSTEM, now=now):
+            pass  # the transaction's end tells the units
+
     explained_matters = ResolvedMatter.objects.filter(
         resolution=OuterRef("resolution"), number=OuterRef("number"), state=EXPLAINED
     )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta
+from datetime import date, datetime
 from typing import Any
 from uuid import UUID
 
@@ -17,13 +17,10 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings import drafts, rules
-from mulin.core.meetings.actions.deadlines import compute_resolution_posting_end
 from mulin.core.meetings.actions.eligibility import require_present_at_meeting
 from mulin.core.meetings.rules.powers import is_vote_only_a_proposal
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, require
-
-DUTY_DAYS = timedelta(days=15)  # the duty that a draft proposes is due at least this long after the posting period
 
 
 @dataclass(frozen=True)
@@ -39,8 +36,9 @@ class PaperVote:
     seconder: UUID
     count: rules.ChannelCount
     aside: UUID | None = None  # a person who is recused
-    owner: Group | None = None  # who carries it out
-    text: str = ""  # the motion and its deadline, for an item without a draft
+    # An item without a draft has its motion typed, with who carries it out and by when.
+    owner: Group | None = None
+    text: str = ""
     due: date | None = None
 
 
@@ -117,22 +115,6 @@ def decide_paper_motion(vote: PaperMotion, at: datetime, action_kwargs: dict[str
     return resolutions.create_resolution(motion=motion.uuid, **action_kwargs)
 
 
-def _describe_duty(vote: PaperVote, draft: Any, matter_number: str, posting_end: date) -> dict[str, Any]:
-    """Return the `add_resolution_duty` arguments that say what a passed motion's owner has to do, and by when.
-
-    A draft (a document that awaits the vote, such as a contract) brings its own task and deadline. Nobody chose that
-    deadline on the form, so it is postponed if it leaves too little time after the posting period.
-
-    Without a draft, the task and the deadline are used as typed. The agenda item is then taken to be about a matter
-    (an issue that residents raised), and the duty is linked to it.
-    """
-    if draft:
-        return {"what": draft.duty, "due": max(draft.due, posting_end + DUTY_DAYS)}
-
-    require(vote.due, _("请填写承办单位的办理时限。"))
-    return {"what": vote.text, "due": vote.due, "matter": matter_number}
-
-
 def record_paper_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime, key: str = "") -> Resolution | None:
     """Record a paper vote on a motion, all steps or none, and return the resolution if it made one.
 
@@ -161,10 +143,18 @@ def record_paper_vote(*, number: str, vote: PaperVote, by: Viewer, now: datetime
         # The vote is dated to the last recorded moment of the sitting, not to when the paper is typed in.
         at = state.latest_known_time or now
         resolution = _enter_paper_vote_steps(vote, text, at, action_kwargs)
-        if resolution and vote.owner:
-            posting_end = compute_resolution_posting_end(state.procedure, now)
-            duty = _describe_duty(vote, draft, item.about, posting_end)
-            resolutions.add_resolution_duty(number=resolution.thread.number, owner=vote.owner, by=by, now=now, **duty)
+        if resolution and vote.owner and not draft:  # a draft brings its own duty
+            if vote.due is None:
+                raise Refusal(_("请填写承办单位的办理时限。"))
+            resolutions.add_resolution_duty(
+                number=resolution.thread.number,
+                owner=vote.owner,
+                what=vote.text,
+                due=vote.due,
+                matter=item.about,
+                by=by,
+                now=now,
+            )
 
         if not read_meeting_state(action_kwargs).unsettled:
             meetings.close_meeting(at=at, **action_kwargs)

@@ -7,6 +7,9 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import datetime
 
+from django.db.models import Q
+
+from mulin.apps.deliberation.actions import duty_notices
 from mulin.apps.deliberation.models import Duty, Resolution, ResolvedMatter
 from mulin.apps.deliberation.rules import resolution as rules
 from mulin.core.dates import end_of_day
@@ -39,7 +42,7 @@ class ResolutionTransaction(FoldedTransaction[rules.Resolution]):
 def resolution_transaction(
     number: str, *, by: Viewer, now: datetime, key: str = "", check_permission: bool = True
 ) -> Iterator[ResolutionTransaction]:
-    """Lock a resolution for somebody who may call meetings; its rows and its thread are updated at the end.
+    """Lock a resolution for somebody who may call meetings; at the end its rows are updated and its units told.
 
     Without `check_permission` the caller checks who may act.
     """
@@ -55,9 +58,11 @@ def resolution_transaction(
 
     check = require_resolution_permission if check_permission else None
     with action_transaction(lock_resolution, check, by=by, now=now, key=key, default_result=number) as locked:
+        duty_notices.adopt_unknown_standings(Q(resolution=locked.row), now)
         yield locked
         if not locked.is_replay:
             save_resolution_rows(locked)
+            duty_notices.reconcile_duty_notices(locked.row, now)
 
 
 COLUMNS = ("state", "text", "posted_at", "posted_where", "posted_until", "in_force_at")

@@ -14,6 +14,7 @@ from django.db.models import Exists, OuterRef
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.actions import notifying
+from mulin.apps.deliberation.actions.adopted_drafts import follow_adopted_draft
 from mulin.apps.deliberation.actions.resolution_transaction import (
     ResolutionTransaction,
     resolution_transaction,
@@ -122,7 +123,9 @@ def create_resolution(
             state=state.state,
             passed_at=motion_state.vote.at,
         )
-        save_resolution_rows(ResolutionTransaction(locked.writer, state, resolution))
+        new_locked = ResolutionTransaction(locked.writer, state, resolution)
+        follow_adopted_draft(new_locked)
+        save_resolution_rows(new_locked)
         return resolution
 
 
@@ -279,7 +282,7 @@ def _turn_duties_into_commitments(locked: ResolutionTransaction, number: str, by
     # A matter that is no longer in progress takes no commitment; its duty then stands alone.
     promised_uuids = {entry.payload["id"] for _thread, entry in locked.writer.pending if entry.verb == "promised"}
     for duty_uuid, duty in locked.state.duties.items():
-        if duty.number and duty_uuid not in promised_uuids:
+        if duty.number not in {"", locked.state.draft} and duty_uuid not in promised_uuids:
             locked.apply_entry("duty_detached", {"duty": duty_uuid, "what": duty.what})
 
 
@@ -298,7 +301,6 @@ def put_resolution_in_force(*, number: str, by: Viewer, now: datetime, key: str 
         # The transaction saves the rows only when it ends, but the notification below reads the duties' deadlines
         # from the database, and they may just have been postponed.
         save_resolution_rows(locked)
-        _turn_duties_into_commitments(locked, number, by, now)
 
         state = locked.state
         publish_event(
@@ -312,6 +314,8 @@ def put_resolution_in_force(*, number: str, by: Viewer, now: datetime, key: str 
                 text=state.text,
             )
         )
+        follow_adopted_draft(locked)
+        _turn_duties_into_commitments(locked, number, by, now)
         notifying.notify_resolution_in_force(locked)
 
     return locked.row

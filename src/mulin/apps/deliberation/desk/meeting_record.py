@@ -245,7 +245,8 @@ def _list_printout_links(follow_up: MeetingFollowUp) -> list[Link]:
 
 def _find_post_meeting_step(follow_up: MeetingFollowUp, opinions_link: Link) -> MeetingNextStep | None:
     """Return the next step to suggest after a meeting: minutes, answers, a resolution or confirmation."""
-    if follow_up.minutes is None and follow_up.state.procedure:
+    lacks_minutes = follow_up.minutes is None and follow_up.state.procedure is not None
+    if lacks_minutes and not follow_up.state.is_written_up:
         return MeetingNextStep("minutes", _("纪要初稿已按会场记录生成，请核对后公布。"))
 
     if count := follow_up.unanswered:
@@ -265,6 +266,8 @@ def _find_post_meeting_step(follow_up: MeetingFollowUp, opinions_link: Link) -> 
             "confirm", _("第 %(n)s 稿纪要已公布，请到会人员签字确认。") % {"n": follow_up.minutes.version}
         )
 
+    if lacks_minutes:
+        return MeetingNextStep("minutes", _("会议已补记。如需正式纪要，可核对初稿后公布。"), waits=True)
     return None
 
 

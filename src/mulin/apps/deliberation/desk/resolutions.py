@@ -61,6 +61,8 @@ HEADINGS: dict[str, Heading] = {
     "duty_done": (gettext_lazy("分工办结"), "check"),
     "duty_kept": (gettext_lazy("分工办结"), "check"),
     "duty_detached": (gettext_lazy("事项已不在办理中，分工单独跟进"), "split"),
+    "duty_attached": ("", "clipboard-list"),
+    "draft_progressed": ("", "piggy-bank"),
     "matter_delivered": (gettext_lazy("关联事项办结"), "check"),
     "matter_closed": (gettext_lazy("关联事项结案"), "circle-check"),
     "matter_verdict_undone": ("", "undo-2"),
@@ -104,6 +106,7 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
     matter_choices = [
         (thread.number, f"{thread.number} {thread.title}"[:_MATTER_LABEL_LENGTH]) for thread in page.matters
     ]
+    new_duty = {"matter": ""} if page.draft else {}  # the draft has its duty, so a further one is something else
     build_action = partial(Action, group=_("办理"))
 
     def save_posting(form: PostResolutionForm) -> None:
@@ -120,7 +123,7 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
             _("新增分工"),
             lambda form: actions.add_resolution_duty(**arguments, **form.cleaned_data),
             lambda *form_args: DutyForm(
-                *form_args, units=list_units_for_place(resolution.place_path), matters=matter_choices
+                *form_args, units=list_units_for_place(resolution.place_path), matters=matter_choices, initial=new_duty
             ),
             guard=require_editable,
             note=_("分工会公开。张贴公示以后不能再修改。"),
@@ -183,7 +186,7 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
             _("撤销决议"),
             lambda form: actions.revoke_resolution(**arguments, **form.cleaned_data),
             RevokeResolutionForm,
-            guard=partial(require_resolution_revocable, resolution.state),
+            guard=partial(require_resolution_revocable, resolution.state, page.draft),
             note=_("原因会公开，撤销后不能恢复。"),
             success=_("决议已撤销。"),
             icon="circle-x",

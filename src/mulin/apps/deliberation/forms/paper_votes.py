@@ -62,7 +62,7 @@ class PaperVoteForm(TokenForm, DependentFieldsForm):
         """Offer the agenda items in `motions`, and the lines of the meeting's list (`roll`) as people.
 
         `signed_in` holds the uuids of the lines already signed in. With `all_drafted`, each motion's text and
-        deadline come from a draft, so the form does not ask for them.
+        duty come from a draft, so the form does not ask for them.
         """
         super().__init__(*args, **kwargs)
         self.units = {str(unit.uuid): unit for unit in units}
@@ -87,7 +87,7 @@ class PaperVoteForm(TokenForm, DependentFieldsForm):
         self.fields["owner"].initial = next(iter(self.units), "")
 
         if all_drafted:
-            del self.fields["text"], self.fields["due"]
+            del self.fields["text"], self.fields["owner"], self.fields["due"]
         if not procedure.by_area:
             del self.fields["area"], self.fields["area_yes"]
         if not self.expected:
@@ -110,7 +110,7 @@ class PaperVoteForm(TokenForm, DependentFieldsForm):
             seconder=cleaned["seconder"],
             count=ChannelCount(cleaned["channel"], **figures),
             aside=cleaned["aside"],
-            owner=self.units.get(cleaned["owner"]),
+            owner=self.units.get(cleaned.get("owner", "")),
             text=cleaned.get("text", ""),
             due=cleaned.get("due"),
         )

@@ -53,7 +53,10 @@ class ResolvedMatter(models.Model):
 
 
 class Duty(models.Model):
-    """A task that a resolution gives a unit, with deadline and budget; `number` names its matter, if any."""
+    """A task that a resolution gives a unit, with deadline and budget; `number` names its matter or draft.
+
+    `told` is how the duty stood when its unit was last sent word; see `actions.duty_notices`.
+    """
 
     uuid = models.UUIDField(unique=True)
     resolution = models.ForeignKey(Resolution, on_delete=models.CASCADE, related_name="duties")
@@ -65,6 +68,7 @@ class Duty(models.Model):
     done_at = models.DateTimeField(null=True, blank=True)
     done_text = models.TextField(blank=True)
     reminded_at = models.DateTimeField(null=True, blank=True)
+    told = models.CharField(max_length=40, blank=True, default="", db_default="")
 
 
 class ResolutionObjection(models.Model):

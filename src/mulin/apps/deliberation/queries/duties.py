@@ -7,19 +7,23 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 
-from django.db.models import Count, OuterRef, Q, Subquery, Value
+from django.db.models import Count, Exists, OuterRef, Q, Subquery, Value
 from django.db.models.functions import Coalesce
+from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from mulin.apps.deliberation.models import Appraisal, Duty, Resolution, ResolvedMatter
 from mulin.core.dates import to_local_date
 from mulin.core.meetings.models import Meeting
+from mulin.core.records.models import Thread
 
 SATISFIED = 4  # of 5
 # A meeting may rate finished work before staff record it as done. A rating made up to this long before the duty's
 # `done_at` therefore still counts as a rating of the result. An earlier one is a rating of work in progress.
 REPORTING_DELAY = timedelta(days=1)
+IS_ON_MATTER = Exists(Thread.objects.filter(number=OuterRef("number"), kind="matter"))
+_DRAFT_PAGES = {"contract": "collective:contract", "payout": "collective:payout"}  # by the kind of thread
 
 
 @dataclass(frozen=True)
@@ -31,6 +35,12 @@ class DutyProgress:
     label: str
     judged: int  # appraisals of its result
     solved: int  # appraisals that say it is solved
+    draft_url: str = ""  # of the lease or payout with which it ends
+
+
+def find_draft_url(kind: str, number: str) -> str:
+    """Return the address of a thread that is a lease or a payout, else ""."""
+    return reverse(_DRAFT_PAGES[kind], args=[number]) if kind in _DRAFT_PAGES else ""
 
 
 def list_duty_progress(duties: Iterable[Duty], today: date) -> list[DutyProgress]:
@@ -41,7 +51,7 @@ def list_duty_progress(duties: Iterable[Duty], today: date) -> list[DutyProgress
 def _compute_duty_progress(duty: Duty, today: date) -> DutyProgress:
     resolution_state = duty.resolution.state
     # These are annotations of the query, not fields of the model.
-    matter_state, judged, solved = (getattr(duty, name) for name in ("matter_state", "judged", "solved"))
+    matter_state, kind, judged, solved = (getattr(duty, name) for name in ("matter_state", "kind", "judged", "solved"))
     if resolution_state == Resolution.State.REVOKED:
         standing = "closed"
         label = _("决议已撤销")
@@ -67,11 +77,11 @@ def _compute_duty_progress(duty: Duty, today: date) -> DutyProgress:
         standing = "now"
         label = _("办理中")
 
-    return DutyProgress(duty, standing, label, judged, solved)
+    return DutyProgress(duty, standing, label, judged, solved, find_draft_url(kind, duty.number))
 
 
 def list_duties_with_appraisals(condition: Q) -> list[Duty]:
-    """Return duties annotated with their matter's state and the number of appraisals of their result.
+    """Return duties annotated with their matter's kind and state, and the number of appraisals of their result.
 
     `judged` counts those appraisals, and `solved` those of them that say it is solved. Both are 0 for a duty that is
     not done.
@@ -83,6 +93,7 @@ def list_duties_with_appraisals(condition: Q) -> list[Duty]:
         judged=Coalesce(Subquery(appraisals.annotate(n=Count("pk")).values("n")), 0),
         solved=Coalesce(Subquery(appraisals.filter(solved=True).annotate(n=Count("pk")).values("n")), 0),
         matter_state=Coalesce(Subquery(matter.values("state")[:1]), Value("")),
+        kind=Subquery(Thread.objects.filter(number=OuterRef("number")).values("kind")[:1]),
     )
     return list(duties.select_related("resolution__thread", "resolution__motion", "owner").order_by("due_on", "pk"))
 

@@ -59,6 +59,7 @@ class ResolutionPage:
     photos: list[Attachment]
     objections: list[tuple[int, rules.Objection, str]]  # public: order, objection and the label of its answer
     objectors: QuerySet[ResolutionObjection]  # with texts and names; queried only where they are shown
+    draft: str = ""  # the number of the lease or payout that it adopts
 
     @property
     def budget(self) -> int:
@@ -192,4 +193,5 @@ def build_resolution_page(resolution: Resolution, viewer: Viewer, *, now: dateti
         objections=objection_rows,
         objectors=objectors.select_related("text", "person__place").order_by("order"),
         photos=list(attachments) if resolution.posted_at else [],
+        draft=state.draft if state else "",
     )

@@ -48,7 +48,7 @@ class Resolution:
     """A resolution's state, computed from its entries.
 
     `matters` maps each matter's number to its progress: "" until there is any, then "delivered", "closed", "reopened"
-    or `EXPLAINED`.
+    or `EXPLAINED`. `draft` is the one among them that is the lease or payout which the resolution adopts.
     """
 
     state: str
@@ -64,6 +64,8 @@ class Resolution:
     in_force_at: datetime | None = None
     why: str = ""
     objections: Mapping[int, Objection] = field(default_factory=dict)
+    draft: str = ""
+    draft_done_on: date | None = None
 
     @property
     def unanswered(self) -> list[int]:
@@ -94,10 +96,10 @@ def require_resolution_in_force(state: str) -> None:
     require(state == "in_force", _("决议尚未生效，或已全部办结。"))
 
 
-def require_resolution_revocable(state: str) -> None:
-    """Refuse to revoke a resolution twice, or one that has been carried out."""
+def require_resolution_revocable(state: str, draft: str = "") -> None:
+    """Refuse to revoke a resolution twice, or one that has been carried out, unless a lease or payout rests on it."""
     require(state != "revoked", _("该决议已撤销。"))
-    require(state in {"passed", "posted", "in_force"}, _("已办结的决议不能撤销。"))
+    require(draft or state in {"passed", "posted", "in_force"}, _("已办结的决议不能撤销。"))
 
 
 def _apply_resolution_passed(_state: None, entry: MeetingEntry) -> Resolution:
@@ -126,7 +128,8 @@ def _apply_duty_added(state: Resolution, entry: MeetingEntry) -> Resolution:
     duty = Duty(
         owner=payload["owner"], number=payload["number"], what=payload["what"], due=due, budget=payload["budget"]
     )
-    return replace(state, duties={**state.duties, payload["duty"]: duty})
+    draft = duty.number if payload.get("draft") else state.draft
+    return replace(state, duties={**state.duties, payload["duty"]: duty}, draft=draft)
 
 
 def _apply_duty_deleted(state: Resolution, entry: MeetingEntry) -> Resolution:
@@ -203,6 +206,31 @@ def _apply_duty_detached_from_matter(state: Resolution, entry: MeetingEntry) -> 
     return replace(state, duties={**state.duties, duty_id: replace(state.duties[duty_id], number="")})
 
 
+def _apply_duty_attached_to_draft(state: Resolution, entry: MeetingEntry) -> Resolution:
+    """Let a duty that somebody typed end with the lease or payout which it describes."""
+    duty_id = entry.payload["duty"]
+    number = entry.payload["number"]
+    require(duty_id in state.duties, _("该分工已办结或不存在。"))
+    require(number in state.matters, _("该事项不在本决议范围内。"))
+    duties = {**state.duties, duty_id: replace(state.duties[duty_id], number=number)}
+    return replace(state, duties=duties, draft=number)
+
+
+def _apply_draft_progressed(state: Resolution, entry: MeetingEntry) -> Resolution:
+    """Bring the duties on the adopted draft to where it `stands`: "delivered", `EXPLAINED`, or "" if open again."""
+    require(state.draft and state.state in {"in_force", "delivered"}, _("决议尚未生效。"))
+    progress = entry.payload["stands"]
+    duties = {
+        duty_id: replace(duty, done=progress == "delivered") if duty.number == state.draft else duty
+        for duty_id, duty in state.duties.items()
+    }
+    matters = {**state.matters, state.draft: progress}
+    done_on = read_day_fact(entry.payload)
+    return _advance_resolution_if_complete(
+        replace(state, state="in_force", duties=duties, matters=matters, draft_done_on=done_on)
+    )
+
+
 def require_posting_over(state: str, posted_until: date | None, unanswered_count: int, day: date) -> None:
     """Refuse to put a resolution in force before its notice period has ended and each objection is answered."""
     require(state != "revoked", _("该决议已撤销。"))
@@ -223,7 +251,7 @@ def _advance_resolution_if_complete(state: Resolution) -> Resolution:
         state = replace(state, state="delivered")
 
     all_matters_closed = all(matter_state in {"closed", EXPLAINED} for matter_state in state.matters.values())
-    if state.state == "delivered" and state.matters and all_matters_closed:
+    if state.state == "delivered" and state.matters and all_matters_closed and not state.draft:
         return replace(state, state="evaluated")
     return state
 
@@ -303,7 +331,7 @@ def _apply_delivery_taken_back(state: Resolution, entry: MeetingEntry) -> Resolu
 
 
 def _apply_resolution_revoked(state: Resolution, entry: MeetingEntry) -> Resolution:
-    require_resolution_revocable(state.state)
+    require_resolution_revocable(state.state, state.draft)
     require(entry.payload["reason"], _("请填写撤销原因和所依据的决议。"))
 
     require_day_since(read_day_fact(entry.payload), state.passed_at, entry.at)
@@ -326,6 +354,8 @@ _STEPS: dict[str, Callable[[Any, MeetingEntry], Resolution]] = {
     "duty_done": _apply_duty_done,
     "duty_kept": _apply_commitment_delivered,
     "duty_detached": _apply_duty_detached_from_matter,
+    "duty_attached": _apply_duty_attached_to_draft,
+    "draft_progressed": _apply_draft_progressed,
     "objection_raised": _apply_objection_raised,
     "objection_recounted": _apply_objection_recounted,
     "objection_answered": _apply_objection_answered,

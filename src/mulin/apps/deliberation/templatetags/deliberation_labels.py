@@ -6,6 +6,8 @@ from django import template
 from django.utils.translation import gettext as _
 
 from mulin.apps.deliberation.models import Duty
+from mulin.apps.deliberation.queries.duties import find_draft_url
+from mulin.core.records.models import Thread
 
 register = template.Library()
 
@@ -24,3 +26,9 @@ def duty_status(duty: Duty) -> str:
     if duty.resolution.in_force_at:  # it was in force, and is now delivered or evaluated
         return _("无法办理")
     return _("待生效")
+
+
+@register.filter
+def draft_url(thread: Thread) -> str:
+    """Return the address of a thread that is a lease or a payout, else ""."""
+    return find_draft_url(thread.kind, thread.number)

@@ -15,7 +15,6 @@ from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import filter_memberships_on
 from mulin.core.meetings.actions.attendance import record_sign_in_sheet
 from mulin.core.meetings.actions.corrections import remove_sign_in
-from mulin.core.meetings.actions.deadlines import compute_minutes_deadline
 from mulin.core.meetings.actions.scheduling import create_meeting_with_thread
 from mulin.core.meetings.actions.seating import SignInLine
 from mulin.core.meetings.actions.transition import MeetingTransaction, batch_meeting_actions, meeting_transaction
@@ -62,7 +61,6 @@ def _apply_recorded_facts(locked: MeetingTransaction, past_meeting: PastMeeting)
         "convenor": str(past_meeting.convenor.uuid) if past_meeting.convenor else "",
         "unnamed": unnamed_count,
         "results": [[order, text] for order, text in sorted(past_meeting.results.items())],
-        "minutes_by": compute_minutes_deadline(before.procedure, past_meeting.starts_at),
     }
     locked.apply_entry("recorded", payload)
 

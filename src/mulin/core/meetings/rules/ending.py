@@ -75,6 +75,7 @@ def apply_meeting_closed(state: MeetingState, entry: MeetingEntry) -> MeetingSta
         phase=MeetingPhase.HELD,
         summary=payload["summary"],
         closed_at=at,
+        closing_typed_at=entry.at,
         unnamed=payload.get("unnamed", 0),
         minutes_by=date.fromisoformat(minutes_deadline) if minutes_deadline else None,
     )

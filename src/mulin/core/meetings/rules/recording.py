@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import date
 
 from django.utils.translation import gettext as _
 
@@ -53,11 +52,11 @@ def apply_meeting_recorded(state: MeetingState, entry: MeetingEntry) -> MeetingS
         starts_at=starts_at,
         opened_at=starts_at,
         closed_at=starts_at,
-        minutes_by=date.fromisoformat(payload["minutes_by"]) if payload["minutes_by"] else None,
         items=items,
         seats=seats,
         unnamed=payload["unnamed"],
         is_recorded=True,
+        is_written_up=True,
     )
 
 
@@ -67,6 +66,6 @@ def apply_record_withdrawn(state: MeetingState, _entry: MeetingEntry) -> Meeting
     return replace(state, phase=MeetingPhase.CANCELLED, seats={}, unnamed=0)
 
 
-def apply_meeting_written_up(state: MeetingState, _entry: MeetingEntry) -> MeetingState:
-    """Return the meeting's state unchanged: the work log keeps its notes and files apart."""
-    return state
+def apply_meeting_written_up(state: MeetingState, entry: MeetingEntry) -> MeetingState:
+    """Drop the deadline for the minutes if this write-up ended the meeting; the work log keeps its notes apart."""
+    return replace(state, minutes_by=None, is_written_up=True) if entry.at == state.closing_typed_at else state

@@ -200,6 +200,8 @@ class MeetingState:
     closed_at: datetime | None = None
     material_by: date | None = None
     minutes_by: date | None = None
+    closing_typed_at: datetime | None = None
+    is_written_up: bool = False  # a write-up ended it, so it owes no minutes
     minutes: MinutesState | None = None
     confirmed_at: datetime | None = None
     annotations: tuple[Annotation, ...] = ()
