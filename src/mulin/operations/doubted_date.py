@@ -7,6 +7,7 @@ from datetime import datetime
 from mulin.apps.culture.actions import lessons, recording_uploads
 from mulin.apps.diary.actions import recordings as diary_recordings
 from mulin.apps.press.actions import redaction
+from mulin.apps.reporting import alerts
 from mulin.apps.voice.actions import alarms, danger_question, help_calls, recordings
 from mulin.apps.voice.wechat import media
 from mulin.core.access.actions.roles import renew_last_administrator
@@ -31,6 +32,7 @@ def exempt_urgent_jobs() -> None:
         alarms.JOB,
         alarms.RECEIPT_JOB,
         help_calls.JOB,
+        alerts.JOB,
         media.JOB,
         recordings.CONVERSION_JOB,
         diary_recordings.CONVERT,

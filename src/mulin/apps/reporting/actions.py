@@ -13,6 +13,7 @@ from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
+from mulin.apps.reporting.alerts import reconcile_report_alerts
 from mulin.apps.reporting.models import Report, ReportKind
 from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.apps.reporting.rules import AUTHORITIES
@@ -62,6 +63,7 @@ def create_mandatory_report(
         report = Report.objects.create(
             kind=kind, place=place, person=person, words=words, noted_by=by.ref, noted_at=now, seen_on=on
         )
+        reconcile_report_alerts(report, now)
         idempotency.store_form_token_result(token, str(report.uuid))
 
     return report
@@ -103,6 +105,7 @@ def _close_report(report: Report, text: str, by: Viewer, now: datetime) -> None:
     report.closed_by = by.ref
     report.closed_at = now
     report.save()
+    reconcile_report_alerts(report, now)
 
 
 def record_report_to_authority(

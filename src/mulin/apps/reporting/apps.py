@@ -11,8 +11,9 @@ class ReportingConfig(AppConfig):
     verbose_name = "强制报告"
 
     def ready(self) -> None:
-        """Register the app's task and policy."""
-        from mulin.apps.reporting import policies, tasks
+        """Register the app's task, job and policy."""
+        from mulin.apps.reporting import alerts, policies, tasks
 
         tasks.register_tasks()
+        alerts.register_alert_job()
         policies.register_policies()

@@ -48,3 +48,5 @@ class Report(models.Model):
     checked_on = models.DateField(null=True, blank=True)  # when it was found that there is nothing to report
     closed_by = models.CharField(max_length=60, blank=True)
     closed_at = models.DateTimeField(null=True)
+    duty_alerted_at = models.DateTimeField(null=True, blank=True)  # when a gateway took the message
+    secretary_alerted_at = models.DateTimeField(null=True, blank=True)

@@ -42,6 +42,14 @@ def _list_report_history(report: Report) -> list[TimelineItem]:
     seen_at = drop_unknown_time(to_act_moment(report.seen_on, report.noted_at))
     opening = mark_late_entry(_("登记情况"), seen_at, report.noted_at)
     items = [TimelineItem(seen_at, opening, names.get(report.noted_by, ""), quote=report.words.text, icon="inbox")]
+    alerts = (
+        (report.duty_alerted_at, _("已向值班人员发出提醒")),
+        (report.secretary_alerted_at, _("已向书记发出提醒")),
+    )
+    for sent_at, title in alerts:
+        if sent_at:
+            items.insert(0, TimelineItem(sent_at, title, icon="send"))
+
     if report.closed_at and report.outcome:
         if report.authority:
             title = _("已向%(authority)s报告") % {"authority": report.get_authority_display()}
