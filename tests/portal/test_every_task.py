@@ -177,6 +177,7 @@ CASES = {
     "people.mark": Case("", Step(), then=situations.add_year_old_mark),
     "people.mark_kind": Case("core.people:who_may_change_details_identity_numbers_and_marks", Step("do=approve")),
     "people.request": Case("core.people:who_may_handle_consents_and_data_requests", Step("do=give")),
+    "people.answer": Case("core.people:who_may_handle_consents_and_data_requests", Step()),
     "people.household": Case("", Step(), then=situations.doubt_living_alone),
     "people.review": Case("core.people:who_may_change_households_and_columns", Step(), before="close_record_review"),
     "people.vacancy": Case("core.people:who_may_change_resident_records", Step("do=close")),
@@ -212,6 +213,13 @@ CASES = {
         ends_by="the resolution's coming into force",
     ),
     "resolutions.duty": Case("apps.deliberation:who_may_take_a_resolution_from_the_vote_to_its_appraisal", Step()),
+    "resolutions.follow_up": Case(
+        "apps.deliberation:who_may_take_a_resolution_from_the_vote_to_its_appraisal",
+        Step(),
+        before="record_duty_done",
+        then=situations.give_duty_to_office,
+        days=90,
+    ),
     "resolutions.force": Case(
         "apps.deliberation:who_may_take_a_resolution_from_the_vote_to_its_appraisal",
         Step("do=force"),

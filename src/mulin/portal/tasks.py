@@ -162,7 +162,7 @@ def _build_assignee_cell(item: TaskItem) -> Cell:
         return Cell(_("未认领"), note=head_note)
     if assignee.taken:
         return Cell(assignee.name, note="")
-    return Cell(assignee.name, note=_("上一步经办"))  # the last to work on it
+    return Cell(assignee.name, note=item.task.kind.by_note or _("上一步经办"))  # the last to work on it
 
 
 def _build_task_link_cell(item: TaskItem) -> Cell:

@@ -10,7 +10,7 @@ from __future__ import annotations
 from functools import partial
 from unittest.mock import patch
 
-from mulin.apps.care.actions import emergency, follow_ups, notices, visits
+from mulin.apps.care.actions import follow_ups, notices, visits
 from mulin.core.meetings.actions import create_meeting
 from mulin.core.notifications import actions, appointments, arrangement_checks, backends, following, private_notices
 from mulin.core.notifications.models import Channel, Notification, Setback
@@ -21,7 +21,6 @@ EDITOR_OR_HERSELF = "people.edit or herself"
 # `tests/actions/test_every_action_has_a_line.py` reads this. It lists the actions that check no permission themselves.
 # Each `Step` names an action that checks before calling it, and `through` the module that makes the call, if another.
 UNCHECKED = {
-    actions.close_pending_notifications: Step(emergency.review_emergency_access),
     appointments.announce_date_changes: Step(visits.plan_visit, through=notices),
     private_notices.mark_notifications_told_in_person: Step(follow_ups.record_follow_up_result, through=notices),
     private_notices.queue_personal_notes: Step(visits.plan_visit, through=notices),

@@ -19,6 +19,7 @@ from mulin.core.people import actions, guests
 from mulin.core.people.actions import (
     absences,
     calls,
+    data_requests,
     dwellings,
     households,
     imported_facts,
@@ -149,6 +150,8 @@ def test_changes_across_communities_need_both_permissions(s: Scene) -> None:
         actions.grant_copy_request: EDITOR,
         actions.grant_correction_request: EDITOR,
         actions.refuse_data_request: EDITOR,
+        data_requests.record_answer_told: EDITOR,
+        data_requests.undo_answer_told: EDITOR,
         actions.grant_erasure_request: "people.erase",
     }
 )
@@ -181,6 +184,8 @@ def test_who_may_handle_consents_and_data_requests(s: Scene) -> None:
 
     erasure_request = create_request(kind=kind.ERASURE)
     do(actions.grant_erasure_request, request=erasure_request, by=s.secretary)
+    do(data_requests.record_answer_told, request=erasure_request)
+    do(data_requests.undo_answer_told, request=erasure_request)
 
 
 KEEPER = "people.sensitive"

@@ -29,6 +29,7 @@ class CareConfig(AppConfig):
         from mulin.apps.care.actions import (
             alarms,
             care_thread,
+            contact_notices,
             emergency,
             notices,
             pair_ending,
@@ -42,7 +43,7 @@ class CareConfig(AppConfig):
         from mulin.apps.care.queries import pairs, weekly_visits
         from mulin.core import events
         from mulin.core.exports import pdf_response
-        from mulin.core.notifications import appointments, contacts
+        from mulin.core.notifications import appointments, contacts, kinds
         from mulin.core.people import availability, guests, note_parts
 
         policies.register_policies()
@@ -69,6 +70,8 @@ class CareConfig(AppConfig):
         events.subscribe(events.ContactsChanged, alarms.on_contacts_changed)
         pairing_job.register_pairing_job()
         contacts.register(care_thread.KIND, emergency.find_emergency_reviewers)
+        contacts.register(contact_notices.APP, contact_notices.find_asked_contacts)
+        kinds.register(contact_notices.ASKED)
         pdf_response.register_large_print_check(self.label, paper.has_poor_eyesight)
         availability.register("care", weekly_visits.list_helper_busy_periods)
         guests.register_activity_source("care", pairs.list_helper_ids_to_keep)

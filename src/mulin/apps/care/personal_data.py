@@ -12,6 +12,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.care import erased_visits, merging
 from mulin.apps.care.actions import notices, portraits
 from mulin.apps.care.actions.care_thread import KIND
+from mulin.apps.care.actions.contact_notices import format_request_reference
 from mulin.apps.care.actions.contacts import delete_contact_photo
 from mulin.apps.care.models import OPEN, Ask, Assessment, Ban, Contact, Emergency, FollowUp, Helper, Pair, Visit
 from mulin.apps.care.retention import LEGAL_BASIS
@@ -19,6 +20,7 @@ from mulin.apps.care.rules.codes import NEEDS, TIPS, list_code_labels
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.notifications.models import Notification
+from mulin.core.notifications.private_notices import delete_notifications_about
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.merging import MergeRules
 from mulin.core.people.models import Person
@@ -231,6 +233,10 @@ class AskData(PersonalModel[Ask]):
     def describe(self, rows: QuerySet[Ask], person: Person) -> Iterator[PersonalDataRow]:
         for ask in rows.select_related("contact"):
             yield PersonalDataRow(ask.asked_at, _("回电申请"), ask.contact.name, _("帮扶"))
+
+    def remove(self, rows: QuerySet[Ask], by: Viewer, now: datetime) -> None:
+        delete_notifications_about([format_request_reference(ask) for ask in rows])  # they may name her
+        rows.delete()
 
 
 @CARE.declare

@@ -321,7 +321,9 @@ def register_tasks() -> None:
             "care.ask",
             _("回电居民"),
             CARE_PERMISSION,
-            lambda viewer, _now: contacts.select_open_contact_requests(viewer),
+            lambda viewer, now: contacts.annotate_handlers(
+                contacts.select_open_contact_requests(viewer), to_local_date(now)
+            ),
             day="asked_at",
             due=_make_deadline_function(days=1),
             keeps_due=True,
@@ -329,6 +331,8 @@ def register_tasks() -> None:
             key="uuid",
             url=_make_list_url_builder("asks"),
             pile_url=partial(reverse, "care:asks"),
+            by="handler",
+            by_note=_("居民指定"),
             **RESIDENT_COLUMNS,
         ),
         TaskType(

@@ -400,12 +400,6 @@ def mark_notifications_read(*, person: Person, said: str, by: Viewer, now: datet
     return _mark_shown_messages_delivered(notifications, said, Notification.Outcome.READ, by, now)
 
 
-def close_pending_notifications(*, number: str, by: Viewer, now: datetime) -> None:
-    """Mark the pending notifications for a register number as delivered, as the recipient has already acted."""
-    notifications = Notification.objects.filter(number=number)
-    delivery_records.mark_pending_as_delivered(notifications, outcome=Notification.Outcome.TOLD, by_ref=by.ref, now=now)
-
-
 def cancel_notifications_about(*, number: str, about: str, now: datetime) -> None:
     """Cancel the pending notifications about one subject for the recipient with this register number."""
     delivery_records.expire_pending_notifications(Notification.objects.filter(number=number, about=about), now)

@@ -11,15 +11,17 @@ class NotificationsConfig(AppConfig):
     verbose_name = "通知居民"
 
     def ready(self) -> None:
-        """Register the policies, delivery job and consent handler of notifications."""
+        """Register the policies, delivery job and event handlers of notifications."""
         from mulin.core import events
         from mulin.core.notifications import (
             actions,
             arrangement_checks,
             channel_changes,
             contacts,
+            data_request_answers,
             delivery,
             direct_recipients,
+            kinds,
             policies,
             profile,
             receipts,
@@ -36,3 +38,5 @@ class NotificationsConfig(AppConfig):
         profile.register_profile_sections()
         contacts.register(direct_recipients.APP, direct_recipients.resolve_person_and_unit_contacts)
         events.subscribe(events.ConsentWithdrawn, actions.on_consent_withdrawn)
+        kinds.register(data_request_answers.ANSWER)
+        events.subscribe(events.DataRequestChanged, data_request_answers.on_data_request_changed)

@@ -17,9 +17,9 @@ LIST_TITLE = gettext_noop("居民登记")
 
 _SENTENCES: dict[str, Callable[[], str]] = {
     "rights.asked": lambda: _("收到查阅、更正或删除个人资料的申请"),
-    "rights.given": lambda: _("已向本人交付资料副本"),
+    "rights.given": lambda: _("已同意提供资料副本"),
     "rights.corrected": lambda: _("已按本人申请更正资料"),
-    "rights.refused": lambda: _("已驳回申请，并告知本人理由"),
+    "rights.refused": lambda: _("已驳回申请，并写明理由"),
     "rights.erased": lambda: _("已按本人申请删除资料"),
     "redacted": lambda: _("已删除申请内容"),
     "people.merged": lambda: _("已合并同一人的两份档案"),

@@ -6,7 +6,7 @@ from dataclasses import replace
 from datetime import datetime, timedelta
 from uuid import UUID
 
-from django.db.models import Case, CharField, QuerySet, Value, When
+from django.db.models import Case, CharField, Q, QuerySet, Value, When
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
@@ -14,6 +14,7 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people import guests
 from mulin.core.people.changes.reviews import list_open_reviews
+from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.people.models import APPROVE, SENSITIVE, DataRequest, MarkKind, Vacancy
 from mulin.core.people.models.residence import RecordReview
 from mulin.core.people.queries.marks import list_resident_marks_to_review
@@ -31,6 +32,16 @@ def _list_open_data_requests(viewer: Viewer, _now: datetime) -> QuerySet[DataReq
     if viewer.person:  # staff may not erase their own record
         erasures = erasures.exclude(person__uuid=viewer.person)
     return data_requests.exclude(kind=DataRequest.Kind.ERASURE) | erasures
+
+
+def _list_answers_beyond_messages(viewer: Viewer, _now: datetime) -> QuerySet[DataRequest]:
+    """Return the untold answers that no message can bring: the applicant has no record, or has died or moved away."""
+    untold = DataRequest.objects.filter(viewer.build_scope_filter("people.edit"), untold=True)
+    reaches_delegate = Q(build_taking_part_filter(column="delegate"), delegate__isnull=False)
+    reaches_person = Q(build_taking_part_filter(column="person"), person__isnull=False)
+    is_own_request = ~Q(proof__in=[DataRequest.Proof.DELEGATE, DataRequest.Proof.KIN])
+    reached = DataRequest.objects.filter(reaches_delegate | reaches_person & is_own_request, untold=True)
+    return gate.filter_visible(untold.exclude(pk__in=reached), viewer, "list")
 
 
 def _list_proposed_resident_mark_kinds(viewer: Viewer, _now: datetime) -> QuerySet[MarkKind]:
@@ -65,6 +76,21 @@ def register_tasks() -> None:
             by="recorded_by",
             url=lambda key: reverse("access:request", args=[UUID(key)]),
             covers=("people.DataRequest.due_on",),
+        )
+    )
+    tasks.register(
+        tasks.TaskType(
+            name="people.answer",
+            title=_("告知资料申请的结果"),
+            verb="people.edit",
+            rows=_list_answers_beyond_messages,
+            day="thread__changed_at",
+            due=lambda day: day + timedelta(days=3),
+            text="thread__number",
+            key="uuid",
+            person="person__uuid",
+            by="answered_by",
+            url=lambda key: reverse("access:request", args=[UUID(key)], query={"do": "told"}),
         )
     )
     tasks.register(

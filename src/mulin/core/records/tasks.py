@@ -89,6 +89,8 @@ class TaskType:
     by
         The column with the reference of the worker who arranged the task, who counts as having worked on it last. It
         is not needed if `key` is a register number, because the register's entries then say who that was.
+    by_note
+        Why the task is that worker's, if not because she worked on it.
     whose
         Who does it: "anyone" who claims it, the "viewer" alone, or the worker "named" in `by`.
     place
@@ -153,6 +155,7 @@ class TaskType:
     local: bool = False
     variant: str = ""
     variant_of: TaskType | None = None
+    by_note: str | Promise = ""
 
 
 @dataclass(frozen=True)

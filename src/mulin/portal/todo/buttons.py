@@ -21,7 +21,7 @@ _VERBS_AND_TYPES = (
             "mediation.gone"
         ),
     ),
-    (pgettext_lazy("task", "通知"), "voice.dispatch_urgent notifications.tell notifications.unreachable"),
+    (pgettext_lazy("task", "通知"), "voice.dispatch_urgent notifications.tell notifications.unreachable people.answer"),
     (pgettext_lazy("task", "回复"), "voice.ticket_reply voice.urged voice.urged_unit voice.assist voice.later_words"),
     (
         pgettext_lazy("task", "答复"),
@@ -31,7 +31,7 @@ _VERBS_AND_TYPES = (
         pgettext_lazy("task", "跟进"),
         (
             "voice.overdue voice.promise_due voice.milestone voice.unit_milestone voice.watched voice.diary_watched "
-            "voice.diary_follow care.follow_up care.found"
+            "voice.diary_follow care.follow_up care.found resolutions.follow_up"
         ),
     ),
     (pgettext_lazy("task", "催办"), "voice.urged_in_vain voice.supervise sharing.late"),

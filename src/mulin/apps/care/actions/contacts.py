@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import portraits
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.actions.contact_notices import reconcile_contact_notice
 from mulin.apps.care.models import Ask, Contact
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -115,9 +116,12 @@ def create_contact_request(*, contact: Contact, person: Person, by: Viewer, now:
     is_grid_worker = contact.pk is None
     if is_grid_worker:
         contact = _save_grid_worker_as_contact(contact)
-    contact_request, _created = Ask.objects.get_or_create(
-        contact=contact, person=person, answered_at=None, defaults={"asked_at": now}
-    )
+    with transaction.atomic():
+        contact_request, is_new = Ask.objects.get_or_create(
+            contact=contact, person=person, answered_at=None, defaults={"asked_at": now}
+        )
+        if is_new:
+            reconcile_contact_notice(contact_request.pk, actor=by.ref, now=now)
     return contact_request
 
 
@@ -136,3 +140,4 @@ def mark_contact_request_answered(*, asked: Ask, by: Viewer, now: datetime, at: 
     Ask.objects.filter(pk=asked.pk, answered_at=None).update(
         answered_at=at or now, answer_recorded_at=now if at else None, answered_by=by.ref
     )
+    reconcile_contact_notice(asked.pk, actor=by.ref, now=now)

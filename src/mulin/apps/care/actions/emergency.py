@@ -94,10 +94,10 @@ def review_emergency_access(*, emergency: Emergency, by: Viewer, now: datetime) 
     with transaction.atomic():
         Emergency.objects.filter(pk=emergency.pk, seen_at=None).update(seen_by=by.ref, seen_at=now)
         community_path = get_community_path(place_path)
-        # A community's emergencies share one thread, so its calls are settled only after the last review.
+        # A community's emergencies share one thread, so its calls lapse only after the last review.
         if not Emergency.objects.filter(person__place_path__startswith=community_path, seen_at=None).exists():
             for number in Thread.objects.filter(kind=KIND, place_path=community_path).values_list("number", flat=True):
-                notifications.close_pending_notifications(number=number, by=by, now=now)
+                notifications.cancel_notifications_about(number=number, about=number, now=now)
 
 
 def find_emergency_reviewers(numbers: Iterable[str]) -> dict[str, Contact]:

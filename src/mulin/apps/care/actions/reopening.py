@@ -10,6 +10,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import alarms, notices
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
+from mulin.apps.care.actions.contact_notices import reconcile_contact_notice
 from mulin.apps.care.actions.follow_ups import URGENT_REPORTS, is_involved_in_follow_up
 from mulin.apps.care.models import URGENT, Ask, FollowUp, Pair, Visit
 from mulin.core import gate
@@ -89,3 +90,4 @@ def reopen_noted_call_backs(note: RetractedNote, **_signal: object) -> None:
         same_asks = Ask.objects.filter(person=ask.person_id, contact=ask.contact_id)
         if not same_asks.filter(answered_at=None).exists():  # she may have asked again
             same_asks.filter(pk=ask.pk).update(answered_at=None, answer_recorded_at=None, answered_by="")
+            reconcile_contact_notice(ask.pk, actor=ask.answered_by, now=note.now)

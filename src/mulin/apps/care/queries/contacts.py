@@ -5,19 +5,22 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 from typing import Any
 from uuid import UUID
 
 from django.core.cache import cache
-from django.db.models import QuerySet
+from django.db.models import Case, OuterRef, Q, QuerySet, Subquery, TextField, UUIDField, When
+from django.db.models.functions import Cast
 from django.utils import timezone
 
 from mulin.apps.care.actions.care_thread import MIN_PUBLIC_COUNT
 from mulin.apps.care.models import Ask, Contact, Emergency
-from mulin.apps.care.policies import match_emergencies_in_review_scope
+from mulin.apps.care.policies import CARE_PERMISSION, match_emergencies_in_review_scope
 from mulin.core import gate
+from mulin.core.access.capabilities import ROLES
 from mulin.core.access.grid_workers import get_grid_worker_names
+from mulin.core.access.models import RoleGrant
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
@@ -234,6 +237,24 @@ def select_open_contact_requests(viewer: Viewer) -> QuerySet[Ask]:
     """Return the unanswered contact requests that the viewer may see, oldest first."""
     asks = gate.filter_visible(Ask.objects.filter(answered_at=None, person__left_on=None), viewer, "list")
     return asks.select_related("contact", "person__place").order_by("asked_at", "pk")
+
+
+def annotate_handlers(asks: QuerySet[Ask], today: date) -> QuerySet[Any]:
+    """Give requests `handler`: the uuid of the login of the contact who was asked, or None if she is not on the staff.
+
+    A contact is stored by name, so it is the nearest care worker of that name. A stair leader is a resident.
+    """
+    roles = [role.code for role in ROLES.values() if CARE_PERMISSION in role.verbs]
+    grants = RoleGrant.objects.current(today).alias(home=Cast(OuterRef("person__place_path"), TextField()))
+    grants = grants.filter(
+        role__in=roles,
+        login__is_active=True,
+        login__display_name=OuterRef("contact__name"),
+        home__startswith=Cast("place__path", TextField()),
+    )
+    nearest_login = Subquery(grants.order_by("-place__path", "pk").values("login__uuid")[:1])
+    is_worker = ~Q(contact__role=Contact.Role.STAIR)
+    return asks.annotate(handler=Case(When(is_worker, then=nearest_login), output_field=UUIDField()))
 
 
 def select_emergency_accesses(viewer: Viewer) -> QuerySet[Emergency]:

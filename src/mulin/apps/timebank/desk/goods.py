@@ -34,7 +34,7 @@ def build_purchase_action(request: Request, holder: Holder, account: Account) ->
         partial(PurchaseForm, offered_goods=offered_goods),
         guard=partial(require_uninvolved_worker, request.viewer, holder.place_path, holder.person),
         offered=bool(offered_goods) and account.status == "open",
-        note=_("立即扣除时长，并通知持卡人。登记有误的，由同事在收支明细中冲正。"),
+        note=_("立即扣除时长，请当面告知持卡人后再保存。登记有误的，由同事在收支明细中冲正。"),
         icon="ticket",
         group=_("代持卡人办理"),
         frequent=any(goods.withdrawn_on is None for goods in offered_goods),

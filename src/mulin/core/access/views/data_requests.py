@@ -28,13 +28,20 @@ from mulin.core.dates import drop_unknown_time, to_local_date
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, render_printout
 from mulin.core.gate import Viewer
 from mulin.core.people import actions, personal_data, queries
-from mulin.core.people.actions.data_requests import Correction, require_request_unanswered
+from mulin.core.people.actions.data_requests import (
+    Correction,
+    record_answer_told,
+    require_answer_untold,
+    require_request_unanswered,
+    undo_answer_told,
+)
 from mulin.core.people.actions.delegations import RIGHTS
 from mulin.core.people.desk.resident_list import list_more_resident_views, list_resident_tabs
 from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
 from mulin.core.people.forms.data_copy import DataCopyForm
 from mulin.core.people.forms.erasure import ErasureConfirmationForm
 from mulin.core.people.forms.residents import (
+    AnswerToldForm,
     CorrectionRequestForm,
     DataRequestForm,
     RequestAnswerForm,
@@ -209,7 +216,7 @@ def _load_erasure_summary(data_request: DataRequest) -> list[data_request_docume
 
 
 def _list_data_request_history(data_request: DataRequest) -> list[TimelineItem]:
-    actor_names = get_public_actor_names([data_request.recorded_by, data_request.answered_by])
+    actor_names = get_public_actor_names([data_request.recorded_by, data_request.answered_by, data_request.told_by])
     asked_item = TimelineItem(
         drop_unknown_time(data_request.asked_at),
         pgettext("history", "登记申请"),
@@ -227,7 +234,14 @@ def _list_data_request_history(data_request: DataRequest) -> list[TimelineItem]:
     answered_item = TimelineItem(
         drop_unknown_time(data_request.answered_at), data_request.status, answerer, text, icon=icon
     )
-    return [answered_item, asked_item]
+    if data_request.told_at is None:
+        return [answered_item, asked_item]
+
+    is_sent = data_request.told_by == gate.SYSTEM.ref
+    title = _("答复已发送给申请人") if is_sent else _("已告知申请人")
+    teller = "" if is_sent else actor_names.get(data_request.told_by, "")
+    told_item = TimelineItem(drop_unknown_time(data_request.told_at), title, teller, icon="send")
+    return [told_item, answered_item, asked_item]
 
 
 def _build_data_request_detail_page(data_request: DataRequest, viewer: Viewer, now: datetime) -> Record:
@@ -286,7 +300,7 @@ def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: 
             offered=is_open_copy,
             intro="access/copy_traces.html",
             note=_("确认后，您可在两小时内打印或下载副本。交付对象和时间将记入公开台账，该居民也能看到您的查阅记录。"),
-            success=_("已登记交付，请打印副本交给本人。"),
+            success=_("已登记，请打印副本交给本人。"),
         ),
         "correct": Action(
             _("更正资料"),
@@ -306,13 +320,30 @@ def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: 
             success=_("已驳回，请打印答复交给本人。"),
             icon="x",
         ),
+        "told": Action(
+            _("已告知申请人"),
+            lambda form: record_answer_told(request=data_request, by=viewer, now=now, **form.cleaned_data),
+            AnswerToldForm,
+            guard=partial(require_answer_untold, data_request),
+            note=_("请在告知结果或交付书面答复后再登记。"),
+            button=_("保存"),
+            icon="check",
+        ),
+        "untold": Action(
+            _("撤回告知"),
+            lambda _form: undo_answer_told(request=data_request, by=viewer, now=now),
+            offered=data_request.told_at is not None,
+            note=_("将重新通知申请人；无法通知的，列入待办。"),
+            success=_("已撤回。"),
+            icon="undo-2",
+        ),
     }
     if viewer.can("people.erase", data_request.place_path):
         is_open_erasure = is_open and data_request.kind == Kind.ERASURE
         request_actions["erase"] = Action(
             _("删除资料"),
             lambda form: actions.grant_erasure_request(
-                request=data_request, decisions=form.decisions, by=viewer, now=now
+                request=data_request, decisions=form.decisions, told=form.cleaned_data["told"], by=viewer, now=now
             ),
             partial(ErasureConfirmationForm, person=data_request.person if is_open_erasure else None, viewer=viewer),
             offered=is_open_erasure,
@@ -356,7 +387,8 @@ def show_data_request(request: Request, uuid: UUID) -> HttpResponse:
     granting_action = {Kind.COPY: "give", Kind.CORRECTION: "correct", Kind.ERASURE: "erase"}[Kind(data_request.kind)]
     record = _build_data_request_detail_page(data_request, viewer, now)
     request_actions = _build_data_request_actions(data_request, viewer, now)
-    next_step = document_links[0] if document_links else granting_action
+    own_step = "told" if data_request.untold else granting_action
+    next_step = document_links[0] if document_links else own_step
 
     # A record's action "correct" usually leads on to its dates, but here it grants a request for correction.
     links = [*document_links]

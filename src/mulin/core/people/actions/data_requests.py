@@ -14,12 +14,14 @@ from datetime import date, datetime, timedelta
 from functools import partial
 from typing import Any
 
+from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
 from mulin.core.dates import to_act_moment, to_local_date
+from mulin.core.events import DataRequestChanged, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.people import journal
 from mulin.core.people.actions.delegations import RIGHTS
@@ -39,11 +41,12 @@ from mulin.core.places.queries import find_community_of_path, get_community_path
 from mulin.core.records import idempotency
 from mulin.core.records.act_days import build_day_fact, compute_act_moment
 from mulin.core.records.calendar import get_cached_calendar
+from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.recounting import CalendarChange
 from mulin.core.records.sealed_texts import store_sealed_text
 from mulin.core.records.workdays import WorkingCalendar
 from mulin.core.records.writing import RegisterWriter, write_to_register
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, require
 
 ANSWER_DAYS = 15  # a local default
 LONGEST = 1000
@@ -211,9 +214,12 @@ def require_request_unanswered(request: DataRequest) -> None:
 
 @contextmanager
 def _answer_open_request(
-    request: DataRequest, *, kind: str, verb: str, by: Viewer, now: datetime, on: date | None = None
+    request: DataRequest, *, kind: str, verb: str, by: Viewer, now: datetime, told: bool, on: date | None = None
 ) -> Iterator[tuple[RegisterWriter, DataRequest]]:
-    """Lock and yield an open data request of the given kind ("" for any), and save it as answered afterwards."""
+    """Lock and yield an open data request of the given kind ("" for any), and save it as answered afterwards.
+
+    `told` says that the applicant was there to hear the answer.
+    """
     require_permission_at(by, verb, request.place_path)
 
     with write_to_register(by=by, now=now) as writer:
@@ -229,12 +235,51 @@ def _answer_open_request(
         yield writer, current
 
         current.answered_by = by.ref
-        current.save()
         writer.update_thread(current.thread, state=current.state)
+        _save_telling(current, told_at=current.answered_at if told else None, by=by, now=now)
+
+
+def _save_telling(request: DataRequest, *, told_at: datetime | None, by: Viewer, now: datetime) -> None:
+    """Save an answered request with when its applicant was told; until then a message or a task waits."""
+    request.untold = told_at is None
+    request.told_at = told_at
+    request.told_by = by.ref if told_at else ""
+    request.save()
+    publish_event(DataRequestChanged(request.thread.number, now))
+
+
+def require_answer_untold(request: DataRequest) -> None:
+    """Refuse a request that has no answer for its applicant to be told."""
+    require(request.untold, _("该申请没有待告知的答复。"))
+
+
+def record_answer_told(*, request: DataRequest, by: Viewer, now: datetime, on: date | None = None) -> None:
+    """Record that a worker has told the applicant the answer, or handed it over."""
+    require_permission_at(by, "people.edit", request.place_path)
+    with transaction.atomic():
+        current = lock_row_or_404(DataRequest, "thread", pk=request.pk)
+        require_answer_untold(current)
+        told_at = compute_act_moment(on, since=current.answered_at or now, now=now)
+        _save_telling(current, told_at=told_at, by=by, now=now)
+
+
+def undo_answer_told(*, request: DataRequest, by: Viewer, now: datetime) -> None:
+    """Take back that the applicant was told, so that she is told again."""
+    require_permission_at(by, "people.edit", request.place_path)
+    with transaction.atomic():
+        current = lock_row_or_404(DataRequest, "thread", pk=request.pk)
+        if current.told_at:
+            _save_telling(current, told_at=None, by=by, now=now)
 
 
 def grant_copy_request(
-    *, request: DataRequest, by: Viewer, now: datetime, on: date | None = None, chosen: Collection[str] = ()
+    *,
+    request: DataRequest,
+    by: Viewer,
+    now: datetime,
+    on: date | None = None,
+    chosen: Collection[str] = (),
+    told: bool = False,
 ) -> DataRequest:
     """Grant a request for a copy of personal data; the granting worker may print it for a limited time.
 
@@ -243,16 +288,21 @@ def grant_copy_request(
     require_permission_at(by, "people.edit", request.place_path)
     result = build_copy_result(request.person, chosen, by) if chosen and request.person else ""
 
-    with _answer_open_request(request, kind=Kind.COPY, verb="people.edit", by=by, now=now, on=on) as (writer, current):
+    with _answer_open_request(request, kind=Kind.COPY, verb="people.edit", by=by, now=now, told=told, on=on) as (
+        writer,
+        current,
+    ):
         current.state = State.DONE
         current.result = result
         writer.add_entry(current.thread, "rights.given", {"proof": current.proof, **build_day_fact(on, now)})
     return current
 
 
-def grant_correction_request(*, request: DataRequest, by: Viewer, now: datetime, on: date | None = None) -> DataRequest:
+def grant_correction_request(
+    *, request: DataRequest, by: Viewer, now: datetime, on: date | None = None, told: bool = False
+) -> DataRequest:
     """Apply a requested correction through `update_person`; one of field "other" was already made by hand."""
-    with _answer_open_request(request, kind=Kind.CORRECTION, verb="people.edit", by=by, now=now, on=on) as (
+    with _answer_open_request(request, kind=Kind.CORRECTION, verb="people.edit", by=by, now=now, told=told, on=on) as (
         writer,
         current,
     ):
@@ -293,14 +343,17 @@ def _apply_correction(person: Person, correction: Correction, *, by: Viewer, now
 
 
 def refuse_data_request(
-    *, request: DataRequest, reason: str, by: Viewer, now: datetime, on: date | None = None
+    *, request: DataRequest, reason: str, by: Viewer, now: datetime, on: date | None = None, told: bool = False
 ) -> DataRequest:
     """Refuse a data request with a written reason (Personal Information Protection Law, article 50)."""
     clean_reason = collapse_whitespace(reason)[:LONGEST]
     if not clean_reason:
         raise Refusal(_("请填写驳回理由。"))
 
-    with _answer_open_request(request, kind="", verb="people.edit", by=by, now=now, on=on) as (writer, current):
+    with _answer_open_request(request, kind="", verb="people.edit", by=by, now=now, told=told, on=on) as (
+        writer,
+        current,
+    ):
         current.reason, reference = store_sealed_text(clean_reason)
         current.state = State.REFUSED
         writer.add_entry(current.thread, "rights.refused", {"reason": reference, **build_day_fact(on, now)})
@@ -319,7 +372,7 @@ def _summarize_erasures(erasures: list[AppErasureResult], trace_summary: dict[st
 
 
 def grant_erasure_request(
-    *, request: DataRequest, by: Viewer, now: datetime, decisions: TraceDecisions | None = None
+    *, request: DataRequest, by: Viewer, now: datetime, decisions: TraceDecisions | None = None, told: bool = False
 ) -> list[AppErasureResult]:
     """Erase a person's data in every app and their traces in texts, and record what had to be kept and why."""
     require_permission_at(by, "people.erase", request.place_path)
@@ -327,7 +380,10 @@ def grant_erasure_request(
     requester = Person.records.filter(data_requests=request).first()
     plan = plan_trace_erasure(requester, by) if requester else None
 
-    with _answer_open_request(request, kind=Kind.ERASURE, verb="people.erase", by=by, now=now) as (writer, current):
+    with _answer_open_request(request, kind=Kind.ERASURE, verb="people.erase", by=by, now=now, told=told) as (
+        writer,
+        current,
+    ):
         person = current.person
         if person is None or plan is None:
             raise Http404

@@ -341,5 +341,6 @@ class DataRequestData(PersonalModel[DataRequest]):
         rows.delete()
 
     def erase(self, rows: QuerySet[DataRequest], person: Person, by: Viewer, now: datetime) -> None:
+        rows.update(untold=False)  # nothing is left of her earlier answers to tell
         for data_request in rows.select_related("thread", "words", "reason"):
             erase_data_request_texts(data_request, by=by, now=now)

@@ -89,7 +89,7 @@ def _continue_with_known_resident(request: Request, person: Person, place: Place
     placeholders = {"name": person.name, "phone": phone}
     if not viewer.can("people.edit", person.place_path):
         request_record_handover(person=person, to=place, by=viewer, now=timezone.now())
-        messages.success(request, _("未新建档案，已通知原社区核实并转出档案。档案转入后，您会收到待办。"))
+        messages.success(request, _("未新建档案，核实和转出档案已列入原社区的待办。档案转入后，您会收到待办。"))
         return reverse("people:list")
 
     if person.left_on and not person.died:

@@ -26,6 +26,11 @@ class ErasureConfirmationForm(forms.Form):
     """
 
     heard = forms.BooleanField(label=_("已向本人宣读以上内容，本人确认删除"))
+    told = forms.BooleanField(
+        label=_("申请人在场，当面答复"),
+        required=False,
+        help_text=_("删除后查不到联系方式。申请人不在场的，请先约定如何领取答复。"),
+    )
 
     def __init__(self, *args: Any, person: Person | None, viewer: Viewer, **options: Any) -> None:
         super().__init__(*args, **options)

@@ -204,9 +204,18 @@ class OwnErasureForm(forms.Form):
 
 
 class RequestAnswerForm(forms.Form):
-    """The form for the day on which a data subject request was answered."""
+    """The form for the day on which a data subject request was answered, and whether the applicant was there."""
 
+    told = forms.BooleanField(
+        label=_("申请人在场，当面答复"), required=False, help_text=_("不勾选的，将通知申请人；无法通知的，列入待办。")
+    )
     on = ActDayField(label=_("答复日期"))
+
+
+class AnswerToldForm(forms.Form):
+    """The form for the day on which an applicant was told the answer to a data subject request."""
+
+    on = ActDayField(label=_("告知日期"))
 
 
 class RequestRefusalForm(RequestAnswerForm):
@@ -218,4 +227,4 @@ class RequestRefusalForm(RequestAnswerForm):
         help_text=_("理由将告知本人，请表述清楚"),
         widget=forms.Textarea(attrs={"rows": 3}),
     )
-    field_order = ("reason", "on")
+    field_order = ("reason", "told", "on")

@@ -347,7 +347,8 @@ class DataRequest(models.Model):
 
     It has its own register number, so that the resident can ask what became of it. The request's text and
     the reason for a refusal are sealed. `result` holds the counts of an erasure, and stays when `person`
-    is gone; of a copy, it says which traces were chosen.
+    is gone; of a copy, it says which traces were chosen. An answer is `untold` until the applicant has it; of
+    one from an earlier release that is not known, and it has neither `untold` nor `told_at`.
     """
 
     class Kind(models.TextChoices):
@@ -398,6 +399,9 @@ class DataRequest(models.Model):
     answered_by = models.CharField(max_length=60, blank=True)
     reason = models.OneToOneField("records.Sealed", on_delete=models.PROTECT, null=True, related_name="+")
     result = models.TextField(blank=True)
+    untold = models.BooleanField(default=False, db_default=False)
+    told_at = models.DateTimeField(null=True, blank=True)
+    told_by = models.CharField(max_length=60, blank=True, default="", db_default="")
 
     class Meta:
         indexes = [models.Index(fields=["state", "due_on"])]
@@ -409,6 +413,13 @@ class DataRequest(models.Model):
     def status(self) -> str:
         """The label of the request's state on staff pages."""
         return str(REQUEST_STATUS[self.state])
+
+    @property
+    def applicant(self) -> Person | None:
+        """Whoever made the request, if they have a record; the next of kin of somebody who died have none here."""
+        if self.proof == self.Proof.KIN:
+            return None
+        return self.delegate if self.proof == self.Proof.DELEGATE else self.person
 
 
 REQUEST_STATUS: dict[str, str | Promise] = {"open": _("待答复"), "done": _("已办理"), "refused": _("已驳回")}
