@@ -16,7 +16,7 @@ from mulin.apps.sharing.actions import request_expiry
 from mulin.apps.surveys.actions import lifecycle as surveys
 from mulin.apps.timebank.actions import anchoring, claims
 from mulin.apps.timebank.actions import departures as help_departures
-from mulin.apps.voice.actions import deadlines, holidays, unit_contacts, verdicts, withdrawals
+from mulin.apps.voice.actions import deadlines, holidays, overdue_notices, unit_contacts, verdicts, withdrawals
 from mulin.core.access import rate_limits
 from mulin.core.access.actions import seal_pending_access_log
 from mulin.core.dates import to_local_date
@@ -83,6 +83,7 @@ def _apply_time_triggered_changes(now: datetime) -> None:
     deadlines.resume_expired_pauses(now=now)
     _follow_working_calendar(now)
     deadlines.escalate_overdue_matters(now=now)
+    overdue_notices.notify_of_overdue_matters(now=now)
     pair_ending.end_pairs_of_departed_people(now=now)
     absence.end_expired_absences(now=now)
     pairing.begin_agreed_pairs(now=now)

@@ -10,6 +10,7 @@ from uuid import UUID
 from django import forms
 from django.contrib import messages
 from django.core.paginator import Paginator
+from django.db import transaction
 from django.db.models import QuerySet
 from django.http import HttpResponse
 from django.shortcuts import redirect
@@ -19,6 +20,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.apps.culture.models import Association
+from mulin.apps.voice.actions.unit_contacts import follow_unit_mobile
 from mulin.apps.voice.desk.matter_export import export_matters_if_requested
 from mulin.apps.voice.desk.unit_contacts import build_unit_contact_actions
 from mulin.apps.voice.models import Matter
@@ -257,9 +259,16 @@ def _build_organisation_page_context(
 
 def _build_edit_action(organisation: Group, viewer: Viewer, now: datetime) -> Action:
     initial = {name: getattr(organisation, name) for name in ("name", "name_en", "phone", "hours", "answers")}
+
+    def save(form: forms.Form) -> None:
+        old_mobile = get_unit_reach(organisation).mobile
+        with transaction.atomic():
+            actions.update_group(group=organisation, by=viewer, now=now, **form.cleaned_data)
+            follow_unit_mobile(Group.objects.get(pk=organisation.pk), old_mobile, now)
+
     return Action(
         _("编辑单位"),
-        lambda form: actions.update_group(group=organisation, by=viewer, now=now, **form.cleaned_data),
+        save,
         partial(GroupForm, initial={**initial, "based_on": actions.compute_group_version(organisation)}),
         note=_("名称、电话和接听时间将对外公开。"),
         button=_("保存"),

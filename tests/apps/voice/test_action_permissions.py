@@ -32,7 +32,7 @@ from mulin.apps.voice.actions import (
     call_attempts,
     categories,
     commitments,
-    correcting,
+    danger_answers,
     danger_question,
     deadlines,
     dispatches,
@@ -77,6 +77,7 @@ from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.transition import lock_matter
 from mulin.apps.voice.models import Commitment, Dispatch, Learnt, Matter, Sheet, Voice
+from mulin.apps.voice.queries.job_sheet import load_job_sheet
 from mulin.apps.voice.queries.speaker_choices import SpeakerChoice
 from mulin.apps.voice.rules import petition
 from mulin.core.gate import Viewer
@@ -99,7 +100,6 @@ UNCHECKED = {
     intake.record_voice: Open("anybody may speak, also without an account"),
     linking.record_voice_about_matter: Open("anybody may speak, and only the voice that she records is linked"),
     bulk.run_bulk_action: Open("it only repeats the action it is given, which checks"),
-    correcting.notify_units: Step(matter_corrections.correct_matter_urgency),
     require_named_people_present: Step(tickets.record_hotline_ticket),
     categories.record_category_decision: Step(matters.open_matter),
     matter_creation.create_voice_links: Step(linking.link_voice_to_matter),
@@ -244,6 +244,13 @@ def test_who_may_tell_a_unit_and_set_where_it_is_reached(s: Scene) -> None:
     robot = {"robot_url": "https://qyapi.weixin.qq.com/cgi-bin/webhook/send?key=made-up"}
     do(unit_contacts.set_unit_contact, unit=s.world.property, addresses=robot)
     do(dispatches.resend_dispatch, number=number, dispatch=dispatch)
+
+
+@who_may({danger_answers.report_going_at_once: HOLDER, danger_answers.report_unable_to_go: HOLDER})
+def test_who_may_answer_a_danger(s: Scene) -> None:
+    open_matter(s)
+    s.do(danger_answers.report_going_at_once, job=load_job_sheet(Dispatch.objects.get()), by=s.world.unit)
+    s.do(danger_answers.report_unable_to_go, job=load_job_sheet(Dispatch.objects.get()), text="", by=s.world.unit)
 
 
 @who_may(

@@ -50,7 +50,6 @@ from tests.news_stories import list_stories
 from tests.world import NOON, World, build_jpeg, later
 
 SEVEN_DAYS = end_of_day(date(2026, 3, 9))  # the deadline of an ordinary matter that was reported at NOON
-ANY_UNIT = "u"  # what the number of every notification to a unit begins with
 ANYBODY = ""
 
 
@@ -86,9 +85,13 @@ def ring_speaker(world: World, number: str, hours: float) -> None:
 
 
 def read_pending(recipient: str) -> str:
-    """Join the texts of the pending notifications to a voice's speaker (by its number), to ANY_UNIT or to ANYBODY."""
+    """Join the texts of the pending notifications to a voice's speaker (by its number), or to ANYBODY."""
     pending_notifications = Notification.objects.filter(done_at=None, number__startswith=recipient).order_by("pk")
     return "".join(pending_notifications.values_list("text", flat=True))
+
+
+def list_news_for_unit() -> set[str]:
+    return set(Dispatch.objects.get().pending_news)
 
 
 def read_public_history() -> str:
@@ -196,7 +199,7 @@ def test_a_result_can_be_reported_again_after_it_was_taken_back(world: World) ->
         assert (matter.phase, matter.due_at) == ("promised", end_of_day(date(2026, 3, 5)))
         assert Commitment.objects.get().delivered_at is None
 
-    assert "社区已撤回" in read_pending(ANY_UNIT)
+    assert list_news_for_unit() == {"resumed"}
 
     assert_verifies()
 
@@ -308,7 +311,7 @@ def test_raised_urgency_counts_from_now_and_brings_the_promise_forward(world: Wo
     # The 2 hours of "danger" run from the correction, at noon on 3 March, and the promise moves to that day too.
     assert (matter.klass, matter.due_at) == ("danger", later(days=1, hours=2))
     assert Commitment.objects.get().due_on == date(2026, 3, 3)
-    assert "有危险" in read_pending(ANY_UNIT)
+    assert list_news_for_unit() == {"danger", "date"}
     assert "有危险" in read_pending(number)
 
     matter = matter_corrections.correct_matter_urgency(
@@ -391,7 +394,6 @@ def test_replaced_photo_is_hidden_from_the_unit_until_it_is_erased(world: World)
     shown_uuids = [photo.uuid for supplement in supplements for photo in supplement.photos]
     assert shown_uuids == [new_photo.uuid]
     assert Voice.objects.get().state == "linked"
-    assert "反映人的照片已更正" in read_pending(ANY_UNIT)
 
     intake.withdraw_voice(number=number, forget=True, by=slip, now=later(hours=2))
     assert not Attachment.objects.exists()
@@ -436,6 +438,6 @@ def test_a_second_unit_taken_off_loses_the_matter(world: World) -> None:
     assistance.add_assisting_unit(text="查水管", **arguments)
     assistance.remove_assisting_unit(text="选错了", **arguments)
 
-    assert read_pending(ANY_UNIT) == ""
+    assert not Dispatch.objects.get(unit=world.water).awaits_proof
     assert not list_unit_matters((world.water.pk,)).exists()
     assert_verifies()

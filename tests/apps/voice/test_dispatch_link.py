@@ -386,8 +386,17 @@ def test_a_return_stands_after_ten_minutes_or_a_reassignment(
     assert Matter.objects.get().holder != world.property
 
 
-@pytest.mark.parametrize("ending", ["reassigned", "revoked", "closed"])
-def test_a_dead_link_shows_a_telephone_and_nothing_of_the_matter(world: World, number: str, ending: str) -> None:
+@pytest.mark.parametrize(
+    ("ending", "reason"),
+    [
+        ("reassigned", "不用去了 已改由自来水营业所办。"),
+        ("closed", "不用去了 居民已确认解决"),
+        ("revoked", ""),
+    ],
+)
+def test_a_dead_link_shows_a_telephone_and_at_most_the_title_and_why(
+    world: World, number: str, ending: str, reason: str
+) -> None:
     link = get_link(world.property)
     page = open_link(link)
     (photo_url,) = page.main.xpath(".//img/@src")
@@ -404,9 +413,10 @@ def test_a_dead_link_shows_a_telephone_and_nothing_of_the_matter(world: World, n
 
     dead = open_link(link)
     assert dead.status == 410
-    assert dead.text.startswith("这个链接已不能使用")
-    assert dead.text.endswith("000-87654321")
-    assert TITLE not in dead.content.decode()
+    assert dead.text.startswith(f"{TITLE} {number} {reason}" if reason else "这个链接已不能使用")
+    assert dead.main.xpath(".//a/@href") == ["tel:00087654321"]
+    assert (TITLE in dead.content.decode()) == bool(reason)
+    assert DISPATCH_TEXT not in dead.content.decode()
     assert page.open(photo_url).status == 404
     for answer in ("done", "call", "back"):
         assert Page(Client(), link, {"do": answer, "step": "delivered_0"}).status == 410

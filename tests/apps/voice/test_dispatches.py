@@ -16,7 +16,7 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import assistance, evaluations, finishing, intake, matters, unit_actions
+from mulin.apps.voice.actions import evaluations, finishing, intake, matters, unit_actions
 from mulin.apps.voice.actions.meetings import on_resolution_in_force
 from mulin.apps.voice.dispatch_links import find_dispatch_by_token, get_dispatch_token
 from mulin.apps.voice.models import Dispatch, UnitContact
@@ -26,7 +26,6 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.jobs.running import run_next_job
 from mulin.core.notifications.gateways import aliyun, group_robot
-from mulin.core.notifications.models import Notification
 from mulin.core.places.models import Place
 from tests.browsers import signed_in
 from tests.browsing import Page
@@ -254,18 +253,6 @@ def test_nothing_is_sent_to_a_unit_that_has_lost_the_matter(world: World, outbox
     assert list_running_units() == ["自来水营业所"]
 
 
-def test_a_unit_that_knew_of_a_matter_hears_of_its_reassignment(world: World, worker: Client) -> None:
-    number = assign(world, world.property)
-    open_page(worker, number).press("我已告知")
-    calls = Notification.objects.filter(app="direct", done_at=None)
-
-    matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=NOON)
-    assert [call.text for call in calls.all()] == ["“楼道灯不亮”：已改派给其他单位，贵单位无需再办。"]
-
-    matters.assign_matter_to_unit(number=number, unit=world.property, by=world.worker, now=NOON)
-    assert not calls.exists()  # the first unit has it again, and the second never knew
-
-
 def test_a_template_gets_only_the_end_of_the_link_and_the_receipt_is_proof(
     world: World, provider: Aliyun, settings: Any
 ) -> None:
@@ -456,29 +443,6 @@ def test_a_handover_is_dispatched_and_its_undoing_gives_the_first_unit_its_dispa
     unit_actions.undo_matter_acceptance(number=number, by=world.water_unit, now=NOON)
     assert Dispatch.objects.get(unit=world.property, ended_at=None) == first_dispatch
     assert list_tasks(world.worker) == []
-
-
-def test_an_assisting_unit_is_one_call_and_hears_of_its_release_only_if_it_knew(world: World, worker: Client) -> None:
-    number = assign(world, world.committee)
-    arguments: dict[str, Any] = {
-        "number": number,
-        "unit": world.water,
-        "text": "查水管",
-        "by": world.worker,
-        "now": NOON,
-    }
-    to_units = Notification.objects.filter(app="direct")
-
-    assistance.add_assisting_unit(**arguments)
-    assert list_tasks(world.worker) == ["voice.dispatch_call", "voice.handle"]
-    assistance.remove_assisting_unit(**arguments)
-    assert list_tasks(world.worker) == ["voice.handle"]
-    assert not to_units.exists()
-
-    assistance.add_assisting_unit(**arguments)
-    open_page(worker, number).press("我已告知")
-    assistance.remove_assisting_unit(**arguments)
-    assert [notification.text for notification in to_units] == ["“楼道灯不亮”：已取消贵单位的协办任务。"]
 
 
 def test_a_reopened_matter_must_reach_the_same_unit_again(world: World) -> None:

@@ -192,7 +192,7 @@ def test_a_plan_beyond_the_limit_is_reviewed_by_somebody_else(world: World, auth
     assert list_own_tasks(reviewer) == ["voice.later_day"]
 
     open_page(world, reviewer, number).follow_main_button().press("同意延期")
-    assert list_own_tasks(reviewer) == []
+    assert list_own_tasks(reviewer) == ["voice.dispatch_call"]  # to tell the firm
     assert read_public_step(number) == "桂花新村物业已列入计划，12月1日前完成下一步。立项"
 
 
@@ -225,7 +225,7 @@ def test_a_merged_matter_asks_for_nothing_until_the_merge_is_undone(world: World
     merged = give_matter_to(world, world.committee)
 
     matter_merging.merge_matters(into=kept, reason="同一件事", **act_as(WORKER, merged))
-    assert list_own_tasks(WORKER) == []
+    assert list_own_tasks(WORKER) == ["voice.dispatch_call"]  # to tell the other matter's firm
     assert read_public_step(kept) == "已交给桂花新村物业，请其在3月9日前答复。"
 
     matter_merging.unmerge_matter(reason="不是一件事", **act_as(WORKER, merged))

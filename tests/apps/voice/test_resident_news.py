@@ -23,7 +23,6 @@ def test_a_step_names_the_matter_the_unit_and_what_it_wrote(world: World) -> Non
     unit_actions.report_matter_progress(number=number, text="灯泡买了", by=world.unit, now=later(hours=2))
 
     messages = Notification.objects.order_by("pk")
-    assert messages.first().text == "您反映的“楼道灯”，社区已受理。"
     assert messages.last().text == "您反映的“楼道灯”，桂花新村物业反馈了进展：灯泡买了。"
 
 

@@ -10,7 +10,7 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import intake
+from mulin.apps.voice.actions import intake, unit_actions
 from mulin.apps.voice.actions.linking import link_voice_to_matter
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.receipt_tags import build_speaker_link
@@ -172,6 +172,7 @@ def test_registered_resident_gets_messages_at_the_number_given(world: World, wor
 def test_link_in_a_message_can_stop_messages_but_give_no_consent(world: World, outbox: Path) -> None:
     _phone, number = report_with_messages(world)
     accept_and_assign(world, number)
+    unit_actions.report_matter_progress(number=number, text="灯买了", by=world.worker, now=timezone.now())
 
     other_phone = Phone().open(build_speaker_link(Voice.objects.get()))
     assert other_phone.client.post(f"/slip/{number}/choice/", {"on": "call"}).status_code == 404
@@ -189,6 +190,7 @@ def test_failed_message_becomes_a_call(world: World, outbox: Path, monkeypatch: 
     monkeypatch.setattr(backends.FileBackend, "send", refuse)
     _phone, number = report_with_messages(world)
     accept_and_assign(world, number)
+    unit_actions.report_matter_progress(number=number, text="灯买了", by=world.worker, now=timezone.now())
 
     assert deliver_messages(outbox) == []
     assert list_pending_ways() == {"call"}

@@ -18,6 +18,7 @@ from django.utils import timezone
 from mulin.apps.voice.actions import evaluations, intake, speaker_corrections
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.location import parse_problem_location
+from mulin.apps.voice.actions.unit_actions import report_matter_progress
 from mulin.apps.voice.models import Evaluation, Matter, Voice
 from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
 from mulin.core import gate
@@ -56,6 +57,7 @@ def test_card_slip_and_messages_follow_and_the_register_has_both_references(worl
     wang = world.wang
     namesake = create_namesake(world)
     (number,) = create_matter_of_speakers(world, [Speaker(person=wang)], done=False)
+    report_matter_progress(number=number, text="灯买了", by=world.worker, now=later(hours=2))
 
     assert Notification.objects.filter(number=number, person=wang, done_at=None).exists()
 

@@ -58,7 +58,7 @@ def test_worker_who_asked_for_an_extension_cannot_approve_it(world: World, numbe
     assert list_task_due_days(world.colleague, days=1) == {"voice.later_day": date(2026, 3, 5)}
 
     matters.decide_extension_request(number=number, agreed=True, by=world.colleague, now=later(hours=4))
-    assert list_task_due_days(world.colleague, days=4) == {}
+    assert list_task_due_days(world.colleague, days=4) == {"voice.dispatch_call": date(2026, 3, 2)}  # to tell the unit
 
 
 @pytest.mark.both_databases

@@ -342,6 +342,7 @@ def test_a_confidential_caller_is_named_in_nothing_public_and_on_no_sheet(world:
     accept_ticket(world, number)
     with pytest.raises(Refusal, match="保密"):
         unit_actions.reply_to_evaluation(text="已致电 0000-0001-001", **arguments)
+    unit_actions.reply_to_evaluation(text="已上门查看", **arguments)
 
     # Her name and number are those of the resident `world.wang`. Notifications about the ticket exist, but are
     # addressed by the voice's number alone and linked to no resident.

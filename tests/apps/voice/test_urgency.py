@@ -315,7 +315,10 @@ def test_later_words_are_a_task_until_dealt_with(
 
     # `seen` is the number of later additions that the worker's page showed.
     worker.post(f"/desk/attend/{number}/", {"step": step, "seen": "1"})
-    assert set(list_tasks(world.worker)) <= {"voice.waiting"}
+    is_news_for_unit = (state, task) == ("running", "voice.danger")
+    assert set(list_tasks(world.worker)) - {"voice.waiting"} == (
+        {"voice.dispatch_urgent"} if is_news_for_unit else set()
+    )
 
 
 def test_words_with_a_judgement_or_a_recurrence_are_read(world: World) -> None:
@@ -357,7 +360,7 @@ def test_danger_that_joins_an_ordinary_matter_keeps_its_task(world: World) -> No
 
     linking.link_voice_to_matter(voice=gas_number, matter=matter_number, by=world.worker, now=timezone.now())
 
-    assert list_tasks(world.worker) == ["voice.danger"]
+    assert list_tasks(world.worker) == ["voice.danger", "voice.dispatch_urgent"]
 
 
 def test_a_resident_who_disagrees_after_acceptance_reads_no_staff_words(world: World) -> None:

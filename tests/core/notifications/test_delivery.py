@@ -73,7 +73,6 @@ def test_a_step_is_told_with_what_was_written_to_it(world: World) -> None:
     unit_actions.report_matter_progress(number=number, text="灯买好了，\n明天来装", by=world.unit, now=NOON)
 
     assert list(Notification.objects.order_by("pk").values_list("text", flat=True)) == [
-        "您反映的“楼道灯”，社区已受理。",
         "您反映的“楼道灯”，桂花新村物业承诺3月4日前办好：换灯。",
         "您反映的“楼道灯”，桂花新村物业反馈了进展：灯买好了， 明天来装。",
     ]
@@ -106,9 +105,9 @@ def test_every_step_is_one_line_on_the_list_until_she_is_told(world: World) -> N
     (line,) = queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
 
     assert (line.number, line.way, line.contact.name) == (number, Channel.CALL, world.wang.name)
-    assert len(line.texts) == 2  # it became a matter and somebody is asked; then it was promised
+    assert len(line.texts) == 1  # its promise; nobody rings to say that it was accepted
     assert all(WORDS not in text.text for text in line.texts)
-    assert "承诺" in line.texts[1].text
+    assert "承诺" in line.texts[0].text
     assert not list(queries.list_recipients_to_call_or_visit(world.stranger))
 
     with pytest.raises(Http404):
@@ -296,7 +295,7 @@ def test_notifications_expire_after_a_month(world: World) -> None:
     expired_after_31_days = actions.expire_stale_notifications(now=NOON + timedelta(days=31))
 
     assert expired_after_29_days == 0
-    assert expired_after_31_days == 2
+    assert expired_after_31_days == 1
     assert not list(queries.list_recipients_to_call_or_visit(world.worker))
 
 

@@ -137,7 +137,8 @@ def deliver_matter_news(world: World, way: str, hour: int = 10) -> str:
 
 def read_delivery_states() -> set[tuple[str, str]]:
     """Return each notification's channel and outcome. The outcome is "" while it is still pending."""
-    return set(Notification.objects.values_list("way", "outcome"))
+    lapsed_acceptance = {"kind": "voice.taken_in", "outcome": "lapsed"}  # which never becomes a call
+    return set(Notification.objects.exclude(**lapsed_acceptance).values_list("way", "outcome"))
 
 
 def test_signature_of_the_providers_worked_example() -> None:

@@ -131,7 +131,7 @@ def test_failed_message_is_retried_with_backoff_and_then_goes_to_the_call_list(
 
     (line,) = queries.build_recipient_rows(list(queries.list_recipients_to_call_or_visit(world.worker)))
     assert line.way == Channel.CALL
-    assert len(line.texts) == 2  # the second matter was accepted and promised
+    assert len(line.texts) == 1  # the second matter's promise
 
 
 @pytest.mark.parametrize("way", [*GATEWAY_SETTINGS, Channel.CALL])
@@ -146,7 +146,7 @@ def test_person_who_withdrew_consent_is_neither_messaged_nor_called(
     run_delivery(at(19))
 
     assert gateway.sent == []
-    assert set(Notification.objects.values_list("way", flat=True)) == {Channel.VISIT}
+    assert set(Notification.objects.filter(done_at=None).values_list("way", flat=True)) == {Channel.VISIT}
 
     # A preference that is set after the withdrawal counts as a new wish to be contacted.
     actions.set_notification_preference(
@@ -170,7 +170,8 @@ def test_consent_withdrawn_while_the_job_runs_stops_the_message(world: World, ga
     run_delivery(at(10))
 
     assert len(gateway.sent) == 1
-    assert set(Notification.objects.filter(person=served_second).values_list("way", flat=True)) == {Channel.VISIT}
+    pending = Notification.objects.filter(person=served_second, done_at=None)
+    assert set(pending.values_list("way", flat=True)) == {Channel.VISIT}
 
 
 def test_message_with_new_lines_gets_a_new_idempotency_key(world: World, gateway: type[Recorder]) -> None:
@@ -210,7 +211,7 @@ def test_person_with_two_matters_is_called_once_and_moves_back_after_a_missed_ca
     lis_number = create_promised_matter(world, Speaker(person=world.li), now=at(12))
     wangs_row, lis_row = list_call_rows()
 
-    assert len(wangs_row.texts) == 4  # two for each matter
+    assert len(wangs_row.texts) == 2  # one for each matter
     assert lis_row.number == lis_number
 
     actions.record_contact_attempt(numbers=[wangs_row.number], reached=False, by=world.worker, now=at(13))

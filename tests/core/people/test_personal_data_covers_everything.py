@@ -138,7 +138,7 @@ NOBODY = {
     "voice.Decision": "which category a worker chose for a public matter",
     "voice.Learnt": "weights of pieces of up to three characters; emptied the night after words it had read are erased",
     "voice.VoiceLink": "ties a voice to a matter; the voice is covered",
-    "voice.Dispatch": "whether a unit has a matter, and the unit's mobile; no resident",
+    "voice.Dispatch": "what a unit was told, and its mobile; digests of a report's texts end with its key",
     "voice.UnitContact": "addresses of a unit, without names; no resident",
     "voice.Assistance": "which unit helps with a matter",
     "voice.NextStep": "which staff or unit must act on a matter; no resident",

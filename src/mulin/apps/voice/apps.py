@@ -39,6 +39,7 @@ class VoiceConfig(AppConfig):
         from mulin.apps.voice.actions import (
             consent,
             consequences,
+            dispatch_backfill,
             faults,
             help_calls,
             meetings,
@@ -63,6 +64,7 @@ class VoiceConfig(AppConfig):
         contacts.register(notifying.APP, notifying.get_speaker_contacts)
         kinds.register(notifying.ASSESSMENT)
         kinds.register(notifying.KEPT_SAY)
+        kinds.register(notifying.TAKEN_IN)
         history.register_history()
         profile.register_profile()
         retention.register_retention()
@@ -74,6 +76,7 @@ class VoiceConfig(AppConfig):
         _register_jobs()
         post_migrate.connect(defaults.create_voice_defaults, sender=self)
         post_migrate.connect(projection.backfill_matter_rounds, sender=self)
+        post_migrate.connect(dispatch_backfill.backfill_dispatch_facts, sender=self)
         post_migrate.connect(next_steps.backfill_next_steps, sender=self)
         checks.register_checks()
         news.register_news()
@@ -96,11 +99,12 @@ class VoiceConfig(AppConfig):
 
 
 def _register_jobs() -> None:
-    from mulin.apps.voice.actions import alarms, classifier_training, dispatch_sending, recordings
+    from mulin.apps.voice.actions import alarms, classifier_training, dispatch_sending, overdue_notices, recordings
     from mulin.apps.voice.wechat import media
 
     alarms.register_alarm_job()
     classifier_training.register_training_job()
     dispatch_sending.register_dispatch_jobs()
     media.register_media_job()
+    overdue_notices.register_overdue_reminder_job()
     recordings.register_audio_conversion_job()

@@ -16,6 +16,7 @@ from mulin.apps.voice.models import Dispatch
 from mulin.core.access import tokens
 from mulin.core.access.actor_names import LINK_HOLDER
 from mulin.core.gate import Viewer
+from mulin.core.records.restores import count_skipped_numbers
 from mulin.core.web.public_links import to_public_url
 
 # 47 bits. The token must fit a variable of an SMS template, so guessing is held back by a rate limit too.
@@ -23,6 +24,7 @@ TOKEN_LENGTH = 8
 _FORMER_ALPHABET = string.ascii_letters + string.digits  # of links that may still be in use
 _ALPHABET = "".join(character for character in _FORMER_ALPHABET if character not in "Il1O0")  # it may be typed
 _MAC_PURPOSE = "dispatch-link"
+_SKIPPED_NUMBERS_PER_SERIAL = 400  # a restore skips at least 25 serials, and their column ends at 32,767
 
 
 def _derive_token(dispatch: Dispatch, secret: str | bytes | None = None, alphabet: str = _ALPHABET) -> str:
@@ -39,6 +41,16 @@ def _derive_token(dispatch: Dispatch, secret: str | bytes | None = None, alphabe
 def compute_link_mac(dispatch: Dispatch) -> str:
     """Return the value for `link_mac` that makes the link of a dispatch's present `link_serial` work."""
     return tokens.compute_mac(_MAC_PURPOSE, _derive_token(dispatch))
+
+
+def replace_dispatch_link(dispatch: Dispatch) -> None:
+    """Give a dispatch of a locked matter a new link, which ends the old one."""
+    # A link that was made in a restore's lost hours may have gone to somebody else.
+    last_lost_serial = count_skipped_numbers() // _SKIPPED_NUMBERS_PER_SERIAL
+    dispatch.link_serial = max(dispatch.link_serial, last_lost_serial) + 1
+    dispatch.link_mac = compute_link_mac(dispatch)
+    dispatch.link_revoked_at = None
+    dispatch.save(update_fields=["link_serial", "link_mac", "link_revoked_at"])
 
 
 def is_link_alive(dispatch: Dispatch) -> bool:

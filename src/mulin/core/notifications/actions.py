@@ -162,6 +162,7 @@ def on_consent_withdrawn(event: ConsentWithdrawn) -> None:
         )
         if event.subject:
             pending_notifications = pending_notifications.filter(number=event.subject)
+        delivery_records.expire_gateway_only_notifications(pending_notifications, event.at)
         pending_notifications.update(way=Channel.VISIT, ready_at=event.at)
 
 
@@ -201,6 +202,8 @@ def set_notification_channels_and_times(messages: Sequence[tuple[Addressee, Noti
         notification.way, pace = _choose_channel_and_frequency(draft, preferences, now, must_reach=must_reach)
         if kind.at_once:
             pace = Pace.ONCE
+        if kind.is_gateway_only and notification.way in MANUAL_CHANNELS:
+            notification.way = Channel.NONE
 
         if notification.way in MANUAL_CHANNELS:
             notification.ready_at = now

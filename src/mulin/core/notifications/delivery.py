@@ -231,9 +231,9 @@ def fall_back_to_call_or_visit(notifications: list[Notification], now: datetime)
         person = notifications[0].person
         has_phone = person is None or person.phone or _find_requested_mobile(notifications[0])
         way = Channel.CALL if has_phone else Channel.VISIT
-        _filter_pending_notifications(notifications).filter(way=notifications[0].way).update(
-            way=way, ready_at=now, tries=0
-        )
+        unsent = _filter_pending_notifications(notifications).filter(way=notifications[0].way)
+        delivery_records.expire_gateway_only_notifications(unsent, now)
+        unsent.update(way=way, ready_at=now, tries=0)
 
 
 def _could_arrive_twice(notification: Notification, gateway: backends.GatewayBackend | None, now: datetime) -> bool:

@@ -72,6 +72,11 @@ def expire_pending_notifications(notifications: QuerySet[Notification], now: dat
     return notifications.filter(done_at=None).update(done_at=now, outcome=Notification.Outcome.LAPSED)
 
 
+def expire_gateway_only_notifications(notifications: QuerySet[Notification], now: datetime) -> None:
+    """Expire those of the given notifications that are not worth the call or visit that they are about to become."""
+    expire_pending_notifications(notifications.filter(kind__in=kinds.list_gateway_only_kinds()), now)
+
+
 def expire_outdated_notifications(
     notifications: Sequence[Notification], current: Sequence[Notification], now: datetime
 ) -> int:

@@ -31,6 +31,7 @@ class NotificationKind:
     `on_taken_back(row, now)` undoes `on_told` when a provider's receipt says that the message did not arrive.
     With `at_once` the message does not wait for a digest.
     With `never_muted` it is passed on at once, even to a person who asked for no notifications, without any hook.
+    With `is_gateway_only` it is not worth a call or a visit, and lapses where it would become one.
     """
 
     name: str
@@ -40,6 +41,7 @@ class NotificationKind:
     at_once: bool = False
     never_muted: bool = False
     on_taken_back: Callable[[Notification, datetime], None] | None = None
+    is_gateway_only: bool = False
 
 
 _kinds: Registry[str, NotificationKind] = Registry()
@@ -58,6 +60,11 @@ def get_notification_kind(name: str) -> NotificationKind:
 def list_awaited_kinds() -> list[str]:
     """Return the names of the notification kinds whose app waits for their delivery."""
     return [kind.name for kind in _kinds.values() if kind.on_told]
+
+
+def list_gateway_only_kinds() -> list[str]:
+    """Return the names of the notification kinds that no worker passes on."""
+    return [kind.name for kind in _kinds.values() if kind.is_gateway_only]
 
 
 def list_reworded_kinds() -> list[str]:

@@ -55,8 +55,8 @@ class Notification(models.Model):
     """One message for one person; `number` is the recipient's own register number, `about` that of its topic.
 
     `kind` names a registered notification kind, `short` holds its short form, `dates` the data that
-    `appointments` compares, and `link` the path of a page with more. `announced_at` is set once it was handed
-    to a gateway, so that the recipient may have seen some of it.
+    `appointments` or its app compares, and `link` the path of a page with more. `announced_at` is set once it was
+    handed to a gateway, so that the recipient may have seen some of it.
     """
 
     class Outcome(models.TextChoices):
@@ -104,7 +104,7 @@ class Notification(models.Model):
     @property
     def needed_by(self) -> datetime | None:
         """Return when the recipient must know: the first date the message mentions, or its expiry."""
-        return datetime.fromisoformat(self.dates["first"]) if self.dates else self.stale_at
+        return datetime.fromisoformat(self.dates["first"]) if "first" in self.dates else self.stale_at
 
 
 DELIVERED_OUTCOMES = (Notification.Outcome.TOLD, Notification.Outcome.SENT, Notification.Outcome.READ)

@@ -7,7 +7,7 @@ from datetime import datetime
 
 from django.db.models import QuerySet
 
-from mulin.core.notifications import actions, delivery_records
+from mulin.core.notifications import actions, delivery_records, kinds
 from mulin.core.notifications.actions import Addressee
 from mulin.core.notifications.models import DATE_KIND_PREFIX, DELIVERED_OUTCOMES, Channel, Notification
 
@@ -87,4 +87,6 @@ def resend_to_corrected_phone(
         if notification.way == Channel.SMS and not by_text_message:
             notification.way = Channel.CALL
             notification.ready_at = now
+        if notification.way == Channel.CALL and kinds.get_notification_kind(notification.kind).is_gateway_only:
+            notification.way = Channel.NONE
     return Notification.objects.bulk_create(notification for notification in copies if notification.way != Channel.NONE)

@@ -8,7 +8,6 @@ from datetime import date, datetime
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import correcting
 from mulin.apps.voice.actions.photos import Photo, store_public_photos
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
 from mulin.apps.voice.actions.unit_words import note_unit_words
@@ -21,7 +20,6 @@ from mulin.apps.voice.rules.state import LIVE
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.notifications import delivery_records, retracting
 from mulin.core.refusals import require
 
 MAX_PART_LENGTH = 300
@@ -105,29 +103,17 @@ def report_assistance(
         hashes = store_public_photos(locked.matter, photos, role="before", now=now)
         note_unit_words(locked, text)
         _apply_assistance_entry(locked, ASSISTANCE_REPORTED, unit, text.strip(), done=done, photos=hashes)
-        if str(unit.uuid) in by.groups:  # it has seen the request, so nobody needs to ring it
-            delivery_records.expire_pending_notifications(
-                correcting.select_notifications_to_unit(locked.matter, unit), now
-            )
         return locked.save_and_notify()
 
 
 def remove_assisting_unit(
     *, number: str, unit: Group, text: str, by: Viewer, now: datetime, key: str = "", on: date | None = None
 ) -> Matter:
-    """Take an assisting unit off a matter with a public reason, and tell it so."""
+    """Take an assisting unit off a matter with a public reason."""
     with matter_transaction(number, "matter.open", by=by, now=now, key=key, on=on) as locked:
         if locked.is_replay:
             return locked.matter
 
         require(text.strip(), _("请填写取消协办的原因。"))
         _apply_assistance_entry(locked, ASSISTANCE_ENDED, unit, text.strip()[:MAX_PART_LENGTH])
-
-        news = "已取消贵单位的协办任务。"
-        dispatch = locked.matter.dispatches.filter(unit=unit, ended_at=None).first()
-        if dispatch is None:  # it was asked before dispatches were kept, through the list of calls
-            notifications = correcting.select_notifications_to_unit(locked.matter, unit)
-            retracting.retract_notifications(notifications, text=f"“{locked.matter.title}”：{news}", now=now)
-        elif dispatch.delivered_at or dispatch.sent_at:
-            correcting.notify_units(locked.matter, [str(unit.uuid)], news, by=by, now=now)
         return locked.save_and_notify()

@@ -141,6 +141,12 @@ def note_later_words(
     _update_voice(voice, added_since=voice.added_since or now, unheard_since=unheard_since)
 
 
+def note_unread_words(voice: Voice, now: datetime) -> None:
+    """Make a task of the words with which a neighbour joined a matter herself; only a worker sends them to its unit."""
+    if voice.words_for_unit and voice.added_since is None:
+        _update_voice(voice, added_since=now)
+
+
 def _raise_or_request_call(voice: Voice, sign: DangerSign, now: datetime) -> None:
     if sign.is_sure:
         _raise_danger(voice, sign.kind, now)
@@ -158,6 +164,13 @@ def note_unit_warning(voice: Voice, text: str, sign: DangerSign, now: datetime) 
     """Raise a locked report, or have a worker check it, for a unit's words; its task and its page quote them."""
     _update_voice(voice, unit_warning=text.strip(), unit_warned_at=now)
     _raise_or_request_call(voice, sign, now)
+
+
+def note_unit_cannot_go(voice: Voice, kind: str, text: str, now: datetime) -> None:
+    """Raise the alarm for a locked report anew, because the unit that was sent to its danger cannot go."""
+    _update_voice(voice, unit_warning=text, unit_warned_at=now)
+    if voice.danger_since != now:  # otherwise the unit's words have just raised it
+        open_danger(voice, kind, now, with_alarm=True)
 
 
 def repeat_alarm_at_new_place(voice: Voice, now: datetime) -> None:

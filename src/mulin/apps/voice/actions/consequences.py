@@ -11,7 +11,9 @@ from contextlib import contextmanager
 from datetime import datetime
 from functools import partial
 
+from mulin.apps.voice.actions.dispatch_news import reconcile_dispatches
 from mulin.apps.voice.actions.next_steps import save_next_steps
+from mulin.apps.voice.actions.resident_dates import reconcile_resident_dates
 from mulin.apps.voice.models import Dispatch, Matter
 from mulin.apps.voice.rules.matter import compute_matter_state_from_entries
 from mulin.apps.voice.rules.state import LIVE, MatterState
@@ -32,6 +34,8 @@ def derive_consequences(matter: Matter, *, by: Viewer, now: datetime, state: Mat
             state = compute_matter_state_from_entries(writer.list_thread_entries(matter.thread))
         assert state is not None  # noqa: S101  a row is created only with an `opened` entry
 
+        reconcile_dispatches(writer, matter, state)
+        reconcile_resident_dates(matter, state, now)
         save_next_steps(matter, state, partial(writer.list_thread_entries, matter.thread))
 
 

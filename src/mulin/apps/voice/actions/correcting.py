@@ -1,4 +1,4 @@
-"""What every correction (更正) shares: the check for a colleague's change, the sealed record, and telling again."""
+"""What every correction (更正) shares: the check for a colleague's change, the sealed record, and what was told."""
 
 from __future__ import annotations
 
@@ -9,13 +9,9 @@ from typing import Any
 from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.corrections import compute_correction_version
 from mulin.apps.voice.rules.corrections import Corrected, Step
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
-from mulin.core.gate import Viewer
-from mulin.core.groups.models import Group
-from mulin.core.notifications import actions as notifications
 from mulin.core.notifications import direct_recipients
 from mulin.core.notifications.models import Notification
 from mulin.core.records.sealed_texts import store_sealed_text
@@ -65,21 +61,3 @@ def list_notifications_of_step(
     moments = [entries[position].at for position in step.versions]
     messages = Notification.objects.filter(about=number, at__in=[*moments, *also_at])
     return messages.exclude(app=direct_recipients.APP, number__startswith=direct_recipients.UNIT)
-
-
-def select_notifications_to_unit(matter: Matter, unit: Group) -> QuerySet[Notification]:
-    """Return the notifications about a matter that are addressed to a unit."""
-    recipient_number = direct_recipients.build_unit_addressee(unit, matter.place_path).number
-    return Notification.objects.filter(about=matter.thread.number, number=recipient_number)
-
-
-def notify_units(matter: Matter, units: Iterable[str], text: str, *, by: Viewer, now: datetime) -> None:
-    """Tell the units with these uuids of a change that they did not make themselves."""
-    other_units = Group.objects.filter(uuid__in=set(units) - by.groups).order_by("pk")
-    notifications.queue_notifications(
-        app=direct_recipients.APP,
-        about=matter.thread.number,
-        text=f"“{matter.title}”：{text}",
-        drafts=[direct_recipients.build_unit_addressee(unit, matter.place_path) for unit in other_units],
-        now=now,
-    )

@@ -5,25 +5,20 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import datetime
 
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 
-from mulin.apps.voice.actions.correcting import notify_units, select_notifications_to_unit
-from mulin.apps.voice.actions.dispatch_proofs import record_delivery
-from mulin.apps.voice.actions.dispatch_sending import queue_dispatch
-from mulin.apps.voice.dispatch_links import compute_link_mac
+from mulin.apps.voice.actions.dispatch_proofs import forget_delivery, record_delivery
+from mulin.apps.voice.dispatch_links import compute_link_mac, replace_dispatch_link
 from mulin.apps.voice.models import Dispatch, Matter
 from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
 from mulin.apps.voice.rules import dispatches as rules
-from mulin.apps.voice.rules.assistance import ASSISTANCE_ASKED
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED
 from mulin.apps.voice.rules.handovers import ACCEPTANCE_UNDONE
 from mulin.apps.voice.rules.state import MatterState
+from mulin.apps.voice.rules.unit_news import parse_unit_facts
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
-from mulin.core.notifications.delivery_records import expire_pending_notifications
 from mulin.core.records.writing import EntryData, RegisterWriter
-
-_REASSIGNED = "已改派给其他单位，贵单位无需再办。"
 
 
 def save_matter_dispatches(
@@ -31,7 +26,7 @@ def save_matter_dispatches(
 ) -> None:
     """End, resume, begin and prove a matter's dispatches for the entries that led from one state to the other.
 
-    Only an entry that hands work over begins one, so a matter that was under way before dispatches were kept gets none.
+    Only an entry that hands work over begins one. What the units are then told is decided in `dispatch_news`.
     """
     running = Dispatch.objects.filter(matter=matter, ended_at=None)
     units_before = rules.list_engaged_units(before)
@@ -40,15 +35,12 @@ def save_matter_dispatches(
 
     _record_answers(running, entries, writer.by, writer.now)  # first, because a unit that returns a matter has had it
     if left_units := units_before - units_after:
-        ending = running.filter(unit__uuid__in=left_units)
-        if any(entry.verb == "asked" for entry in entries):
-            _notify_replaced_units(writer, matter, ending)
-        ending.update(ended_at=writer.now)
+        running.filter(unit__uuid__in=left_units).update(ended_at=writer.now)
     for unit in units_after - units_before - handed_units:
         _resume_dispatch(matter, unit, after)
 
     if handed_units:
-        _begin_dispatches(writer, matter, handed_units, after, entries)
+        _begin_dispatches(writer, matter, handed_units, after)
     if any(entry.verb in {ACCEPTANCE_UNDONE, MATTER_CORRECTED} for entry in entries):
         _forget_undone_answers(running, after)
 
@@ -65,14 +57,6 @@ def _record_answers(running: QuerySet[Dispatch], entries: Sequence[EntryData], a
         record_delivery(running.filter(unit__uuid__in=relayed_units), Dispatch.Proof.RELAYED, now)
 
 
-def _notify_replaced_units(writer: RegisterWriter, matter: Matter, ending: QuerySet[Dispatch]) -> None:
-    """Tell the units that may know of a reassigned matter, or they would set out for nothing."""
-    informed = ending.exclude(delivered_at=None, sent_at=None)
-    units = [str(uuid) for uuid in informed.values_list("unit__uuid", flat=True)]
-    if units:
-        notify_units(matter, units, _REASSIGNED, by=writer.by, now=writer.now)
-
-
 def _resume_dispatch(matter: Matter, unit: str, state: MatterState) -> None:
     """Put a unit's last dispatch of this round back in force, with its proof and link, after its end was undone."""
     round_start = state.rounds[-1].started_at
@@ -85,7 +69,8 @@ def _resume_dispatch(matter: Matter, unit: str, state: MatterState) -> None:
 def _forget_undone_answers(running: QuerySet[Dispatch], state: MatterState) -> None:
     """Drop the proof that rested on an answer which a worker recorded and which was taken back."""
     unanswered = running.filter(proof=Dispatch.Proof.RELAYED).exclude(unit__uuid__in=state.involved_units)
-    unanswered.update(proof="", delivered_at=None)
+    for dispatch in unanswered:
+        forget_delivery(dispatch)
 
 
 def _is_own_work(unit: Group, matter: Matter, actor: Viewer) -> bool:
@@ -94,26 +79,37 @@ def _is_own_work(unit: Group, matter: Matter, actor: Viewer) -> bool:
     return is_own_committee or is_viewer_of_unit(actor, unit)
 
 
-def _begin_dispatches(
-    writer: RegisterWriter, matter: Matter, units: set[str], state: MatterState, entries: Sequence[EntryData]
-) -> None:
+def _hand_over_again(dispatch: Dispatch, now: datetime, *, is_assisting: bool) -> None:
+    """Put a unit's dispatch in force with its link; the proof stays if the unit still takes this for its work."""
+    told = parse_unit_facts(dispatch.told_facts)
+    if told is None or not told.is_working or is_assisting != dispatch.is_assisting:
+        dispatch.created_at = now
+        dispatch.proof = ""
+        dispatch.delivered_at = None
+        dispatch.opened_at = None
+        dispatch.failed_way = ""
+        dispatch.failure = ""
+
+    if dispatch.ended_at and dispatch.link_revoked_at:
+        replace_dispatch_link(dispatch)
+    dispatch.is_assisting = is_assisting
+    dispatch.ended_at = None
+    dispatch.save()
+
+
+def _begin_dispatches(writer: RegisterWriter, matter: Matter, units: set[str], state: MatterState) -> None:
     now = writer.now
-    running = Dispatch.objects.filter(matter=matter, ended_at=None)
+    earlier = Dispatch.objects.filter(Q(ended_at=None) | Q(facts__isnull=False), matter=matter).order_by("pk")
+    earlier_by_unit = {dispatch.unit_id: dispatch for dispatch in earlier}
 
-    # An assisting unit that is given a further part, or the whole matter, has not heard of that yet.
-    is_new_part = any(entry.verb == ASSISTANCE_ASKED for entry in entries)
-    superseded = running.filter(unit__uuid__in=units)
-    if not is_new_part:
-        superseded = superseded.filter(is_assisting=True)
-    superseded.update(ended_at=now)
-
-    for unit in Group.objects.filter(uuid__in=units).exclude(pk__in=running.values("unit")).order_by("pk"):
-        outdated_news = select_notifications_to_unit(matter, unit).filter(text__endswith=_REASSIGNED)
-        expire_pending_notifications(outdated_news, now)
+    for unit in Group.objects.filter(uuid__in=units).order_by("pk"):
         if _is_own_work(unit, matter, writer.by):
             continue
 
         is_assisting = rules.is_only_assisting(state, str(unit.uuid))
-        dispatch = Dispatch(matter=matter, unit=unit, is_assisting=is_assisting, created_at=now)
-        dispatch.link_mac = compute_link_mac(dispatch)
-        queue_dispatch(dispatch, now)
+        if unit.pk in earlier_by_unit:
+            _hand_over_again(earlier_by_unit[unit.pk], now, is_assisting=is_assisting)
+        else:
+            dispatch = Dispatch(matter=matter, unit=unit, is_assisting=is_assisting, created_at=now, call_from=now)
+            dispatch.link_mac = compute_link_mac(dispatch)
+            dispatch.save()

@@ -1,4 +1,4 @@
-"""The jobs that send a dispatch in each way that its unit has, and that ask the provider whether the SMS arrived."""
+"""The jobs that send a unit's waiting message in each way that it has, and ask the provider whether the SMS arrived."""
 
 from __future__ import annotations
 
@@ -10,70 +10,50 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions.consequences import dispatch_transaction
 from mulin.apps.voice.actions.dispatch_proofs import record_delivery
+from mulin.apps.voice.actions.dispatch_queueing import RECEIPT_JOB, SEND_JOB, enqueue_dispatch_job
 from mulin.apps.voice.models import Dispatch
 from mulin.apps.voice.queries.dispatch_messages import build_dispatch_message, compute_message_key
-from mulin.apps.voice.queries.dispatches import UnitReach, get_unit_reach, is_matter_urgent
-from mulin.apps.voice.rules.state import LIVE
+from mulin.apps.voice.queries.dispatches import UnitReach, get_unit_reach, map_dispatch_addresses
+from mulin.apps.voice.rules.unit_news import News, drop_outdated_news, parse_news, serialize_news
 from mulin.core import jobs
-from mulin.core.gate import SYSTEM
+from mulin.core.groups.models import Group
 from mulin.core.jobs.work import JobRun
 from mulin.core.notifications import sending
 from mulin.core.notifications.failures import Failure
+from mulin.core.notifications.message import Message
 from mulin.core.notifications.models import Channel
-from mulin.core.notifications.rules import skip_quiet_hours
 
-SEND_JOB = "voice.dispatch"
-RECEIPT_JOB = "voice.dispatch_receipt"
-TIME_TO_CONFIRM = timedelta(minutes=30)  # then a message without proof becomes a call
 _RETRY_DELAYS = (timedelta(minutes=2), timedelta(minutes=10))  # the failure is a worker's task meanwhile
 _RECEIPT_DELAYS = tuple(timedelta(minutes=minutes) for minutes in (1, 4, 20, 95))  # each after the one before
 
 
-def _enqueue(kind: str, dispatch: Dispatch, *, repeat: int, at: datetime, now: datetime) -> None:
-    facts = {"dispatch": dispatch.pk, "attempt": dispatch.attempt, "repeat": repeat}
-    jobs.enqueue_job(kind, by=SYSTEM, now=now, facts=facts, at=at)
-
-
-def _choose_sending_time(dispatch: Dispatch, now: datetime) -> datetime:
-    """Return now, or at night the next morning if the matter can wait."""
-    morning = skip_quiet_hours(now)
-    due = dispatch.matter.due_at
-    if morning == now or (due is not None and due <= morning) or is_matter_urgent(dispatch.matter):
-        return now
-    return morning
-
-
-def queue_dispatch(dispatch: Dispatch, now: datetime, *, mobile: str = "") -> None:
-    """Save a dispatch and queue its messages; without any way to send one, it is a call at once."""
-    reach = get_unit_reach(dispatch.unit)
-    dispatch.mobile = mobile or reach.mobile
-    if not (dispatch.mobile or reach.is_automatic):
-        dispatch.call_from = now
-        dispatch.save()
-        return
-
-    send_at = _choose_sending_time(dispatch, now)
-    dispatch.call_from = send_at + TIME_TO_CONFIRM
-    dispatch.save()
-    _enqueue(SEND_JOB, dispatch, repeat=0, at=send_at, now=now)
-
-
 def _select_attempt(work: JobRun) -> QuerySet[Dispatch]:
-    """Select the job's dispatch, unless it was sent anew, the unit has lost the matter, or the work is over."""
-    attempt = Dispatch.objects.filter(pk=work.facts["dispatch"], attempt=work.facts["attempt"])
-    return attempt.filter(ended_at=None, matter__phase__in=[*LIVE])
+    """Select the job's dispatch, unless a later message has taken the place of this one."""
+    return Dispatch.objects.filter(pk=work.facts["dispatch"], attempt=work.facts["attempt"])
 
 
-def _send_in_one_way(
-    dispatch: Dispatch, way: str, reach: UnitReach, now: datetime, *, may_repeat: bool
-) -> Failure | None:
-    address = {Channel.SMS.value: dispatch.mobile, Channel.EMAIL.value: reach.email}.get(way, "")
-    message = build_dispatch_message(dispatch, way, address, now)
+def send_to_unit(unit: Group, reach: UnitReach, way: str, message: Message, now: datetime) -> sending.SendResult:
+    """Hand a unit's message to the gateway of one way, outside any transaction."""
     if not message.whole:  # its receipt would prove nothing
-        return Failure.CONTENT
+        return sending.SendResult(Failure.CONTENT)
 
-    robot = sending.UnitRobot(dispatch.unit.uuid, reach.robot_url, reach.robot_secret) if way == sending.ROBOT else None
-    return sending.send_message(way, replace(message, retry=may_repeat), now=now, robot=robot).failure
+    robot = sending.UnitRobot(unit.uuid, reach.robot_url, reach.robot_secret) if way == sending.ROBOT else None
+    return sending.send_message(way, message, now=now, robot=robot)
+
+
+def _list_news_to_send(dispatch: Dispatch) -> set[News]:
+    facts = dispatch.present_facts
+    if facts is None or facts.is_held_back:
+        return set()
+    return drop_outdated_news(parse_news(dispatch.news), facts)
+
+
+def _record_possibly_heard(dispatch: Dispatch, news: set[News]) -> None:
+    """Note the facts from which a message was worded; whatever has changed meanwhile is news again."""
+    this_dispatch = Dispatch.objects.filter(pk=dispatch.pk)
+    this_dispatch.update(told_facts=dispatch.facts)
+    if dispatch.news_since:
+        this_dispatch.update(unproved_news=serialize_news(news - {News.JOB}))
 
 
 def _record_accepted_message(attempt: QuerySet[Dispatch], dispatch: Dispatch, way: str, now: datetime) -> None:
@@ -82,42 +62,53 @@ def _record_accepted_message(attempt: QuerySet[Dispatch], dispatch: Dispatch, wa
     attempt.filter(failed_way=way).update(failed_way="", failure="")
 
     if way == sending.ROBOT:  # its answer means that the text stands in the group
-        record_delivery(attempt, Dispatch.Proof.ROBOT, now)
+        record_delivery(attempt.filter(facts=dispatch.facts), Dispatch.Proof.ROBOT, now)
     elif way == Channel.SMS and sending.has_sms_receipts():
-        _enqueue(RECEIPT_JOB, dispatch, repeat=0, at=now + _RECEIPT_DELAYS[0], now=now)
+        enqueue_dispatch_job(RECEIPT_JOB, dispatch, at=now + _RECEIPT_DELAYS[0], now=now)
 
 
 def send_dispatch(work: JobRun) -> None:
-    """Send a dispatch in each way that has not yet worked; a unit that was only rung still needs the link."""
+    """Word a unit's message and send it in each way that has not yet worked; one that was rung still gets it."""
     attempt = _select_attempt(work)
     dispatch = attempt.select_related("unit", "matter__thread", "matter__place").first()
-    if dispatch is None:
+    news = _list_news_to_send(dispatch) if dispatch else set()
+    if dispatch is None or not news:
         return
 
     now = work.now()
     repeat = work.facts["repeat"]
     reach = get_unit_reach(dispatch.unit)
-    addresses = {Channel.SMS.value: dispatch.mobile, Channel.EMAIL.value: reach.email, sending.ROBOT: reach.robot_url}
-    ways = [way for way, address in addresses.items() if address and way not in dispatch.sent_ways.split()]
+    addresses = map_dispatch_addresses(dispatch, reach)
+    ways = [way for way in addresses if way not in dispatch.sent_ways.split()]
     may_repeat = repeat > 0 or bool(work.cursor.get("begun"))  # the provider is then asked whether it has the message
     with work.step(begun=True):
-        pass
+        if Channel.SMS in ways:
+            attempt.update(mobile=addresses[Channel.SMS])
 
     is_worth_retrying = False
     for way in ways:
         with work.keep_lease_alive():
-            failure = _send_in_one_way(dispatch, way, reach, now, may_repeat=may_repeat)
+            message = build_dispatch_message(dispatch, news, way, addresses[way], now)
+            result = send_to_unit(dispatch.unit, reach, way, replace(message, retry=may_repeat), now)
 
         with work.step(), dispatch_transaction(dispatch, now=now):
-            if failure is None:
+            if result.is_accepted and not dispatch.sent_ways:
+                _record_possibly_heard(dispatch, news)
+            if result.is_accepted:
                 _record_accepted_message(attempt, dispatch, way, now)
             else:
-                attempt.update(failed_way=way, failure=failure)
-                is_worth_retrying |= not failure.is_permanent
+                attempt.update(failed_way=way, failure=result.failure)
+                is_worth_retrying |= result.is_worth_retrying
 
     if is_worth_retrying and repeat < len(_RETRY_DELAYS):
         with work.step():
-            _enqueue(SEND_JOB, dispatch, repeat=repeat + 1, at=now + _RETRY_DELAYS[repeat], now=now)
+            enqueue_dispatch_job(SEND_JOB, dispatch, repeat=repeat + 1, at=now + _RETRY_DELAYS[repeat], now=now)
+
+
+def _record_undelivered_sms(attempt: QuerySet[Dispatch], failure: Failure) -> None:
+    attempt.update(failed_way=Channel.SMS, failure=failure)
+    only_message = attempt.filter(news=News.JOB, sent_ways=Channel.SMS, delivered_at=None)
+    only_message.update(told_facts=None)
 
 
 def fetch_dispatch_receipt(work: JobRun) -> None:
@@ -137,9 +128,9 @@ def fetch_dispatch_receipt(work: JobRun) -> None:
         if receipt.is_delivered:
             record_delivery(attempt, Dispatch.Proof.RECEIPT, now)
         elif receipt.failure:
-            attempt.update(failed_way=Channel.SMS, failure=receipt.failure)
+            _record_undelivered_sms(attempt, receipt.failure)
         elif repeat < len(_RECEIPT_DELAYS):
-            _enqueue(RECEIPT_JOB, dispatch, repeat=repeat, at=now + _RECEIPT_DELAYS[repeat], now=now)
+            enqueue_dispatch_job(RECEIPT_JOB, dispatch, repeat=repeat, at=now + _RECEIPT_DELAYS[repeat], now=now)
 
 
 def register_dispatch_jobs() -> None:

@@ -7,26 +7,14 @@ from datetime import datetime
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
-from mulin.apps.voice.dispatch_links import compute_link_mac
+from mulin.apps.voice.dispatch_links import replace_dispatch_link
 from mulin.apps.voice.models import Dispatch
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
-from mulin.core.records.restores import count_skipped_numbers
 from mulin.core.refusals import Refusal
 
 LINK_REVOKED = "dispatch_link_revoked"
 LINK_RENEWED = "dispatch_link_renewed"
-_SKIPPED_NUMBERS_PER_SERIAL = 400  # a restore skips at least 25 serials, and their column ends at 32,767
-
-
-def replace_dispatch_link(dispatch: Dispatch) -> None:
-    """Give a dispatch of a locked matter a new link, which ends the old one."""
-    # A link that was made in a restore's lost hours may have gone to somebody else.
-    last_lost_serial = count_skipped_numbers() // _SKIPPED_NUMBERS_PER_SERIAL
-    dispatch.link_serial = max(dispatch.link_serial, last_lost_serial) + 1
-    dispatch.link_mac = compute_link_mac(dispatch)
-    dispatch.link_revoked_at = None
-    dispatch.save(update_fields=["link_serial", "link_mac", "link_revoked_at"])
 
 
 def _get_running_dispatch(locked: MatterTransaction, unit: Group) -> Dispatch:

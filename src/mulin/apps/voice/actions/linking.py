@@ -15,12 +15,13 @@ from typing import Any
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import notifying, speaker_marks, verdicts
+from mulin.apps.voice.actions import attention, notifying, resident_dates, speaker_marks, verdicts
 from mulin.apps.voice.actions.deadlines import (
     compute_deadline_with_older_voice,
     compute_response_deadline,
     get_matter_response_class,
 )
+from mulin.apps.voice.actions.dispatch_texts import ReleasedContent, store_dispatch_text
 from mulin.apps.voice.actions.intake import compute_first_response_time, lock_voice
 from mulin.apps.voice.actions.locking import require_active_voice, require_voice_waiting
 from mulin.apps.voice.actions.matter_creation import compute_voice_clock_start, create_voice_links
@@ -118,6 +119,8 @@ def attach_voices_to_matter(
             voice.thread, "linked_to", {"matter": number, **act_times.build_act_payload(locked.done_at)}
         )
         notifying.notify_voice_speaker(voice, entry, writer)
+        if herself and locked.matter.dispatches.filter(ended_at=None).exists():
+            attention.note_unread_words(voice, writer.now)
 
     create_voice_links(locked.matter, voices, by=writer.by, now=locked.acted_at, reason=reason)
     Thread.objects.filter(pk__in=[voice.thread_id for voice in voices]).update(
@@ -127,9 +130,19 @@ def attach_voices_to_matter(
 
 
 def link_voice_to_matter(
-    *, voice: str, matter: str, by: Viewer, now: datetime, reason: str = "", same: bool = False, on: date | None = None
+    *,
+    voice: str,
+    matter: str,
+    by: Viewer,
+    now: datetime,
+    reason: str = "",
+    same: bool = False,
+    dispatch_text: str = "",
+    on: date | None = None,
 ) -> Matter:
     """Link a waiting report (voice) to an existing matter; the deadline counts from the older of the two.
+
+    `dispatch_text` is what the matter's units read of the voice's words.
 
     With `same`, the community's waiting voices with identical text are linked too. A voice changes the
     matter's clock and who evaluates it, so another community's matter needs the permission there as well.
@@ -146,6 +159,8 @@ def link_voice_to_matter(
         locked.date_steps(on)
         take_up_locked_matter(locked, locked.matter)
 
+        if dispatch_text:
+            store_dispatch_text(writer, locked_voice, ReleasedContent(dispatch_text, locked_voice.photos_withheld))
         identical_voices = lock_voices_to_link_together(locked_voice, by=by, same=same)
         return attach_voices_to_matter(writer, locked, [locked_voice, *identical_voices], reason)
 
@@ -282,6 +297,7 @@ def unlink_voice_from_matter(
         )
         locked_voice.state = Voice.State.WAITING
         locked_voice.save(update_fields=["state", "due_at"])
+        resident_dates.cancel_date_messages(Voice.objects.filter(pk=locked_voice.pk), now)
 
         writer.add_entry(locked_voice.thread, "unlinked_from", payload)
         writer.update_thread(locked_voice.thread, state=Voice.State.WAITING, due=locked_voice.due_at, continues_in="")

@@ -16,7 +16,6 @@ from datetime import date, datetime, timedelta
 from typing import Any, NamedTuple
 
 from django.http import Http404
-from django.utils import translation
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import correcting, deadlines
@@ -26,7 +25,6 @@ from mulin.apps.voice.actions.transition import MatterTransaction, matter_transa
 from mulin.apps.voice.models import Assistance, Commitment, Matter, ResponseClass
 from mulin.apps.voice.queries.assessment_deadlines import KEPT_SAY_KIND
 from mulin.apps.voice.queries.corrections import map_reports_to_units, may_correct_report
-from mulin.apps.voice.queries.timeline import describe_voice_entry
 from mulin.apps.voice.rules import corrections
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED, Corrected, Step
 from mulin.apps.voice.rules.deadlines import add_time_allowance
@@ -112,11 +110,6 @@ def _compute_lowered_deadlines(
     return Deadlines(max(due, due_in_new_class), promised_days={})
 
 
-def _list_working_units(state: MatterState) -> set[str]:
-    assisting = {unit for unit, part in state.assistants.items() if not part.done}
-    return {state.holder, *assisting, *(commitment.owner for commitment in state.open_commitments)}
-
-
 def _build_urgency_payload(
     state: MatterState, old_class: ResponseClass, new_class: ResponseClass, new_deadlines: Deadlines, now: datetime
 ) -> dict[str, Any]:
@@ -190,9 +183,6 @@ def correct_matter_urgency(
         save_commitment_dates(locked.matter, locked.state)
 
         _expire_unsent_news_of(earlier_corrections, number, now)
-        with translation.override("zh-hans"):
-            news, _detail = describe_voice_entry(locked.new_entries[-1])
-        correcting.notify_units(locked.matter, _list_working_units(locked.state), f"{news}。", by=by, now=now)
         return locked.save_and_notify()
 
 
@@ -237,11 +227,6 @@ def _withdraw_from_public(locked: MatterTransaction, wrong: EntryData, photos: S
 def _list_report_photos(locked: MatterTransaction, hashes: Sequence[str]) -> list[Attachment]:
     """Return the matter's photos with these hashes, leaving out the same picture where a resident sent it."""
     return list(locked.matter.thread.attachments.filter(sha256__in=hashes, role__in=("before", "after")))
-
-
-def _tell_reporting_unit(locked: MatterTransaction, step: Step, text: str) -> None:
-    unit = map_reports_to_units([step])[step.name] or locked.state.holder
-    correcting.notify_units(locked.matter, [unit], text, by=locked.writer.by, now=locked.writer.now)
 
 
 def _collect_changed_texts(step: Step, entries: Sequence[EntryData], *, text: str, ground: str) -> dict[str, str]:
@@ -311,7 +296,6 @@ def correct_unit_report(
         _withdraw_from_public(locked, step.entry, wrong_photos)
 
         delivery_records.expire_pending_notifications(correcting.list_notifications_of_step(number, step, entries), now)
-        _tell_reporting_unit(locked, step, "社区已更正贵单位填报的内容，请到事项页面查看。")
         # `save_and_notify` tells the speakers of the entries in `new_entries`, but does not write them to the
         # register. Adding the corrected entry therefore only announces the step again, in its right wording.
         locked.new_entries.append(corrected_entry)
@@ -390,7 +374,6 @@ def take_back_unit_result(
             text=f"“{locked.matter.title}”：此前通知的{wrong_news}有误。事情仍在办理，期限不变，暂时不用评价。",
             now=now,
         )
-        _tell_reporting_unit(locked, step, f"社区已撤回贵单位填报的{wrong_news}，请按原期限继续办理。")
         # Those who heard the wrong result were corrected above, and the others need no message. `save_and_notify` would
         # announce the entries in `new_entries` to all speakers, so that list is emptied.
         locked.new_entries.clear()

@@ -10,7 +10,7 @@ from typing import Any
 from django.db import transaction
 
 from mulin.apps.voice.models import Matter, NextStep
-from mulin.apps.voice.queries.dispatches import is_matter_urgent, list_undelivered_dispatches
+from mulin.apps.voice.queries.dispatches import is_matter_urgent, list_dispatches_awaiting_proof
 from mulin.apps.voice.queries.next_steps import OWN_PARTIES
 from mulin.apps.voice.rules.dispatches import list_engaged_units
 from mulin.apps.voice.rules.matter import compute_matter_state_from_entries
@@ -47,7 +47,9 @@ def _map_own_units(matter: Matter, state: MatterState) -> dict[str, Party]:
 
 
 def _list_unproved_messages(matter: Matter) -> list[UnprovedMessage]:
-    dispatches = list_undelivered_dispatches().filter(matter=matter).order_by("pk")
+    awaiting = list_dispatches_awaiting_proof().filter(matter=matter).order_by("pk")
+    # Work that has left the office or a committee is gone from its list, so nobody rings it.
+    dispatches = awaiting.exclude(unit__kind__in=list(OWN_PARTIES), ended_at__isnull=False)
     return [
         UnprovedMessage(str(unit), call_from, has_failed=bool(failure))
         for unit, call_from, failure in dispatches.values_list("unit__uuid", "call_from", "failure")
@@ -58,10 +60,11 @@ def compute_next_steps(
     matter: Matter, state: MatterState, list_entries: Callable[[], Sequence[EntryData]]
 ) -> list[Step]:
     """Return the next steps of a matter in a state, reading only the facts that they depend on."""
-    if state.phase not in LIVE:
-        return list_next_steps(StepFacts(state))
-
     unproved = _list_unproved_messages(matter)
+    if state.phase not in LIVE:  # a unit may still have to hear that it need not go
+        own_units = _map_own_units(matter, state) if unproved else {}
+        return list_next_steps(StepFacts(state, own_units=own_units, unproved=unproved))
+
     is_with_nobody = bool(unproved) or state.phase in {Phase.OPEN, Phase.RETURNED}
     facts = StepFacts(
         state,

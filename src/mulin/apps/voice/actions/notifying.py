@@ -48,6 +48,9 @@ OPENS_ASSESSMENT = frozenset({"delivered", "explained"})
 ENDS_ASSESSMENT = frozenset({"settled", "reopened"})
 # Tells a speaker who was notified late, or never, that a closed matter can still be evaluated.
 KEPT_SAY = kinds.NotificationKind(KEPT_SAY_KIND, at_once=True)
+# That a report was taken in, by itself or with a neighbour's, is worth a text but no call or visit.
+TAKEN_IN = kinds.NotificationKind("voice.taken_in", is_gateway_only=True)
+_TAKING_IN_EVENT_TYPES = frozenset({"opened", "linked_to", "merged"})
 SILENT_EVENT_TYPES = frozenset(
     {
         "acceptance_taken_back",  # sent only to those notified of the acceptance
@@ -152,9 +155,18 @@ def _ask_speakers_to_evaluate(
     notifications.save_deliverable_notifications(messages, now)
 
 
-def _list_matter_voices(matter: int) -> list[Voice]:
+def _list_matter_voices(matter: Matter, writer: RegisterWriter) -> list[Voice]:
     """Return a matter's active reports (voices), with the columns needed to notify their authors."""
-    return list(ACTIVE_VOICES.filter(links__matter_id=matter, links__undone_at=None))
+    if not matter.merged_into:
+        return list(ACTIVE_VOICES.filter(links__matter_id=matter.pk, links__undone_at=None))
+
+    # They have moved on already, and only its state still lists them.
+    state = compute_matter_state_from_entries(writer.list_thread_entries(matter.thread))
+    return list(ACTIVE_VOICES.filter(thread__number__in=state.voices if state else ()))
+
+
+def _mark_if_only_taken_in(details: MessageDetails, event_types: set[str]) -> MessageDetails:
+    return replace(details, kind=TAKEN_IN.name) if event_types <= _TAKING_IN_EVENT_TYPES else details
 
 
 def remove_evaluation_requests(rows: Sequence[Notification]) -> None:
@@ -279,7 +291,7 @@ def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer:
     event_types = {entry.verb for entry in announced}
     _withdraw_outdated_invitations(matter, event_types, writer.now)
 
-    voices = _list_matter_voices(matter.pk)
+    voices = _list_matter_voices(matter, writer)
     followers = following.list_thread_followers(matter.thread.number) if matter.thread.public else []
     if not voices and not followers:
         return
@@ -292,7 +304,7 @@ def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer:
         ]
         link = reverse("voice:thread", args=[matter.thread.number]) if matter.thread.public else ""
     text = _write_notification_text(f"您反映的“{matter.title}”", steps)
-    details = _build_notification_details(steps, matter.title, link)
+    details = _mark_if_only_taken_in(_build_notification_details(steps, matter.title, link), event_types)
 
     speakers = build_speaker_notification_drafts(voices)
     is_ready_for_evaluation = event_types & OPENS_ASSESSMENT and not has_open_work
@@ -334,7 +346,7 @@ def notify_voice_speaker(voice: Voice, entry: EntryData, writer: RegisterWriter)
         text=text,
         drafts=build_speaker_notification_drafts([voice]),
         now=writer.now,
-        details=details,
+        details=_mark_if_only_taken_in(details, {entry.verb}),
     )
 
 

@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from datetime import datetime
 
 from django.db import transaction
 from django.http import Http404
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.models import UnitContact
+from mulin.apps.voice.actions.consequences import dispatch_transaction
+from mulin.apps.voice.actions.dispatch_queueing import queue_dispatch_again
+from mulin.apps.voice.models import Dispatch, UnitContact
+from mulin.apps.voice.queries.dispatches import get_unit_reach, list_dispatches_awaiting_proof
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.notifications.channel_changes import edit_channel_settings
@@ -46,15 +50,33 @@ def set_unit_contact(*, unit: Group, addresses: Mapping[str, str], by: Viewer) -
     columns = {name: value for name, value in addresses.items() if name not in _ROBOT_SETTINGS}
     robot_values = {setting: addresses[name] for name, setting in _ROBOT_SETTINGS.items() if name in addresses}
     with transaction.atomic():
+        old_mobile = get_unit_reach(unit).mobile
         UnitContact.objects.update_or_create(unit=unit, defaults=columns)
-        if not robot_values:
-            return
+        if robot_values:
+            _save_unit_robot(unit, robot_values, by)
+        follow_unit_mobile(unit, old_mobile, timezone.now())
 
-        encrypt_former_unit_robots()
-        with edit_channel_settings(ROBOT, unit=unit, by=by, now=timezone.now()) as saved_values:
-            saved_values.update(robot_values)
-            if not saved_values.get(ROBOT_URL):
-                saved_values.clear()
+
+def _save_unit_robot(unit: Group, values: Mapping[str, str], by: Viewer) -> None:
+    encrypt_former_unit_robots()
+    with edit_channel_settings(ROBOT, unit=unit, by=by, now=timezone.now()) as saved_values:
+        saved_values.update(values)
+        if not saved_values.get(ROBOT_URL):
+            saved_values.clear()
+
+
+def follow_unit_mobile(unit: Group, old_mobile: str, now: datetime) -> None:
+    """If a unit's mobile has changed, send there all that the unit is not known to have."""
+    reach = get_unit_reach(unit)
+    if reach.mobile in {"", old_mobile}:
+        return
+
+    Dispatch.objects.filter(unit=unit).exclude(typed_mobile="").update(typed_mobile="")
+    misdirected = list_dispatches_awaiting_proof().filter(unit=unit).exclude(mobile=reach.mobile)
+    for dispatch in misdirected.order_by("matter__thread__number"):
+        with dispatch_transaction(dispatch, now=now):
+            dispatch.refresh_from_db()
+            queue_dispatch_again(dispatch, reach, now, disowns_old_number=dispatch.delivered_at is None)
 
 
 def encrypt_former_unit_robots() -> None:

@@ -27,18 +27,17 @@ from mulin.apps.voice.actions.locking import (
 from mulin.apps.voice.actions.photos import Photo, store_resident_photos, withhold_new_photos
 from mulin.apps.voice.actions.reopening import return_voice_to_waiting
 from mulin.apps.voice.actions.transition import MatterTransaction
-from mulin.apps.voice.models import Assistance, Matter, Voice
+from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.conflicts_of_interest import is_viewer_in_responsible_unit
 from mulin.apps.voice.queries.corrections import find_voice_ending, list_voice_photos, read_voice_ending
 from mulin.apps.voice.queries.voices import build_speaker_page
 from mulin.apps.voice.rules import corrections
 from mulin.apps.voice.rules.attachment_roles import REPLACED_PHOTO
 from mulin.apps.voice.rules.corrections import VOICE_CORRECTED, Corrected, Step
-from mulin.apps.voice.rules.state import JUDGING, LIVE
+from mulin.apps.voice.rules.state import JUDGING
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.groups.models import GroupKind
 from mulin.core.notifications import delivery_records, retracting
 from mulin.core.notifications.models import Notification
 from mulin.core.parsing.phones import clean_phone_number
@@ -282,15 +281,4 @@ def correct_voice_photos(
         payload |= store_resident_photos(voice.thread, photos, role="said", now=now)
         withhold_new_photos(voice, photos)
         writer.add_entry(voice.thread, VOICE_CORRECTED, payload, on_behalf_of=get_represented_speaker(by, voice))
-        if wrong_photos:
-            _tell_units_of_wrong_photo(voice, by=by, now=now)
     return voice
-
-
-def _tell_units_of_wrong_photo(voice: Voice, *, by: Viewer, now: datetime) -> None:
-    """Tell the units at work on a voice's matter, which may have set out by a photo that is now removed."""
-    matters = Matter.objects.filter(links__voice=voice, links__undone_at=None, phase__in=LIVE)
-    for matter in matters.exclude(holder__kind=GroupKind.COMMITTEE).select_related("thread", "holder"):
-        assisting_units = Assistance.objects.filter(matter=matter, done=False).values_list("unit__uuid", flat=True)
-        units = [str(unit) for unit in (matter.holder.uuid, *assisting_units)]
-        correcting.notify_units(matter, units, "反映人的照片已更正，请以事项页面为准。", by=by, now=now)

@@ -80,7 +80,7 @@ def build_dispatch_text_action(matter: Matter, kwargs: dict[str, Any]) -> Action
         lambda form: matters.edit_dispatch_texts(**kwargs, contents=form.map_released_contents()),
         partial(DispatchTextsForm, matter),
         offered=matter.phase in LIVE,
-        note=_("保存后，承办单位打开事项即可看到，系统不另行通知。"),
+        note=_("保存后会通知承办单位有新情况，内容在其页面上查看。"),
         button=_("保存"),
         icon="file-text",
         group=_("整理"),

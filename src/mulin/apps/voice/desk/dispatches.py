@@ -1,4 +1,4 @@
-"""A matter's dispatches on its staff page: whether each unit has it, and what the worker does if not."""
+"""A matter's dispatches on its staff page: whether each unit has it and its news, and what the worker does if not."""
 
 from __future__ import annotations
 
@@ -14,8 +14,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions import dispatches
-from mulin.apps.voice.actions.dispatch_proofs import record_dispatch_opened
-from mulin.apps.voice.actions.dispatch_sending import TIME_TO_CONFIRM
+from mulin.apps.voice.actions.dispatch_proofs import record_dispatch_opened, record_news_seen
+from mulin.apps.voice.actions.dispatch_queueing import PAUSE_BETWEEN_WORDS, TIME_TO_CONFIRM
 from mulin.apps.voice.actions.unit_contacts import may_set_unit_contact
 from mulin.apps.voice.desk.unit_contacts import MobileField
 from mulin.apps.voice.dispatch_links import build_dispatch_url
@@ -28,7 +28,12 @@ from mulin.apps.voice.queries.dispatches import (
     is_viewer_of_unit,
     load_unit_reaches,
 )
+from mulin.apps.voice.queries.job_sheet import load_job_sheet
+from mulin.apps.voice.queries.matters import list_linked_voices
 from mulin.apps.voice.queries.next_steps import OWN_PARTIES
+from mulin.apps.voice.queries.speaker_input import load_locations_and_supplements
+from mulin.apps.voice.queries.unit_changes import UnitChanges
+from mulin.apps.voice.queries.unit_wording import describe_news
 from mulin.apps.voice.rules.state import LIVE, Phase
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
@@ -73,7 +78,7 @@ class DispatchBar:
     @property
     def status(self) -> Status:
         """Where it stands. Nobody waits for the proof of an urgent one."""
-        if self.dispatch.delivered_at:
+        if not self.dispatch.awaits_proof:
             return Status.DELIVERED
         if self.dispatch.failure:
             return Status.FAILED
@@ -94,7 +99,8 @@ class DispatchBar:
     @property
     def can_be_taken_back(self) -> bool:
         """Whether its only proof is 我已告知."""
-        return self.dispatch.proof == Dispatch.Proof.TOLD
+        dispatch = self.dispatch
+        return not dispatch.awaits_proof and (dispatch.proof == Dispatch.Proof.TOLD or bool(dispatch.news_told_at))
 
     @property
     def phone(self) -> str:
@@ -108,6 +114,18 @@ class DispatchBar:
         """What has happened, and what to do."""
         if self.status is Status.DELIVERED:
             return self._describe_proof()
+        return self._describe_news() + self._describe_wait()
+
+    def _describe_news(self) -> str:
+        news = self.dispatch.pending_news
+        if not news:
+            return ""
+        return _("需告知%(unit)s：“%(news)s”") % {
+            "unit": self.dispatch.unit.title,
+            "news": describe_news(self.dispatch, news),
+        }
+
+    def _describe_wait(self) -> str:
         if self.status is Status.UNDER_WAY:
             deadline = _("%(time)s 前仍未确认的，将列入待办。") % {"time": self._format(self.dispatch.call_from)}
             return self._describe_sending() + deadline
@@ -130,6 +148,10 @@ class DispatchBar:
 
     def _describe_proof(self) -> str:
         dispatch = self.dispatch
+        if dispatch.news_told_at:
+            told = {"unit": dispatch.unit.title, "time": self._format(dispatch.news_told_at)}
+            return _("新情况已告知%(unit)s（%(time)s）。") % told
+
         delivered_at = dispatch.delivered_at or self.now
         typed_at = dispatch.told_recorded_at if dispatch.proof == Dispatch.Proof.TOLD else None
         facts = {
@@ -147,17 +169,19 @@ class DispatchBar:
     def _describe_sending(self) -> str:
         dispatch = self.dispatch
         unit = {"unit": dispatch.unit.title}
-        if dispatch.sent_at:
+        if dispatch.sent_at and dispatch.sent_ways:
             return _("消息已于 %(time)s 发出，尚未确认%(unit)s收到。") % {
                 **unit,
                 "time": self._format(dispatch.sent_at),
             }
 
         send_at = dispatch.call_from - TIME_TO_CONFIRM
-        if send_at > self.now:
+        if send_at > self.now + PAUSE_BETWEEN_WORDS:
             return _("夜间不打扰，消息将于 %(time)s 发给%(unit)s。") % {**unit, "time": self._format(send_at)}
         if dispatch.call_from > self.now:
             return _("正在给%(unit)s发消息，尚未确认收到。") % unit
+        if dispatch.news_since:
+            return ""
         if self.reach.has_login:
             return _("已列入%(unit)s的账号，对方尚未打开。") % unit
         return _("%(unit)s还不知道这件事。") % unit
@@ -182,6 +206,13 @@ class _ToldForm(DispatchForm):
     """我已告知, with its day; the button in a dispatch's bar sends none, which means today."""
 
     on = ActDayField(label=gettext_lazy("告知日期"))
+    version = forms.CharField(widget=forms.HiddenInput, required=False)
+
+
+class _NotedForm(forms.Form):
+    """A unit's 知道了, which names the news that its page showed."""
+
+    version = forms.CharField(widget=forms.HiddenInput)
 
 
 class ResendForm(DispatchForm):
@@ -195,7 +226,7 @@ class ResendForm(DispatchForm):
 
 
 class MatterDispatches:
-    """The running dispatches of one matter, for one request to its page."""
+    """The dispatches of one matter, for one request to its page."""
 
     def __init__(self, request: Request, matter: Matter, now: datetime) -> None:
         self.request = request
@@ -203,15 +234,27 @@ class MatterDispatches:
         self.now = now
         self.is_worker = gate.has_permission(request.viewer, dispatches.PERMISSION, matter)
 
-    def _list_running(self) -> list[Dispatch]:
-        if self.matter.phase not in LIVE:
-            return []
-        return list(self.matter.dispatches.filter(ended_at=None).select_related("unit").order_by("is_assisting", "pk"))
+    @cached_property
+    def rows(self) -> list[Dispatch]:
+        """The dispatches, with assisting units last."""
+        return list(self.matter.dispatches.select_related("unit").order_by("is_assisting", "pk"))
 
     @cached_property
-    def running(self) -> list[Dispatch]:
-        """The dispatches, with assisting units last."""
-        return self._list_running()
+    def own_dispatch(self) -> Dispatch | None:
+        """The latest dispatch to the viewer's own unit."""
+        own = [dispatch for dispatch in self.rows if is_viewer_of_unit(self.request.viewer, dispatch.unit)]
+        return max(own, key=lambda dispatch: (dispatch.ended_at is None, dispatch.pk), default=None)
+
+    @cached_property
+    def changes(self) -> UnitChanges | None:
+        """What is new for the viewer's own unit, if anything."""
+        dispatch = self.own_dispatch
+        if dispatch is None or not dispatch.unseen_news:
+            return None
+
+        voices = list_linked_voices(self.matter)
+        supplements = load_locations_and_supplements(self.matter, staff=False, voices=voices).added
+        return UnitChanges(load_job_sheet(dispatch), voices, supplements)
 
     @cached_property
     def is_urgent(self) -> bool:
@@ -220,23 +263,27 @@ class MatterDispatches:
 
     def record_opening(self) -> None:
         """Note that the viewer's unit has opened the matter; call this before anything is read."""
-        viewer = self.request.viewer
-        unopened = [dispatch for dispatch in self.running if dispatch.opened_at is None]
-        own_dispatches = [dispatch for dispatch in unopened if is_viewer_of_unit(viewer, dispatch.unit)]
-        for dispatch in own_dispatches:
+        dispatch = self.own_dispatch
+        if dispatch and (dispatch.news_since or (dispatch.ended_at is None and self.matter.phase in LIVE)):
             record_dispatch_opened(dispatch, self.now)
-        if own_dispatches:
-            self.running = self._list_running()
 
     def _is_followed(self, dispatch: Dispatch) -> bool:
         """Return whether a worker must see that a unit is told: the office has the work on its own list."""
-        is_on_staff_list = dispatch.unit.kind in OWN_PARTIES and not self.is_urgent
-        return not (is_on_staff_list or is_viewer_of_unit(self.request.viewer, dispatch.unit))
+        facts = dispatch.present_facts
+        is_on_staff_list = dispatch.unit.kind in OWN_PARTIES and (not self.is_urgent or dispatch.ended_at is not None)
+        if is_on_staff_list or is_viewer_of_unit(self.request.viewer, dispatch.unit) or (facts and facts.is_held_back):
+            return False
+
+        is_running = dispatch.ended_at is None and self.matter.phase in LIVE
+        return is_running or dispatch.news_since is not None or self._may_undo(dispatch.news_told_at)
+
+    def _may_undo(self, typed_at: datetime | None) -> bool:
+        return typed_at is not None and undo_window.find_undo_deadline(typed_at, self.now) is not None
 
     @cached_property
     def all_bars(self) -> list[DispatchBar]:
         """The dispatches that a worker follows, the tasks first."""
-        followed = [dispatch for dispatch in self.running if self._is_followed(dispatch)]
+        followed = [dispatch for dispatch in self.rows if self._is_followed(dispatch)]
         if not (self.is_worker and followed):
             return []
 
@@ -250,11 +297,11 @@ class MatterDispatches:
         return [bar for bar in self.all_bars if self._is_worth_showing(bar)]
 
     def _is_worth_showing(self, bar: DispatchBar) -> bool:
-        delivered_at = bar.dispatch.delivered_at
-        if delivered_at is None or (bar.is_holders and self.matter.phase == Phase.ASKED):
+        dispatch = bar.dispatch
+        if dispatch.awaits_proof or (bar.is_holders and self.matter.phase == Phase.ASKED):
             return True
-        typed_at = bar.dispatch.told_recorded_at or delivered_at
-        return bar.can_be_taken_back and undo_window.find_undo_deadline(typed_at, self.now) is not None
+        typed_at = dispatch.news_told_at or dispatch.told_recorded_at or dispatch.delivered_at
+        return bar.can_be_taken_back and self._may_undo(typed_at)
 
     @property
     def chosen_bar(self) -> DispatchBar | None:
@@ -266,7 +313,7 @@ class MatterDispatches:
     @property
     def text_to_copy(self) -> str:
         """The chosen dispatch's message."""
-        return compose_dispatch_text(self.chosen_bar.dispatch) if self.chosen_bar else ""
+        return compose_dispatch_text(self.chosen_bar.dispatch, self.now) if self.chosen_bar else ""
 
     @property
     def has_link(self) -> bool:
@@ -279,20 +326,35 @@ class MatterDispatches:
         return _("修改号码并重发") if has_sms_gateway() else _("重新发送")
 
     def build_actions(self) -> dict[str, Action]:
-        """Return a worker's actions; the rules refuse a form that is sent after its dispatch has ended."""
-        if not self.is_worker:
-            return {}
+        """Return the viewer's actions: a unit takes note of its news, and a worker tells the units."""
+        actions = self._build_workers_actions() if self.is_worker else {}
+        if dispatch := self.own_dispatch:
+            actions["noted"] = Action(
+                _("知道了"),
+                lambda form: record_news_seen(dispatch, form.cleaned_data["version"]),
+                partial(_NotedForm, initial={"version": dispatch.news_version}),
+                offered=False,
+                success="",
+            )
+        return actions
 
+    def _build_workers_actions(self) -> dict[str, Action]:
+        """Return a worker's actions; the rules refuse a form that is sent after its dispatch has ended."""
         viewer = self.request.viewer
         arguments: dict[str, Any] = {"number": self.matter.thread.number, "by": viewer, "now": self.now}
         bar = self.chosen_bar
-        initial = {"dispatch": bar.dispatch.uuid, "mobile": bar.dispatch.mobile or bar.reach.mobile} if bar else {}
+        initial: dict[str, Any] = {}
+        if bar:
+            mobile = bar.dispatch.typed_mobile or bar.reach.mobile
+            initial = {"dispatch": bar.dispatch.uuid, "mobile": mobile, "version": bar.dispatch.news_version}
         saves_number = bar is not None and may_set_unit_contact(viewer, bar.dispatch.unit)
         build_form = partial(DispatchForm, initial=initial)
         build_told_form = partial(_ToldForm, initial=initial)
 
         def record_told(form: _ToldForm) -> None:
-            dispatches.record_unit_told(**arguments, dispatch=form.cleaned_data["dispatch"], on=form.cleaned_data["on"])
+            dispatches.record_unit_told(
+                **arguments, **{name: form.cleaned_data[name] for name in ("dispatch", "on", "version")}
+            )
 
         def undo_told(form: DispatchForm) -> None:
             dispatches.undo_unit_told(**arguments, dispatch=form.cleaned_data["dispatch"])

@@ -12,7 +12,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions import unit_contacts
-from mulin.apps.voice.actions.dispatch_sending import TIME_TO_CONFIRM
+from mulin.apps.voice.actions.dispatch_queueing import TIME_TO_CONFIRM
 from mulin.apps.voice.models import UnitContact
 from mulin.core.forms.dependent_fields import DependentFieldsForm, Excludes, Needs
 from mulin.core.forms.fields import PhoneField, refusal_as_validation_error

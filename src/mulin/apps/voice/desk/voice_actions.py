@@ -21,6 +21,7 @@ from mulin.apps.voice.desk.act_days import with_act_day
 from mulin.apps.voice.desk.attention import read_seen_additions
 from mulin.apps.voice.desk.bulk import read_selected_reference_numbers
 from mulin.apps.voice.desk.dispatches import describe_new_dispatch
+from mulin.apps.voice.desk.joined_words import add_dispatch_text_field, build_release_actions, is_text_held_back
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.desk.tickets import build_ticket_actions
 from mulin.apps.voice.forms import LocateForm, OpenMatterForm, TransferVoiceForm, build_single_textarea_form
@@ -30,6 +31,7 @@ from mulin.apps.voice.group_replies import is_pasted_from_group
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import categories, voices
 from mulin.apps.voice.queries.categories import CategorySuggestion
+from mulin.apps.voice.queries.matters import find_matter_by_number
 from mulin.apps.voice.queries.similar import SimilarItem, find_similar_items
 from mulin.apps.voice.queries.similarity_index import UNCLOSED_PHASES
 from mulin.apps.voice.rules.rounds import RECURRENCE_DAYS
@@ -211,7 +213,9 @@ class VoiceActions:
         for heading, section_matters in sections.items():
             if section_matters:
                 choices.append((heading, [_format_matter_choice(matter) for matter in section_matters]))
-        return ChooseMatterForm(*form_args, matters=choices, same=self.identical_count)
+        form = ChooseMatterForm(*form_args, matters=choices, same=self.identical_count)
+        add_dispatch_text_field(form, self.voice, None, self.now)
+        return form
 
     @cached_property
     def lacks_committee(self) -> bool:
@@ -235,11 +239,22 @@ class VoiceActions:
 
     def _link_to_matter(self, data: dict[str, Any]) -> _TriageResult:
         into = parse_register_number(data["number"])
-        by = self.viewer
+        text = data["dispatch_text"]
+        is_held_back = is_text_held_back(self.voice, text, find_matter_by_number(into), self.now)
         linking.link_voice_to_matter(
-            voice=self.number, matter=into, reason=data["reason"], same=data["same"], by=by, now=self.now, on=data["on"]
+            voice=self.number,
+            matter=into,
+            reason=data["reason"],
+            same=data["same"],
+            dispatch_text="" if is_held_back else text,
+            by=self.viewer,
+            now=self.now,
+            on=data["on"],
         )
+
         message = _("%(number)s 已合并到 %(into)s。") % {"number": self.number, "into": into}
+        if is_held_back:
+            message += _("该诉求可能涉及承办单位自己的人员，原话未发给单位。如不涉及，请在诉求页面点“发给承办单位”。")
         return _TriageResult(message, reverse("voice:matter_desk", args=[into]))
 
     def _get_url_after_reply(self) -> str:
@@ -330,6 +345,7 @@ class VoiceActions:
         actions = self._build_triage_actions() if self.may_open else {}
         if self.may_open:
             actions |= build_ticket_actions(self.viewer, self.voice, self.now)
+            actions |= build_release_actions(self.voice, self.viewer, self.now)
         if gate.has_permission(self.viewer, "voice.record", self.voice):
             actions["locate"] = Action(
                 _("补充位置"),

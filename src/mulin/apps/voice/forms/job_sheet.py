@@ -6,12 +6,12 @@ from datetime import date, datetime
 from typing import Any
 
 from django import forms
-from django.utils.translation import gettext, pgettext_lazy
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.actions.photos import MAX_PHOTOS
 from mulin.apps.voice.forms.fields import PhotosField, WordsField
-from mulin.apps.voice.rules.appointments import DayPart, Slot, list_next_slots, parse_slot
+from mulin.apps.voice.rules.appointments import DAY_PART_LABELS, Slot, list_next_slots, parse_slot
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import DayField, ManyFilesInput, TokenForm
@@ -19,12 +19,6 @@ from mulin.core.parsing import normalize_input
 
 MAX_TEXT_LENGTH = 300
 OTHER = "other"
-DAY_PART_LABELS = {
-    DayPart.MORNING: pgettext_lazy("appointment", "上午"),
-    DayPart.AFTERNOON: pgettext_lazy("appointment", "下午"),
-    DayPart.EVENING: pgettext_lazy("appointment", "晚上"),
-    DayPart.ANY: "",
-}
 # For each choice: the words that the register keeps, and the label.
 _DECLINE_REASONS = {
     "area": ("不在服务范围", _("不在服务范围")),
@@ -60,6 +54,12 @@ class ProgressForm(TokenForm):
     """A form for a note on work that goes on."""
 
     text = _build_text_field(_("现在的情况"), required=True)
+
+
+class CannotGoForm(TokenForm):
+    """A form for a unit that cannot go to a danger, which can be sent as it is."""
+
+    text = _build_text_field(_("原因，或应该找谁"))
 
 
 class _SlotField(forms.ChoiceField):

@@ -156,6 +156,8 @@ class Voice(models.Model):
     unit_warned_at = models.DateTimeField(null=True, blank=True)
     unheard_since = models.DateTimeField(null=True, blank=True, db_index=True)  # a recording that no worker has heard
     added_since = models.DateTimeField(null=True, blank=True, db_index=True)  # later words that nobody has dealt with
+    shown_due_at = models.DateTimeField(null=True, blank=True)  # its matter's deadline, to notice a change
+    overdue_notice_at = models.DateTimeField(null=True, blank=True)  # when the speaker is told that it has passed
 
     class Meta:
         indexes = [
@@ -166,7 +168,7 @@ class Voice(models.Model):
             # 待办 asks for these few rows on every visit. SQLite takes only a partial index for "is not null".
             *(
                 models.Index(fields=[column], condition=models.Q((f"{column}__isnull", False)), name=f"voice_{column}")
-                for column in ("danger_since", "unheard_since", "added_since")
+                for column in ("danger_since", "unheard_since", "added_since", "overdue_notice_at")
             ),
             models.Index(fields=["state"], condition=models.Q(words_review="waiting"), name="voice_words_to_review"),
             models.Index(

@@ -10,12 +10,14 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Dispatch, Matter, UnitContact, Voice, VoiceLink
 from mulin.apps.voice.queries.urgency import DANGER_CLASS
+from mulin.apps.voice.rules.state import LIVE
+from mulin.apps.voice.rules.unit_news import Standing
 from mulin.core.access.models import Login
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.notifications import backends
 from mulin.core.notifications.models import Channel
-from mulin.core.notifications.sending import get_unit_robot
+from mulin.core.notifications.sending import ROBOT, get_unit_robot
 from mulin.core.parsing.phones import is_mobile_number
 
 
@@ -34,8 +36,29 @@ def is_matter_urgent(matter: Matter) -> bool:
     return matter.klass == DANGER_CLASS or _list_links_to_dangers().filter(matter=matter).exists()
 
 
-def list_undelivered_dispatches() -> QuerySet[Dispatch]:
-    return Dispatch.objects.filter(ended_at=None, delivered_at=None)
+def list_dispatches_awaiting_proof() -> QuerySet[Dispatch]:
+    """Return the dispatches whose unit lacks the matter or news of it, also of an ended one; see `awaits_proof`."""
+    lacks_matter = Q(ended_at=None, delivered_at=None, matter__phase__in=[*LIVE])
+    return Dispatch.objects.filter(lacks_matter | Q(news_since__isnull=False))
+
+
+def find_surviving_matter(matter: Matter) -> Matter:
+    """Return the matter in which this one goes on, after any number of merges."""
+    while matter.merged_into:
+        matter = Matter.objects.select_related("thread", "holder").get(thread__number=matter.merged_into)
+    return matter
+
+
+def find_continuing_dispatch(dispatch: Dispatch) -> Dispatch | None:
+    """Return the same unit's work in the matter into which this dispatch's was merged, if it has any there."""
+    facts = dispatch.present_facts
+    if facts is None or facts.standing != Standing.MERGED or not dispatch.matter.merged_into:
+        return None
+
+    running = Dispatch.objects.filter(matter=find_surviving_matter(dispatch.matter), unit=dispatch.unit, ended_at=None)
+    continuing = running.select_related("unit", "matter__thread").first()
+    continuing_facts = continuing.present_facts if continuing else None
+    return continuing if continuing_facts and continuing_facts.is_working else None
 
 
 def has_sms_gateway() -> bool:
@@ -110,6 +133,17 @@ def load_unit_reaches(units: Iterable[Group]) -> dict[int, UnitReach]:
             phone=phone,
         )
     return reaches
+
+
+def map_dispatch_addresses(dispatch: Dispatch, reach: UnitReach) -> dict[str, str]:
+    """Return where a dispatch's messages go at this moment, by way."""
+    typed_mobile = dispatch.typed_mobile if dispatch.typed_mobile and has_sms_gateway() else ""
+    addresses = {
+        Channel.SMS.value: typed_mobile or reach.mobile,
+        Channel.EMAIL.value: reach.email,
+        ROBOT: reach.robot_url,
+    }
+    return {way: address for way, address in addresses.items() if address}
 
 
 def get_unit_reach(unit: Group) -> UnitReach:

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import date, datetime
 from enum import StrEnum
+from functools import cached_property
+from typing import Any
 
 from mulin.apps.voice.dispatch_links import build_link_viewer, is_link_alive
 from mulin.apps.voice.models import Dispatch
@@ -15,6 +17,8 @@ from mulin.apps.voice.rules.appointments import DayPart, Slot
 from mulin.apps.voice.rules.assistance import ASSISTANCE_ASKED
 from mulin.apps.voice.rules.matter import compute_matter_state_from_entries
 from mulin.apps.voice.rules.state import ANSWERING, LIVE, CommitmentState, MatterState
+from mulin.apps.voice.rules.unit_news import News
+from mulin.core.dates import end_of_day
 from mulin.core.groups.models import GroupKind
 from mulin.core.records import undo_window
 from mulin.core.records.writing import EntryData, load_thread_entries
@@ -28,6 +32,8 @@ class Answer(StrEnum):
     WHEN = "when"
     PROGRESS = "progress"
     DECLINE = "return"
+    GO = "go"  # to a danger, at once
+    CANNOT_GO = "cannot"
 
 
 @dataclass(frozen=True)
@@ -55,6 +61,32 @@ class JobSheet:
         return min(own, key=lambda commitment: commitment.due, default=None)
 
     @property
+    def deadline(self) -> datetime | None:
+        """The matter's deadline, or that of its own commitment for a unit which is not the responsible one."""
+        if self.commitment and self.unit != self.state.holder:
+            return end_of_day(self.commitment.due)
+        return self.state.due
+
+    @property
+    def requested_day(self) -> date | None:
+        """The latest day for which the unit has asked, while the community has not answered."""
+        own = [commitment for commitment in self.state.open_commitments if commitment.owner == self.unit]
+        for_plan = self.state.proposed_day if self.unit == self.state.holder else None
+        return max(filter(None, (commitment.requested_due for commitment in own)), default=for_plan)
+
+    @property
+    def is_urgent(self) -> bool:
+        """Whether the unit is to go to a danger."""
+        facts = self.dispatch.present_facts
+        return facts is not None and facts.is_working and bool(facts.dangers)
+
+    @property
+    def may_decline(self) -> bool:
+        """Whether the unit may still give the whole matter back."""
+        is_last_resort = self.dispatch.unit.kind == GroupKind.OFFICE
+        return self.state.holder == self.unit and self.state.can_be_declined and not is_last_resort
+
+    @property
     def is_assisting(self) -> bool:
         """Whether the unit only does a part (协办), and has promised nothing."""
         return self.dispatch.is_assisting and self.commitment is None
@@ -65,7 +97,7 @@ class JobSheet:
         if self.is_offered or self.commitment:
             return self.state.phase not in LIVE
         if self.is_assisting:
-            return self.state.assistants[self.unit].done
+            return self.state.assistants[self.unit].done or self.state.phase not in LIVE
 
         has_delivered = any(commitment.owner == self.unit for commitment in self.state.commitments)
         return self.state.phase not in LIVE or has_delivered
@@ -76,26 +108,32 @@ class JobSheet:
             return []
         if self.is_offered:
             return [Answer.TAKE, Answer.DECLINE]
+        if self.is_urgent:
+            is_danger_new = News.DANGER in self.dispatch.unseen_news
+            first_answers = [Answer.GO, Answer.DONE] if is_danger_new else [Answer.DONE, Answer.PROGRESS]
+            return [*first_answers, Answer.CANNOT_GO]
         if self.is_assisting:
             return [Answer.DONE, Answer.PROGRESS]
 
         answers = [Answer.DONE]
         if self.state.phase in ANSWERING:
-            answers.append(Answer.WHEN)
+            is_asked_again = News.AGAIN in self.dispatch.unseen_news
+            answers.insert(0 if is_asked_again else 1, Answer.WHEN)
+        return [*answers, Answer.DECLINE if self.may_decline else Answer.PROGRESS]
 
-        is_last_resort = self.dispatch.unit.kind == GroupKind.OFFICE
-        may_decline = self.state.holder == self.unit and self.state.can_be_declined and not is_last_resort
-        answers.append(Answer.DECLINE if may_decline else Answer.PROGRESS)
-        return answers
-
-    def _list_standing_entries(self) -> list[EntryData]:
-        """Return the entries that were not taken back, the latest first."""
+    @cached_property
+    def standing_entries(self) -> list[EntryData]:
+        """The entries that were not taken back, the latest first."""
         return [entry for _position, entry in corrections.iter_standing_entries(self.entries)][::-1]
+
+    def is_handing(self, verb: str, payload: Mapping[str, Any]) -> bool:
+        """Return whether an entry gives this unit the matter or a part of it."""
+        return verb in {"asked", "handover_proposed", ASSISTANCE_ASKED} and payload["to"] == self.unit
 
     def get_request_text(self) -> str:
         """Return what was written to the unit when it was given the matter or its part."""
-        for entry in self._list_standing_entries():
-            if entry.verb in {"asked", "handover_proposed", ASSISTANCE_ASKED} and entry.payload["to"] == self.unit:
+        for entry in self.standing_entries:
+            if self.is_handing(entry.verb, entry.payload):
                 return str(entry.payload["text"])
         return ""
 
@@ -106,7 +144,7 @@ class JobSheet:
             return None
 
         slots = {slot.wording: slot for slot in (Slot(commitment.due, part) for part in DayPart)}
-        for entry in self._list_standing_entries():
+        for entry in self.standing_entries:
             # A change of time has the new wording as its text, and the first one as its commitment.
             if slot := slots.get(entry.payload.get("text") or entry.payload.get("what", "")):
                 return slot

@@ -6,6 +6,8 @@ from datetime import date, datetime, timedelta
 from enum import StrEnum
 from typing import NamedTuple
 
+from django.utils.translation import pgettext_lazy
+
 from mulin.core.dates import to_local_time
 from mulin.core.i18n.date_formats import format_brief_time
 
@@ -21,6 +23,12 @@ class DayPart(StrEnum):
     ANY = ""
 
 
+DAY_PART_LABELS = {
+    DayPart.MORNING: pgettext_lazy("appointment", "上午"),
+    DayPart.AFTERNOON: pgettext_lazy("appointment", "下午"),
+    DayPart.EVENING: pgettext_lazy("appointment", "晚上"),
+    DayPart.ANY: "",
+}
 _STORED_NAMES = {DayPart.MORNING: "上午", DayPart.AFTERNOON: "下午", DayPart.EVENING: "晚上", DayPart.ANY: ""}
 _LAST_HOUR_OF_MORNING = 10  # later, nobody can still promise to come before noon
 _LAST_HOUR_OF_AFTERNOON = 16

@@ -11,10 +11,10 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import assistance, finishing, matter_corrections, unit_actions
+from mulin.apps.voice.actions import assistance, danger_answers, finishing, matter_corrections, unit_actions
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.dispatch_links import build_link_viewer
-from mulin.apps.voice.forms.job_sheet import AppointmentForm, DeclineForm, DoneForm, ProgressForm
+from mulin.apps.voice.forms.job_sheet import AppointmentForm, CannotGoForm, DeclineForm, DoneForm, ProgressForm
 from mulin.apps.voice.queries.job_sheet import Answer, JobSheet
 from mulin.core.dates import to_deadline_day
 from mulin.core.forms.fields import TokenForm
@@ -50,6 +50,8 @@ class JobAnswers:
             Answer.WHEN: self._build_appointment_action,
             Answer.PROGRESS: self._build_progress_action,
             Answer.DECLINE: self._build_decline_action,
+            Answer.GO: self._build_go_action,
+            Answer.CANNOT_GO: self._build_cannot_go_action,
         }
         return {answer: builders[answer]() for answer in self.job.list_answers()}
 
@@ -139,6 +141,25 @@ class JobAnswers:
             note=_("理由会公开，姓名、门牌和电话只有社区能看到。"),
             button=_("退回这件事"),
             success="",
+        )
+
+    def _build_go_action(self) -> Action:
+        def go(form: TokenForm) -> None:
+            danger_answers.report_going_at_once(job=self.job, by=self.viewer, now=self.now, **form.cleaned_data)
+
+        return Action(_("我马上去"), go, TokenForm, success=_("已告知社区。请注意安全。"))
+
+    def _build_cannot_go_action(self) -> Action:
+        def give_up(form: CannotGoForm) -> None:
+            danger_answers.report_unable_to_go(job=self.job, by=self.viewer, now=self.now, **form.cleaned_data)
+
+        return Action(
+            _("去不了"),
+            give_up,
+            CannotGoForm,
+            note=_("社区会收到紧急提醒，另找人去。请同时打给社区。"),
+            button=_("告知社区去不了"),
+            success=_("已列入社区的紧急待办。"),
         )
 
     def find_way_back(self) -> WayBack | None:

@@ -1,6 +1,7 @@
 """The page that a unit's link opens without a login: one matter, and nothing else.
 
-The link starts no session. Its token is checked on every request, so a dead link shows nothing from that moment on.
+The link starts no session. Its token is checked on every request, so from the moment that it ends a link shows
+only the public title and why, and a stopped one nothing.
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ from uuid import UUID
 from django import forms
 from django.conf import settings
 from django.contrib import messages
+from django.db import transaction
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
@@ -23,23 +25,26 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.debug import sensitive_variables
 
 from mulin.apps.voice import dispatch_links
-from mulin.apps.voice.actions.dispatch_proofs import record_dispatch_opened
+from mulin.apps.voice.actions.dispatch_proofs import record_dispatch_opened, record_news_seen
 from mulin.apps.voice.desk.deadlines import build_deadline_cell
-from mulin.apps.voice.forms.job_sheet import DAY_PART_LABELS, JobCodeForm
+from mulin.apps.voice.forms.job_sheet import JobCodeForm
 from mulin.apps.voice.models import Dispatch
 from mulin.apps.voice.queries.calling import find_voice_that_unit_may_call
 from mulin.apps.voice.queries.dispatch_content import get_dispatch_content, list_photos_for_unit
-from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
+from mulin.apps.voice.queries.dispatches import find_continuing_dispatch, is_viewer_of_unit
 from mulin.apps.voice.queries.emergency_phones import find_advice_for_unit
-from mulin.apps.voice.queries.job_sheet import JobSheet, load_job_sheet
+from mulin.apps.voice.queries.job_sheet import Answer, JobSheet, load_job_sheet
 from mulin.apps.voice.queries.matters import list_linked_voices
 from mulin.apps.voice.queries.speaker_input import load_locations_and_supplements
+from mulin.apps.voice.queries.unit_changes import UnitChanges, list_earlier_steps
+from mulin.apps.voice.queries.unit_wording import describe_ending
+from mulin.apps.voice.rules.appointments import DAY_PART_LABELS
+from mulin.apps.voice.rules.unit_news import News
 from mulin.apps.voice.views.job_answers import JobAnswers
 from mulin.core import storage
 from mulin.core.access import rate_limits
 from mulin.core.access.actions.access_log import log_access
 from mulin.core.access.refusals import TooManyTries
-from mulin.core.dates import end_of_day
 from mulin.core.forms.fields import TokenForm
 from mulin.core.places.queries import get_community_phone, get_community_title
 from mulin.core.records.idempotency import is_form_token_used
@@ -52,6 +57,7 @@ WRONG_TOKENS = 30  # from one address
 ANSWERS_PER_LINK = 30
 WINDOW = timedelta(minutes=10)
 PHOTO_TYPE = "image/jpeg"
+NOTED = "noted"  # the key 知道了
 # A messaging app may take the punctuation after a link for a part of it.
 _TOKEN = re.compile(rf"([A-Za-z0-9]{{{dispatch_links.TOKEN_LENGTH}}})[^A-Za-z0-9]*")
 
@@ -86,10 +92,28 @@ def _render_page(
     return render(request, template, {**frame, **context}, status=status)
 
 
-def _render_dead_link(request: Request, job: JobSheet, now: datetime) -> HttpResponse:
-    """Say that a link is dead; a unit that has just returned the matter is told so, and can take that back."""
+def _is_opened_by_unit(request: Request, dispatch: Dispatch) -> bool:
+    return not request.viewer.grants or is_viewer_of_unit(request.viewer, dispatch.unit)
+
+
+def _serve_dead_link(request: Request, job: JobSheet, now: datetime) -> HttpResponse:
+    """Say why a link has ended, or lead on to the same unit's job into which this one was merged.
+
+    A unit that has just returned the matter is told so, and can take that back.
+    """
+    dispatch = job.dispatch
+    facts = dispatch.present_facts if dispatch.link_revoked_at is None else None
+    if facts and dispatch.news_since and _is_opened_by_unit(request, dispatch) and not is_link_preview(request):
+        record_dispatch_opened(dispatch, now)
+
+    continuing = find_continuing_dispatch(dispatch) if facts else None
+    if continuing and (token := dispatch_links.get_dispatch_token(continuing)):
+        return redirect("voice:job", token)
+
     way_back = None if request.viewer.grants else JobAnswers(job, now).find_way_back()
     context: dict[str, Any] = {"way_back": way_back, "token_form": TokenForm()}
+    if facts:
+        context |= {"ending": describe_ending(dispatch, facts), "matter": dispatch.matter}
     if way_back is None:
         context["advice"] = None  # it would tell what another unit has found there
 
@@ -110,24 +134,29 @@ def _render_job_sheet(
     answers = JobAnswers(job, now)
     actions = {} if is_staff else answers.build_actions()
 
-    deadline = matter.due_at
-    if job.commitment and job.unit != job.state.holder:
-        deadline = end_of_day(job.commitment.due)
     appointment = job.find_appointment()
+    changes = UnitChanges(job, voices, supplements)
+    # Where the news calls for an answer, that answer is the main key.
+    is_answer_wanted = Answer.GO in actions or (News.AGAIN in changes.news and bool(actions))
 
     context = {
         "job": job,
         "matter": matter,
         "content": content,
         "photos": [photo for photo in content.photos if photo.content_type == PHOTO_TYPE],
-        "supplements": [supplement for supplement in supplements if supplement.text],
-        "due": build_deadline_cell(deadline, now),
+        "supplements": [one for one in supplements if one.text and one not in changes.new_supplements],
+        "changes": changes,
+        "has_noted_key": bool(changes.news) and not (is_staff or is_answer_wanted),
+        "earlier_steps": [] if News.AGAIN in changes.news else list_earlier_steps(job),
+        "due": build_deadline_cell(job.deadline, now),
         "appointment": appointment,
         "day_part": DAY_PART_LABELS[appointment.part] if appointment else "",
         "answers": [
             (name, action, sent[name] if name in sent else action.form(auto_id=f"{name}_%s"))
             for name, action in actions.items()
+            if name != Answer.GO
         ],
+        "go_action": actions.get(Answer.GO),
         "way_back": None if is_staff else answers.find_way_back(),
         "token_form": TokenForm(auto_id=False),
         "is_staff": is_staff,
@@ -182,7 +211,9 @@ def _save_answer(request: Request, job: JobSheet, now: datetime) -> HttpResponse
                 raise TooManyTries
 
             try:
-                action.run(form)
+                with transaction.atomic():
+                    record_news_seen(job.dispatch, request.POST.get("version", ""))
+                    action.run(form)
             except Http404:  # the unit lost the matter a moment ago, perhaps by a first press of the same button
                 return redirect(request.path)
             if action.success:
@@ -206,7 +237,9 @@ def _handle_post(request: Request, job: JobSheet, now: datetime) -> HttpResponse
         return redirect(request.path)
 
     record_dispatch_opened(job.dispatch, now)
-    if request.POST.get("do") == "open":
+    if request.POST.get("do") == NOTED:
+        record_news_seen(job.dispatch, request.POST.get("version", ""))
+    if request.POST.get("do") in {"open", NOTED}:
         return redirect(request.path)
     if request.POST.get("do") == "call":
         return _show_resident_phone(request, job, now)
@@ -230,7 +263,7 @@ def show_job_sheet(request: Request, token: str) -> HttpResponse:
     if request.method == "POST":
         return _handle_post(request, job, now)
     if not dispatch_links.is_link_alive(dispatch):
-        return _render_dead_link(request, job, now)
+        return _serve_dead_link(request, job, now)
 
     # A chat program keeps what it fetches, so it gets only the public title. A person who was taken for one presses a
     # button there, and comes back with that form's cookie.
@@ -238,7 +271,7 @@ def show_job_sheet(request: Request, token: str) -> HttpResponse:
     if is_link_preview(request) and not (has_cookie and dispatch.opened_at):
         return _render_page(request, "voice/job_preview.html", dispatch, {"matter": dispatch.matter})
 
-    if not request.viewer.grants or is_viewer_of_unit(request.viewer, dispatch.unit):
+    if _is_opened_by_unit(request, dispatch):
         record_dispatch_opened(dispatch, now)
     return _render_job_sheet(request, job, now, sent={})
 
