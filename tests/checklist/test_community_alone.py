@@ -29,6 +29,7 @@ from mulin.core.records import checks
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal
 from mulin.core.web.public_links import to_public_url
+from tests.browsing import Page
 from tests.checklist.test_steps import save_setup_step, submit_first_form, suggest_unit_name
 from tests.engines.typeset.pdf_text import extract_pdf_text
 
@@ -119,7 +120,8 @@ def test_unsolved_matter_comes_back_to_the_committee(secretary):
     )
 
     assert Matter.objects.get().holder.name == "稻香社区居委会"
-    assert "如社区无法办理，请转外部门" in secretary.get(f"/desk/matter/{number}/").text
+    keys = Page(secretary, f"/desk/matter/{number}/").main.xpath('.//div[contains(@class, "turn--step")]//a/text()')
+    assert keys == ["转外部门", "派单"]
 
 
 def test_a_late_matter_is_escalated_to_the_community_and_no_further(secretary):

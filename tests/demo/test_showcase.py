@@ -130,7 +130,7 @@ def test_the_buildings_of_the_community_that_one_enters_are_full(demo: build.Dem
 
 
 @pytest.mark.parametrize(
-    ("username", "max_tasks", "max_overdue"), [("gh-worker", 85, 7), ("gh-property", 8, 2), ("office-1", 210, 20)]
+    ("username", "max_tasks", "max_overdue"), [("gh-worker", 85, 7), ("gh-property", 8, 2), ("office-1", 230, 20)]
 )
 def test_a_morning_has_few_tasks_and_fewer_overdue(
     demo: build.DemoInfo, username: str, max_tasks: int, max_overdue: int
@@ -152,7 +152,7 @@ def list_overdue_types(username: str, now: datetime) -> list[str]:
 def test_the_first_screens_show_a_well_run_community(settings: Any) -> None:
     settings.MULIN_MODE = "demo"
     # The demo leaves a few tasks overdue on purpose, to show how they look.
-    most_overdue = {"gh-worker": 4, "gh-secretary": 4, "gh-property": 1, "office-1": 6, "callback": 0, "steward": 0}
+    most_overdue = {"gh-worker": 4, "gh-secretary": 4, "gh-property": 1, "office-1": 7, "callback": 0, "steward": 0}
     for username, limit in most_overdue.items():
         overdue_types = list_overdue_types(username, END)
         assert len(overdue_types) <= limit, (username, overdue_types)

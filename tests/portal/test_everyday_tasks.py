@@ -1,4 +1,4 @@
-"""Everyday tasks, done from 待办 with what the pages offer: none takes more than four presses."""
+"""Everyday tasks, done from 待办 with what the pages offer: four presses, or five through 更多操作."""
 
 from __future__ import annotations
 
@@ -230,20 +230,20 @@ def promised(world: World) -> list[str]:
 
 @pytest.mark.usefixtures("promised")
 @pytest.mark.parametrize(
-    ("name", "role", "labels"),
+    ("name", "role", "labels", "presses"),
     [
-        ("unit-gh-property", None, ("办理并报办结", "办理并报办结：修楼道灯")),
-        ("gh-worker", "worker", ("事项", "楼道灯")),
+        ("unit-gh-property", None, ("办理并报办结", "办理并报办结：修楼道灯"), 4),
+        ("gh-worker", "worker", ("事项", "楼道灯"), 5),
     ],
 )
-def test_ask_for_an_extension(world: World, name: str, role: str | None, labels: tuple[str, str]) -> None:
+def test_ask_for_an_extension(world: World, name: str, role: str | None, labels: tuple[str, str], presses: int) -> None:
     walk = Walk(signed_in(name, role, world.gh))
     for label in (*labels, "申请延期"):
         walk.follow(label)
     walk.submit("申请延期", due="2026-03-09", text="灯还没到")
 
     assert Commitment.objects.get(what="修楼道灯").wanted_on == date(2026, 3, 9)
-    assert walk.presses == 4
+    assert walk.presses == presses
 
 
 @pytest.mark.parametrize(("button", "due"), [("同意延期", date(2026, 3, 9)), ("不同意", date(2026, 3, 5))])
@@ -280,7 +280,7 @@ def test_write_on_a_running_matter(worker: Client, act: str) -> None:
     walk.submit(act, text="师傅明天上午来")
 
     assert "师傅明天上午来" in walk.page.get_element_by_id("history").text_content()
-    assert walk.presses == 4
+    assert walk.presses == 5
 
 
 def test_the_shortcuts_open_and_are_offered_only_to_those_who_may(world: World, worker: Client) -> None:

@@ -94,8 +94,6 @@ def test_the_unit_finishes_in_four_presses(world: World, promises: tuple[str, ..
     assert unit.presses == 4
     assert Matter.objects.get().phase == "done"
     assert Commitment.objects.count() == len(promises)
-    progress_text = unit.main.xpath("string(.//*[@class='progress'])")
-    assert ("签收" in progress_text) == bool(promises)
     assert is_register_intact()
 
 

@@ -72,7 +72,7 @@ def compute_next_steps(
         own_units=_map_own_units(matter, state),
         unproved=unproved,
         is_urgent=is_with_nobody and is_matter_urgent(matter),
-        holder_ended_on=matter.holder.ended_on,
+        is_holder_dissolved=matter.holder.ended_on is not None,
     )
     return list_next_steps(facts)
 

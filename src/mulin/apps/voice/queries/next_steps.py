@@ -21,7 +21,6 @@ from mulin.core.places.queries import is_community_alone
 OWN_PARTIES: dict[str, Party] = {GroupKind.COMMITTEE: Party.COMMUNITY, GroupKind.OFFICE: Party.OFFICE}
 PLACE_LOOKUP = "matter__place_path"
 _RANKS: dict[str, int] = {act: rank for rank, act in enumerate(Act)}
-_ACTS_THAT_WAIT = (Act.TELL, Act.REASSIGN)  # no page names them before their time
 _ACTS_ON_OTHERS_WORK = (Act.FOLLOW_UP, Act.SUPERVISE)
 _ACTS_BEHIND_THE_COUNTER = (Act.TELL, Act.REVIEW, Act.TAKE, Act.DECIDE)
 
@@ -70,8 +69,8 @@ def choose_leading_step(steps: Iterable[NextStep], now: datetime) -> NextStep | 
     """Return the step that a page names, out of a matter's steps in the order of their deadlines."""
 
     def is_named(step: NextStep) -> bool:
-        is_still_to_come = step.act in _ACTS_THAT_WAIT and step.since is not None and step.since > now
-        return not is_still_to_come and step.act not in _ACTS_ON_OTHERS_WORK
+        is_call_to_come = step.act == Act.TELL and step.since is not None and step.since > now
+        return not is_call_to_come and step.act not in _ACTS_ON_OTHERS_WORK
 
     return min(filter(is_named, steps), key=lambda step: _RANKS[step.act], default=None)
 

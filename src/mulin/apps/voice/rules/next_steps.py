@@ -108,7 +108,7 @@ class StepFacts:
     own_units: Mapping[str, Party] = field(default_factory=dict)  # the committees and the office, by uuid
     unproved: Sequence[UnprovedMessage] = ()
     is_urgent: bool = False
-    holder_ended_on: date | None = None  # the day on which the responsible unit was dissolved
+    is_holder_dissolved: bool = False
 
     def get_party(self, unit: str) -> Party:
         """Return who does a unit's work."""
@@ -289,9 +289,8 @@ def _iter_oversight(facts: StepFacts) -> Iterator[Step]:
     """Yield what staff must do because the responsible unit is gone, or the matter was reported to the office."""
     state = facts.state
     holder_party = facts.get_party(state.holder)
-    if facts.holder_ended_on and holder_party is Party.UNIT:
-        since = start_of_day(facts.holder_ended_on)
-        yield Step(Party.COMMUNITY, Act.REASSIGN, StepTask.ASSIGN, state.due, since, state.holder)
+    if facts.is_holder_dissolved and holder_party is Party.UNIT:
+        yield Step(Party.COMMUNITY, Act.REASSIGN, StepTask.ASSIGN, state.due, unit=state.holder)
 
     if state.escalation_steps >= deadlines.OFFICE and holder_party is not Party.OFFICE:
         due = _allow_day_of_entry(state.due, _find_last_entry(facts, "late_told", step=deadlines.OFFICE))
