@@ -6,9 +6,6 @@ import sys
 import time
 
 if __name__ == "sitecustomize" and "PYTEST_CURRENT_TEST" in os.environ:  # started by a test
-    from compile_cache import use_compile_cache
-
-    use_compile_cache()
     os.environ.setdefault("OPENBLAS_NUM_THREADS", "1")  # its other threads spin while they wait for work
 
 if "PYTEST_CURRENT_TEST" in os.environ and "pytest" not in sys.modules:

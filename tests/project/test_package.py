@@ -38,7 +38,7 @@ sys.exit(cli.main())
 """
 
 # The installed package must run without the tests' settings and without the checkout's code. It shares only the tests'
-# clock and compile cache: the `sitecustomize.py` in tests/children moves the time by MULIN_TEST_AHEAD seconds.
+# clock: the `sitecustomize.py` in tests/children moves the time by MULIN_TEST_AHEAD seconds.
 ENVIRONMENT = {
     **{name: value for name, value in os.environ.items() if not name.startswith(("MULIN_", "DJANGO_"))},
     "MULIN_TEST_AHEAD": os.environ["MULIN_TEST_AHEAD"],
