@@ -19,7 +19,6 @@ from django.db import connection
 from mulin.operations.moving import schemas
 from mulin.operations.moving.target import replace_url_schema
 from tests.cluster import binaries, empty_database
-from tests.quick_migrations import QUICK
 
 ROOT = Path(__file__).resolve().parent.parent
 # The SQL from which a new installation on SQLite starts. It may lack the latest migrations.
@@ -73,7 +72,7 @@ def _load_postgres_tables(target_name_or_url: str, *, server_url: str) -> None:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if not cache_path.exists():
             with empty_database(server_url, f"migrated_{os.getpid()}") as new_url:
-                env = {**os.environ, **QUICK, "DATABASE_URL": replace_url_schema(new_url, "street")}
+                env = {**os.environ, "DATABASE_URL": replace_url_schema(new_url, "street")}
                 subprocess.run(
                     [sys.executable, "-m", "mulin", "migrate"], env=env, check=True, stdout=subprocess.DEVNULL
                 )

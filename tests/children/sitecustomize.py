@@ -17,8 +17,3 @@ if sys.modules.get("pytest") is None:
 time_machine.travel(time.time() + float(os.environ["MULIN_TEST_AHEAD"])).start()
 time.time()  # the clock ticks from the first time it is read
 gc.set_threshold(50_000, 20, 100)  # as in the test process; starting Django and migrating take an eighth less
-
-if "MULIN_TEST_QUICK_MIGRATIONS" in os.environ:
-    from tests.quick_migrations import rebuild_only_changed_models
-
-    rebuild_only_changed_models()

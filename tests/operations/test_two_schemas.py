@@ -16,7 +16,6 @@ import pytest
 from mulin.operations.moving.target import replace_url_schema
 from tests.cluster import empty_database
 from tests.project.homes import Home
-from tests.quick_migrations import QUICK
 from tests.schema_dump import create_home_tables
 
 pytestmark = pytest.mark.postgresql
@@ -111,32 +110,35 @@ def database(postgres_url: str) -> Iterator[str]:
 @pytest.fixture(scope="module")
 def homes(database: str, tmp_path_factory: pytest.TempPathFactory) -> tuple[Home, Home]:
     first_home = Home(tmp_path_factory.mktemp("a"), replace_url_schema(database, "street_a"))
-    second_home = Home(tmp_path_factory.mktemp("b"), replace_url_schema(database, "street_b"), extra=QUICK)
+    second_home = Home(tmp_path_factory.mktemp("b"), replace_url_schema(database, "street_b"))
 
-    # The first street's tables come from a schema that `mulin migrate` made once for the whole run.
+    # Their tables come from a schema that `mulin migrate` made once for the whole run.
     create_home_tables(first_home.folder, database, "street_a")
-    with psycopg.connect(database) as database_connection:
-        tables_before = list_tables(database_connection, "street_a")
-        assert list_tables(database_connection, "public") == set()
-        assert list_tables(database_connection, "street_b") == set()
-
-    migration = second_home.run("migrate")
-
-    assert migration.returncode == 0, migration.stderr
-
-    with psycopg.connect(database) as database_connection:
-        assert list_tables(database_connection, "street_a") == tables_before
-        first_table_names = {name for name, _oid in tables_before}
-        second_table_names = {name for name, _oid in list_tables(database_connection, "street_b")}
-        assert second_table_names == first_table_names
-        assert list_tables(database_connection, "public") == set()
-
+    create_home_tables(second_home.folder, database, "street_b")
     return first_home, second_home
 
 
 def list_tables(database_connection: psycopg.Connection[Any], schema: str) -> set[tuple[str, int]]:
     query = "SELECT relname, oid::bigint FROM pg_class WHERE relkind = 'r' AND relnamespace = to_regnamespace(%s)::oid"
     return {(name, oid) for name, oid in database_connection.execute(query, [schema])}
+
+
+@pytest.mark.soak  # released migrations never change, and tests/promises runs the later ones beside another street
+def test_a_new_street_is_migrated_from_nothing_beside_the_others(
+    homes: tuple[Home, Home], database: str, tmp_path: Path
+) -> None:
+    with psycopg.connect(database) as database_connection:
+        tables_before = list_tables(database_connection, "street_a")
+        assert list_tables(database_connection, "street_c") == set()
+
+    Home(tmp_path, replace_url_schema(database, "street_c")).succeeds("migrate")
+
+    with psycopg.connect(database) as database_connection:
+        assert list_tables(database_connection, "street_a") == tables_before
+        first_table_names = {name for name, _oid in tables_before}
+        new_table_names = {name for name, _oid in list_tables(database_connection, "street_c")}
+        assert new_table_names == first_table_names
+        assert list_tables(database_connection, "public") == set()
 
 
 def test_two_live_side_by_side_and_nothing_crosses(homes: tuple[Home, Home], database: str) -> None:

@@ -1,4 +1,8 @@
-"""Databases and backups that earlier commits wrote (tools/record_installation.py), and programs written for them."""
+"""Databases and backups that earlier commits wrote (tools/record_installation.py), and programs written for them.
+
+CI upgrades the oldest and the newest format on SQLite and the newest on PostgreSQL, restores the newest, and opens all
+the others. `make soak` upgrades and restores every one on both databases.
+"""
 
 from __future__ import annotations
 
@@ -21,11 +25,11 @@ import pytest
 from lxml import etree
 
 from mulin.core.labels import model_of, stored_label
+from mulin.operations.moving import schemas
 from mulin.project.backup import keys_file, opening, restoring
 from tests.cluster import binaries, empty_database
 from tests.project.homes import Home, new_home
 from tests.promises.surface import read_released_lines
-from tests.quick_migrations import QUICK
 from tests.schema_dump import create_home_tables
 from tests.trust.servers import server
 
@@ -36,6 +40,8 @@ FORMAT_2 = "6feeeaf0"
 FORMAT_3 = "613e4a60"
 FORMAT_4 = "5373f1d3e"
 FORMAT_5 = "1e18c5b63"
+WITH_BACKUPS = (FIRST, RELEASE, FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5)
+NEWEST = WITH_BACKUPS[-1]
 KEPT_ROW_QUERIES = (
     "SELECT seq, hash FROM records_entry",
     "SELECT id, text FROM records_sealed",
@@ -112,14 +118,18 @@ def get_backups_folder(home: Home, unpacked_folder: Path) -> Path:
     return unpacked_folder / ("backups-postgresql" if home.url else "backups-sqlite")
 
 
+def load_postgres_dump(home: Home, unpacked_folder: Path) -> None:
+    load = [binaries() / "psql", "-q1", "-v", "ON_ERROR_STOP=1", "-f", unpacked_folder / "postgresql.sql", home.url]
+    subprocess.run(load, check=True, stdout=subprocess.DEVNULL)
+
+
 @contextmanager
 def load_recorded_installation(commit: str, folder: Path) -> Iterator[Home]:
     """Yield the installation as that commit left it."""
     shutil.move(unpack_archive(commit, folder).folder, folder / commit)
     with new_home(folder / commit) as home:
         if home.url:
-            load = [binaries() / "psql", "-q1", "-v", "ON_ERROR_STOP=1", "-f", folder / "postgresql.sql", home.url]
-            subprocess.run(load, check=True, stdout=subprocess.DEVNULL)
+            load_postgres_dump(home, folder)
         yield home
 
 
@@ -179,54 +189,45 @@ def oldest_home(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Home]:
 
 
 @pytest.mark.once
-def test_the_oldest_database_upgrades_and_its_backup_restores_with_keys_of_today(
-    oldest_home: Home, postgres_url: str, tmp_path: Path
-) -> None:
-    """The set is that of PostgreSQL, so that the later migrations meet these rows once on each database."""
-    with empty_database(postgres_url, f"restored_{os.getpid()}") as url:
-        upgraded = Home(shutil.copytree(oldest_home.folder, tmp_path / "copy"))
-        restored = Home(tmp_path / "restored", url, extra=QUICK)
-        check_restore_with_current_keys(upgraded, FIRST, restored)
-        check_same_tables_as_a_new_installation(restored)
-
-
-# The migrations take long. So PostgreSQL gets one upgrade (format 2) and one restore (format 1).
 @pytest.mark.django_db  # for the cached tables
-@pytest.mark.parametrize(
-    "commit",
-    [
-        pytest.param(FORMAT_2, marks=pytest.mark.postgresql),
-        pytest.param(FORMAT_3, marks=pytest.mark.once),
-        pytest.param(FORMAT_4, marks=pytest.mark.once),
-        pytest.param(FORMAT_5, marks=pytest.mark.once),
-    ],
-)
-def test_a_released_database_upgrades_and_verifies(commit: str, tmp_path: Path) -> None:
-    with load_recorded_installation(commit, tmp_path) as home:
-        home.extra |= QUICK
-        upgrade_and_verify(home)
+def test_the_oldest_database_upgrades_and_verifies(oldest_home: Home) -> None:
+    check_same_tables_as_a_new_installation(oldest_home)
 
-        check_same_tables_as_a_new_installation(home)
-        row_counts = count_rows_by_table(home)
-        assert [table for table in LATER_APP_TABLES if not row_counts[table]] == []
+
+def check_upgrade_of_newest_format(home: Home) -> None:
+    upgrade_and_verify(home)
+
+    check_same_tables_as_a_new_installation(home)
+    row_counts = count_rows_by_table(home)
+    assert [table for table in LATER_APP_TABLES if not row_counts[table]] == []
 
 
 @pytest.mark.once
 @pytest.mark.django_db  # for the cached tables
-@pytest.mark.parametrize("commit", [FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5])
-def test_a_released_backup_restores_and_verifies(commit: str, tmp_path: Path) -> None:
-    """Its later keys file was written after one survey answer was erased."""
-    recorded_home = unpack_archive(commit, tmp_path)
+def test_the_newest_database_upgrades_and_its_backup_restores_with_keys_of_today(tmp_path: Path) -> None:
+    with load_recorded_installation(NEWEST, tmp_path) as home:
+        check_upgrade_of_newest_format(home)
 
-    with new_home(tmp_path / "restored") as home:
-        home.extra |= QUICK
-        backups = get_backups_folder(home, tmp_path)
-        assert "!" not in home.succeeds("restore", str(backups))
-        home.succeeds("verify")
+        check_restore_with_current_keys(home, NEWEST, Home(tmp_path / "restored"))
 
-        check_same_tables_as_a_new_installation(home)
-        assert select_rows(recorded_home, *KEPT_ROW_QUERIES) <= select_rows(home, *KEPT_ROW_QUERIES)
-        assert len(select_rows(recorded_home, SURVEY_ANSWERS) - select_rows(home, SURVEY_ANSWERS)) == 1
+
+@pytest.mark.postgresql
+def test_the_newest_database_upgrades_on_postgresql_and_leaves_another_street_alone(tmp_path: Path) -> None:
+    """The other street has the same tables in a schema of the same database."""
+    other_street_queries = [query.replace("'public'", "'other'") for query in POSTGRES_SCHEMA_QUERIES]
+    shutil.move(unpack_archive(NEWEST, tmp_path).folder, tmp_path / NEWEST)
+
+    with new_home(tmp_path / NEWEST) as home:
+        load_postgres_dump(home, tmp_path)
+        with psycopg.connect(home.url) as database:
+            schemas.move_schema_contents(database.cursor(), source=schemas.DEFAULT, target="other")
+        other_street_before = select_rows(home, *other_street_queries)
+        assert len(other_street_before) > 2000
+        load_postgres_dump(home, tmp_path)
+
+        check_upgrade_of_newest_format(home)
+
+        assert select_rows(home, *other_street_queries) == other_street_before
 
 
 @pytest.mark.once
@@ -242,7 +243,7 @@ def test_the_earlier_migrations_still_make_the_tables_of_the_oldest_database(tmp
 
 
 @pytest.mark.once
-@pytest.mark.parametrize("commit", [FIRST, RELEASE, FORMAT_2, FORMAT_3, FORMAT_4, FORMAT_5])
+@pytest.mark.parametrize("commit", WITH_BACKUPS)
 def test_an_old_set_opens_and_its_keys_name_models_of_today(commit: str, tmp_path: Path) -> None:
     """Rows of a model that a restore looks for under another name would not be erased again."""
     unpack_archive(commit, tmp_path)
@@ -256,6 +257,13 @@ def test_an_old_set_opens_and_its_keys_name_models_of_today(commit: str, tmp_pat
     assert keys.living.keys() - DELETED_MODELS <= {stored_label(model) for model in keys_file.rolled()}
     for label, _dot, name in (field.rpartition(".") for field in keys.emptied):
         assert hasattr(model_of(label), name)
+
+
+@pytest.mark.once
+@pytest.mark.parametrize("commit", WITH_BACKUPS[1:-1])
+def test_a_database_of_a_format_between_opens_for_the_backup_before_its_upgrade(commit: str, tmp_path: Path) -> None:
+    with load_recorded_installation(commit, tmp_path) as home:
+        home.succeeds("backup")
 
 
 @pytest.mark.postgresql
@@ -286,22 +294,28 @@ def test_the_demo_of_the_release_upgrades_itself(tmp_path: Path) -> None:
 
 
 @pytest.mark.soak
-@pytest.mark.postgresql
-def test_a_backup_restores_with_the_later_keys_of_its_day(tmp_path: Path) -> None:
-    recorded_home = unpack_archive(FIRST, tmp_path)
+@pytest.mark.django_db  # for the cached tables
+@pytest.mark.parametrize("commit", WITH_BACKUPS)
+def test_every_backup_restores_with_the_later_keys_of_its_day(commit: str, tmp_path: Path) -> None:
+    """That keys file was written after one survey answer was erased."""
+    recorded_home = unpack_archive(commit, tmp_path)
 
     with new_home(tmp_path / "restored") as home:
-        assert "!" not in home.succeeds("restore", str(tmp_path / "backups-postgresql"))
+        assert "!" not in home.succeeds("restore", str(get_backups_folder(home, tmp_path)))
+        home.succeeds("verify")
 
+        check_same_tables_as_a_new_installation(home)
         assert select_rows(recorded_home, *KEPT_ROW_QUERIES) <= select_rows(home, *KEPT_ROW_QUERIES)
         assert len(select_rows(recorded_home, SURVEY_ANSWERS) - select_rows(home, SURVEY_ANSWERS)) == 1
 
 
 @pytest.mark.soak
+@pytest.mark.django_db  # for the cached tables
 @pytest.mark.parametrize("commit", sorted(path.name.split(".")[0] for path in ARCHIVES.iterdir()))
 def test_every_database_upgrades_and_every_backup_restores(commit: str, tmp_path: Path) -> None:
     with load_recorded_installation(commit, tmp_path) as home:
         upgrade_and_verify(home)
+        check_same_tables_as_a_new_installation(home)
         if (tmp_path / "backups-sqlite").exists():
             with new_home(tmp_path / "restored") as restored:
                 check_restore_with_current_keys(home, commit, restored)
