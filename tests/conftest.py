@@ -22,6 +22,7 @@ from tests.fast_hasher import use_quick_hasher
 from tests.network_guard import block_outbound_connections
 
 if TYPE_CHECKING:
+    from tests.demo.fixed_demo import FixedDemo
     from tests.snapshot import Snapshot
 
 # `children/sitecustomize.py` shifts the clock when it is imported, which `tests/clock.py` has already done. Collecting
@@ -42,6 +43,14 @@ def postgres_url() -> Iterator[str]:
             yield url
     except NoPostgres as reason:
         pytest.skip(str(reason))
+
+
+@pytest.fixture(scope="session")
+def fixed_demo() -> FixedDemo:
+    """The demo that all processes of the run share."""
+    from tests.demo.fixed_demo import load_fixed_demo  # settings first
+
+    return load_fixed_demo()
 
 
 @pytest.fixture(scope="session", autouse=True)

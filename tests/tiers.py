@@ -15,6 +15,7 @@ from pathlib import Path
 import pytest
 
 FULL_MARKS = {"full", "browser", "postgresql", "soak", "simulate", "chrome69", "windows"}
+FULL_FIXTURES = {"postgres_url", "fixed_demo"}
 FULL_PATHS = (
     # real typefaces or a C compiler
     "src/mulin/engines/identity/",
@@ -64,7 +65,7 @@ def _is_full(item: pytest.Item) -> bool:
     return (
         item.nodeid.startswith(FULL_PATHS)
         or _has_mark(item, FULL_MARKS)
-        or "postgres_url" in getattr(item, "fixturenames", ())
+        or not FULL_FIXTURES.isdisjoint(getattr(item, "fixturenames", ()))
     )
 
 

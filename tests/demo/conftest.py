@@ -1,9 +1,7 @@
-"""The demo in a database file of its own, built once for a whole run."""
+"""A copy of the demo in a database file of its own."""
 
 from __future__ import annotations
 
-import subprocess
-import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
@@ -19,7 +17,7 @@ from pytest_django.plugin import DjangoDbBlocker
 from mulin.demo import build, routine_repairs, stories, year
 from mulin.demo.clock import END
 from mulin.project.settings import build_database_settings
-from tests.demo.running_command import build_environment, set_clock_to
+from tests.demo.fixed_demo import FixedDemo
 
 SMALL_DEMO_OPTIONS = build.DemoOptions(seed=3, residents=220, communities=("HB", "CP"))
 
@@ -62,12 +60,11 @@ def use_demo_home(home: Home) -> Iterator[None]:
 
 
 @pytest.fixture(scope="session")
-def demo_home(tmp_path_factory: pytest.TempPathFactory, django_db_blocker: DjangoDbBlocker) -> Home:
-    """The demo as `mulin demo` builds it, verified, in a folder of its own. The machine's date is years ahead."""
-    folder = tmp_path_factory.mktemp("demo")
-    environment = build_environment(folder) | set_clock_to("2032-02-29T23:40")
-    subprocess.run([sys.executable, "-m", "mulin", "demo", "--no-serve"], env=environment, check=True)
-
+def demo_home(
+    fixed_demo: FixedDemo, tmp_path_factory: pytest.TempPathFactory, django_db_blocker: DjangoDbBlocker
+) -> Home:
+    """The copy of the demo that the tests of one process read."""
+    folder = fixed_demo.copy_to(tmp_path_factory.mktemp("demo"))
     home = Home(folder / "mulin.sqlite3", folder / "files")
     with django_db_blocker.unblock(), use_demo_home(home):
         return replace(home, built=build.find_installed_demo())

@@ -1,7 +1,8 @@
-"""`mulin demo` in a process of its own, with a small build that waits for the test."""
+"""`mulin demo` in a process of its own, with a build that waits for the test and then copies the fixed demo."""
 
 from __future__ import annotations
 
+import json
 import os
 import subprocess
 import sys
@@ -17,25 +18,32 @@ import pytest
 from mulin.core.dates import ZONE
 from tests.ports import find_free_port
 
-# Builds one community. Before the year it waits for a file in the home folder, and fails if that file has a text.
+# At 8% it waits for a file in the home folder, which names the demo to copy or the cause of a failure.
 BUILDER = """
-import functools, sys, time
+import functools, json, shutil, sys, time
+from pathlib import Path
 from mulin.operations import django_setup
 from mulin.project import cli
 django_setup.prepare()
 from django.conf import settings
-from mulin.demo import build, year
-build.DemoOptions = functools.partial(build.DemoOptions, communities=("HB",))
-seed_demo_year = year.seed_demo_year
+from django.db import connection
+from mulin.demo import build
 
-def seed_when_told(*arguments, **keywords):
+def copy_when_told(_options, *, progress):
+    progress("单位和账号 · units and accounts", 8)
     while not (settings.HOME / "go").exists():
         time.sleep(0.05)
-    if cause := (settings.HOME / "go").read_text("utf-8"):
-        raise django_setup.NotReady(cause)
-    seed_demo_year(*arguments, **keywords)
+    order = json.loads((settings.HOME / "go").read_text("utf-8"))
+    if "failure" in order:
+        raise django_setup.NotReady(order["failure"])
 
-year.seed_demo_year = seed_when_told
+    connection.close()
+    shutil.copyfile(Path(order["demo"], "mulin.sqlite3"), connection.settings_dict["NAME"])
+    shutil.copytree(Path(order["demo"], "files"), settings.MEDIA_ROOT, dirs_exist_ok=True)
+
+build.DemoOptions = functools.partial(build.DemoOptions, communities=("HB",))  # few photos are drawn meanwhile
+build.migrate_database = connection.ensure_connection
+build.seed_database = copy_when_told
 sys.exit(cli.main())
 """
 COMMAND = f"""
@@ -67,7 +75,7 @@ def set_clock_to(moment: str) -> dict[str, str]:
 
 @dataclass
 class RunningDemo:
-    """The command, whose build stands still at 8% until `let_build_go_on` is called."""
+    """The command, whose build stands still at 8% until the test lets it finish or fail."""
 
     process: subprocess.Popen[str]
     home: Path
@@ -82,17 +90,23 @@ class RunningDemo:
                 return output
         pytest.fail(f"the command ended without saying {words}:\n{output}")
 
-    def let_build_go_on(self, *, failure: str = "") -> None:
+    def let_build_finish(self, fixed_home: Path) -> None:
+        self._tell_builder(demo=str(fixed_home))
+
+    def let_build_fail(self, cause: str) -> None:
+        self._tell_builder(failure=cause)
+
+    def _tell_builder(self, **order: str) -> None:
         draft = self.home / "go.part"
-        draft.write_text(failure, "utf-8")
+        draft.write_text(json.dumps(order), "utf-8")
         draft.replace(self.home / "go")
 
 
 @contextmanager
-def start_small_demo(home: Path, *options: str) -> Iterator[RunningDemo]:
+def start_waiting_demo(home: Path, *options: str) -> Iterator[RunningDemo]:
     port = find_free_port()
     with subprocess.Popen(
-        [sys.executable, "-c", COMMAND, "demo", "--port", str(port), "--residents", "60", *options],
+        [sys.executable, "-c", COMMAND, "demo", "--port", str(port), *options],
         env=build_environment(home),
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,

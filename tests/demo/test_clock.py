@@ -15,8 +15,8 @@ from django.utils.html import strip_tags
 
 from mulin.core.dates import ZONE
 from mulin.demo import build
-from tests.demo.conftest import Home
-from tests.demo.running_command import build_environment, set_clock_to, start_small_demo
+from tests.demo.fixed_demo import FixedDemo
+from tests.demo.running_command import build_environment, set_clock_to, start_waiting_demo
 
 BEGINNING = datetime(2026, 12, 16, 10, tzinfo=ZONE)
 NEW_YEARS_EVE = "2027-02-05T23:30"
@@ -31,9 +31,9 @@ os._exit(0)  # as if killed
 
 
 @pytest.fixture
-def home(demo_home: Home, tmp_path: Path) -> Path:
+def home(fixed_demo: FixedDemo, tmp_path: Path) -> Path:
     """A home with the demo's clock and nothing else, as reading the time needs no database."""
-    shutil.copy(demo_home.database.with_name("demo-clock.json"), tmp_path)
+    shutil.copy(fixed_demo.home / "demo-clock.json", tmp_path)
     return tmp_path
 
 
@@ -75,20 +75,20 @@ def test_an_older_demo_keeps_the_real_clock(home: Path) -> None:
     assert not (home / "demo-clock.json").exists()
 
 
-def test_fresh_returns_to_the_fixed_moment(demo_home: Home, tmp_path: Path) -> None:
-    home = shutil.copytree(demo_home.database.parent, tmp_path / "served")
+def test_fresh_returns_to_the_fixed_moment(fixed_demo: FixedDemo, tmp_path: Path) -> None:
+    home = fixed_demo.copy_to(tmp_path / "served")
     clock_file = home / "demo-clock.json"
     clock_file.write_text(clock_file.read_text("utf-8").replace("2026-12-16", "2026-12-25"), "utf-8")
     assert read_clock(home, NEW_YEARS_EVE).date() == date(2026, 12, 25)
 
-    with start_small_demo(home, "--fresh") as demo:
-        demo.let_build_go_on()
+    with start_waiting_demo(home, "--fresh") as demo:
+        demo.let_build_finish(fixed_demo.home)
         demo.read_until("Ctrl-C")
         assert read_clock(home, NEW_YEARS_EVE).date() == date(2026, 12, 16)
 
 
-def test_a_fields_default_is_still_djangos_function_for_makemigrations(demo_home: Home, tmp_path: Path) -> None:
-    home = shutil.copytree(demo_home.database.parent, tmp_path / "copy")
+def test_a_fields_default_is_still_djangos_function_for_makemigrations(fixed_demo: FixedDemo, tmp_path: Path) -> None:
+    home = fixed_demo.copy_to(tmp_path / "copy")
     command = [sys.executable, "-m", "django", "makemigrations", "--check", "--dry-run", "auth"]
 
     assert subprocess.run(command, env=build_environment(home), check=False).returncode == 0

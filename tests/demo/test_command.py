@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import re
-import shutil
 import signal
 import socket
 import subprocess
@@ -20,8 +19,8 @@ from mulin.demo import build, command
 from mulin.operations.desktop.children import ADDRESS
 from mulin.operations.serving import ports
 from mulin.project.cli import parser
-from tests.demo.conftest import Home
-from tests.demo.running_command import build_environment, start_small_demo
+from tests.demo.fixed_demo import FixedDemo
+from tests.demo.running_command import build_environment, start_waiting_demo
 from tests.live_server import list_child_pids
 from tests.ports import find_free_port
 
@@ -49,6 +48,14 @@ def test_progress_without_a_terminal_is_a_line_for_each_stage(capsys: pytest.Cap
     assert capsys.readouterr().err == "  0%  database\n 28%  2026-05\n100%  done\n"
 
 
+def test_a_build_reports_its_stages_in_order(fixed_demo: FixedDemo) -> None:
+    percentages = [int(number) for number in re.findall(r"^ *(\d+)%  ", fixed_demo.output, re.MULTILINE)]
+
+    assert "  8%  单位和账号 · units and accounts\n" in fixed_demo.output
+    assert percentages == sorted(percentages)
+    assert (percentages[:3], percentages[-2:]) == ([0, 3, 8], [97, 99])
+
+
 def test_port_in_use_is_skipped() -> None:
     with socket.socket() as listener:
         listener.bind((ports.LOOPBACK, 0))
@@ -65,10 +72,9 @@ def test_command_is_refused_outside_demo_mode(tmp_path: Path) -> None:
     assert not (tmp_path / "mulin.sqlite3").exists()
 
 
-def test_existing_demo_is_served_until_ctrl_c(demo_home: Home, tmp_path: Path) -> None:
+def test_existing_demo_is_served_until_ctrl_c(fixed_demo: FixedDemo, tmp_path: Path) -> None:
     """Run on a copy, because the worker closes whatever has fallen due since the demo's day."""
-    home = tmp_path / "served"
-    shutil.copytree(demo_home.database.parent, home)
+    home = fixed_demo.copy_to(tmp_path / "served")
 
     process = subprocess.Popen(
         build_demo_command("--port", str(find_free_port())),
@@ -101,10 +107,10 @@ def test_existing_demo_is_served_until_ctrl_c(demo_home: Home, tmp_path: Path) -
     assert process.returncode == 0
 
 
-def test_ctrl_c_during_a_rebuild_leaves_the_former_demo_and_no_process(demo_home: Home, tmp_path: Path) -> None:
-    home = shutil.copytree(demo_home.database.parent, tmp_path / "served")
+def test_ctrl_c_during_a_rebuild_leaves_the_former_demo_and_no_process(fixed_demo: FixedDemo, tmp_path: Path) -> None:
+    home = fixed_demo.copy_to(tmp_path / "served")
     former_database = (home / "mulin.sqlite3").stat()
-    with start_small_demo(home, "--fresh") as demo:
+    with start_waiting_demo(home, "--fresh") as demo:
         output = demo.read_until("units and accounts")
         assert ADDRESS.findall(output) == [f"{demo.site}/tour/"]  # where `mulin start` leads the browser
         assert (home / "mulin.building").exists()
@@ -119,7 +125,7 @@ def test_ctrl_c_during_a_rebuild_leaves_the_former_demo_and_no_process(demo_home
 
 
 def test_killed_builder_fails_the_command(tmp_path: Path) -> None:
-    with start_small_demo(tmp_path) as demo:
+    with start_waiting_demo(tmp_path) as demo:
         demo.read_until("units and accounts")
         [builder_pid] = list_child_pids(demo.process.pid)
         os.kill(builder_pid, signal.SIGKILL)

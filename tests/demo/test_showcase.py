@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import shutil
 from collections import Counter
 from datetime import datetime, timedelta
 from pathlib import Path
@@ -35,6 +34,7 @@ from mulin.demo import build, english, newspaper_issues
 from mulin.demo.clock import END
 from mulin.demo.context import get_story_reference_number
 from tests.demo.conftest import Home, use_demo_home
+from tests.demo.fixed_demo import FixedDemo
 
 LAMP = "七号楼二楼到三楼灯不亮、扶手断"
 LAMP_EN = "Building 7: dark lamp and broken handrail between floors 2 and 3"
@@ -201,11 +201,11 @@ def test_the_search_knows_the_usual_errands(demo: build.DemoInfo, question: str,
 
 
 def test_the_worker_prints_one_issue_however_often_the_demo_starts(
-    demo_home: Home, django_db_blocker: DjangoDbBlocker, tmp_path: Path
+    fixed_demo: FixedDemo, django_db_blocker: DjangoDbBlocker, tmp_path: Path
 ) -> None:
-    copy = shutil.copytree(demo_home.database.parent, tmp_path / "copy")
+    copy = fixed_demo.copy_to(tmp_path / "copy")
     newspaper_issues.register_newspaper_job()
-    copied_home = Home(copy / demo_home.database.name, copy / demo_home.files.name)
+    copied_home = Home(copy / "mulin.sqlite3", copy / "files")
     with django_db_blocker.unblock(), use_demo_home(copied_home):
         Job.objects.all().delete()  # last night's jobs, which would run first
         for _start in range(2):

@@ -8,7 +8,8 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from tests.demo.running_command import start_small_demo
+from tests.demo.fixed_demo import FixedDemo
+from tests.demo.running_command import start_waiting_demo
 from tests.pages.checks import AXE, check_page, list_page_faults
 from tests.pages.conftest import WINDOWS
 from tests.pages.offline_phone import CONTEXT
@@ -21,9 +22,11 @@ def read_button_position(page: Page) -> float:
     return page.locator(BUTTON).bounding_box()["y"]
 
 
-def test_reader_keeps_her_place_and_the_buttons_work_when_the_build_ends(browser: Browser, tmp_path: Path) -> None:
+def test_reader_keeps_her_place_and_the_buttons_work_when_the_build_ends(
+    browser: Browser, fixed_demo: FixedDemo, tmp_path: Path
+) -> None:
     with (
-        start_small_demo(tmp_path) as demo,
+        start_waiting_demo(tmp_path) as demo,
         browser.new_context(viewport=WINDOWS["m"], has_touch=True, **CONTEXT) as context,
         browser.new_context(java_script_enabled=False, **CONTEXT) as context_without_script,
     ):
@@ -39,7 +42,7 @@ def test_reader_keeps_her_place_and_the_buttons_work_when_the_build_ends(browser
         page.locator(BUTTON).scroll_into_view_if_needed()
         position = read_button_position(page)
 
-        demo.let_build_go_on()
+        demo.let_build_finish(fixed_demo.home)
         output = demo.read_until("Ctrl-C")
         assert "Service Unavailable" not in output
         expect(page.get_by_role("status")).to_contain_text("演示已就绪")
@@ -56,7 +59,7 @@ def test_reader_keeps_her_place_and_the_buttons_work_when_the_build_ends(browser
 
 def test_failed_build_is_told_on_the_page_and_in_the_terminal(browser: Browser, tmp_path: Path) -> None:
     with (
-        start_small_demo(tmp_path) as demo,
+        start_waiting_demo(tmp_path) as demo,
         browser.new_context(viewport=WINDOWS["m"], has_touch=True, **CONTEXT) as context,
     ):
         context.add_init_script(AXE)
@@ -64,7 +67,7 @@ def test_failed_build_is_told_on_the_page_and_in_the_terminal(browser: Browser, 
         demo.read_until("units and accounts")
         page.goto(f"{demo.site}/tour/")
 
-        demo.let_build_go_on(failure="The disk is full.")
+        demo.let_build_fail("The disk is full.")
         demo.read_until("The disk is full.")
         assert demo.process.wait(60) == 2
 
