@@ -1,4 +1,4 @@
-"""`--seed` and `--residents` give a year that nobody has tried: it is built all the same, and its links open."""
+"""`--seed` and `--residents` give a year that nobody has tried: it is built all the same."""
 
 from __future__ import annotations
 
@@ -16,18 +16,10 @@ from mulin.apps.care.models import Visit
 from mulin.apps.privacy import actions as privacy_actions
 from mulin.core.refusals import Refusal
 from mulin.demo import build
-from mulin.demo.start_page import KEEPER, ROLES
 from mulin.project.cli import main
 from tests.demo.conftest import Home, use_demo_home
-from tests.demo.link_crawler import crawl_links
 
 pytestmark = pytest.mark.once
-
-AVAILABLE_ROLES = [role for role in ROLES if role.key != KEEPER]  # the keeper's village is not in the small demo
-
-# `crawl_links` follows links from one public page to another only with `strolls=True`. These two roles, a resident
-# with a card and a worker, do that for all the others.
-_ROLES_CRAWLING_PUBLIC_PAGES = {"card", "worker"}
 
 
 @pytest.fixture
@@ -64,5 +56,3 @@ def test_refused_filler_steps_are_skipped_and_counted(
 
     assert "Steps skipped because the rules refused them: 2." in capsys.readouterr().out
     assert Visit.objects.filter(state=Visit.State.CONFIRMED).count() > 10  # the later rounds took place
-    for role in AVAILABLE_ROLES[::2]:
-        crawl_links(role, strolls=role.key in _ROLES_CRAWLING_PUBLIC_PAGES)

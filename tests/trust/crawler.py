@@ -36,7 +36,7 @@ from mulin.core.access.session_store import SessionStore, hash_session_key
 from mulin.core.dates import to_local_date
 from mulin.core.web.routes import resolve_route
 from tests.pages import samples
-from tests.queries import record_statements
+from tests.queries import find_repeats, record_statements
 from tests.sounds import build_wav
 from tests.world import build_jpeg
 
@@ -87,6 +87,7 @@ class Page:
     answer: HttpResponse
     sampled: bool = False
     wrote: set[str] = field(default_factory=set)
+    repeated_statements: bool = False
 
     @cached_property
     def tree(self) -> lxml.html.HtmlElement:
@@ -224,7 +225,7 @@ class Ground:
         with record_statements() as queries:
             response = build_client(cookies, raise_request_exception=False).get(path)
         written_tables = {match[1] for sql in queries if (match := WRITING.match(sql))}
-        page = Page(path, cookies, response, sampled, written_tables)
+        page = Page(path, cookies, response, sampled, written_tables, bool(find_repeats(queries)))
         self.pages.append(page)
         return page.links()
 
