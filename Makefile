@@ -49,7 +49,7 @@ soak: $(VENV)/dev  ## Long random runs and hundreds of kills
 	MULIN_SOAK=1 $(BIN)/python -m pytest -m soak
 	MULIN_SOAK=1 $(BIN)/python -m pytest tests/pages/test_pages.py tests/project/test_url_access_by_role.py $(BOTH)
 	MULIN_SOAK=1 $(ON_POSTGRES) tests/core tests/apps tests/operations tests/checklist tests/district tests/demo tests/bench tests/project tests/promises tests/trust/test_database_restart.py tests/trust/test_migrations_over_rows.py tests/trust/test_concurrent_submissions.py -m "soak and not once"
-simulate: $(VENV)/dev  ## New lives of a simulated community: MINUTES=10, or SEED=7; ON=postgres (docs/simulation.md)
+simulate: $(VENV)/dev  ## New lives of a simulated community: MINUTES=10, or SEED=7; FROM=demo or ON=postgres (docs/simulation.md)
 	MULIN_SIMULATE=$(or $(MINUTES),10) $(if $(filter postgres,$(ON)),$(ON_POSTGRES),$(BIN)/python -m pytest) tests/simulation -m simulate --show-capture=no
 chrome69: $(VENV)/dev  ## Open every page in Chrome 69, the engine of Qt 5.12 (Linux on x86-64, 330 MB)
 	test -d $(VENV)/qt || $(PIP) --target $(VENV)/qt -r requirements/chrome69.lock

@@ -5,9 +5,10 @@ from __future__ import annotations
 import logging
 import random
 from collections import Counter
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
+from datetime import datetime, timedelta
 from pathlib import Path
 from random import Random
 from shutil import copytree
@@ -19,6 +20,10 @@ from django.test import override_settings
 from time_machine import TimeMachineFixture
 
 from mulin.core.practices.state import broadcast_feature_switch_change
+from mulin.demo.clock import END
+from tests.demo.conftest import Home, use_demo_home
+from tests.demo.fixed_demo import FixedDemo
+from tests.mission.installation import FORTY_RESIDENTS
 from tests.simulation import audits, founding, life_events, recipes
 from tests.simulation.community import FIRST_DAY, Community, describe_exception
 from tests.simulation.faults import Fault, Promise
@@ -87,6 +92,17 @@ class Life:
     request_count: int = 0
 
 
+@dataclass(frozen=True)
+class Beginning:
+    """An installation as a life finds it."""
+
+    snapshot: Snapshot
+    files: Path
+    moment: datetime
+    residents: Sequence[str]
+    logins: dict[str, int]
+
+
 class _ErrorLog(logging.Handler):
     """Reports the errors that Mulin logs and then goes on from."""
 
@@ -118,13 +134,31 @@ class Simulation:
     def __init__(self, empty: Snapshot, folder: Path) -> None:
         self._empty = empty
         self._folder = folder
-        self._beginnings: dict[bool, tuple[Snapshot, str]] = {}
+        self._beginnings: dict[bool, Beginning] = {}
+        self._demo_beginning: Beginning | None = None
+
+    @property
+    def starts_from_demo(self) -> bool:
+        return self._demo_beginning is not None
+
+    def start_from_demo(self, fixed_demo: FixedDemo) -> None:
+        """Let every later life begin in a copy of the demo, which needs SQLite."""
+        folder = fixed_demo.copy_to(self._folder / "demo")
+        home = Home(folder / "mulin.sqlite3", folder / "files")
+        with use_demo_home(home):
+            self._demo_beginning = Beginning(
+                snapshot=take_snapshot(),
+                files=home.files,
+                moment=END + timedelta(hours=1),
+                residents=founding.choose_demo_residents(),
+                logins=founding.map_demo_logins(),
+            )
 
     def live(self, seed: int, length: int) -> Life:
         """Let the walker choose `length` steps, with the events between them."""
         life = Life(seed, length)
         dice = Random(seed)
-        events = _schedule_events(dice, length)
+        events = _schedule_events(dice, length, with_recipes=not self.starts_from_demo)
 
         with self.begin(seed) as community:
             walker = Walker(community, dice)
@@ -160,30 +194,34 @@ class Simulation:
 
     @contextmanager
     def begin(self, seed: int) -> Iterator[Community]:
-        """Yield a street for an even seed, and one community with two workers for an odd one."""
-        is_street = seed % 2 == 0
-        if is_street not in self._beginnings:
-            self._beginnings[is_street] = self._set_up(is_street=is_street)
-        snapshot, files = self._beginnings[is_street]
+        """Yield the installation with which a seed begins."""
+        beginning = self._demo_beginning or self._get_new_installation(seed)
 
-        _restore_database(snapshot)
-        self.clock.move_to(FIRST_DAY.replace(hour=10), tick=False)
-        community = Community(founding.open_account(), founding.map_logins(), self.clock)
+        _restore_database(beginning.snapshot)
+        self.clock.move_to(beginning.moment, tick=False)
+        community = Community(founding.open_account(beginning.residents), dict(beginning.logins), self.clock)
         error_log = _ErrorLog(community)
         logging.getLogger("mulin").addHandler(error_log)
         community.cleanup.callback(logging.getLogger("mulin").removeHandler, error_log)
 
-        own_files = copytree(files, mkdtemp(dir=self._folder), dirs_exist_ok=True)
+        own_files = copytree(beginning.files, mkdtemp(dir=self._folder), dirs_exist_ok=True)
         with override_settings(MEDIA_ROOT=Path(own_files)), community.cleanup:
             yield community
 
-    def _set_up(self, *, is_street: bool) -> tuple[Snapshot, str]:
+    def _get_new_installation(self, seed: int) -> Beginning:
+        """Return a street for an even seed, and one community with two workers for an odd one."""
+        is_street = seed % 2 == 0
+        if is_street not in self._beginnings:
+            self._beginnings[is_street] = self._set_up(is_street=is_street)
+        return self._beginnings[is_street]
+
+    def _set_up(self, *, is_street: bool) -> Beginning:
         _restore_database(self._empty)
         self.clock.move_to(FIRST_DAY, tick=False)
-        files = mkdtemp(dir=self._folder)
-        with override_settings(MEDIA_ROOT=Path(files)), _draw_secrets_from(Random("setting up")):
+        files = Path(mkdtemp(dir=self._folder))
+        with override_settings(MEDIA_ROOT=files), _draw_secrets_from(Random("setting up")):
             founding.set_up_places_and_people(is_street=is_street)
-        return take_snapshot(), files
+        return Beginning(take_snapshot(), files, FIRST_DAY.replace(hour=10), FORTY_RESIDENTS, founding.map_logins())
 
 
 def _restore_database(snapshot: Snapshot) -> None:
@@ -193,9 +231,12 @@ def _restore_database(snapshot: Snapshot) -> None:
     broadcast_feature_switch_change()
 
 
-def _schedule_events(dice: Random, length: int) -> dict[int, list[Event | None]]:
+def _schedule_events(dice: Random, length: int, *, with_recipes: bool) -> dict[int, list[Event | None]]:
+    """The recipes give a new installation its first map, pairs and books, all of which the demo has."""
     events: dict[int, list[Event | None]] = {}
     for event, earliest, latest, times in EVENTS:
+        if event.__module__ == recipes.__name__ and not with_recipes:
+            continue
         for _time in range(times):
             events.setdefault(round(dice.uniform(earliest, latest) * length), []).append(event)
     return events

@@ -16,7 +16,6 @@ from tests.simulation.faults import Promise
 from tests.simulation.filling import make_door, make_mark, make_name, make_phone
 
 Event = Callable[[Community], object]
-HOME = "桂花社区"
 # A worker asks for these pages in order to reach the caller, and the asking is logged.
 CALLER_PAGES = ("voice:phone", "voice:voice_desk call", "voice:voice_do call", "voice:petition_letter")
 
@@ -178,7 +177,8 @@ def report_danger(community: Community) -> None:
 def _choose_home(community: Community, url: str) -> dict[str, str]:
     """A lone community is not asked for."""
     form = community.open(url, PASSER_BY)
-    return {"community": HOME} if form.main.xpath('.//select[@name="community"]') else {}
+    home = tables.filter_rows("places.Place", path="BG/GH/").get()
+    return {"community": home.name} if form.main.xpath('.//select[@name="community"]') else {}
 
 
 def raise_alarm(community: Community) -> None:
@@ -189,5 +189,6 @@ def raise_alarm(community: Community) -> None:
 
 def let_worker_leave(community: Community) -> None:
     """Her account is closed, and her open work must still be on somebody's list."""
-    community.open("/desk/logins/", ADMIN).follow(WORKER).follow("停用账号").submit()
+    login = tables.filter_rows("access.Login", pk=community.logins[WORKER]).get()
+    community.open("/desk/logins/", ADMIN).follow(login.display_name).follow("停用账号").submit()
     audit_open_work(community)

@@ -39,7 +39,7 @@ def _list_candidates(life: Life, fault: Fault) -> Iterator[list[Record]]:
 
 
 def find_short_way(simulation: Simulation, life: Life, fault: Fault) -> list[Record] | None:
-    """Return steps that were seen to repeat a fault on a new installation, or None if no selection did."""
+    """Return steps that were seen to repeat a fault from the same beginning, or None if no selection did."""
     failing = life.records[life.faults[fault]]
 
     def shows_fault(records: list[Record]) -> bool:
@@ -59,11 +59,13 @@ def find_short_way(simulation: Simulation, life: Life, fault: Fault) -> list[Rec
 
 def describe_fault(simulation: Simulation, life: Life, fault: Fault) -> str:
     way = find_short_way(simulation, life, fault)
-    heading = "On a new installation:"
+    heading = "In the demo:" if simulation.starts_from_demo else "On a new installation:"
     if way is None:
         way = life.records[: life.faults[fault] + 1][-3:]
         heading = f"No short way was found. The life reaches step {life.faults[fault]} with:"
 
     lines = [line for record in way for line in record.story]
     command = f"make simulate SEED={life.seed} STEPS={life.length}"
+    if simulation.starts_from_demo:
+        command += " FROM=demo"
     return "\n    ".join([f"{fault}\n  Seed {life.seed} ({command}). {heading}", *lines])

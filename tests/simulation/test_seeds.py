@@ -1,4 +1,7 @@
-"""Lives of a simulated community: fixed seeds for CI, and new ones for `make simulate`."""
+"""Lives of a simulated community: fixed seeds for `make soak`, and new ones for `make simulate`.
+
+CI lives none, because each changed page changes the walker's way.
+"""
 
 from __future__ import annotations
 
@@ -8,7 +11,9 @@ import time
 from collections.abc import Iterator
 
 import pytest
+from django.db import connection
 
+from tests.demo.fixed_demo import load_fixed_demo
 from tests.project.test_url_access_by_role import ALL, get_page_access
 from tests.simulation.faults import Fault
 from tests.simulation.life import Simulation
@@ -17,6 +22,7 @@ from tests.simulation.shortening import describe_fault
 POST_ROUTES = {route for route, pattern in ALL if "POST" in get_page_access(pattern).methods}
 
 
+@pytest.mark.soak
 @pytest.mark.parametrize("seed", [2, 3])  # a street, and a lone community
 def test_a_life_keeps_every_promise(simulation: Simulation, seed: int) -> None:
     life = simulation.live(seed, 400)
@@ -40,6 +46,10 @@ def test_new_seeds_keep_every_promise(simulation: Simulation, capsys: pytest.Cap
     def say(text: str) -> None:
         with capsys.disabled():
             print(text, flush=True)  # noqa: T201 - the command's output
+
+    if os.environ.get("FROM") == "demo":
+        assert connection.vendor == "sqlite", "FROM=demo cannot be combined with ON=postgres"
+        simulation.start_from_demo(load_fixed_demo())
 
     chosen_seeds = [int(seed) for seed in os.environ.get("SEED", "").split()]
     length = int(os.environ.get("STEPS") or 1500)
