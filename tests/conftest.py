@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import gc
 import os
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from datetime import datetime
 from itertools import count
 from pathlib import Path
 from types import SimpleNamespace
@@ -23,6 +24,8 @@ from tests.network_guard import block_outbound_connections
 
 if TYPE_CHECKING:
     from tests.demo.fixed_demo import FixedDemo
+    from tests.new_street import NewStreet
+    from tests.saved_rows import RowsSaver, SavedRows
     from tests.snapshot import Snapshot
 
 # `children/sitecustomize.py` shifts the clock when it is imported, which `tests/clock.py` has already done. Collecting
@@ -134,6 +137,28 @@ def django_db_setup(
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(flush.Command, "handle", lambda _self, **_options: empty_snapshot.restore())
         yield empty_snapshot
+
+
+@pytest.fixture(scope="session")
+def rows_saver(
+    django_db_setup: Snapshot, django_db_blocker: DjangoDbBlocker, tmp_path_factory: pytest.TempPathFactory
+) -> RowsSaver:
+    """Return the function with which a session's fixture builds rows at a moment."""
+    from tests.saved_rows import save_rows  # settings first
+
+    def save(build: Callable[[], Any], moment: datetime) -> SavedRows[Any]:
+        with django_db_blocker.unblock():
+            return save_rows(build, moment=moment, folder=tmp_path_factory.mktemp("rows"))
+
+    return save
+
+
+@pytest.fixture(scope="session")
+def street_rows(rows_saver: RowsSaver) -> SavedRows[NewStreet]:
+    """The rows of the fixture `street`, which test files import from `tests/new_street.py`."""
+    from tests.new_street import NOW, NewStreet  # settings first
+
+    return rows_saver(NewStreet, NOW)
 
 
 @pytest.fixture(scope="module", autouse=True)

@@ -24,6 +24,7 @@ from mulin.core.places.actions import add_place
 from mulin.core.records.checks import run_integrity_checks
 from tests.browsing import Page
 from tests.core.access.sign_in_steps import sign_in
+from tests.saved_rows import SavedRows
 from tests.world import build_jpeg
 
 NOW = datetime(2026, 12, 28, 10, 0, tzinfo=ZoneInfo("Asia/Shanghai"))
@@ -96,10 +97,9 @@ class NewStreet:
 
 
 @pytest.fixture
-def street(db: None, time_machine: TimeMachineFixture) -> NewStreet:
+def street(db: None, street_rows: SavedRows[NewStreet], time_machine: TimeMachineFixture) -> NewStreet:
     """A new street on Monday, 28 December 2026."""
-    time_machine.move_to(NOW, tick=True)
-    return NewStreet()
+    return street_rows.load(time_machine)
 
 
 def build_photo(name: str = "photo.jpg", colour: str = "olive") -> SimpleUploadedFile:
