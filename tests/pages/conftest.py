@@ -67,7 +67,6 @@ def browser_type_launch_args() -> Iterator[dict[str, object]]:
     with pytest.MonkeyPatch.context() as patch:
         # the browser's driver keeps an event loop in this thread, at which Django would refuse the database
         patch.setenv("DJANGO_ALLOW_ASYNC_UNSAFE", "true")
-        patch.delenv("LD_PRELOAD", raising=False)  # the browser has an allocator of its own (.ci/run)
         yield {"executable_path": CHROMIUM, "args": SWITCHES}
 
 

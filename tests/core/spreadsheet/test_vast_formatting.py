@@ -83,8 +83,6 @@ def check_all_files() -> None:
 @pytest.mark.full
 def test_work_follows_the_cells_that_hold_something() -> None:
     environment = os.environ | {"OPENBLAS_NUM_THREADS": "1"}  # each thread reserves address space
-    environment.pop("LD_PRELOAD", None)  # the limit is for the allocator that installations have, not for CI's
-    environment.pop("PYTHONMALLOC", None)
     command = [sys.executable, "-c", CAPPED_RUN]
 
     process = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
