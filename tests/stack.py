@@ -3,6 +3,10 @@
 CPython keeps frames in chunks of 16 KB and gives a chunk back to the system as soon as it is empty. Templates and
 querysets call deep enough to cross a chunk's end hundreds of times for each page. One very large frame at the bottom
 makes CPython take a chunk of twice its size, and everything above it fits into the rest.
+
+This is the only place where the tests alter how Python runs. Measured gain, on Python 3.11 in a virtual machine: the
+41 tests of `core/worklog/test_writing_up.py` and `apps/voice/test_matter_record.py` take 10.8 CPU seconds with it and
+13.3 without, nearly all of the difference in the kernel.
 """
 
 from __future__ import annotations
