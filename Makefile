@@ -45,7 +45,7 @@ check: $(VENV)/dev  ## Format, lint, layers, types, and the generated pages
 	$(BIN)/ruff format --check . && $(DJHTML) --check && $(BIN)/python tools/format_css.py --check
 	$(BIN)/python -m tools.reference --check
 	$(BIN)/ruff check . && $(BIN)/lint-imports && $(BIN)/mypy src
-soak: $(VENV)/dev  ## Long random runs and hundreds of kills
+soak: $(VENV)/dev  ## For a release: every stored format on both databases, long random runs and hundreds of kills
 	MULIN_SOAK=1 $(BIN)/python -m pytest -m soak
 	MULIN_SOAK=1 $(BIN)/python -m pytest tests/pages/test_pages.py tests/project/test_url_access_by_role.py $(BOTH)
 	MULIN_SOAK=1 $(ON_POSTGRES) tests/core tests/apps tests/operations tests/checklist tests/district tests/demo tests/bench tests/project tests/promises tests/trust/test_database_restart.py tests/trust/test_migrations_over_rows.py tests/trust/test_concurrent_submissions.py -m "soak and not once"

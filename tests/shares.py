@@ -42,7 +42,6 @@ LONGEST = (
     "the pages",
     "the walk",
     "the demo",
-    "the simulation",
     "tests/promises/test_installations.py",
     "migrating",
     "the source",

@@ -17,6 +17,7 @@ pytestmark = [pytest.mark.full, pytest.mark.django_db(transaction=True)]
 STAFF = (("worker", "BG/GH/"), ("secretary", "BG/YX/"), ("office", "BG/"), ("callback", "BG/YX/"), ("steward", "BG/"))
 
 
+@pytest.mark.soak  # the next test asks the same of every policy, and tests/trust opens these pages as staff
 def test_staff_can_open_every_sampled_public_page(sampled: Callable[[], None]) -> None:
     sampled()  # fills the database with the samples' rows
     urls = {sample.url() for sample in samples.PAGES if not sample.desk}

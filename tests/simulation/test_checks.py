@@ -186,6 +186,7 @@ def test_a_closed_month_that_changes_and_a_register_that_differs(community: Comm
     assert {fault.promise for fault in community.faults} == {Promise.CLOSED, Promise.VERIFIED}
 
 
+@pytest.mark.soak  # it lives a seed, whose way changes with every page
 def test_a_seed_lives_the_same_life_again_and_a_fault_gets_a_short_way(
     simulation: Simulation, monkeypatch: pytest.MonkeyPatch
 ) -> None:
