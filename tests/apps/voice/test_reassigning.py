@@ -14,6 +14,7 @@ from mulin.apps.voice.actions import matters, reminders, unit_actions
 from mulin.apps.voice.models import Commitment, Matter, Route
 from mulin.core.access.capabilities import ROLES
 from mulin.core.gate import Grant, Viewer
+from mulin.core.groups.models import Group
 from mulin.core.notifications.models import Notification
 from mulin.core.refusals import Refusal
 from tests.apps.voice.test_matter_workflow import is_register_intact, open_sample_matter, record_sample_voice
@@ -134,3 +135,14 @@ def test_unanswered_reminder_of_a_worker_goes_to_her_secretary(world: World, num
     reminders.remind_responsible_unit(by=world.clerk, now=later(hours=3), **arguments)
     reminders.remind_responsible_unit(by=world.worker, now=later(hours=4), **arguments)
     assert list_reminder_tasks(world.clerk, days=3) == ["voice.urged_in_vain"]
+
+
+def test_less_likely_units_are_folded_but_can_be_chosen(world: World, number: str) -> None:
+    for name in ("城管科", "供电所"):
+        fields = {"kind": "unit", "place": world.street, "place_path": world.street.path, "answers": True, "level": 0}
+        Group.objects.create(key=name, name=name, name_key=name, **fields)
+    dialog = open_as_worker(world, number).follow("改派")
+
+    (folded,) = dialog.main.xpath('.//details//input[@name="unit"]/@value')
+    dialog.press("改派", unit=folded)
+    assert str(Matter.objects.get().holder.uuid) == folded

@@ -329,7 +329,7 @@ def test_pages_say_what_happens_and_lead_back(world: World, time_machine: TimeMa
     assert is_register_intact()
 
 
-def test_only_the_decision_is_a_task_and_nothing_is_after_the_end(world: World) -> None:
+def test_nobody_is_asked_to_work_on_a_withdrawn_matter(world: World) -> None:
     number = open_own_matter(world)
     unit_actions.request_call_to_reporting_resident(number=number, text="哪一层", by=world.unit, now=later(hours=2))
     unit_actions.accept_matter(number=number, by=world.unit, now=later(hours=2))
@@ -347,4 +347,4 @@ def test_only_the_decision_is_a_task_and_nothing_is_after_the_end(world: World) 
     assert not Notification.objects.filter(number=number, done_at=None).exists()
 
     withdrawals.end_withdrawn_matter(number=number, by=world.worker, now=at("03-03T09:00"))
-    assert list_tasks() == [[], []]
+    assert list_tasks() == [["voice.dispatch_call"], []]  # the unit has no mobile, and is rung not to come

@@ -15,7 +15,7 @@ PERMISSIONS: dict[str, str | Promise] = {
     "voice.read": _("查看诉求原话和办理情况"),
     "voice.judge": _("登记回访"),
     "matter.open": _("受理、合并、派单"),
-    "matter.steer": _("协调退单和提级办理的事项"),
+    "matter.steer": _("督办事项，协调提级办理的事项"),
     "survey.run": _("开展问卷调查"),
     "brief.write": _("撰写建议"),
     "people.read": _("查询居民"),

@@ -23,12 +23,12 @@ from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, 
 from mulin.apps.voice.models import Commitment, Matter, ResponseClass
 from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
 from mulin.apps.voice.queries.next_steps import list_office_grants
-from mulin.apps.voice.queries.urgency import DANGER_CLASS
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
 from mulin.apps.voice.rules.guards import require_step_possible
 from mulin.apps.voice.rules.matter import LIVE, UNANSWERED, MatterState, Phase
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
+from mulin.apps.voice.rules.state import DANGER_CLASS
 from mulin.core.dates import end_of_day, to_deadline_day, to_local_date
 from mulin.core.events import MatterLate, publish_event
 from mulin.core.gate import SYSTEM, Viewer

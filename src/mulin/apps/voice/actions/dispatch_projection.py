@@ -10,14 +10,14 @@ from django.db.models import Q, QuerySet
 from mulin.apps.voice.actions.dispatch_proofs import forget_delivery, record_delivery
 from mulin.apps.voice.dispatch_links import compute_link_mac, replace_dispatch_link
 from mulin.apps.voice.models import Dispatch, Matter
-from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
+from mulin.apps.voice.queries.dispatches import is_own_committee, is_viewer_of_unit
 from mulin.apps.voice.rules import dispatches as rules
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED
 from mulin.apps.voice.rules.handovers import ACCEPTANCE_UNDONE
 from mulin.apps.voice.rules.state import MatterState
 from mulin.apps.voice.rules.unit_news import parse_unit_facts
 from mulin.core.gate import Viewer
-from mulin.core.groups.models import Group, GroupKind
+from mulin.core.groups.models import Group
 from mulin.core.records.writing import EntryData, RegisterWriter
 
 
@@ -75,8 +75,7 @@ def _forget_undone_answers(running: QuerySet[Dispatch], state: MatterState) -> N
 
 def _is_own_work(unit: Group, matter: Matter, actor: Viewer) -> bool:
     """Return whether nobody needs telling: the community does the work, or the unit gave it to itself."""
-    is_own_committee = unit.kind == GroupKind.COMMITTEE and matter.place_path.startswith(unit.place_path)
-    return is_own_committee or is_viewer_of_unit(actor, unit)
+    return is_own_committee(unit, matter) or is_viewer_of_unit(actor, unit)
 
 
 def _hand_over_again(dispatch: Dispatch, now: datetime, *, is_assisting: bool) -> None:

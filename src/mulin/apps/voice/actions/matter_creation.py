@@ -22,9 +22,9 @@ from mulin.apps.voice.actions.transition import MatterTransaction, forbid_publis
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.location import find_place_in_location
-from mulin.apps.voice.queries.urgency import DANGER_CLASS
 from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.matter import Phase
+from mulin.apps.voice.rules.state import DANGER_CLASS
 from mulin.apps.voice.rules.text_cleaning import clean_limited_text
 from mulin.apps.voice.rules.titles import LONGEST_TITLE
 from mulin.core.clock import LONG_WEEKEND, is_misdated, load_clock_state

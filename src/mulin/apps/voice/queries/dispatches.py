@@ -9,8 +9,7 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.models import Dispatch, Matter, UnitContact, Voice, VoiceLink
-from mulin.apps.voice.queries.urgency import DANGER_CLASS
-from mulin.apps.voice.rules.state import LIVE
+from mulin.apps.voice.rules.state import DANGER_CLASS, LIVE
 from mulin.apps.voice.rules.unit_news import Standing
 from mulin.core.access.models import Login
 from mulin.core.gate import Viewer

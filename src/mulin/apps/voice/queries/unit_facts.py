@@ -15,10 +15,9 @@ from mulin.apps.voice.models import Correction, Dispatch, Evaluation, Matter, Vo
 from mulin.apps.voice.queries.corrections import map_reports_to_units
 from mulin.apps.voice.queries.job_sheet import JobSheet
 from mulin.apps.voice.queries.speaker_input import Supplement, load_locations_and_supplements
-from mulin.apps.voice.queries.urgency import DANGER_CLASS
 from mulin.apps.voice.rules.attachment_roles import REPLACED_PHOTO, RESIDENT_PHOTO_ROLES, WITHHOLDABLE_PHOTO_ROLES
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED, REPORT_EVENT_TYPES, list_steps
-from mulin.apps.voice.rules.state import MatterState, Outcome, Phase
+from mulin.apps.voice.rules.state import DANGER_CLASS, MatterState, Outcome, Phase
 from mulin.apps.voice.rules.unit_news import Standing, UnitFacts
 from mulin.core.records.models import Attachment
 from mulin.core.records.sealed_texts import compute_text_mac

@@ -9,7 +9,7 @@ from django.db.models import Case, Q, QuerySet, When
 
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.rules import utilities
-from mulin.apps.voice.rules.state import DANGER_CLASS as DANGER_CLASS  # noqa: PLC0414  other modules take it from here
+from mulin.apps.voice.rules.state import DANGER_CLASS
 from mulin.core import gate
 from mulin.core.danger.words import Danger
 from mulin.core.gate import Viewer

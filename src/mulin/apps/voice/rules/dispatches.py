@@ -5,11 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable
 
 from mulin.apps.voice.rules.assistance import ASSISTANCE_ASKED, ASSISTANCE_REPORTED
-from mulin.apps.voice.rules.state import MatterState, Phase
+from mulin.apps.voice.rules.state import UNASSIGNED, MatterState, Phase
 from mulin.apps.voice.rules.withdrawals import MATTER_TAKEN_UP
 from mulin.core.records.writing import EntryData
 
-_UNASSIGNED = frozenset({Phase.OPEN, Phase.RETURNED, Phase.MEETING})
 _HANDING_VERBS = frozenset({"asked", "handover_proposed", ASSISTANCE_ASKED})
 # A reply to the speakers is missing on purpose: a worker writes one in the unit's name without having asked it.
 _ANSWERING_VERBS = frozenset(
@@ -37,7 +36,7 @@ def list_engaged_units(state: MatterState) -> set[str]:
         return set()
 
     units = {*state.assistants, *(commitment.owner for commitment in state.commitments)}
-    if state.phase not in _UNASSIGNED:
+    if state.phase not in UNASSIGNED:
         units.add(state.holder)
     if state.handover:
         units.add(state.handover)
