@@ -44,6 +44,7 @@ class Picture:
 
 
 FIRST_ROW = "main tbody a"
+MORE_ACTIONS = "main .record summary"
 GUIDE_PICTURES = {
     "resident-home": Picture("", "/", size=PHONE),
     "resident-say": Picture("", "/say/", size=PHONE),
@@ -52,7 +53,7 @@ GUIDE_PICTURES = {
     "worker-note": Picture("worker", "/desk/diary/write/", size=PHONE),
     "worker-matter": Picture("worker", "/desk/matters/?state=late", (FIRST_ROW,)),
     "worker-post": Picture(
-        "worker", "/desk/matters/?state=late", (FIRST_ROW, ".record summary", "main a[href^='/post/']:visible")
+        "worker", "/desk/matters/?state=late", (FIRST_ROW, MORE_ACTIONS, "main a[href^='/post/']:visible")
     ),
     "worker-people": Picture("worker", "/desk/people/?age=80"),
     "worker-building": Picture("worker", "/desk/buildings/", ("main tbody tr:nth-child(7) a",)),
@@ -77,6 +78,10 @@ NAMES = (*GUIDE_PICTURES, "readme", "tour")
 
 
 def follow_link(page: Page, selector: str) -> None:
+    if selector == MORE_ACTIONS:  # it opens a menu on the same page
+        page.locator(selector).click()
+        return
+
     with page.expect_navigation(wait_until="networkidle") as navigation:
         page.locator(selector).first.click()
     if not navigation.value.ok:

@@ -233,6 +233,21 @@ def test_a_merged_matter_asks_for_nothing_until_the_merge_is_undone(world: World
     assert not list(checks.run_integrity_checks())
 
 
+def test_an_ended_matter_asks_only_for_the_call_to_its_unit(world: World) -> None:
+    kept = give_matter_to(world, world.committee)
+    merged = give_matter_to_informed_firm(world)
+    matter_merging.merge_matters(into=kept, reason="同一件事", **act_as(WORKER, merged))
+
+    page = open_page(world, WORKER, merged)
+    assert read_head(page)[:2] == ("own", "下一步：您告知桂花新村物业，3月2日前")
+    assert len(page.main.xpath('.//*[contains(@class, "button--primary")]')) == 1
+    assert not list(checks.run_integrity_checks())
+
+    page = page.press("我已告知")
+    assert read_head(page)[1] == f"已合并到 {kept} 继续办理。"
+    assert list_own_tasks(WORKER) == ["voice.handle"]
+
+
 def test_the_matters_of_a_worker_who_has_left_pass_on_before_they_are_late(world: World) -> None:
     with_firm = give_matter_to_informed_firm(world)
     give_matter_to(world, world.committee)

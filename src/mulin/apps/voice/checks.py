@@ -10,6 +10,7 @@ from mulin.apps.voice.actions import recordings, speaker_marks
 from mulin.apps.voice.actions.next_steps import find_next_step_mismatches
 from mulin.apps.voice.actions.projection import find_projection_mismatches
 from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.queries.dispatches import list_dispatches_awaiting_proof
 from mulin.apps.voice.rules import matter as rules
 from mulin.core.records import checks
 from mulin.core.records.checks import Finding, report_thread_differences
@@ -17,7 +18,7 @@ from mulin.core.records.models import Entry
 from mulin.core.records.writing import EntryData, group_entries_by_thread
 
 
-def _find_matter_mismatches(matter: Matter, entries: list[EntryData]) -> Iterator[str]:
+def _find_matter_mismatches(matter: Matter, entries: list[EntryData], *, awaits_proof: bool) -> Iterator[str]:
     state = rules.compute_matter_state_from_entries(entries)
     if state is None:
         yield "台账中缺少该事项的受理记录"
@@ -25,7 +26,7 @@ def _find_matter_mismatches(matter: Matter, entries: list[EntryData]) -> Iterato
 
     mismatches = (
         *find_projection_mismatches(matter, state),
-        *find_next_step_mismatches(matter, state, entries),
+        *find_next_step_mismatches(matter, state, entries, awaits_proof=awaits_proof),
         *speaker_marks.find_evaluator_flag_mismatches(matter, state),
     )
     for mismatch in mismatches:
@@ -38,9 +39,11 @@ def _verify_matters() -> Iterator[int | Finding]:
         "holder", "rounds__unit", "commitments", "assistance__unit", "next_steps", speaker_marks.FLAGGED_LINKS_PREFETCH
     )
     matters = {matter.thread_id: matter for matter in all_matters.iterator(chunk_size=2000)}
+    awaiting_ids = set(list_dispatches_awaiting_proof().values_list("matter", flat=True))
     for thread_id, entries in group_entries_by_thread(Entry.objects.filter(thread__matter__isnull=False)):
         matter = matters[thread_id]
-        yield from report_thread_differences(matter.thread.number, _find_matter_mismatches(matter, entries))
+        mismatches = _find_matter_mismatches(matter, entries, awaits_proof=matter.pk in awaiting_ids)
+        yield from report_thread_differences(matter.thread.number, mismatches)
 
 
 def _verify_voices() -> Iterator[int | Finding]:

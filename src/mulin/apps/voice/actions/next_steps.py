@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any
 
 from django.db import transaction
+from django.db.models import F
 
 from mulin.apps.voice.models import Matter, NextStep
 from mulin.apps.voice.queries.dispatches import is_matter_urgent, list_dispatches_awaiting_proof
@@ -47,7 +48,8 @@ def _map_own_units(matter: Matter, state: MatterState) -> dict[str, Party]:
 
 
 def _list_unproved_messages(matter: Matter) -> list[UnprovedMessage]:
-    awaiting = list_dispatches_awaiting_proof().filter(matter=matter).order_by("pk")
+    awaiting = list_dispatches_awaiting_proof().filter(matter=matter)
+    awaiting = awaiting.order_by(F("ended_at").asc(nulls_first=True), "pk")  # first the units that are to do something
     # Work that has left the office or a committee is gone from its list, so nobody rings it.
     dispatches = awaiting.exclude(unit__kind__in=list(OWN_PARTIES), ended_at__isnull=False)
     return [
@@ -121,9 +123,16 @@ def save_next_steps(matter: Matter, state: MatterState, list_entries: Callable[[
     NextStep.objects.bulk_create(_build_row(matter, step) for step in steps)
 
 
-def find_next_step_mismatches(matter: Matter, state: MatterState, entries: Sequence[EntryData]) -> Iterator[str]:
-    """Yield a message if a matter's stored steps are not those that its entries give."""
-    if not _are_steps_stored(compute_next_steps(matter, state, lambda: entries), list(matter.next_steps.all())):
+def find_next_step_mismatches(
+    matter: Matter, state: MatterState, entries: Sequence[EntryData], *, awaits_proof: bool
+) -> Iterator[str]:
+    """Yield a message if a matter's stored steps are not those that its entries give.
+
+    The many that have ended cost no query, unless one of their dispatches `awaits_proof`.
+    """
+    needs_rows = state.phase in LIVE or awaits_proof
+    steps = compute_next_steps(matter, state, lambda: entries) if needs_rows else list_next_steps(StepFacts(state))
+    if not _are_steps_stored(steps, list(matter.next_steps.all())):
         yield "下一步"
 
 

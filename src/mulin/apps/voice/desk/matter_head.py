@@ -112,7 +112,7 @@ class MatterHead:
     @cached_property
     def handlers(self) -> dict[str, Assignee]:
         """In whose name each of the matter's tasks stands."""
-        return map_handlers_by_task(self.matter, self.now) if self.matter.phase in LIVE else {}
+        return map_handlers_by_task(self.matter, self.now) if any(step.task for step in self.steps) else {}
 
     @cached_property
     def _is_staff(self) -> bool:

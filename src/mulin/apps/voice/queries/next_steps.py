@@ -22,7 +22,7 @@ OWN_PARTIES: dict[str, Party] = {GroupKind.COMMITTEE: Party.COMMUNITY, GroupKind
 PLACE_LOOKUP = "matter__place_path"
 _RANKS: dict[str, int] = {act: rank for rank, act in enumerate(Act)}
 _ACTS_ON_OTHERS_WORK = (Act.FOLLOW_UP, Act.SUPERVISE)
-_ACTS_BEHIND_THE_COUNTER = (Act.TELL, Act.REVIEW, Act.TAKE, Act.DECIDE)
+_ACTS_BESIDE_THE_WORK = (Act.TELL, Act.REVIEW, Act.TAKE)
 
 
 def list_office_grants(today: date) -> QuerySet[RoleGrant]:
@@ -77,8 +77,8 @@ def choose_leading_step(steps: Iterable[NextStep], now: datetime) -> NextStep | 
 
 def choose_working_step(steps: Iterable[NextStep], now: datetime) -> NextStep | None:
     """Return the step of whoever has the work, which is the one that residents wait for."""
-    steps = list(steps)
-    work = [step for step in steps if step.act not in _ACTS_BEHIND_THE_COUNTER]
+    steps = [step for step in steps if step.act not in _ACTS_BESIDE_THE_WORK]
+    work = [step for step in steps if step.act != Act.DECIDE]  # on a danger, it goes on during that decision
     return choose_leading_step(work or steps, now)
 
 
@@ -107,7 +107,7 @@ def _get_resident_sentence(matter: Matter, step: NextStep) -> str:
 
 def describe_step_to_residents(matter: Matter, steps: Iterable[NextStep], now: datetime) -> str:
     """Return who does what by when, as one sentence; "" for a matter that has ended."""
-    step = None if matter.phase in {Phase.CLOSED, Phase.MERGED} else choose_working_step(steps, now)
+    step = choose_working_step(steps, now)
     if step is None:
         return ""
 
