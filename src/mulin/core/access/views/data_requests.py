@@ -328,6 +328,7 @@ def _build_data_request_actions(data_request: DataRequest, viewer: Viewer, now: 
             note=_("请在告知结果或交付书面答复后再登记。"),
             button=_("保存"),
             icon="check",
+            frequent=True,
         ),
         "untold": Action(
             _("撤回告知"),
