@@ -48,8 +48,8 @@ def _backfill_matter(matter: Matter, now: datetime) -> None:
         dispatches = Dispatch.objects.filter(matter=matter, ended_at=None, facts__isnull=True).select_related("unit")
         for dispatch, facts in load_present_facts(list(dispatches), matter, state, writer).items():
             start_keeping_facts(dispatch, facts)
-            due = facts.due_at
-            if facts.is_working and due is not None and due > now:  # that it is overdue already counts as told
+            due = facts.running_due
+            if due is not None and due > now:  # that it is overdue already counts as told
                 dispatch.remind_from = due
             dispatch.save()
 

@@ -106,7 +106,8 @@ class _Reconciliation:
         dispatch = self.dispatch
         dispatch.facts = self.facts.serialize()
         if self.fresh_news:
-            moments = dict.fromkeys(self.fresh_news, self.now.isoformat())
+            new_words = set(self.facts.words) - set(self.before.words)
+            moments = dict.fromkeys([*self.fresh_news, *new_words], self.now.isoformat())
             dispatch.changed_at = {**(dispatch.changed_at or {}), **moments}
 
         told = parse_unit_facts(dispatch.told_facts)
@@ -213,16 +214,9 @@ class _Reconciliation:
 
     def _plan_reminder(self) -> None:
         """Set when the unit is first reminded, anew for each deadline; not on the day that it gets a late one."""
-        before = self.before
-        facts = self.facts
-        is_same_clock = (before.due, before.standing, before.is_held_back) == (
-            facts.due,
-            facts.standing,
-            facts.is_held_back,
-        )
-        if is_same_clock and not self.is_first:
+        due = self.facts.running_due
+        if due == self.before.running_due and not self.is_first:
             return
 
-        due = facts.due_at if facts.is_working and not facts.is_held_back else None
         is_late_already = due is not None and due <= self.now
         self.dispatch.remind_from = end_of_day(to_local_date(self.now)) if is_late_already else due

@@ -61,7 +61,7 @@ def _list_overdue_dispatches(unit: Group, now: datetime) -> list[Dispatch]:
     overdue = []
     for dispatch in running.select_related("unit", "matter__thread", "matter__place").order_by("matter__due_at", "pk"):
         facts = dispatch.present_facts
-        if facts and facts.is_working and not facts.is_held_back and facts.due_at and facts.due_at <= now:
+        if facts and facts.running_due and facts.running_due <= now:
             overdue.append(dispatch)
     return overdue
 

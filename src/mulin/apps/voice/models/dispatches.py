@@ -63,7 +63,7 @@ class Dispatch(models.Model):
     facts = models.JSONField(null=True)  # None on a row that ended before facts were kept
     told_facts = models.JSONField(null=True)  # as last sent or proved; None while the unit has heard nothing
     seen_facts = models.JSONField(null=True)  # when the unit last pressed a key
-    changed_at = models.JSONField(null=True)  # when each kind of news last arose
+    changed_at = models.JSONField(null=True)  # when each kind of news last arose, and each of the words
     news_since = models.DateTimeField(null=True)  # while there is news without proof
     unproved_news = models.CharField(max_length=200, blank=True, default="", db_default="")  # sent, or told by a worker
     news_told_at = models.DateTimeField(null=True)  # when 我已告知 was pressed for it, which can be taken back

@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
+from operator import attrgetter
 from typing import NamedTuple
 
 from django.utils.translation import gettext as _
@@ -84,10 +85,12 @@ class UnitChanges:
     @cached_property
     def lines(self) -> list[Change]:
         """The changes: what a danger or 没解决 consists in, the place, and then the rest."""
-        kinds = sort_news(self.news)
-        if News.WORDS in kinds and self.news.intersection(_HEADLINE_NEWS):
-            kinds.sort(key=lambda kind: kind is not News.WORDS)
-        return [line for kind in kinds for line in self._describe(kind)]
+        lines = [line for kind in sort_news(self.news) for line in self._describe(kind)]
+        quotes = [line for line in lines if line.is_quote and line.at]
+        if quotes and self.news.intersection(_HEADLINE_NEWS):
+            latest = max(quotes, key=attrgetter("at"))
+            lines.sort(key=lambda line: line is not latest)
+        return lines
 
     @property
     def advice(self) -> str:
@@ -108,8 +111,8 @@ class UnitChanges:
         is_again = News.AGAIN in self.news
         return [one for name, one in named if name not in self._seen.words or (is_again and one.is_unsolved_reason)]
 
-    def _find_time(self, kind: News) -> datetime | None:
-        stored = (self.job.dispatch.changed_at or {}).get(kind)
+    def _find_time(self, name: str) -> datetime | None:
+        stored = (self.job.dispatch.changed_at or {}).get(name)
         return datetime.fromisoformat(stored) if stored else None
 
     def _describe(self, kind: News) -> Iterator[Change]:
@@ -120,8 +123,8 @@ class UnitChanges:
             yield from self._describe_words()
         elif kind is News.AGAIN:
             yield from self._describe_rejected_result()
-        elif kind is News.DANGER:
-            pass  # it is the headline
+        elif kind is News.DANGER:  # it is the headline
+            return
         elif detail := self._find_detail(kind):
             yield Change(str(NEWS_SENTENCES[kind]), detail, self._find_time(kind))
         else:
@@ -151,21 +154,23 @@ class UnitChanges:
         return _("是%(place)s，不是%(former)s") % {"place": place, "former": former} if place and former else place
 
     def _describe_words(self) -> Iterator[Change]:
-        at = self._find_time(News.WORDS)
-        names = set(self._facts.words) - set(self._seen.words)
+        names = sorted(set(self._facts.words) - set(self._seen.words))
         founder = self.job.dispatch.matter.thread.number
         for supplement in self.new_supplements:
             label = _("居民补充") if supplement.number == founder else _("邻居补充")
-            yield Change(_("居民说") if supplement.is_unsolved_reason else label, supplement.text, supplement.at, True)
+            if supplement.is_unsolved_reason:
+                label = _("居民说")
+            yield Change(label, supplement.text, supplement.at, is_quote=True)
 
         for voice in self.voices:
             number = voice.thread.number
-            if voice.dispatch_text and any(name.startswith(f"text:{number}:") for name in names):
+            name = next((name for name in names if name.startswith(f"text:{number}:")), "")
+            if name and voice.dispatch_text:
                 label = _("派单内容改了") if number == founder else _("邻居反映")
-                yield Change(label, voice.dispatch_text.text, at, is_quote=True)
+                yield Change(label, voice.dispatch_text.text, self._find_time(name), is_quote=True)
 
-        if any(name.startswith("photo:") for name in names):
-            yield Change("", _("照片有更新"), at)
+        if photo_names := [name for name in names if name.startswith("photo:")]:
+            yield Change("", _("照片有更新"), self._find_time(photo_names[-1]))
 
     def _describe_rejected_result(self) -> Iterator[Change]:
         if News.WORDS not in self.news:

@@ -102,4 +102,9 @@ def describe_news(dispatch: Dispatch, news: set[News]) -> str:
     facts = dispatch.present_facts
     if facts and News.END in news:
         return describe_ending(dispatch, facts).text
-    return _("%(news)s。") % {"news": _("；").join(list_news_sentences(news))}
+
+    sentences = list_news_sentences(news)
+    if News.PLACE in news and dispatch.matter.where:
+        position = sentences.index(str(NEWS_SENTENCES[News.PLACE]))
+        sentences[position] = _("地点改了，在%(place)s") % {"place": dispatch.matter.where}
+    return _("%(news)s。") % {"news": _("；").join(sentences)}

@@ -79,6 +79,11 @@ class UnitFacts:
         """The unit's deadline."""
         return datetime.fromisoformat(self.due) if self.due else None
 
+    @property
+    def running_due(self) -> datetime | None:
+        """The unit's deadline, while it is expected to keep it."""
+        return self.due_at if self.is_working and not self.is_held_back else None
+
     def serialize(self) -> dict[str, Any]:
         """Return the facts as JSON values."""
         return {name: list(value) if isinstance(value, tuple) else value for name, value in vars(self).items()}
