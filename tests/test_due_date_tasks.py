@@ -11,7 +11,12 @@ from mulin.core.records import tasks
 
 DUE_FIELD_NAME = re.compile(r"due|until|deadline|expir|ends|closes|next_|follow_on|_by$")
 UNWATCHED = {
-    "copies of a day that is watched": {"election.Pledge.due_on", "records.Thread.due", "voice.Round.answer_due"},
+    "copies of a day that is watched": {
+        "election.Pledge.due_on",
+        "records.Thread.due",
+        "voice.Round.answer_due",
+        "voice.Voice.shown_due_at",
+    },
     "the tick or the job queue acts on it": {
         "culture.Activity.closes_at",
         "culture.SignUp.offer_until",
@@ -19,6 +24,7 @@ UNWATCHED = {
         "jobs.Job.lease_until",
         "notifications.Notification.receipt_due_at",
         "voice.Matter.paused_until",
+        "voice.Voice.overdue_notice_at",
         "care.Helper.away_until",
         "care.Visit.ends_at",
         "sharing.Loan.confirm_by",

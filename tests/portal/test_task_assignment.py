@@ -15,7 +15,8 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.voice.actions import evaluations, matters, unit_actions
-from mulin.apps.voice.models import Matter
+from mulin.apps.voice.actions.dispatches import record_unit_told
+from mulin.apps.voice.models import Dispatch, Matter
 from mulin.core.access.absences import load_absences
 from mulin.core.access.actions import grant_role
 from mulin.core.access.models import Absence, Login, RoleGrant
@@ -171,6 +172,7 @@ def test_not_solved_twice_makes_the_next_step_the_offices(world: World, time_mac
         evaluations.record_evaluation(voice=number, **verdict, by=build_slip_holder(slip), now=later(hours=hour + 2))
 
     deliver_in_vain(world.unit, hour=2)
+    record_unit_told(number=number, dispatch=Dispatch.objects.get().uuid, by=world.worker, now=later(hours=4))
     assert list_own_kinds(WORKER) == ["voice.assign"]
     assert list_own_kinds(OFFICE) == []
 

@@ -259,6 +259,7 @@ def test_later_actions_do_not_bring_the_words_back(world: World) -> None:
 
 def test_a_corrected_title_is_not_shown_in_the_history(world: World) -> None:
     number = open_named_matter(world, title="四楼的甲某某举报")
+    unit_actions.report_matter_progress(number=number, text="已上门", by=world.worker, now=timezone.now())
     edit_matter(world, number, title="四楼的乙某某举报", description="乙某某说的", where="乙某某家")
     edit_matter(world, number, title="夜间麻将声扰民", description="夜里吵", where="四楼")
 
