@@ -37,6 +37,9 @@ def test_a_promise_is_a_task_from_its_day(world: World, number: str) -> None:
     assert list_task_due_days(world.stranger, days=3) == {}
     assert list_task_due_days(world.worker, days=3) == {"voice.promise_due": date(2026, 3, 5)}
 
+    (task,) = list_tasks_starting_with("voice.", world.worker, now=later(days=3))
+    assert task.text == "3 幢楼道灯不亮 · 换灯"
+
 
 def test_a_delivered_matter_waits_for_its_judgement(world: World, number: str) -> None:
     matter = promise_and_deliver(world, number)

@@ -318,7 +318,7 @@ def test_a_danger_goes_at_night_and_offers_no_later_day(
     add_words(number, "水漫进电表箱，漏电了")
 
     assert firm.read() == [
-        "有危险：车库水管滴水。请马上去；有补充的情况或照片。地点：桂花新村社区 3幢车库。请于3月3日前办理。"
+        "有危险：车库水管滴水。请马上去；有补充的情况或照片。地点：桂花新村社区 3幢车库。请立即办理。"
     ]
     assert list_calls(world, timezone.now()) == ["voice.dispatch_urgent"]
 

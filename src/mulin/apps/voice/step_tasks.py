@@ -61,6 +61,11 @@ _STEPS = tasks.TaskType(
     hourly=True,
     text=Case(
         When(task=StepTask.MILESTONE, then=Concat("matter__title", Value(" · "), "matter__milestone")),
+        When(
+            party__in=[Party.COMMUNITY, Party.OFFICE],
+            commitment__isnull=False,
+            then=Concat("matter__title", Value(" · "), "commitment__what"),
+        ),
         default=Coalesce("commitment__what", "matter__title"),
         output_field=TextField(),
     ),

@@ -21,7 +21,7 @@ from mulin.apps.voice.queries.dispatches import find_continuing_dispatch, is_mat
 from mulin.apps.voice.queries.matters import to_last_second
 from mulin.apps.voice.queries.unit_wording import describe_ending, list_news_sentences
 from mulin.apps.voice.rules.unit_news import News, UnitFacts, sort_news
-from mulin.core.dates import to_local_date
+from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.i18n.date_formats import format_deadline
 from mulin.core.notifications import backends
 from mulin.core.notifications.message import Message, build_text_message
@@ -48,6 +48,7 @@ _EVENTS = {
     News.CALM: "改为普通",
     News.CORRECTED: "填报已更正",
 }
+_URGENT_EVENTS = {_EVENTS[News.DANGER], "紧急派单", "紧急协办", "紧急改派"}
 
 
 class _Wording(NamedTuple):
@@ -92,6 +93,10 @@ def _word_work(dispatch: Dispatch, event: str, note: str, now: datetime) -> _Wor
     place = describe_matter_place(matter)
     due = _get_deadline(dispatch)
     deadline = _describe_deadline(due, now)
+    end_of_today = end_of_day(to_local_date(now))
+    if event in _URGENT_EVENTS and due and due > end_of_today:  # the deadline of an ordinary matter would mislead
+        due = end_of_today
+        deadline = "请立即办理"
 
     url = build_dispatch_url(dispatch)
     closing = f"打开链接查看和反馈，无需登录：{url}" if url else f"详情和办理结果{_name_whom_to_ring(matter)}"

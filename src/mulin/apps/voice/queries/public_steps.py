@@ -30,7 +30,7 @@ def _build_assignment_progress_step(matter: Matter, phase: Phase) -> PublicStep:
     waiting = {
         Phase.OPEN: _("%(holder)s正在安排") % holder,
         Phase.ASKED: _("等待%(holder)s接单") % holder,
-        Phase.RETURNED: _("%(holder)s正在重新安排") % holder,
+        Phase.RETURNED: _("正在重新安排"),
         Phase.MEETING: _("待开会讨论"),
     }
     if phase in waiting:

@@ -170,9 +170,7 @@ _TELLERS: dict[str, Callable[[Payload, str], ResidentNews]] = {
     ),
     "accepted": lambda payload, unit: ResidentNews(f"{unit}已接单", "承办单位已接单", payload["text"]),
     "declined": lambda payload, _unit: ResidentNews(
-        f"原承办单位已退回，由{payload['back_to_name']}重新安排",
-        "已退回，正在重新安排",
-        _add_label("原因", payload["reason"]),
+        "原承办单位已退回，正在重新安排", "已退回，正在重新安排", _add_label("原因", payload["reason"])
     ),
     "handover_proposed": lambda payload, _unit: ResidentNews(
         f"{payload['holder_name']}申请转交{payload['to_name']}，对方接单前仍由原单位负责",
