@@ -22,6 +22,7 @@ from django.test import override_settings
 from django.utils import timezone
 
 from mulin.core.practices.state import broadcast_feature_switch_change
+from mulin.core.records.terms import TermsField
 
 Result = TypeVar("Result")
 Row = dict[str, Any]
@@ -52,9 +53,16 @@ class SavedRows(Generic[Result]):
 RowsSaver = Callable[[Callable[[], Any], datetime], SavedRows[Any]]  # the fixture `rows_saver`
 
 
+def _build_instance(model: type[models.Model], row: Row) -> models.Model:
+    """Search terms were read in the database's own form, which their field would convert a second time."""
+    fields = model._meta.concrete_fields
+    terms = {field.attname: models.Value(row[field.attname]) for field in fields if isinstance(field, TermsField)}
+    return model(**row | terms)
+
+
 def _write_rows(model: type[models.Model], rows: dict[object, Row], migrated_rows: dict[object, Row]) -> None:
     table = models.QuerySet(model)
-    table.bulk_create(model(**row) for key, row in rows.items() if key not in migrated_rows)
+    table.bulk_create(_build_instance(model, row) for key, row in rows.items() if key not in migrated_rows)
     for key, migrated_row in migrated_rows.items():
         if rows[key] != migrated_row:
             table.filter(pk=key).update(**rows[key])

@@ -52,7 +52,9 @@ def list_closed_offers(page: Page) -> Iterator[str]:
 
 
 def test_every_link_and_form_admits_the_visitor_who_sees_it(ground: Ground) -> None:
-    assert [offer for page in list_shown_pages(ground) for offer in list_closed_offers(page)] == []
+    closed_offers = [offer for page in list_shown_pages(ground) for offer in list_closed_offers(page)]
+
+    assert not closed_offers, "\n".join(closed_offers)
 
 
 def find_repeats_with_filled_caches(page: Page) -> dict[str, int]:
@@ -69,4 +71,7 @@ def test_no_page_sends_a_query_per_row(ground: Ground) -> None:
     with ground.undone():
         repeats_by_path = {page.path: find_repeats_with_filled_caches(page) for page in suspect_pages}
 
-    assert {path: repeats for path, repeats in repeats_by_path.items() if repeats} == {}
+    faults = [
+        f"{path}: {times} times {sql}" for path, repeats in repeats_by_path.items() for sql, times in repeats.items()
+    ]
+    assert not faults, "\n".join(faults)
