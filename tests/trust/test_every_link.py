@@ -20,8 +20,16 @@ pytestmark = [pytest.mark.django_db, WALK]
 ALLOWED_REPEATS = {
     "desk": 4,  # each kind of task has its query, and four kinds list setbacks
     "tasks": 4,  # the same list
+    "practices": 4,  # before a feature is switched off, its open tasks are counted
+    "sheets:fill": 8,  # each look-up of a fact by its key reads the kinds of tag
+    "sheets:other_sheet": 8,  # the same page
     "nearby:standing": 5,  # it asks for the map of today and of four quarters before
     "people:person": 4,  # it logs one look each for the person's record, care, ethnicity and marks
+}
+OFFERED_TO_OTHERS = {
+    "diary:shell": "the phone keeps it without a session, and sends its form once she is signed in",
+    "diary:note_shell": "the same",
+    "access:saved_views": "it leads back to whichever list its address names",
 }
 
 
@@ -52,7 +60,8 @@ def list_closed_offers(page: Page) -> Iterator[str]:
 
 
 def test_every_link_and_form_admits_the_visitor_who_sees_it(ground: Ground) -> None:
-    closed_offers = [offer for page in list_shown_pages(ground) for offer in list_closed_offers(page)]
+    pages = [page for page in list_shown_pages(ground) if resolve_route(page.path).view_name not in OFFERED_TO_OTHERS]
+    closed_offers = [offer for page in pages for offer in list_closed_offers(page)]
 
     assert not closed_offers, "\n".join(closed_offers)
 
