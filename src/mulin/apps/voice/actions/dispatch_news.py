@@ -128,7 +128,9 @@ class _Reconciliation:
     def _tell_job(self) -> None:
         """Keep the matter itself waiting for a unit that has heard nothing, which needs no news and no end."""
         dispatch = self.dispatch
-        dispatch.seen_facts = replace(self.facts, dangers=()).serialize()  # a danger always stands first
+        # A danger always stands first, and so does a reminder, which the matter itself does not show.
+        seen = parse_unit_facts(dispatch.seen_facts) or self.facts
+        dispatch.seen_facts = replace(self.facts, dangers=(), reminders=seen.reminders).serialize()
         dispatch.news_since = None
         dispatch.unproved_news = ""
 

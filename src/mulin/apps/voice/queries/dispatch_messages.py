@@ -138,7 +138,8 @@ def _word_news(dispatch: Dispatch, news: set[News], now: datetime) -> _Wording:
 
     first, *others = sort_news(news)
     if first not in _EVENTS:
-        return _word_work(dispatch, _name_dispatch(dispatch), "；".join(list_news_sentences(set(others))), now)
+        further_news = {*others, *(dispatch.unseen_news & {News.REMINDER})}  # it may have come before this could leave
+        return _word_work(dispatch, _name_dispatch(dispatch), "；".join(list_news_sentences(further_news)), now)
 
     advice = {News.DANGER: ["请马上去"], News.AGAIN: ["请再去一次"]}.get(first, [])
     return _word_work(dispatch, _EVENTS[first], "；".join(advice + list_news_sentences(set(others))), now)

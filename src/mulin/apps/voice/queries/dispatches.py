@@ -20,19 +20,23 @@ from mulin.core.notifications.sending import ROBOT, get_unit_robot
 from mulin.core.parsing.phones import is_mobile_number
 
 
-def _list_links_to_dangers() -> QuerySet[VoiceLink]:
-    return VoiceLink.objects.filter(undone_at=None, voice__danger__gt="").exclude(voice__state__in=Voice.GONE)
+def list_links_to_dangers() -> QuerySet[VoiceLink]:
+    """Return the links of the urgent reports; a matter that goes on without its speakers keeps their dangers."""
+    is_left_behind = Q(voice__state=Voice.State.WITHDRAWN, matter__speaker_count=0, matter__follower_count=0)
+    return VoiceLink.objects.filter(
+        ~Q(voice__state__in=Voice.GONE) | is_left_behind, undone_at=None, voice__danger__gt=""
+    )
 
 
 def match_urgent_matters(prefix: str = "") -> Q:
     """Match the matters that have the deadline for dangers, or a report that is marked as urgent."""
-    has_urgent_report = Exists(_list_links_to_dangers().filter(matter=OuterRef(f"{prefix}pk")))
+    has_urgent_report = Exists(list_links_to_dangers().filter(matter=OuterRef(f"{prefix}pk")))
     return Q((f"{prefix}klass", DANGER_CLASS)) | Q(has_urgent_report)
 
 
 def is_matter_urgent(matter: Matter) -> bool:
     """Return whether `match_urgent_matters` holds for a loaded matter."""
-    return matter.klass == DANGER_CLASS or _list_links_to_dangers().filter(matter=matter).exists()
+    return matter.klass == DANGER_CLASS or list_links_to_dangers().filter(matter=matter).exists()
 
 
 def list_dispatches_awaiting_proof() -> QuerySet[Dispatch]:

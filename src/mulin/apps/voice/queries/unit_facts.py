@@ -13,6 +13,7 @@ from django.db.models import Exists, OuterRef, QuerySet
 
 from mulin.apps.voice.models import Correction, Dispatch, Evaluation, Matter, Voice
 from mulin.apps.voice.queries.corrections import map_reports_to_units
+from mulin.apps.voice.queries.dispatches import list_links_to_dangers
 from mulin.apps.voice.queries.job_sheet import JobSheet
 from mulin.apps.voice.queries.speaker_input import Supplement, load_locations_and_supplements
 from mulin.apps.voice.rules.attachment_roles import REPLACED_PHOTO, RESIDENT_PHOTO_ROLES, WITHHOLDABLE_PHOTO_ROLES
@@ -121,6 +122,8 @@ def load_shared_facts(matter: Matter, state: MatterState) -> UnitFacts:
     further_reports = [report for report in reports if report.thread_id != matter.thread_id]
 
     dangers = [report.number for report in reports if report.danger]
+    if not reports:
+        dangers = list(list_links_to_dangers().filter(matter=matter).values_list("voice__thread__number", flat=True))
     if state.klass == DANGER_CLASS:
         dangers.append(DANGER_CLASS)
 
@@ -148,6 +151,12 @@ def _count_corrections(job: JobSheet) -> int:
     return sum(len(step.versions) - 1 for step in corrected if (units[step.name] or job.state.holder) == job.unit)
 
 
+def _count_extensions(job: JobSheet) -> int:
+    """Count the granted requests for time, except those for another unit's commitment."""
+    others = {commitment.id for commitment in job.state.commitments if commitment.owner != job.unit}
+    return sum(entry.verb == "date_agreed" and entry.payload.get("id") not in others for entry in job.entries)
+
+
 def list_reminders(job: JobSheet) -> list[EntryData]:
     """Return the reminders (催办, 督办) to a job's unit, the oldest first."""
     return [entry for entry in job.entries if entry.verb in REMINDING_VERBS and entry.payload["to"] == job.unit]
@@ -167,6 +176,7 @@ def build_running_facts(job: JobSheet, shared: UnitFacts) -> UnitFacts:
         due=job.deadline.isoformat() if job.deadline else "",
         visit=appointment.code if appointment else "",
         requested_day=requested_day.isoformat() if requested_day else "",
+        extensions=_count_extensions(job),
         handover=state.handover if is_holder else "",
         reminders=len(list_reminders(job)),
         corrections=_count_corrections(job),

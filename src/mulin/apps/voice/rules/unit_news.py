@@ -63,6 +63,7 @@ class UnitFacts:
     due: str = ""
     visit: str = ""  # the code of the unit's appointment
     requested_day: str = ""
+    extensions: int = 0  # the requests that were granted; under a hotline's deadline, `due` does not show them
     handover: str = ""  # the unit that this one has asked to take over
     reminders: int = 0
     corrections: int = 0
@@ -131,8 +132,7 @@ def _list_news_of_start(known: UnitFacts, present: UnitFacts) -> set[News]:
 def _list_news_of_date(known: UnitFacts, present: UnitFacts) -> set[News]:
     has_moved = present.due != known.due
     if known.requested_day and not present.requested_day:
-        is_later = bool(present.due_at and known.due_at and present.due_at > known.due_at)
-        return {News.TIME_GRANTED if is_later else News.TIME_REFUSED}
+        return {News.TIME_GRANTED if present.extensions > known.extensions else News.TIME_REFUSED}
     return {News.DATE} if has_moved else set()
 
 
