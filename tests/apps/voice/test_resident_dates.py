@@ -77,7 +77,7 @@ def test_a_merge_that_moves_her_day_is_told_unless_it_is_undone_first(world: Wor
     assert (read_pending(number), read_pending(other)) == (["您反映的“楼梯灯”，办理期限改为3月9日。"], [])
 
     matter_merging.unmerge_matter(number=number, reason="不是一盏", by=world.worker, now=later(hours=2))
-    assert read_pending(number) == ["您反映的“楼道灯”，已恢复单独办理：不是一盏。"]
+    assert read_pending(number) == ["您反映的“楼道灯”，已恢复单独办理，期限是3月3日：不是一盏。"]
 
 
 def test_she_is_told_once_that_it_is_overdue_and_not_after_it_is_done(world: World) -> None:

@@ -34,6 +34,7 @@ def retract_notifications(rows: QuerySet[Notification], *, text: str, now: datet
             notification.person,
             notification.place_path,
             phone=notification.way in actions.REMOTE_CHANNELS,
+            sms=notification.way == Channel.SMS,  # a call would wait, and later texts would overtake it
         )
         actions.queue_notifications(app=notification.app, about=notification.about, text=text, drafts=[draft], now=now)
     return len(latest_by_recipient)

@@ -16,7 +16,7 @@ from django.utils import translation
 
 from mulin.apps.voice.actions.notifying import ACTIVE_VOICES, APP, build_speaker_notification_drafts
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.rules.state import LIVE, MatterState, Phase
+from mulin.apps.voice.rules.state import LIVE, MatterState
 from mulin.core.i18n.date_formats import format_deadline
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications.actions import Addressee, MessageDetails
@@ -55,7 +55,7 @@ def reconcile_resident_dates(matter: Matter, state: MatterState, now: datetime) 
 
 
 def _plan_overdue_notice(state: MatterState, due: datetime | None) -> datetime | None:
-    if due is None or state.phase is Phase.MEETING:
+    if due is None:
         return None
     return max(due, state.entered_late_at + TIME_TO_TYPE_THE_REST) if state.entered_late_at else due
 

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from datetime import date
+from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from mulin.apps.voice.queries.timeline import describe_voice_entry
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED, VOICE_CORRECTED
 from mulin.apps.voice.rules.matter import MEETING_LEVEL
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
-from mulin.core.i18n.date_formats import format_short_date
+from mulin.core.i18n.date_formats import format_deadline, format_short_date
 from mulin.core.records.writing import EntryData
 
 ANY_UNIT = "承办单位"
@@ -125,6 +125,12 @@ def _tell_reopening(payload: Payload, _unit: str) -> ResidentNews:
     return ResidentNews(f"还没有解决，已交给{payload['holder_name']}重新办理", "未解决，已安排重新办理")
 
 
+def _tell_unmerging(payload: Payload, _unit: str) -> ResidentNews:
+    """Name the deadline that holds again, as she may last have heard that the other matter was done."""
+    deadline = f"，期限是{format_deadline(datetime.fromisoformat(payload['due']))}" if payload["due"] else ""
+    return ResidentNews(f"已恢复单独办理{deadline}", note=payload["reason"])
+
+
 def _tell_meeting(payload: Payload, _unit: str) -> ResidentNews:
     return ResidentNews("已开会讨论", note=payload["text"])
 
@@ -210,7 +216,7 @@ _TELLERS: dict[str, Callable[[Payload, str], ResidentNews]] = {
     ),
     "ended_as_withdrawn": lambda _payload, _unit: ResidentNews("反映人已撤回，不再办理", "已撤回，不再办理"),
     "taken_up_again": lambda payload, _unit: ResidentNews(f"已恢复办理，由{payload['holder_name']}负责", "已恢复办理"),
-    "unmerged": lambda payload, _unit: ResidentNews("已恢复单独办理", note=payload["reason"]),
+    "unmerged": _tell_unmerging,
 }
 
 
