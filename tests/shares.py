@@ -45,6 +45,7 @@ LONGEST = (
     "tests/promises/test_installations.py",
     "migrating",
     "the source",
+    "tests/apps/voice/histories/",
     "tests/project/year/",
     "tests/operations/test_interrupted_restore_and_move.py",
     "tests/operations/test_two_schemas.py",
