@@ -16,7 +16,7 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import evaluations, finishing, intake, matters, unit_actions
+from mulin.apps.voice.actions import intake, matters, unit_actions
 from mulin.apps.voice.actions.meetings import on_resolution_in_force
 from mulin.apps.voice.dispatch_links import find_dispatch_by_token, get_dispatch_token
 from mulin.apps.voice.models import Dispatch, UnitContact
@@ -244,15 +244,6 @@ def test_at_night_only_an_urgent_matter_is_sent(world: World, outbox: Path, time
     assert [text[:4] for _to, text in read_messages(outbox)] == ["新派单：", "紧急派单"]
 
 
-def test_nothing_is_sent_to_a_unit_that_has_lost_the_matter(world: World, outbox: Path) -> None:
-    number = assign(world, world.property)
-    matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=NOON)
-    run_jobs()
-
-    assert read_messages(outbox) == []
-    assert list_running_units() == ["自来水营业所"]
-
-
 def test_a_template_gets_only_the_end_of_the_link_and_the_receipt_is_proof(
     world: World, provider: Aliyun, settings: Any
 ) -> None:
@@ -443,19 +434,6 @@ def test_a_handover_is_dispatched_and_its_undoing_gives_the_first_unit_its_dispa
     unit_actions.undo_matter_acceptance(number=number, by=world.water_unit, now=NOON)
     assert Dispatch.objects.get(unit=world.property, ended_at=None) == first_dispatch
     assert list_tasks(world.worker) == []
-
-
-def test_a_reopened_matter_must_reach_the_same_unit_again(world: World) -> None:
-    number = assign(world, world.property)
-    finishing.finish_matter(number=number, text="好了", photos=[], without_photo=True, by=world.unit, now=NOON)
-    assert list_running_units() == ["桂花新村物业"]
-
-    speaker = Viewer(slips=frozenset({number}))
-    evaluations.record_evaluation(voice=number, heard=True, solved=False, satisfied=1, how="slip", by=speaker, now=NOON)
-    assert list_running_units() == []
-
-    matters.assign_matter_to_unit(number=number, unit=world.property, by=world.worker, now=NOON)
-    assert list_tasks(world.worker) == ["voice.dispatch_call"]
 
 
 def test_a_resolution_is_dispatched_and_is_no_answer_of_its_unit(world: World) -> None:

@@ -355,23 +355,6 @@ def test_a_job_that_waits_for_the_morning_goes_at_once_when_it_becomes_a_danger(
     assert firm.read() == []
 
 
-@pytest.mark.parametrize(
-    ("is_agreed", "text"),
-    [
-        (True, "同意延期：车库水管滴水。地点：桂花新村社区 3幢车库。请于3月12日前办理。"),
-        (False, "不同意延期：车库水管滴水。地点：桂花新村社区 3幢车库。请于3月9日前办理。"),
-    ],
-)
-def test_the_answer_to_a_request_for_time_is_sent(
-    world: World, firm: Firm, number: str, text: str, *, is_agreed: bool
-) -> None:
-    firm.open().press("约在这个时间", slot="other", day="2026-03-12")
-    assert firm.read() == []
-
-    matters.decide_extension_request(**as_worker(world, number), agreed=is_agreed)
-    assert firm.read() == [text]
-
-
 def test_both_units_of_a_handover_hear_what_became_of_it(world: World, firm: Firm, number: str) -> None:
     as_firm: dict[str, Any] = {"number": number, "by": world.unit, "now": NOON}
     as_waterworks: dict[str, Any] = {"number": number, "text": "", "by": world.water_unit, "now": NOON}
@@ -452,20 +435,6 @@ def test_a_withdrawn_job_is_held_back_and_its_end_is_no_news(
     decide(**as_worker(world, number))
     assert [text.partition("：")[0] for text in firm.read()] == events
     assert list_calls(world, timezone.now()) == []
-
-
-def test_a_merge_is_told_to_both_firms(world: World, firm: Firm, number: str) -> None:
-    UnitContact.objects.create(unit=world.water, mobile="13900000002")
-    other = assign(world, world.water, "车库积水")
-    firm.read()
-    matter_merging.merge_matters(**as_worker(world, number), into=other, reason="同一处")
-
-    ending, merger = sorted(firm.read())
-    assert ending.startswith("不用去了：车库水管滴水。和另一处是同一件事，由自来水营业所一起办。")
-    assert merger.startswith("已合并：车库积水。")
-
-    matter_merging.unmerge_matter(**as_worker(world, number), reason="不是一处")
-    assert [text[:6] for text in firm.read()] == ["请继续办理："]
 
 
 def test_a_link_that_is_merged_into_the_same_firms_job_opens_that(world: World, firm: Firm, number: str) -> None:

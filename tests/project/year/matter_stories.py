@@ -1,4 +1,4 @@
-"""Stories of matters, meetings and the newspaper. Each yields the days until it goes on.
+"""Stories of meetings, their matters and the newspaper. Each yields the days until it goes on.
 
 `street.do` runs an action as the viewer given after it, or else as the first of the staff who may.
 `world.gh` is the urban community and `world.yx` the village.
@@ -17,7 +17,6 @@ from mulin.apps.press.actions import article_review, articles, issue_publishing,
 from mulin.apps.press.rules.blocks import Paragraph
 from mulin.apps.voice.actions import evaluations, intake, matters, unit_actions
 from mulin.apps.voice.models import Commitment
-from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.meetings import actions as meetings
 from mulin.core.meetings.actions.convening import CallDetails
@@ -52,34 +51,10 @@ def _open_matter(street: Street, place: Place) -> str:
     return number
 
 
-def matter(street: Street) -> Story:
-    """A unit answers by itself or through a worker; it may decline or want more time."""
-    number = _open_matter(street, street.world.gh)
-    unit = street.dice.choice(street.units)
-    do = partial(street.do, number=number)
-    by = street.dice.choice([None, street.unit_logins[unit.pk]])  # with None, staff act for the unit
-    do(matters.assign_matter_to_unit, unit=unit)
-    yield 1
-    if street.happens_by_chance(0.15):
-        do(unit_actions.decline_matter, by, reason="不归我们")
-        return
-
-    do(unit_actions.accept_matter, by)
-    do(unit_actions.make_commitment, by, what="换灯", due=street.day(5))
-    yield 4
-    if street.happens_by_chance(0.4):
-        do(unit_actions.propose_commitment_date, by, due=street.day(6), text="等零件")
-        yield 1
-        do(matters.decide_extension_request, agreed=street.happens_by_chance(0.7))
-
-    yield from _deliver_and_evaluate(street, number, by)
-
-
-def _deliver_and_evaluate(street: Street, number: str, by: Viewer | None) -> Story:
+def _deliver_and_evaluate(street: Street, number: str) -> Story:
     for commitment in Commitment.objects.filter(matter__thread__number=number, delivered_at=None, dropped_at=None):
         street.do(
             unit_actions.deliver_commitment,
-            by,
             number=number,
             commitment=commitment.uuid,
             text="好了",
@@ -267,7 +242,7 @@ def resolution(street: Street, meeting_number: str, motion: UUID, about: str) ->
     yield street.dice.randint(3, 14)
     duty_without_matter = new_resolution.duties.get(number="")  # a duty's `number` is that of its matter
     do(room.record_duty_done, street.unit_logins[unit.pk], duty=duty_without_matter.uuid, text="数过了")
-    yield from _deliver_and_evaluate(street, about, by=None)
+    yield from _deliver_and_evaluate(street, about)
 
 
 def article(street: Street, kind: str) -> Story:

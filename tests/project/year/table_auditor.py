@@ -228,7 +228,7 @@ def _list_checks_in_columns() -> Iterator[tuple[str, str, Iterable[object]]]:
 
 def _list_checks_in_entries() -> Iterator[tuple[str, str, Iterable[object]]]:
     """Yield the checks that are entries of a thread. The parties took the earlier steps that it checks."""
-    for checking_verb, checked_verbs in (("judged", ["accepted", "delivered"]), ("date_agreed", ["date_proposed"])):
-        for entry in rows("records.Entry", verb=checking_verb):
-            checked_entries = rows("records.Entry", thread=entry.thread_id, verb__in=checked_verbs, pk__lt=entry.pk)
-            yield checking_verb, entry.actor, checked_entries.values_list("actor", flat=True)
+    answers = rows("records.Entry", verb__in=["accepted", "delivered"])
+    for entry in rows("records.Entry", verb="judged"):
+        checked_entries = answers.filter(thread=entry.thread_id, pk__lt=entry.pk)
+        yield entry.verb, entry.actor, checked_entries.values_list("actor", flat=True)

@@ -1,7 +1,8 @@
 """Years of 200 people and 15 units, lived through the real actions and the nightly clock, for `make soak`.
 
 A story is a generator that takes one case, such as a meeting, through the product's actions over several days. The
-auditor reads the database afterwards, without any of the product's code.
+auditor reads the database afterwards, without any of the product's code. Matters occur only where a meeting takes them
+up; `tests/apps/voice/histories` tries their own ways.
 """
 
 from __future__ import annotations
@@ -30,7 +31,6 @@ MEETING_PROCEDURES = [
 RARE_ACTIONS = (
     "absence.propose_stand_in",
     "applications.approve_card_application",
-    "matters.decide_extension_request",
     "moves.undo_departure",
     "objections.answer_help_objection",
     "issue_publishing.publish_newspaper_issue",
@@ -57,7 +57,6 @@ def schedule_recurring_stories(street: Street, days: int) -> None:
     reasons_for_parting = cycle(["enough", "dies", "mistake", "moves"])
 
     repeat(lambda: care_stories.match(street), first_day=0, every=30)
-    repeat(lambda: matter_stories.matter(street), first_day=1, every=12)
     repeat(lambda: matter_stories.meeting(street, COUNCIL, fickle=True), first_day=2, every=40)
     repeat(lambda: care_stories.favour(street, next(services)), first_day=3, every=10)
     repeat(lambda: matter_stories.article(street, next(article_kinds)), first_day=4, every=30)
