@@ -218,7 +218,7 @@ def _build_meeting_task_types() -> list[TaskType]:
             "meetings.minutes",
             _("公布纪要"),
             rows=_build_meeting_organiser_task_query(
-                Meeting, Q(state=State.HELD), ~Q(procedure=""), ~_build_written_up_filter()
+                Meeting, Q(state=State.HELD), ~Q(procedure=""), ~Q(_build_written_up_filter())
             ),
             day=minutes_due_at,
             since=closing_typed_at,

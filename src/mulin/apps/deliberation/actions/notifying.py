@@ -342,7 +342,7 @@ def notify_draft_progress(locked: ResolutionTransaction, before: ResolutionState
     else:
         number = locked.row.thread.number
         announcements = Notification.objects.filter(about=number, kind=DRAFT_DONE)
-        last_announced_at = announcements.order_by("pk").values_list("at", flat=True).last()
+        last_announced_at = announcements.order_by("-pk").values("at")[:1]
         retracting.retract_notifications(
             announcements.filter(at=last_announced_at),
             text=f"更正：决议 {number} 中此前通知已办结的一项尚未办完，仍在办理中。",

@@ -68,6 +68,11 @@ def _get_returning_unit(matter: Matter) -> Group:
     return unit
 
 
+def _require_unit_to_insist_on(matter: Matter) -> None:
+    matters.require_matter_assignable(matter)
+    _get_returning_unit(matter)  # refuses if there is none
+
+
 def _describe_insisting(matter: Matter) -> str:
     unit = find_returning_unit(matter)
     if unit is None:
@@ -113,7 +118,7 @@ def build_steering_actions(matter: Matter, by: Viewer, now: datetime) -> dict[st
             insist,
             InsistForm,
             offered=matter.phase == Phase.RETURNED,
-            guard=lambda: (matters.require_matter_assignable(matter), _get_returning_unit(matter)),
+            guard=lambda: _require_unit_to_insist_on(matter),
             note=lazy(_describe_insisting, str)(matter),
             icon="rotate-ccw",
         ),

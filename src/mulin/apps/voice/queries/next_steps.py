@@ -33,7 +33,8 @@ def list_office_grants(today: date) -> QuerySet[RoleGrant]:
 def list_viewer_steps(viewer: Viewer, now: datetime) -> QuerySet[NextStep]:
     """Return the steps that are for a viewer, now or later; an office without an account leaves its own to others."""
     at_own_places = viewer.build_scope_filter("matter.open", PLACE_LOOKUP)
-    stands_in_for_office = at_own_places & ~Q(act=Act.SUPERVISE) & ~Exists(list_office_grants(to_local_date(now)))
+    is_office_staffed = Q(Exists(list_office_grants(to_local_date(now))))
+    stands_in_for_office = at_own_places & ~Q(act=Act.SUPERVISE) & ~is_office_staffed
     works_for_office = viewer.build_scope_filter("matter.steer", PLACE_LOOKUP) | stands_in_for_office
 
     is_viewers = (Q(party=Party.COMMUNITY) & at_own_places) | (Q(party=Party.OFFICE) & works_for_office)

@@ -211,16 +211,15 @@ def _iter_promised_work(facts: StepFacts) -> Iterator[Step]:
     for promise in sorted(state.open_commitments, key=lambda promise: promise.due):
         party = facts.get_party(promise.owner)
         due = _cap_at_hotline_deadline(state, promise.due)
-        about = {"unit": promise.owner, "commitment": promise.id}
         if party is Party.UNIT:
-            yield Step(party, Act.DELIVER, StepTask.UNIT_DELIVER, due, **about)
+            yield Step(party, Act.DELIVER, StepTask.UNIT_DELIVER, due, unit=promise.owner, commitment=promise.id)
         elif party not in own_parties:  # one task, by the nearest day
             own_parties.add(party)
             yield Step(party, Act.HANDLE, _OWN_TASKS[party], due, unit=promise.owner)
 
         if party is not facts.overseer:
             since = min(start_of_day(promise.due), due)
-            yield Step(facts.overseer, Act.FOLLOW_UP, StepTask.PROMISE_DUE, due, since, **about)
+            yield Step(facts.overseer, Act.FOLLOW_UP, StepTask.PROMISE_DUE, due, since, promise.owner, promise.id)
 
 
 def _build_holders_work(facts: StepFacts) -> Step:
