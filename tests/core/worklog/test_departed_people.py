@@ -8,6 +8,7 @@ from mulin.apps.care.models import Visit
 from mulin.apps.culture.models import Presence
 from mulin.apps.timebank.models import Help
 from mulin.core.meetings.models import Attendance
+from mulin.core.worklog.models import Writeup
 from tests.new_street import NewStreet, list_verify_findings
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
 
@@ -53,3 +54,21 @@ def test_earlier_visit_and_hours_of_the_deceased_can_be_entered(street: NewStree
     assert Visit.objects.latest("pk").pair.person == street.people["吕福生"]
     assert Help.objects.get().helper == street.people["吕福生"]
     assert list_verify_findings() == []
+
+
+@pytest.mark.parametrize("field", ["role-chair-0", "role-recorder-0", "role-absent-0", "opinion-speaker-0"])
+def test_a_role_after_his_death_is_asked_about_once(street: NewStreet, field: str) -> None:
+    typed = {"category": "work", "opinion-text-0": "路灯要修。", field: "贺敏、吕福生"}
+    earlier = street.open("/desk/worklog/new/", "secretary").submit(title="月中例会", day="2026-12-18", **typed)
+    assert "月中例会" in earlier.text
+
+    question = street.open("/desk/worklog/new/", "secretary").send(title="月底例会", day="2026-12-26", **typed)
+    assert "档案显示“吕福生”已去世" in question.text
+    assert Writeup.objects.count() == 1
+
+    record = question.submit(**question.choose("已核对，仍然登记"))
+    assert "贺敏、吕福生" in Writeup.objects.latest("pk").proceedings
+    record.follow("编辑").submit(room="二楼")
+
+    # The earlier meeting is asked about when it moves past his death.
+    assert "档案显示“吕福生”已去世" in earlier.follow("编辑").send(day="2026-12-23").text

@@ -16,6 +16,7 @@ from mulin.core.meetings.forms.scheduling import group_procedure_choices
 from mulin.core.meetings.rules import NO_PROCEDURE, Procedure
 from mulin.core.meetings.rules.powers import SUBJECTS
 from mulin.core.meetings.rules.procedure_text import CHANNEL
+from mulin.core.people.forms.person_field import NamesField
 from mulin.core.worklog.proceedings import (
     ANSWERS,
     GRADES,
@@ -61,8 +62,8 @@ def _build_count_field(label: Any) -> forms.Field:
     return WholeNumberField(label=label, required=False, min_value=0, max_value=100_000)
 
 
-def _build_name_field(label: str, help_text: str = "") -> forms.Field:
-    return forms.CharField(label=label, required=False, max_length=120, help_text=help_text)
+def _build_name_field(label: str) -> forms.Field:
+    return NamesField(label=label, required=False, max_length=120)
 
 
 def _build_words_field(label: str, max_length: int, *, is_public: bool) -> forms.Field:

@@ -16,6 +16,7 @@ from mulin.apps.collective.models import RENT, Books, Contract
 from mulin.apps.collective.rules import rent
 from mulin.core.gate import Viewer
 from mulin.core.i18n.date_formats import format_full_chinese_date
+from mulin.core.people.named_people import require_named_people_present
 from mulin.core.places.normalization import build_name_key
 from mulin.core.records import money
 from mulin.core.refusals import Refusal, require
@@ -72,6 +73,7 @@ def record_rent_payment(
         if locked.is_replay:
             return
 
+        require_named_people_present(payer, place_path=contract.place_path, on=on, by=by)
         parts = _spread_payment_over_instalments(contract, due, fen, through)
         payments = [(contract, instalment.day, instalment.fen, on, payer, receipt) for instalment in parts]
         record_rent_payments(books=contract.books, payments=payments, by=by, now=now)

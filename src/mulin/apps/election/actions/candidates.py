@@ -24,10 +24,12 @@ from mulin.apps.election.rules import ballot_marks, preparation, rules_text
 from mulin.apps.election.rules.defaults import ElectionRules
 from mulin.core import gate
 from mulin.core.access.second_person import require_second_person
+from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.meetings.actions.scheduling import clean_long_text, clean_required_line
 from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Person
+from mulin.core.people.named_people import require_named_people_present
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import build_name_key, collapse_whitespace
 from mulin.core.records.act_days import build_day_fact
@@ -84,6 +86,11 @@ def _record_eligibility_check(
     candidate.save(update_fields=["checker"])
     for name in ballot_marks.split_typed_names(candidate.checker):
         locked.require_no_conflict(name)
+
+    checked_on = on or to_local_date(locked.writer.now)
+    require_named_people_present(
+        candidate.checker, place_path=locked.row.place.path, on=checked_on, by=locked.writer.by
+    )
 
     payload: dict[str, str | list[str]] = {"key": str(candidate.order), **build_day_fact(on, locked.writer.now)}
     if kin:

@@ -1,7 +1,7 @@
-"""The form field that names one person.
+"""The form fields that name people.
 
-A form cleans it to the typed text. The view then resolves it inside `refusal_as_form_error`: somebody certain is
-returned at once, and otherwise the form comes back with a choice below the field, in which nobody is preselected.
+A form cleans a `PersonField` to the typed text. The view then resolves it inside `refusal_as_form_error`: somebody
+certain is returned at once, and otherwise the form comes back with a choice below the field, with nobody preselected.
 """
 
 from __future__ import annotations
@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection
 from dataclasses import dataclass
 from datetime import date, datetime
+from itertools import chain
 from typing import Any, NoReturn
 
 from django import forms
@@ -26,7 +27,9 @@ from mulin.core.people.matching.reader import TypedName
 from mulin.core.people.matching.remarks import list_mention_remarks, report_remarks
 from mulin.core.people.matching.resolver import Scope
 from mulin.core.people.models import Person
+from mulin.core.people.named_people import NamedText, map_names_to_departed
 from mulin.core.people.queries import build_namesake_details
+from mulin.core.people.rules.presence import require_present
 from mulin.core.refusals import Refusal
 
 _LONGEST_TEXT = 300  # a scanned card is a whole link
@@ -80,6 +83,17 @@ class PersonField(forms.CharField):
     def list_unrecorded_people(self, name: str, scope: Scope) -> list[UnrecordedPerson]:
         """Return whom to offer for a name besides the people on record; subclasses override this hook."""
         return []
+
+
+class NamesField(forms.CharField):
+    """A field for one or more names that are stored as typed, because they may be anybody's.
+
+    The view passes its form to `require_typed_names_present`, which asks about those who had died or moved away.
+    """
+
+    def widget_attrs(self, widget: forms.Widget) -> dict[str, Any]:
+        """Mark the input, so that a walk over all pages finds it."""
+        return {**super().widget_attrs(widget), "data-names": True}
 
 
 class _TypedPerson:
@@ -220,3 +234,19 @@ def resolve_person_or_guest(
     if typed.answer == guest_answer or (guest.phone and not typed.has_choices):
         return guest
     return typed.ask((guest_answer, _("%(name)s（不在册）") % {"name": guest.name}))
+
+
+def require_typed_names_present(
+    form: forms.BaseForm, viewer: Viewer, *, within: str, on: date, is_new_day: bool = False
+) -> None:
+    """Ask in one question about everybody in a valid form's `NamesField`s who had departed by the day of the act.
+
+    A name that the form was opened with is asked about only if the act moves to a new day.
+    """
+    names = [
+        NamedText(form.cleaned_data[name], within, on)
+        for name, field in form.fields.items()
+        if isinstance(field, NamesField) and (is_new_day or name in form.changed_data)
+    ]
+    departed_by_name = map_names_to_departed(names, viewer)
+    require_present(*chain.from_iterable(departed_by_name.values()), on=on, by=viewer)

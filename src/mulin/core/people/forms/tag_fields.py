@@ -15,6 +15,8 @@ from mulin.core.gate import Viewer
 from mulin.core.people.actions import marks as actions
 from mulin.core.people.facts import YES
 from mulin.core.people.models import Mark, MarkKind, Person
+from mulin.core.people.named_people import require_named_people_present
+from mulin.core.people.queries.mark_kinds import CONTACT
 from mulin.core.people.rules.phone import mask_phone
 from mulin.core.refusals import FieldRefusal, catch_refusal
 
@@ -133,6 +135,10 @@ def save_changed_tags(
     changed_tags = [tag for tag in tags if set(tag.names) & set(tag.form.changed_data)]
     marks = load_running_marks(person, to_local_date(now)) if changed_tags else {}
     for tag in changed_tags:
+        if tag.kind.code == CONTACT:
+            contact = tag.form.cleaned_data[tag.value_name]
+            require_named_people_present(contact, place_path=person.place_path, on=to_local_date(now), by=viewer)
+
         with catch_refusal() as attempt:
             _save_tag(tag, person, marks, day=day, viewer=viewer, now=now)
         if attempt.refusal:

@@ -15,6 +15,8 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from mulin.core.people.forms.person_field import require_typed_names_present
+from mulin.core.places.queries import find_latest_successor
 from mulin.core.records.idempotency import is_form_token_used
 from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
@@ -63,6 +65,10 @@ def _save_writeup_form(request: Request, form: WriteupForm) -> str:
     if may_be_duplicate and not is_form_token_used(cleaned_data["key"]):
         form.duplicates = queries.list_likely_duplicates(facts, viewer)
         require(not form.duplicates, _("已有相似记录，请先确认是否为同一场。"))
+
+    roll_path = find_latest_successor(facts.place).path  # the roll has followed any merger
+    is_new_day = "day" in form.changed_data
+    require_typed_names_present(form, viewer, within=roll_path, on=cleaned_data["day"], is_new_day=is_new_day)
 
     event_key = actions.write_up_event(
         facts=facts,
