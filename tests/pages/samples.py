@@ -80,20 +80,20 @@ def world(make: Callable[[], object]) -> Callable[[], object]:
 
 
 def iter_addresses(
-    patterns: list[URLPattern | URLResolver] | None = None, space: str = ""
+    patterns: list[URLPattern | URLResolver] | None = None, space: str = "", method: str = "GET"
 ) -> Iterator[tuple[str, Any]]:
-    """Yield the full name (or the route, if it has no name) and the view of every address that accepts GET."""
+    """Yield the full name (or the route, if it has no name) and the view of every address that accepts a method."""
     if patterns is None:
         patterns = get_resolver().url_patterns
 
     for pattern in patterns:
         if isinstance(pattern, URLResolver):
             inner_space = f"{space}{pattern.namespace}:" if pattern.namespace else space
-            yield from iter_addresses(pattern.url_patterns, inner_space)
+            yield from iter_addresses(pattern.url_patterns, inner_space, method)
         else:
             admission = getattr(pattern.callback, "admission", None)
             methods = getattr(admission, "methods", ("GET",))
-            if "GET" in methods:
+            if method in methods:
                 name = pattern.name or str(pattern.pattern)
                 yield space + name, pattern.callback
 

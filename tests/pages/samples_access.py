@@ -47,7 +47,7 @@ def _get_or_create_staff(name: str, role: str, path: str) -> Login:
     return staff_login
 
 
-def _get_steward() -> Login:
+def get_steward() -> Login:
     return _get_or_create_staff("page.steward", "steward", "BG/")
 
 
@@ -65,7 +65,7 @@ def _person() -> Person:
 
 
 def as_steward(client: Client) -> None:
-    sign_in(client, _get_steward())
+    sign_in(client, get_steward())
 
 
 def as_worker(client: Client) -> None:

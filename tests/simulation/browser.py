@@ -13,7 +13,7 @@ from typing import Any
 
 import pypdfium2
 from django.db import connection, transaction
-from django.test import Client
+from django.test import Client, TestCase
 
 from tests.queries import record_statements
 
@@ -29,6 +29,7 @@ class Write:
     verb: str
     table: str
     values: str
+    statement: str
 
 
 @contextmanager
@@ -43,11 +44,14 @@ def record_writes() -> Iterator[list[Write]]:
         if match and not BOOKKEEPING.fullmatch(match[2]):
             verb, table = match.groups()
             if verb == "INSERT" or context["cursor"].rowcount:
-                transaction.on_commit(partial(writes.append, Write(verb, table, repr(values))))
+                transaction.on_commit(partial(writes.append, Write(verb, table, repr(values), sql)))
         return result
 
-    with connection.execute_wrapper(note_write):
+    with TestCase.captureOnCommitCallbacks() as waiting, connection.execute_wrapper(note_write):
         yield writes
+
+    # Inside a test's transaction nothing is committed; whatever still waits for the commit was not rolled back.
+    writes += [note.args[0] for note in waiting if isinstance(note, partial) and note.func == writes.append]
 
 
 def read_file_text(content: bytes) -> str:

@@ -88,11 +88,12 @@ class Community(Installation):
         """Open a page for a recipe, which knows its words."""
         return browsing.Page(self.get_browser(user), url)
 
-    def request(self, user: str, url: str, values: dict[str, Any] | None = None) -> Page:
+    def request(self, user: str, url: str, values: dict[str, Any] | None = None, *, follow: bool = True) -> Page:
         """Open a page for the walker, or post values to it."""
         browser = self.get_browser(user)
-        response = browser.get(url, follow=True) if values is None else browser.post(url, values, follow=True)
-        for target, _status in response.redirect_chain:
+        response = browser.get(url, follow=follow) if values is None else browser.post(url, values, follow=follow)
+        redirects = response.redirect_chain if follow else []
+        for target, _status in redirects:
             url = urljoin(url, target).partition("#")[0]
 
         if name_route(url) == "access:door":
@@ -100,7 +101,7 @@ class Community(Installation):
 
         is_html = response.headers.get("Content-Type", "").startswith("text/html")
         html = self.exchanges[-1].text if is_html else ""
-        answers_form = values is not None and not response.redirect_chain
+        answers_form = values is not None and not redirects
         return Page(user, url, response.status_code, html, answers_form=answers_form)
 
     def wait(self, days: int) -> None:

@@ -35,6 +35,9 @@ class Exemption(NamedTuple):
     promises: set[Promise]
     places: tuple[str, ...]
 
+    def covers(self, fault: Fault) -> bool:
+        return fault.promise in self.promises and any(re.fullmatch(place, fault.where) for place in self.places)
+
 
 EXEMPTIONS = (
     Exemption(
@@ -144,5 +147,4 @@ class Fault:
 
     @property
     def is_exempt(self) -> bool:
-        places = (place for exemption in EXEMPTIONS if self.promise in exemption.promises for place in exemption.places)
-        return any(re.fullmatch(place, self.where) for place in places)
+        return any(exemption.covers(self) for exemption in EXEMPTIONS)

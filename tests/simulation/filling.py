@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import re
 import string
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import timedelta
+from operator import methodcaller
 from random import Random
 
 from tests.simulation.community import Community
@@ -54,6 +55,10 @@ class Typist:
     @property
     def dice(self) -> Random:
         return self.community.dice
+
+    def pick(self, values: Sequence[str]) -> str:
+        """Return one of several values that would all do."""
+        return self.dice.choice(values)
 
     def fill_form(self) -> Values:
         """Return the values that she changes on a fresh form."""
@@ -116,17 +121,17 @@ class Typist:
         return [self._choose_text(field)]
 
     def _choose_text(self, field: Field) -> str:
-        if field.names_person:
+        if field.names_person or "data-names" in field.element.attrib:
             return self.type_resident()
         if suggestions := field.element.xpath("//datalist[@id=$id]/option/@value", id=field.element.get("list", "")):
-            return str(self.dice.choice(suggestions))
+            return str(self.pick(suggestions))
 
         description = f"{name_route(self.form.url)} {field.name} {field.label}"
         type_text = next((hint for pattern, hint in HINTS if re.search(pattern, description)), None)
         wants_digits = field.element.get("inputmode") in {"numeric", "decimal"}
         if field.kind == "number" or (wants_digits and type_text is None):
             return self._choose_number(field)
-        return (type_text or Typist.type_words)(self)
+        return type_text(self) if type_text else self.type_words()
 
     def _choose_options(self, field: Field) -> list[str]:
         values = [value for value in field.options if value]
@@ -176,7 +181,7 @@ class Typist:
         return self.type_resident() if self.dice.random() < 0.7 else make_name(self.dice)
 
     def type_reference_number(self) -> str:
-        return self.dice.choice(self.community.account.numbers or ["GH-2026-000001-2"])
+        return self.pick(self.community.account.numbers or ["GH-2026-000001-2"])
 
     def type_new_code(self) -> str:
         code = f"B{self.dice.randrange(1000, 10_000)}"
@@ -193,7 +198,7 @@ def _is_lost_file(field: Field, earlier: Values) -> bool:
 
 
 def _type_one_of(*texts: str) -> Callable[[Typist], str]:
-    return lambda typist: typist.dice.choice(texts)
+    return lambda typist: typist.pick(texts)
 
 
 # The first pattern that is found in "route name label" says what a field wants. Any other field gets marked words.
@@ -204,14 +209,17 @@ HINTS: tuple[tuple[str, Callable[[Typist], str]], ...] = (
     (r"身份证", _type_one_of("330106194403081228", "")),
     (r"birth_year", _type_one_of("1948", "1975", "2015-06-01")),
     (r" (\w+_)?door(-\d+)? ", lambda typist: make_door(typist.dice)),
-    (r" (names|sheet|helpers|pasted|\w+-names) |名单", Typist.type_residents),
+    (r" (names|sheet|helpers|pasted|\w+-names) |名单", methodcaller("type_residents")),
     (r"people:add name|display_name|username", lambda typist: make_name(typist.dice)),
-    (r" (who|for_whom|teacher|mediator|keepers?|chair|mover|seconder|helper|recipient)(-\d+)? ", Typist.type_resident),
-    (r"姓名|来电人|您的称呼", Typist.type_any_name),
-    (r" barcode | ticket |资产编号", Typist.type_new_code),
-    (r"sharing:\w+ code ", Typist.type_known_code),
+    (
+        r" (who|for_whom|teacher|mediator|keepers?|chair|mover|seconder|helper|recipient)(-\d+)? ",
+        methodcaller("type_resident"),
+    ),
+    (r"姓名|来电人|您的称呼", methodcaller("type_any_name")),
+    (r" barcode | ticket |资产编号", methodcaller("type_new_code")),
+    (r"sharing:\w+ code ", methodcaller("type_known_code")),
     (r" isbn ", _type_one_of("9787020002207", "9787530216781")),
-    (r"编号| (about|because|matters?) (?!说明)", Typist.type_reference_number),
+    (r"编号| (about|because|matters?) (?!说明)", methodcaller("type_reference_number")),
     (r" (code|mark) ", lambda typist: "".join(typist.dice.choices("CDEFJKLM", k=3))),
     (r" options ", _type_one_of("食堂\n活动室\n药店")),
     (r" questions ", _type_one_of("1. 最需要什么？\nA.食堂 B.活动室\n2. 其他建议")),

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from itertools import chain, islice
 
 from tests.simulation.community import Community
-from tests.simulation.faults import Promise
+from tests.simulation.faults import Fault, Promise
 from tests.simulation.pages import RECORD, REFERENCE_NUMBER, Page, name_page, name_route
 from tests.simulation.sending import Press, map_marks, name_field
 
@@ -14,25 +14,36 @@ MOST_PAGES = 20
 EDITING = ("编辑", "修改")
 
 
-def check_shown(community: Community, presses: list[Press]) -> None:
-    """What was stored stands on the page that follows, on one that is a few links away, or in the staff's record."""
+def check_shown(community: Community, presses: list[Press]) -> list[Page]:
+    """What was stored stands on the page that follows, on one that is a few links away, or in the staff's record.
+
+    Returns the pages on which something was found.
+    """
     last = presses[-1]
     written = " ".join(write.values for write in last.writes)
     unseen = {
         mark: name
         for mark, name in map_marks(last).items()
-        if mark in written and name_field(last, name) not in community.account.sought_fields
+        if mark in written and _is_to_be_sought(community, name_field(last, name))
     }
 
     nearby_pages = islice(_list_nearby_pages(community, presses, written), MOST_PAGES)
     pages = chain(nearby_pages, _list_staff_records(community, last))
+    showing_pages = []
     while unseen and (page := next(pages, None)):
+        if any(mark in page.html.lower() for mark in unseen):
+            showing_pages.append(page)
         unseen = {mark: name for mark, name in unseen.items() if mark not in page.html.lower()}
         if page is not last.answer:  # a search costs many pages, so each field gets one in a life
             community.account.sought_fields.update(name_field(last, name) for name in map_marks(last).values())
 
     for mark, name in unseen.items():
         community.report(Promise.SHOWN, name_field(last, name), f"{last.form.fields[name].label} {mark} is not found")
+    return showing_pages
+
+
+def _is_to_be_sought(community: Community, field: str) -> bool:
+    return field not in community.account.sought_fields and not Fault(Promise.SHOWN, field).is_exempt
 
 
 def _list_nearby_pages(community: Community, presses: list[Press], written: str) -> Iterator[Page]:

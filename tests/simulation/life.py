@@ -116,7 +116,7 @@ class _ErrorLog(logging.Handler):
 
 
 @contextmanager
-def _draw_secrets_from(dice: Random) -> Iterator[None]:
+def draw_secrets_from(dice: Random) -> Iterator[None]:
     """Let uuids, tokens and codes come from the seed, so that a life has the same addresses each time."""
     with (
         patch("os.urandom", dice.randbytes),
@@ -219,7 +219,7 @@ class Simulation:
         _restore_database(self._empty)
         self.clock.move_to(FIRST_DAY, tick=False)
         files = Path(mkdtemp(dir=self._folder))
-        with override_settings(MEDIA_ROOT=files), _draw_secrets_from(Random("setting up")):
+        with override_settings(MEDIA_ROOT=files), draw_secrets_from(Random("setting up")):
             founding.set_up_places_and_people(is_street=is_street)
         return Beginning(take_snapshot(), files, FIRST_DAY.replace(hour=10), FORTY_RESIDENTS, founding.map_logins())
 
@@ -250,7 +250,7 @@ def _take_recorded_step(community: Community, life: Life, number: int, step: Ste
     first_day = community.today
     last_thread_id = filter_rows("records.Thread").values_list("pk", flat=True).last() or 0
 
-    with _draw_secrets_from(Random(f"secrets {life.seed} {number}")):
+    with draw_secrets_from(Random(f"secrets {life.seed} {number}")):
         outcome = take_step(community, step, page)
 
     urls = " ".join(exchange.url for exchange in community.exchanges)

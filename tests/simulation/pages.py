@@ -76,7 +76,7 @@ class Field:
     values: list[str] = field(default_factory=list)  # what the browser sends if nobody touches it
     options: dict[str, str] = field(default_factory=dict)  # the label of each value
 
-    @property
+    @cached_property
     def is_required(self) -> bool:
         """A group of boxes cannot have the attribute, but its heading lacks the word 选填."""
         legends = self.element.xpath('ancestor::fieldset[1]/legend[@class="field__label"]')
@@ -102,7 +102,7 @@ class Form:
     fields: dict[str, Field]
     buttons: list[Button]
 
-    @property
+    @cached_property
     def visible_fields(self) -> list[Field]:
         return [form_field for form_field in self.fields.values() if not _is_hidden(form_field.element)]
 
@@ -168,11 +168,12 @@ class Page:
     def main(self) -> Element:
         return next(self.tree.iter("main"), self.tree)
 
-    @property
+    @cached_property
     def errors(self) -> list[str]:
         """The reasons that the page gives for not having saved a form."""
-        path = '//*[@id="errors"]//li | //*[@data-outcome="error"] | //ul[contains(@class, "errorlist")]/li'
-        return [read_text(element) for element in self.tree.xpath(path)]
+        path = '//*[@id="errors"]//li | //*[@data-wrong] | //*[@data-outcome="error"]'
+        path += ' | //ul[contains(@class, "errorlist")]/li'
+        return [text for element in self.tree.xpath(path) if (text := read_text(element))]  # scripts fill empty ones
 
     @property
     def warnings(self) -> list[str]:

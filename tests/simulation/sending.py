@@ -47,14 +47,23 @@ class Press:
     def is_accepted(self) -> bool:
         return self.answer.status == 200 and not self.answer.errors
 
-    def send(self, community: Community) -> None:
+    @property
+    def is_second_button(self) -> bool:
+        return len(self.form.buttons) > 1 and not self.button.is_main
+
+    @property
+    def can_store_twice(self) -> bool:
+        is_paper = not self.answer.html  # each copy of a paper is a new one, and is recorded as such
+        return self.is_accepted and bool(self.writes) and not is_paper
+
+    def send(self, community: Community, *, follow: bool = True) -> None:
         words = {name: values[0] if len(values) == 1 else values for name, values in self.typed.items()}
         community.story.append(f"{self.page.user} presses {self.button.label} with {words}")
         community.account.release_secrets(repr(self.values))
 
         first_exchange = len(community.exchanges)
         values = {name: [encode_value(value) for value in values] for name, values in self.values.items()}
-        self.answer = community.request(self.page.user, self.button.url, values)
+        self.answer = community.request(self.page.user, self.button.url, values, follow=follow)
         self.writes = community.exchanges[first_exchange].writes
 
 
@@ -62,7 +71,7 @@ def encode_value(value: str | Upload) -> object:
     return SimpleUploadedFile(*value) if isinstance(value, Upload) else value
 
 
-def _find_next_press(press: Press) -> tuple[Form, Button] | None:
+def find_next_press(press: Press) -> tuple[Form, Button] | None:
     """Return the button with which a form that came back, or its preview, is sent on."""
     presses = press.answer.list_presses()
     if press.is_accepted:
@@ -90,7 +99,7 @@ def send_form(community: Community, page: Page, form: Form, button: Button) -> l
         presses.append(press)
         send_and_check(community, press, is_fresh=len(presses) == 1)
 
-        next_press = _find_next_press(press)
+        next_press = find_next_press(press)
         if next_press is None:
             break
 
@@ -109,6 +118,12 @@ def send_form(community: Community, page: Page, form: Form, button: Button) -> l
 
 
 def send_and_check(community: Community, press: Press, *, is_fresh: bool) -> None:
+    send_once_and_check(community, press, is_fresh=is_fresh)
+    if press.can_store_twice and community.dice.random() < TWICE_CHANCE:
+        check_second_press(community, press)
+
+
+def send_once_and_check(community: Community, press: Press, *, is_fresh: bool) -> None:
     death = _find_named_dead(community, press)
     links_before = tables.count_links_to_person(death.person_id) if death else None
 
@@ -128,10 +143,6 @@ def send_and_check(community: Community, press: Press, *, is_fresh: bool) -> Non
         is_name_stored = any(death.name in write.values for write in press.writes)
         if new_links or (is_name_stored and not has_namesake):
             community.report(Promise.DEAD, press.name, f"{death.name}, dead since {death.day}, is in {[*new_links]}")
-
-    is_paper = not press.answer.html  # each copy of a paper is a new one, and is recorded as such
-    if press.writes and not is_paper and community.dice.random() < TWICE_CHANCE:
-        _check_second_press(community, press)
 
 
 def _adds_earlier_row(press: Press, death: Death) -> bool:
@@ -183,22 +194,21 @@ def _check_stored(community: Community, press: Press) -> None:
 
     written = " ".join(write.values for write in press.writes).lower()
     carried_on = repr([form.untouched_values for form in press.answer.forms]) if press.answer.answers_form else ""
-    is_second_button = len(press.form.buttons) > 1 and not press.button.is_main
     for mark, name in map_marks(press).items():
-        if mark in written or mark in carried_on or is_second_button:
+        if mark in written or mark in carried_on or press.is_second_button:
             continue
         if not any(tables.list_columns_with(mark)):  # an edit need not write again what it has not changed
             label = press.form.fields[name].label
             community.report(Promise.STORED, name_field(press, name), f"{label} {mark} is in no table")
 
 
-def _check_second_press(community: Community, first: Press) -> None:
+def check_second_press(community: Community, first: Press) -> None:
     """The browser sends the same request again, as after a double click or a lost answer."""
     filled_tables = sorted({write.table for write in first.writes if write.verb == "INSERT"})
     counts_before = tables.count_rows(filled_tables)
 
     second = Press(first.page, first.form, first.button, first.typed)
-    second.send(community)
+    second.send(community, follow=False)
 
     counts_after = tables.count_rows(filled_tables)
     grown_tables = [table for table in filled_tables if counts_after[table] > counts_before[table]]

@@ -56,14 +56,21 @@ def list_owners_of_sealed(text: str) -> Iterator[str]:
         yield next(owners, "records_sealed.text")
 
 
+@cache
+def _build_links_query() -> str:
+    person_model = apps.get_model("people.Person")
+    return " UNION ALL ".join(
+        f"""SELECT '{table}.{field.column}' FROM "{table}" WHERE "{field.column}" = %s"""  # noqa: S608 - our own names
+        for table, model in _map_models_by_table().items()
+        for field in model._meta.local_concrete_fields
+        if field.related_model is person_model
+    )
+
+
 def count_links_to_person(person_id: int) -> Counter[str]:
     """Return how many rows point to a person, by "table.column"."""
-    counts = Counter[str]()
-    for table, model in _map_models_by_table().items():
-        for field in model._meta.local_concrete_fields:
-            if field.related_model is apps.get_model("people.Person"):
-                counts[f"{table}.{field.column}"] = model._base_manager.filter(**{field.name: person_id}).count()
-    return counts
+    query = _build_links_query()
+    return Counter(str(column) for (column,) in _fetch_rows(query, *[person_id] * query.count("%s")))
 
 
 def filter_rows(model: str, **columns: object) -> models.QuerySet[Any]:

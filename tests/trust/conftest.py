@@ -8,13 +8,12 @@ from datetime import timedelta
 import pytest
 from django.conf import settings
 from django.core.cache import cache
-from django.db import connections, transaction
 from pytest_django.plugin import DjangoDbBlocker
 
 from mulin.core.access import sessions
 from mulin.core.access.models import Login
 from tests.snapshot import Snapshot, take_snapshot
-from tests.trust.crawler import Ground
+from tests.trust.crawler import Ground, keep_rows_for_module
 
 
 @pytest.fixture(scope="session")
@@ -53,13 +52,9 @@ def ground(
 
     `tests/conftest.py` overrides `django_db_setup` to give a snapshot of the empty database, restored at the end.
     """
-    connection = connections["default"]
     with django_db_blocker.unblock():
         crawled_ground = walked()
-        with pytest.MonkeyPatch.context() as patch, transaction.atomic():
-            patch.setattr(connection, "close", lambda: None)  # Django's test case would close it after each test
+        with pytest.MonkeyPatch.context() as patch, keep_rows_for_module(django_db_setup):
             # The crawl's sessions serve all later tests, which on a busy machine takes longer than staff may be idle.
             patch.setitem(sessions.LIMITS, Login.Kind.STAFF, (timedelta(hours=8), timedelta(hours=4)))
             yield crawled_ground
-            transaction.set_rollback(True)
-        django_db_setup.restore()

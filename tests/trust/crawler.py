@@ -25,7 +25,7 @@ from django.conf import settings
 from django.contrib.auth import HASH_SESSION_KEY, SESSION_KEY, get_user
 from django.contrib.sessions.models import Session
 from django.core.cache import cache as kept
-from django.db import connection, transaction
+from django.db import connection, connections, transaction
 from django.http import HttpRequest, HttpResponse
 from django.test import Client
 from django.urls import Resolver404
@@ -37,6 +37,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.web.routes import resolve_route
 from tests.pages import samples
 from tests.queries import find_repeats, record_statements
+from tests.snapshot import Snapshot
 from tests.sounds import build_wav
 from tests.world import build_jpeg
 
@@ -279,6 +280,16 @@ class Ground:
         with transaction.atomic():
             yield
             transaction.set_rollback(True)
+
+
+@contextmanager
+def keep_rows_for_module(empty: Snapshot) -> Iterator[None]:
+    """Let each test of a module run in a savepoint of the present rows, and empty the database afterwards."""
+    with pytest.MonkeyPatch.context() as patch, transaction.atomic():
+        patch.setattr(connections["default"], "close", lambda: None)  # Django's test case would, after each test
+        yield
+        transaction.set_rollback(True)
+    empty.restore()
 
 
 def _is_signed_in(session_key: str | None) -> bool:
