@@ -8,6 +8,7 @@ from dataclasses import replace
 from tests.apps.voice.histories.facts import Job, Progress
 
 _DAY = r"(\d+月\d+日)"
+AT_ONCE = "at once"  # the day of a unit that is sent to a danger
 
 # What happened to a unit and is no standing fact of its job, with the words that say so.
 GRANTED = "that it was given more time"
@@ -59,6 +60,8 @@ def read_as_unit(known: Job, passage: str, *, title: str, words_on_link: frozens
         known = replace(known, place=place[1])
     if day := _UNITS_DAY.search(passage):
         known = replace(known, is_wanted=True, day=day[1], is_overdue="逾期" in passage)
+    if "请立即办理" in passage:
+        known = replace(known, is_wanted=True, day=AT_ONCE, is_overdue=known.is_overdue or "逾期" in passage)
     if re.search("紧急|危险", passage):
         known = replace(known, is_dangerous=True)
     return known

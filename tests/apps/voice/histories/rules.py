@@ -92,12 +92,13 @@ def _list_unknown_facts(known: Job, matter: MatterFacts, unit: str) -> list[str]
         return ["that it has the job" if true.is_wanted else "that it need not go"]
 
     # It does no harm to know more than is true now, nor to miss a hold, which only gives more time.
+    is_hurrying = true.is_dangerous and known.day == reading.AT_ONCE
     expected = replace(
         true,
         words=true.words | known.words,
         is_dangerous=true.is_dangerous or known.is_dangerous,
         is_overdue=true.is_overdue or known.is_overdue,
-        day=known.day if matter.is_paused else true.day,
+        day=known.day if matter.is_paused or is_hurrying else true.day,
     )
     names = [column.name for column in fields(Job)] if true.is_wanted else []
     return [name for name in names if getattr(known, name) != getattr(expected, name)]
@@ -174,7 +175,7 @@ def find_wrong_page_of_speaker(scene: Scene, sight: Sight) -> Iterator[str]:
         yield "her page lacks the next step or the day"
     if matter.is_overdue and "逾期" not in shown:
         yield "her page does not say that it is overdue"
-    if matter.is_ended and "下一步" in shown:
+    if matter.is_ended and sight.her_page.main.xpath('.//dt[. = "下一步"]'):
         yield "her page has a next step for an ended matter"
 
 

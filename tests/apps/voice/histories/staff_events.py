@@ -186,7 +186,13 @@ def merges_away(scene: Scene) -> None:
     matter_merging.merge_matters(number=scene.matter.number, into=other, reason="同一处", **scene.as_staff(WORKER))
 
 
-@event("its unit's second matter is merged into it", when=_is_with_unit, kind=Kind.CHANGE)
+def _can_absorb(scene: Scene, sight: Sight) -> bool:
+    """A merge must not put off the answer to the second matter, which is due in a week."""
+    matter = scene.matter
+    return _is_with_unit(scene, sight) and (matter.phase != "asked" or matter.due < scene.now + timedelta(days=8))
+
+
+@event("its unit's second matter is merged into it", when=_can_absorb, kind=Kind.CHANGE)
 def absorbs(scene: Scene) -> None:
     other = _open_neighbours_matter(scene, scene.matter.holder)
     matter_merging.merge_matters(number=other, into=scene.matter.number, reason="同一处", **scene.as_staff(WORKER))

@@ -27,7 +27,7 @@ ticket_for_firm = build_acceptance(FIRM, is_ticket=True)
 class Start:
     """The first events of some histories, the events that may follow, and how many of them do in CI.
 
-    The search must come to each of the `examples`, which continue `history`. Most of them were once faults.
+    The search must come to each of the `examples`, which continue `history`. Many of them were once faults.
     """
 
     history: History
