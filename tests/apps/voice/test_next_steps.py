@@ -239,7 +239,7 @@ def test_an_ended_matter_asks_only_for_the_call_to_its_unit(world: World) -> Non
     matter_merging.merge_matters(into=kept, reason="同一件事", **act_as(WORKER, merged))
 
     page = open_page(world, WORKER, merged)
-    assert read_head(page)[:2] == ("own", "下一步：您告知桂花新村物业，3月2日前")
+    assert read_head(page)[:2] == ("own", "下一步：您告知桂花新村物业，今天内")
     assert len(page.main.xpath('.//*[contains(@class, "button--primary")]')) == 1
     assert not list(checks.run_integrity_checks())
 

@@ -31,7 +31,7 @@ from mulin.apps.voice.rules.matter import LIVE, Outcome, Phase
 from mulin.apps.voice.rules.next_steps import Act, Party, StepTask
 from mulin.core.access.second_person import describe_task_taker
 from mulin.core.access.task_assignment import Assignee
-from mulin.core.dates import to_local_date
+from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.i18n.date_formats import format_deadline, format_short_date
@@ -196,6 +196,8 @@ class MatterHead:
             return ""
         if step.task == StepTask.URGENT:
             return pgettext("step", "请立即办理")
+        if step.due_at == end_of_day(to_local_date(self.now)):
+            return pgettext("step", "今天内")
         return pgettext("step", "%(day)s前") % {"day": format_deadline(step.due_at)}
 
     @property
