@@ -205,6 +205,16 @@ def test_changes_of_the_night_are_one_message_and_one_that_is_taken_back_is_none
     assert "请今天去" in read_changes(firm.open())
 
 
+def test_her_location_leaves_the_link_once_a_worker_has_corrected_it(world: World, firm: Firm) -> None:
+    number = assign(world, where=location.ProblemLocation("3幢车库", for_unit=True))
+    firm.read()
+    move(world, number, "5幢车库")
+    assert "3幢车库" not in firm.open().press("知道了").text
+
+    move(world, number, "")
+    assert "3幢车库" in firm.open().press("知道了").text
+
+
 def test_a_place_that_was_sent_and_is_then_taken_back_is_sent_again(world: World, firm: Firm, number: str) -> None:
     move(world, number, "5幢车库")
     firm.read()

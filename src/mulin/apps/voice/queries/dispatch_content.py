@@ -15,7 +15,12 @@ from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.location import load_community_places
 from mulin.apps.voice.queries.matters import list_linked_voices
 from mulin.apps.voice.queries.report_place import find_place_mention
-from mulin.apps.voice.queries.speaker_input import HIDDEN_FROM_UNIT, ReportedLocation, list_locations_for_unit
+from mulin.apps.voice.queries.speaker_input import (
+    HIDDEN_FROM_UNIT,
+    ReportedLocation,
+    drop_corrected_locations,
+    list_locations_for_unit,
+)
 from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.core.places.naming import join_place_names
 from mulin.core.places.queries import get_community_title
@@ -78,5 +83,5 @@ def get_dispatch_content(matter: Matter) -> DispatchContent:
         text=join_dispatch_texts(voices),
         photos=list(list_photos_for_unit(voices)[:MAX_PHOTOS_SHOWN]),
         place=describe_matter_place(matter),
-        spots=list_locations_for_unit(voices),
+        spots=drop_corrected_locations(matter, list_locations_for_unit(voices)),
     )

@@ -35,6 +35,7 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import coarsen_place_to_building
 from mulin.core.records.models import Attachment
+from mulin.core.records.writing import load_thread_entries
 
 MAX_VOICES_SHOWN = 50  # voices that a matter's page loads
 MAX_SUPPLEMENTS_SHOWN = 100  # of the latest things that were added to a matter
@@ -130,6 +131,18 @@ def _build_reported_locations(voices: Sequence[Voice], *, staff: bool) -> Iterat
 
         if words or spot or point:
             yield ReportedLocation(words=words, place=name, at_home=at_home, point=point, nearby_place=beside)
+
+
+def drop_corrected_locations(matter: Matter, spots: Sequence[ReportedLocation]) -> list[ReportedLocation]:
+    """Leave out a location that was the matter's place until a worker corrected it, or the unit would go there."""
+    doubtful_words = {spot.words for spot in spots if spot.words not in matter.where and not spot.at_home}
+    if not doubtful_words:
+        return list(spots)
+
+    entries = load_thread_entries(matter.thread)
+    former_places = {entry.payload.get("where") for entry in entries if entry.verb in {"opened", "edited"}}
+    corrected_words = doubtful_words & former_places if matter.where else set()
+    return [spot for spot in spots if spot.words not in corrected_words]
 
 
 def list_locations_for_unit(voices: Iterable[Voice]) -> list[ReportedLocation]:
@@ -378,8 +391,9 @@ def load_locations_and_supplements(
 
     readable_voices = [voice for voice in active_voices if staff or voice.for_unit]
     located = [voice for voice in readable_voices if voice.where or voice.spot or voice.lat_e7]
+    spots = list(dict.fromkeys(_build_reported_locations(located, staff=staff)))
     return SpeakerInput(
-        spots=tuple(dict.fromkeys(_build_reported_locations(located, staff=staff))),
+        spots=spots if staff else drop_corrected_locations(matter, spots),
         added=supplements,
         spot_voice_numbers=[voice.thread.number for voice in located],
     )
