@@ -39,6 +39,7 @@ NAMES = ["王秀兰", "陆文华", "阿依古丽·买买提", "Li Na", "热心�
         ("王 秀 兰和阿依古丽.买买提", "name 王 秀 兰 | name 阿依古丽.买买提"),
         ("ask li na", "name li na"),
         ("我叫赵德发，灯坏了", "name 赵德发"),
+        ("我叫周秀英，灯坏了", "name 周秀英"),
     ],
 )
 def test_a_detail_is_found_however_it_is_written(text: str, expected: str) -> None:
@@ -59,6 +60,7 @@ def test_a_detail_is_found_however_it_is_written(text: str, expected: str) -> No
         "请到党群服务中心二楼201室",
         "热心市民在Carolina Nash",
         "我叫了师傅来",
+        "我叫周六来，他们没来",
     ],
 )
 def test_places_dates_amounts_and_service_numbers_are_no_details(text: str) -> None:

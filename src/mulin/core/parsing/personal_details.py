@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from enum import StrEnum
 from typing import NamedTuple
 
-from mulin.core.parsing.sign_up_remarks import PLAIN_SURNAMES
+from mulin.core.parsing.sign_up_remarks import LIKELY_NAME
 
 
 class DetailKind(StrEnum):
@@ -57,7 +57,7 @@ _NAME_GAPS = re.compile(f"{_NAME_GAP}+")
 _GENERIC_NAME = re.compile(r"(?:匿名|保密|热心|某)?(?:用户|市民|群众|居民|村民|网友|业主|住户|邻居|先生|女士)?|.|\d+")
 _INTRODUCED_NAME = re.compile(
     rf"(?:我叫|(?:联系人|反映人|姓名)[:是 ] ?|我是[^,。\n]{{0,12}}\d室?的)"
-    rf"(?P<detail>[{PLAIN_SURNAMES}][一-鿿]{{1,2}})(?![一-鿿])"
+    rf"(?P<detail>{LIKELY_NAME})(?![一-鿿])"
 )
 
 # What makes the number before it a count, an amount, a time or a bus line.

@@ -36,6 +36,7 @@ _NAME_WITH_PLAIN_SURNAME = re.compile(f"(?:欧阳|司马|上官|诸葛|[{PLAIN_S
 _NAME_WITH_TYPICAL_ENDING = re.compile(
     f"(?:[{EVERYDAY_SURNAMES}][{HANZI}]?|[{_RARE_SURNAMES}][{HANZI}])[{_GIVEN_NAME_ENDINGS}]"
 )
+LIKELY_NAME = f"{_NAME_WITH_PLAIN_SURNAME.pattern}|{_NAME_WITH_TYPICAL_ENDING.pattern}"
 _SHORT_WORD = re.compile(f"[{HANZI}]{{2,4}}")
 # After a name, words that add people.
 _ACCOMPANYING_WORDS = re.compile(
