@@ -405,7 +405,11 @@ def mark_notifications_read(*, person: Person, said: str, by: Viewer, now: datet
 
 def cancel_notifications_about(*, number: str, about: str, now: datetime) -> None:
     """Cancel the pending notifications about one subject for the recipient with this register number."""
-    delivery_records.expire_pending_notifications(Notification.objects.filter(number=number, about=about), now)
+    notifications = Notification.objects.filter(number=number, about=about)
+    delivery_records.expire_pending_notifications(notifications, now)
+
+    # A text that turns out not to have arrived would come back as a call.
+    notifications.filter(receipt_due_at__isnull=False).update(receipt_due_at=None)
 
 
 def expire_stale_notifications(*, now: datetime) -> int:

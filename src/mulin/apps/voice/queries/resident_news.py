@@ -96,8 +96,9 @@ def _tell_plan(payload: Payload, unit: str) -> ResidentNews:
         return ResidentNews(f"{unit}已列入计划，{day}前完成下一步", f"已列入计划，{day}前完成下一步", payload["text"])
 
     # The day is later than the unit may set by itself; `until` is the deadline that holds meanwhile.
-    sentence = f"{unit}申请延到{day}，社区还没同意；期限仍是{_format_day(payload['until'])}"
-    return ResidentNews(sentence, f"申请延到{day}，社区还没同意", _add_label("下一步", payload["text"]))
+    deadline = f"期限仍是{_format_day(payload['until'])}"
+    sentence = f"{unit}申请延到{day}，社区还没同意；{deadline}"
+    return ResidentNews(sentence, f"申请延到{day}，{deadline}", _add_label("下一步", payload["text"]))
 
 
 def _tell_pause(payload: Payload, _unit: str) -> ResidentNews:
