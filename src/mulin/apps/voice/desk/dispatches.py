@@ -206,13 +206,13 @@ class _ToldForm(DispatchForm):
     """我已告知, with its day; the button in a dispatch's bar sends none, which means today."""
 
     on = ActDayField(label=gettext_lazy("告知日期"))
-    version = forms.CharField(widget=forms.HiddenInput, required=False)
+    version = forms.CharField(max_length=Dispatch.NEWS_VERSION_LENGTH, widget=forms.HiddenInput, required=False)
 
 
 class _NotedForm(forms.Form):
     """A unit's 知道了, which names the news that its page showed."""
 
-    version = forms.CharField(widget=forms.HiddenInput)
+    version = forms.CharField(max_length=Dispatch.NEWS_VERSION_LENGTH, widget=forms.HiddenInput)
 
 
 class ResendForm(DispatchForm):

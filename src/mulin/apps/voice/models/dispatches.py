@@ -24,6 +24,8 @@ class Dispatch(models.Model):
     back. The columns of facts and news are those of `rules/unit_news.py`.
     """
 
+    NEWS_VERSION_LENGTH = 16
+
     class Proof(models.TextChoices):
         """How it is known that the unit has the matter."""
 
@@ -116,7 +118,7 @@ class Dispatch(models.Model):
     @property
     def news_version(self) -> str:
         """A name for the present facts, by which a form says which news its page showed."""
-        return hashlib.sha256(repr(self.present_facts).encode()).hexdigest()[:16]
+        return hashlib.sha256(repr(self.present_facts).encode()).hexdigest()[: self.NEWS_VERSION_LENGTH]
 
     @property
     def awaits_proof(self) -> bool:
