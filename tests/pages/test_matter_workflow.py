@@ -147,7 +147,9 @@ def test_matter_judged_unsolved_after_delivery_is_reopened(
     # The unit reads the reason and replies.
     unit = open_desk_window(staff.username, role=None)
     unit.goto(f"{server.url}/unit/matter/{matter_number}/")
-    assert unit.locator("main section").first.inner_text().count(WHY) == 1
+    news, reason, *_others = unit.locator("main section").all_inner_texts()
+    assert news.startswith("先不用去")
+    assert reason.count(WHY) == 1
 
     unit.locator("summary", has_text="更多操作").click()
     unit.get_by_role("link", name="答复反映人").first.click()

@@ -19,7 +19,7 @@ from mulin.apps.collective.models import Asset
 from mulin.apps.culture.actions.lessons import LessonContent, create_lesson
 from mulin.apps.diary.actions.entries import DiaryInput, save_diary_entry
 from mulin.apps.diary.models import DiaryEntry
-from mulin.apps.voice.actions import intake
+from mulin.apps.voice.actions import intake, unit_actions
 from mulin.apps.voice.models import Matter
 from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
@@ -117,7 +117,10 @@ def mention_everywhere(world, wen):
     create_lesson(words=LessonContent("剪纸", "先折后剪", teacher=NAME), place=world.gh, by=world.worker, now=now)
     publish_method(world, replace(CARD, problem=f"{NAME}说没有人听"))
     create_facility(f"{NAME}家的书屋", world.gh)
-    open_named_matter(world)
+    number = open_named_matter(world)
+    unit_actions.report_matter_progress(
+        number=number, text="已上门", by=world.worker, now=now
+    )  # its message has the title
     record_request(world, f"我是{NAME}，灯坏了", intake.Speaker(person=wen))
     write_note(world, f"{NAME}留了电话 137-9999-0418")
 
