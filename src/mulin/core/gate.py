@@ -48,13 +48,18 @@ class Viewer:
     grants: tuple[Grant, ...] = ()
     slips: frozenset[str] = field(default_factory=frozenset)
     home: str = field(default="", compare=False)  # the path of a resident's community; saves pages a query
-    guest: str = ""  # the uuid of the guest record of a worker who is no resident; it grants nothing
+    guest: str = ""  # the uuid of the guest record of somebody who is no resident; it grants no resident's rights
     confirmations: frozenset[str] = field(default=frozenset(), compare=False)  # see `refusals.Unconfirmed`
 
     @cached_property
     def verbs(self) -> frozenset[str]:
         """Return the permissions that the viewer holds for at least one place."""
         return frozenset(grant.verb for grant in self.grants)
+
+    @property
+    def participant(self) -> str:
+        """Return the uuid of the record under which the viewer helps and takes part: a resident's or a guest's."""
+        return self.person or self.guest
 
     def with_slips(self, slips: frozenset[str]) -> Viewer:
         """Return a copy that holds exactly these receipts; unlike `replace`, this works on a lazy `request.viewer`."""

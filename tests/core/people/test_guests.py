@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import pytest
+from django.test import Client
 from django.utils import timezone
 
 from mulin.core.gate import SYSTEM
@@ -12,6 +13,7 @@ from mulin.core.people.rules.phone import split_off_phone
 from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.world import build_world
 
 PHONE = "13800001234"
@@ -107,12 +109,25 @@ def test_guest_is_on_no_residents_list_and_has_no_resident_pages(world):
 
     for url in ("/desk/people/", "/desk/people/?q=马", "/search/?q=马"):
         assert "马兰" not in desk.get(url).text
-    for url in (f"/desk/cards/{guest.uuid}/", f"/desk/people/{guest.uuid}/back/", f"/desk/people/{guest.uuid}/edit/"):
+    for url in (f"/desk/people/{guest.uuid}/back/", f"/desk/people/{guest.uuid}/edit/"):
         assert desk.get(url).status_code == 404
     assert "迁往社区" not in desk.get(f"/desk/people/{guest.uuid}/left/").text, "only her death can be recorded"
 
     assert "马兰" in desk.get("/desk/people/guests/").text
     assert not list(checks.run_integrity_checks())
+
+
+def test_a_guests_card_signs_her_in_without_a_residents_rights(world):
+    guest = get_or_create_guest()
+    record = Page(signed_in("gh-worker", "worker", world.gh), f"/desk/people/{guest.uuid}/")
+    record.follow("发放或补办邻里卡").submit(pin="583920")
+    phone = Page(Client(), "/card/").submit(number=guest.cards.get().number, pin="583920").client
+
+    viewer = phone.get("/").wsgi_request.viewer
+    assert (viewer.person, viewer.participant, viewer.home) == ("", str(guest.uuid), "")
+
+    record.open(record.url).follow("停用邻里卡").submit()
+    assert phone.get("/").wsgi_request.viewer.participant == ""
 
 
 def test_guest_is_visible_only_to_her_community(world):

@@ -89,8 +89,9 @@ class Login(AbstractBaseUser):
 
     @property
     def guest_record(self) -> Person | None:
-        """The record under which a worker who is no resident takes part (`access.colleagues`)."""
-        return self.resident if self.resident and self.resident.guest else None
+        """The record of somebody who is no resident: a card's holder, or a worker (`access.colleagues`)."""
+        person = self.person or self.resident
+        return person if person and person.guest else None
 
     @cached_property
     def factor(self) -> int | None:

@@ -36,6 +36,9 @@ def _build_access_profile_section(person: Person, viewer: Viewer, _now: datetime
             url = reverse("access:cards", args=[person.uuid])
             section.links.append(Link(_("发放或补办邻里卡"), url, "qr-code", _("服务"), frequent=True))
 
+    if person.guest:  # her record has its own links for her rights
+        return section
+
     if gate.has_permission(viewer, "people.edit", person):
         url = reverse("access:rights", args=[person.uuid])
         section.links += [

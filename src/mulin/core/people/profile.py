@@ -60,7 +60,7 @@ VisitCondition = Callable[[Viewer, datetime | None], Q]
 CaseSource = Callable[[Sequence[Person], Viewer], Iterable[OpenCase]]
 CareRecipientCondition = Callable[[str, str], Q]
 AlarmResults = dict[tuple[UUID, int], str]  # by the `source_uuid` of a failed contact and its resident
-_OPEN_TO_GUESTS = ("care", "timebank")
+_OPEN_TO_GUESTS = ("access", "care", "timebank")
 _profiles: Registry[str, ProfileSource] = Registry()
 _visits: Registry[str, tuple[str, VisitSource]] = Registry()
 _visited: Registry[str, VisitCondition] = Registry()
@@ -115,10 +115,12 @@ def load_alarm_results(source_uuids: Sequence[UUID], viewer: Viewer) -> AlarmRes
 
 
 def build_resident_profile(person: Person, viewer: Viewer, now: datetime) -> ProfileSection:
-    """Combine all apps' contributions to a resident's record page."""
+    """Combine all apps' contributions to a resident's record page; a guest has her card and what she does to help."""
     combined = ProfileSection()
     switches = get_feature_switches()
     for name, source in reversed([*_profiles.items()]):  # the apps, which register last, before core
+        if person.guest and name not in _OPEN_TO_GUESTS:
+            continue
         if not switches.is_enabled_for(f"{name}:", viewer, person.place_path):
             continue
 
@@ -131,16 +133,6 @@ def build_resident_profile(person: Person, viewer: Viewer, now: datetime) -> Pro
         combined.folds += section.folds
         combined.context |= section.context
     return combined
-
-
-def list_guest_links(guest: Person, viewer: Viewer, now: datetime) -> list[Link]:
-    """Return the links to what a guest does as a helper; the other apps' pages are for residents."""
-    switches = get_feature_switches()
-    links = []
-    for name, source in _profiles.items():
-        if name in _OPEN_TO_GUESTS and switches.is_enabled_for(f"{name}:", viewer, guest.place_path):
-            links += source(guest, viewer, now).links
-    return links
 
 
 def may_see_visits(viewer: Viewer, path: str) -> bool:

@@ -7,7 +7,6 @@ from datetime import datetime
 
 from django.contrib.auth.hashers import check_password, make_password
 from django.db.models import F
-from django.utils.translation import gettext as _
 
 from mulin.core.access import tokens
 from mulin.core.access.actions.access_thread import open_access_register_transaction
@@ -19,7 +18,6 @@ from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import require_not_departed
 from mulin.core.places.permission import require_permission_at
 from mulin.core.records.idempotency import claim_form_token
-from mulin.core.refusals import Refusal
 
 MAX_PIN_ATTEMPTS = 5
 
@@ -39,7 +37,9 @@ def _compute_pin_macs(card_uuid: object, pin: str) -> list[str]:
 
 
 def issue_neighbour_card(person: Person, *, by: Viewer, now: datetime, pin: str = "", key: str = "") -> IssuedCard:
-    """Issue a resident a neighbour card and revoke any earlier one; without `pin` a random one is drawn.
+    """Issue a neighbour card and revoke any earlier one; without `pin` a random one is drawn.
+
+    A guest's card opens only what she does as a guest, such as her visits as a helper.
 
     Raises
     ------
@@ -48,8 +48,6 @@ def issue_neighbour_card(person: Person, *, by: Viewer, now: datetime, pin: str 
     """
     require_permission_at(by, "card.issue", person.place_path)
     require_not_departed(person)
-    if person.guest:
-        raise Refusal(_("%(name)s不在本辖区居住，无法发放邻里卡。") % {"name": person.name})
 
     card_pin = tokens.normalize_pin(pin) if pin else tokens.generate_pin()
     if not tokens.is_well_formed_pin(card_pin) or tokens.is_guessable_pin(card_pin):

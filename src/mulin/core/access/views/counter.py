@@ -35,8 +35,8 @@ def build_card_qr_code_url(request: Request, token: str) -> str:
 @sensitive_post_parameters("pin")
 @never_cache
 def issue_and_print_sign_in_card(request: Request, person: UUID) -> HttpResponse:
-    """Issue a resident a neighbour card, and respond with the card to print."""
-    holder = get_person_or_404(request.viewer, person, "card.issue")
+    """Issue a resident or guest a neighbour card, and respond with the card to print."""
+    holder = get_person_or_404(request.viewer, person, "card.issue", guests=True)
 
     def issue_card_from_form(form: IssueCardForm) -> HttpResponse:
         issued_card = actions.issue_neighbour_card(holder, by=request.viewer, now=timezone.now(), **form.cleaned_data)

@@ -234,7 +234,10 @@ def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) 
     may_edit = gate.has_permission(viewer, "people.edit", guest)
     rights_url = reverse("access:rights", args=[guest.uuid])
     namesakes = _describe_resident_namesakes(guest, viewer) if may_edit else []
+    sections = profile.build_resident_profile(guest, viewer, timezone.now())
     context = {
+        **sections.context,
+        "folds": sections.folds,
         **_build_timeline(request, guest),
         "namesakes": namesakes,
         "merges": list_person_merges(guest),
@@ -253,8 +256,7 @@ def _render_guest_record(request: Request, guest: Person, call: dict[str, str]) 
         *_list_death_links(guest),
     ]
     record = _build_record(guest, context, template="people/guest.html", dated=guest if guest.left_on else None)
-    helper_links = profile.list_guest_links(guest, viewer, timezone.now())
-    return render_record(request, record, links=[*links, *helper_links] if may_edit else helper_links)
+    return render_record(request, record, links=[*links, *sections.links] if may_edit else sections.links)
 
 
 def _describe_household_member(person: Person, today: date) -> str:

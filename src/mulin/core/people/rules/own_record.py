@@ -21,10 +21,9 @@ def is_own_record(person: Person, viewer: Viewer) -> bool:
 
 def build_own_record_filter(viewer: Viewer, *columns: str) -> Q:
     """Return a `Q` for the rows in which one of these foreign keys points to the viewer's own record."""
-    own_uuid = viewer.person or viewer.guest
     is_own = Q()
     for column in columns:
         is_own |= Q(**{f"{column}__guest": True, f"{column}__name_key": build_name_key(viewer.name)})
-        if own_uuid:
-            is_own |= Q(**{f"{column}__uuid": own_uuid})
+        if viewer.participant:
+            is_own |= Q(**{f"{column}__uuid": viewer.participant})
     return is_own
