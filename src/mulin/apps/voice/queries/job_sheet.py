@@ -13,7 +13,7 @@ from mulin.apps.voice.dispatch_links import build_link_viewer, is_link_alive
 from mulin.apps.voice.models import Dispatch
 from mulin.apps.voice.queries.corrections import map_reports_to_units
 from mulin.apps.voice.rules import corrections
-from mulin.apps.voice.rules.appointments import DayPart, Slot
+from mulin.apps.voice.rules.appointments import Slot, find_named_slot
 from mulin.apps.voice.rules.assistance import ASSISTANCE_ASKED
 from mulin.apps.voice.rules.matter import compute_matter_state_from_entries
 from mulin.apps.voice.rules.state import ANSWERING, LIVE, CommitmentState, MatterState
@@ -142,13 +142,7 @@ class JobSheet:
         commitment = self.commitment
         if commitment is None or not commitment.is_appointment:
             return None
-
-        slots = {slot.wording: slot for slot in (Slot(commitment.due, part) for part in DayPart)}
-        for entry in self.standing_entries:
-            # A change of time has the new wording as its text, and the first one as its commitment.
-            if slot := slots.get(entry.payload.get("text") or entry.payload.get("what", "")):
-                return slot
-        return None
+        return find_named_slot(commitment.due, (entry.payload for entry in self.standing_entries))
 
     def find_result_to_take_back(self) -> str:
         """Return the name of the unit's last result while no speaker has judged it, or ""."""

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Mapping
 from datetime import date, datetime, timedelta
 from enum import StrEnum
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from django.utils.translation import pgettext_lazy
 
@@ -55,6 +56,21 @@ def parse_slot(code: str) -> Slot:
     """Return the slot with this `code`, or raise `ValueError`."""
     day, _slash, part = code.partition("/")
     return Slot(date.fromisoformat(day), DayPart(part))
+
+
+def is_appointment_wording(text: str) -> bool:
+    """Return whether a commitment's text is the `wording` of a slot."""
+    return text.startswith("约在") and text.endswith("上门")
+
+
+def find_named_slot(day: date, payloads: Iterable[Mapping[str, Any]]) -> Slot | None:
+    """Return the slot of a day that the first of these entries' payloads names."""
+    slots = {slot.wording: slot for slot in (Slot(day, part) for part in DayPart)}
+    for payload in payloads:
+        # A change of time has the new wording as its text, and the first one as its commitment.
+        if slot := slots.get(payload.get("text") or payload.get("what", "")):
+            return slot
+    return None
 
 
 def list_next_slots(now: datetime) -> list[Slot]:

@@ -12,6 +12,7 @@ from django.db.models import DateField, Q, Subquery, Value
 from django.db.models.functions import Coalesce
 
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.registry import Registry
 
@@ -22,6 +23,14 @@ _postings: Registry[str, PostingSubquery] = Registry()
 def register(name: str, posting: PostingSubquery) -> None:
     """Register an app's subquery for the last day of a meeting's public posting about given register numbers."""
     _postings.add(name, posting)
+
+
+def map_next_meeting_days(numbers: Collection[str], *, today: date) -> dict[str, date]:
+    """Return the day of the next public meeting for each of these threads that is on an agenda, in one query."""
+    meetings = Meeting.objects.filter(state=Meeting.State.NOTICED, starts_at__date__gte=today)
+    public_meetings = gate.filter_visible(meetings, gate.ANONYMOUS, "list")
+    items = AgendaItem.objects.filter(about__in=numbers, meeting__in=public_meetings).order_by("-meeting__starts_at")
+    return {number: to_local_date(starts_at) for number, starts_at in items.values_list("about", "meeting__starts_at")}
 
 
 def list_announced_meetings(numbers: Collection[str], *, today: date) -> list[Meeting]:
