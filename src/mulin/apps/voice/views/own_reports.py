@@ -23,6 +23,7 @@ from mulin.apps.voice.queries.own_reports import FreshEvaluation, OwnReport
 from mulin.apps.voice.queries.receipt_tags import is_link_tag_valid
 from mulin.apps.voice.views import receipt_session
 from mulin.core import gate
+from mulin.core.access.phone_memory import is_signed_in_for_work
 from mulin.core.forms.fields import TokenForm
 from mulin.core.web.pages import Request, declare_page_access
 
@@ -64,7 +65,7 @@ def render_own_report_list(request: Request, form: ReceiptForm, *, status: int =
     viewer = receipt_session.build_phone_viewer(request)
     # A viewer's `slips` are the numbers of the reports whose receipts this browser holds. In a worker's browser those
     # are the receipts of residents who came to the counter, and must not be listed as the worker's own reports.
-    if receipt_session.is_signed_in_for_work(request):
+    if is_signed_in_for_work(request):
         viewer = viewer.with_slips(frozenset())
     reports = own_reports.build_own_reports(own_reports.list_own_voices(viewer), now=timezone.now())
     context = {"cards": [_build_card(report) for report in reports], "form": form, "may_clear": bool(viewer.slips)}

@@ -19,8 +19,7 @@ from django.utils.functional import SimpleLazyObject
 
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.receipt_tags import compute_receipt_tag, is_tag_valid
-from mulin.core.access import sessions
-from mulin.core.access.models import Login
+from mulin.core.access.phone_memory import COOKIE_LIFETIME, is_counter_browser, is_signed_in_for_work
 from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
 from mulin.core.gate import Viewer
 from mulin.core.web.pages import Request
@@ -32,27 +31,11 @@ TAGS = "slip-tags"  # session key: which issue of each receipt that was
 FULL_ACCESS_TIME = timedelta(days=7)  # long enough to read an answer, which is as private as the speaker's words
 
 COOKIE_SALT = "mulin.voice.remembered"
-COOKIE_LIFETIME = timedelta(days=400)  # the longest that browsers allow
 MAX_REMEMBERED = 40  # about 1.6 KB of a cookie's 4
 
 
 def _get_cookie_name() -> str:
     return "__Host-reports" if settings.SESSION_COOKIE_SECURE else "reports"
-
-
-def is_signed_in_for_work(request: Request) -> bool:
-    """Return whether staff or a unit are signed in; a worker who signs in with a resident's card is a resident."""
-    if not isinstance(request.user, Login) or request.session.get(sessions.SIGN_IN_METHOD_KEY) == sessions.CARD:
-        return False
-    return request.user.kind != Login.Kind.RESIDENT
-
-
-def _is_counter_browser(request: Request) -> bool:
-    """Return whether this browser serves staff, also after their session has timed out."""
-    if is_signed_in_for_work(request):
-        return True
-    # In the demo one visitor plays every role in one browser.
-    return settings.MULIN_MODE != "demo" and sessions.has_served_staff(request)
 
 
 def _read_remembered_tags(request: Request) -> dict[str, str]:
@@ -67,7 +50,7 @@ def _read_remembered_tags(request: Request) -> dict[str, str]:
 
 def remember_report_on_phone(request: Request, number: str, tag: str) -> None:
     """Add a report to this browser's cookie, unless it is a counter's."""
-    if _is_counter_browser(request):
+    if is_counter_browser(request):
         return
 
     tags = _read_remembered_tags(request)

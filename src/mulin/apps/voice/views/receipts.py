@@ -46,11 +46,11 @@ from mulin.apps.voice.views.rate_limit import reject_over_daily_limit
 from mulin.apps.voice.views.receipt_session import (
     FORM_TOKENS_SESSION_KEY,
     build_phone_viewer,
-    is_signed_in_for_work,
     remember_receipt_in_session,
 )
 from mulin.core import gate
 from mulin.core.access import rate_limits
+from mulin.core.access.phone_memory import is_signed_in_for_work
 from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
