@@ -144,6 +144,7 @@ NO_POLICY = {
     "voice.Round": "reached only from its matter, which has a policy",
     "voice.Route": "who answers for what where, with its source; no person in it",
     "voice.Category": "names and words of categories, shown to everybody",
+    "voice.ProblemKind": "names and words of kinds, shown to everybody",
     "voice.Decision": "reached only from its matter, which has a policy",
     "voice.Learnt": "figures for the office; its bytes are read only by the suggestions",
     "voice.VoiceLink": "reached only from a voice or a matter, which have policies",

@@ -135,6 +135,7 @@ NOBODY = {
     "voice.Route": "units and places",
     "voice.Sheet": "codes of printed forms; whose voice it was printed for is covered with the voice",
     "voice.Category": "names and words of categories",
+    "voice.ProblemKind": "names and words of kinds",
     "voice.Decision": "which category a worker chose for a public matter",
     "voice.Learnt": "weights of pieces of up to three characters; emptied the night after words it had read are erased",
     "voice.VoiceLink": "ties a voice to a matter; the voice is covered",

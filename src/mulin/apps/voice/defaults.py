@@ -1,8 +1,10 @@
-"""Default response classes, categories and rate rule of a new installation; staff edit them later as dated data."""
+"""The response classes, categories, kinds and rate rule of a new installation; the office edits them later."""
 
 from __future__ import annotations
 
+import tomllib
 from datetime import date
+from pathlib import Path
 from typing import Any, NamedTuple
 
 from django.utils.translation import gettext_noop
@@ -55,9 +57,10 @@ CLASSES = [
 
 
 def create_voice_defaults(*, using: str, **_: Any) -> None:
-    """Create the default response classes, rate rule and categories where none exist; runs after migrations."""
+    """Create the default response classes, rate rule, categories and kinds where none exist; runs after migrations."""
     _create_default_deadline_rules(using)
     _create_default_categories(using)
+    _create_default_kinds(using)
 
 
 def _create_default_categories(using: str) -> None:
@@ -68,6 +71,26 @@ def _create_default_categories(using: str) -> None:
     Category.objects.using(using).bulk_create(
         Category(**category._asdict(), starts_on=_STARTS_ON, order=order)
         for order, category in enumerate(DEFAULT_CATEGORIES)
+    )
+
+
+def _create_default_kinds(using: str) -> None:
+    from mulin.apps.voice.models import ProblemKind
+
+    if ProblemKind.objects.using(using).exists():
+        return
+
+    defaults = tomllib.loads(Path(__file__).with_name("default_kinds.toml").read_text(encoding="utf-8"))
+    ProblemKind.objects.using(using).bulk_create(
+        ProblemKind(
+            code=code,
+            category=default["category"],
+            name=default["name"],
+            name_en=default["name_en"],
+            words=" ".join(default["words"].split()),
+            is_private=default.get("private", False),
+        )
+        for code, default in defaults.items()
     )
 
 

@@ -30,6 +30,7 @@ SETUP_TABLES = {
     "timebank_head",
     "timebank_ruleset",
     "voice_category",
+    "voice_problemkind",
     "voice_raterule",
     "voice_responseclass",
 }

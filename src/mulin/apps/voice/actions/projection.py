@@ -21,6 +21,9 @@ def build_matter_db_values(state: rules.MatterState) -> dict[str, Any]:
     return {
         "title": state.title,
         "category": state.category,
+        "problem_kind": state.problem_kind,
+        "in_home": state.in_home,
+        "has_standard_title": state.has_standard_title,
         "klass": state.klass,
         "klass_from": state.klass_from,
         "phase": str(state.phase),

@@ -1,6 +1,6 @@
 """Models of `voice`."""
 
-from mulin.apps.voice.models.categories import Category, Decision, Learnt
+from mulin.apps.voice.models.categories import Category, Decision, Learnt, ProblemKind
 from mulin.apps.voice.models.dispatches import Dispatch, UnitContact
 from mulin.apps.voice.models.emergency import EmergencyPhones
 from mulin.apps.voice.models.matters import Assistance, CallRequest, Commitment, Evaluation, Matter, Round, VoiceLink
@@ -30,6 +30,7 @@ __all__ = [
     "Petition",
     "PetitionRule",
     "Posted",
+    "ProblemKind",
     "RateRule",
     "ResponseClass",
     "Round",

@@ -1,4 +1,4 @@
-"""Models for dated categories, workers' category decisions, and trained classifier versions."""
+"""Models for dated categories, their kinds, workers' category decisions, and trained classifier versions."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models.matters import Matter
 from mulin.core.db.choices import CurrentChoices
+from mulin.core.i18n.language import choose_localized_name
 
 
 class Category(models.Model):
@@ -27,6 +28,31 @@ class Category(models.Model):
 
     def __str__(self) -> str:
         return f"{self.code} {self.name}"
+
+
+class ProblemKind(models.Model):
+    """A kind of problem within a category (小类), such as 下水道堵塞; with the place, it makes a matter's title.
+
+    It is not dated, because a matter keeps the title that it was given.
+    """
+
+    code = models.CharField(max_length=40, unique=True)
+    category = models.CharField(max_length=40)
+    name = models.CharField(max_length=20)
+    name_en = models.CharField(max_length=60, blank=True)
+    words = models.TextField(blank=True)  # phrases, separated by spaces; see `rules/kinds.py`
+    is_private = models.BooleanField(default=False)
+    in_use = models.BooleanField(default=True)
+    set_by = models.CharField(max_length=60, blank=True)
+    set_at = models.DateTimeField(null=True, blank=True)
+
+    def __str__(self) -> str:
+        return f"{self.code} {self.name}"
+
+    @property
+    def title(self) -> str:
+        """Return the kind's name in the active language."""
+        return choose_localized_name(self.name, self.name_en)
 
 
 class Decision(models.Model):

@@ -27,6 +27,9 @@ class Matter(models.Model):
     title = models.CharField(max_length=60)
     description = models.TextField()
     category = models.CharField(max_length=40)
+    problem_kind = models.CharField(max_length=40, blank=True, default="", db_default="")  # a `ProblemKind`'s code
+    in_home = models.BooleanField(default=False, db_default=False)  # the work is inside somebody's flat
+    has_standard_title = models.BooleanField(default=False, db_default=False)  # nobody wrote it, so it follows changes
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="matters")
     place_path = models.CharField(max_length=120, db_index=True)
     # What units typed where personal details were left out of the public text. Private, until a worker has read it.

@@ -92,6 +92,9 @@ def _apply_matter_opened(_state: None, entry: EntryData) -> MatterState:
         withdrawn_voices=frozenset(payload.get("gone", ())),
         follower_voices=frozenset(payload.get("follow", ())),  # voices that may not evaluate yet
         category=payload["category"],
+        problem_kind=payload.get("problem_kind", ""),
+        in_home=payload.get("in_home", False),
+        has_standard_title=payload.get("standard_title", False),
         klass_from=parse_entry_date(payload["class_from"]) if "class_from" in payload else FIRST_RULES,
         pause_limit=payload.get("pause_days"),
         hotline_deadlines={voice: parse_entry_datetime(due) for voice, due in payload.get("limits", {}).items()},

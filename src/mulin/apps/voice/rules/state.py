@@ -215,6 +215,9 @@ class MatterState:
     due_before_merge: datetime | None = None
     rounds: tuple[RoundState, ...] = ()
     category: str = ""
+    problem_kind: str = ""
+    in_home: bool = False
+    has_standard_title: bool = False
     acceptance: UndoableAcceptance | None = None
     verdict: UndoableVerdict | None = field(default=None, compare=False, repr=False)
     last_answer: UndoableAnswer | None = field(default=None, compare=False, repr=False)

@@ -1,0 +1,72 @@
+"""The kinds of problem, the ones that a report's words suggest, and which matters are private."""
+
+from __future__ import annotations
+
+from django.core.cache import cache
+
+from mulin.apps.voice.models import Matter, ProblemKind, Voice
+from mulin.apps.voice.queries.categories import get_current_category_names
+from mulin.apps.voice.queries.urgency import propose_urgent_category
+from mulin.apps.voice.rules.kinds import rank_kinds
+from mulin.core.danger.words import Danger
+
+KEY = "mulin.problem-kinds"
+_CACHE_SECONDS = 60
+# Until a kind says otherwise, a building would point at somebody who is ill, poor, in a quarrel or a victim.
+PERSONAL_CATEGORIES = frozenset({"care", "health", "noise", "safety", "papers", "resettlement", "school"})
+DANGERS_OF_VICTIMS = frozenset({Danger.ATTACK, Danger.SELF_HARM})
+
+
+def get_all_kinds() -> dict[str, ProblemKind]:
+    """Return every kind by its code, also those no longer in use; cached for a minute."""
+    kinds: dict[str, ProblemKind] | None = cache.get(KEY)
+    if kinds is None:
+        kinds = {kind.code: kind for kind in ProblemKind.objects.order_by("pk")}
+        cache.set(KEY, kinds, _CACHE_SECONDS)
+    return kinds
+
+
+def find_kind(code: str) -> ProblemKind | None:
+    """Return the kind with a code, such as a matter's `problem_kind`; None for ""."""
+    return get_all_kinds().get(code) if code else None
+
+
+def list_current_kinds() -> list[ProblemKind]:
+    """Return the kinds that may be chosen, in the order of their categories."""
+    ranks = {code: rank for rank, code in enumerate(get_current_category_names())}
+    kinds = [kind for kind in get_all_kinds().values() if kind.in_use and kind.category in ranks]
+    return sorted(kinds, key=lambda kind: ranks[kind.category])
+
+
+def suggest_kinds(text: str) -> list[ProblemKind]:
+    """Return the kinds whose words a text has, the likeliest first."""
+    kinds = {kind.code: kind for kind in list_current_kinds()}
+    words_by_kind = {code: f"{kind.name} {kind.words}" for code, kind in kinds.items()}
+    return [kinds[match.code] for match in rank_kinds(text, words_by_kind)]
+
+
+def tells_of_victim(voice: Voice) -> bool:
+    """Return whether a report may be about violence or self-harm."""
+    return bool({voice.danger, voice.possible_danger} & DANGERS_OF_VICTIMS)
+
+
+def propose_kind(voice: Voice) -> ProblemKind | None:
+    """Return the kind that a report's words suggest, within the category that its danger or a hotline has decided."""
+    if tells_of_victim(voice):
+        return None
+
+    decided_category = propose_urgent_category(voice) or voice.category
+    fitting = (kind for kind in suggest_kinds(voice.shown_words) if decided_category in {"", kind.category})
+    return next(fitting, None)
+
+
+def is_private(*, kind: ProblemKind | None, category: str, in_home: bool) -> bool:
+    """Return whether a problem concerns one household, so that the public learns only its estate."""
+    if in_home:
+        return True
+    return kind.is_private if kind else category in PERSONAL_CATEGORIES
+
+
+def is_matter_private(matter: Matter) -> bool:
+    """Return whether a matter is shown without its building, kind and pictures; it costs no query per matter."""
+    return is_private(kind=find_kind(matter.problem_kind), category=matter.category, in_home=matter.in_home)
