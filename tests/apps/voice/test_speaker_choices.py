@@ -111,7 +111,7 @@ def test_consent_to_a_call_needs_a_telephone_and_can_be_ended(world: World) -> N
     phone.press("发给社区", phone=MOBILE)
     assert Voice.objects.get().unit_may_call
 
-    phone.press("不告知电话")
+    phone.press("改为不给看")
     assert not Voice.objects.get().unit_may_call
 
 
@@ -120,10 +120,13 @@ def test_door_can_be_hidden_and_shown_again(world: World, door: str, where: str)
     phone = Phone()
     phone.report(world, "水管漏水", door=door, at_home="on", where="厨房")
 
-    phone.press("不告知门牌")
-    assert Voice.objects.values_list("where", "spot").get() == ("厨房", None)
+    phone.press("改为不给看")
+    assert Voice.objects.values_list("where", "spot").get() == (
+        "厨房",
+        world.door.parent_id if door == "3-201" else None,
+    )
 
-    phone.press("告知门牌")
+    phone.press("改为可以看")
     assert Voice.objects.values_list("where", "spot").get() == (where, world.door.pk if door == "3-201" else None)
 
 

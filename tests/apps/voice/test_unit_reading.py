@@ -137,7 +137,7 @@ def test_her_door_is_read_while_she_agrees(world: World) -> None:
     choice = {"choice": SpeakerChoice.DOOR, "is_on": False}
     speaker_choices.set_speaker_choice(number=number, **choice, by=world.worker, now=later(hours=5))
 
-    assert (read_locations(), read_additions()) == (["2楼厨房|"], ["3幢某户的厕所也漏，某户也是"])
+    assert (read_locations(), read_additions()) == (["2楼厨房|3 幢"], ["3幢某户的厕所也漏，某户也是"])
 
 
 @pytest.mark.parametrize("is_asked_later", [False, True])

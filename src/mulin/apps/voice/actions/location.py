@@ -6,7 +6,7 @@ it matches no known door. The problem is located by `where`, in the speaker's wo
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime
 from typing import Any
 
@@ -32,7 +32,7 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.places.geometry import Point
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES, format_full_address, get_community_path
+from mulin.core.places.queries import COMMUNITIES, coarsen_place_to_building, format_full_address, get_community_path
 from mulin.core.records import search as search_index
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
@@ -48,6 +48,7 @@ class ProblemLocation:
 
     `for_unit` means the speaker was told beforehand that the unit sent there reads it, with the photos.
     `address` is the speaker's address if the words alone give it, and the speaker agreed that the unit sees it.
+    `at_home` means the problem is inside the speaker's home, whether or not the unit may see the door.
     """
 
     words: str = ""
@@ -55,6 +56,7 @@ class ProblemLocation:
     point: Point | None = None
     for_unit: bool = False
     address: str = ""
+    at_home: bool = False
 
     def to_voice_fields(self) -> dict[str, Any]:
         """Return the location as values for the fields of `Voice`."""
@@ -65,6 +67,7 @@ class ProblemLocation:
             "lon_e7": lon,
             "lat_e7": lat,
             "for_unit": self.for_unit,
+            "at_home": self.at_home,
         }
 
 
@@ -90,7 +93,8 @@ def parse_problem_location(
         typed_door = "" if place else door
         words = " ".join(part for part in (typed_door, text) if part)
         is_door_only_in_text = not (place or door) and bool(list_written_doors(text))
-        return ProblemLocation(words, place, for_unit=True, address=text if is_door_only_in_text else "")
+        address = text if is_door_only_in_text else ""
+        return ProblemLocation(words, place, for_unit=True, address=address, at_home=True)
 
     community_path = get_community_path(home.path)
     if not text:
@@ -105,6 +109,21 @@ def parse_problem_location(
     if is_own_door:
         place = None
     return ProblemLocation(text, place, for_unit=True)
+
+
+def locate_problem_at_home(
+    words: str, *, home: Place, door: str, near: Place | None, shows_door: bool
+) -> ProblemLocation:
+    """Build the location of a problem in the speaker's home, which ends at the building unless she `shows_door`.
+
+    If `home` is no registered door, `door` is her address as typed and `near` the building or estate, if known.
+    """
+    surroundings = coarsen_place_to_building(home) if home.kind == Kind.DOOR else near
+    if not shows_door:
+        return ProblemLocation(words, surroundings, for_unit=True, at_home=True)
+
+    location = parse_problem_location(words, home=home, at_home=True, door=door)
+    return replace(location, place=location.place or surroundings)
 
 
 def erase_voice_location(voice: Voice) -> None:

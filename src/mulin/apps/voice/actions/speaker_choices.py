@@ -9,7 +9,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import notifying
 from mulin.apps.voice.actions.consequences import voice_transaction
-from mulin.apps.voice.actions.location import parse_problem_location
+from mulin.apps.voice.actions.location import locate_problem_at_home
 from mulin.apps.voice.actions.locking import (
     get_represented_speaker,
     lock_voice,
@@ -17,7 +17,14 @@ from mulin.apps.voice.actions.locking import (
     require_speaker_or_worker,
 )
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries.speaker_choices import SpeakerChoice, map_speaker_choices
+from mulin.apps.voice.queries.speaker_choices import (
+    SpeakerChoice,
+    can_make_choices,
+    has_door,
+    is_door_shown_to_unit,
+    map_contact_details,
+    map_speaker_choices,
+)
 from mulin.core.gate import Viewer
 from mulin.core.notifications.actions import readdress_pending_notifications
 from mulin.core.records import search as search_index
@@ -32,14 +39,28 @@ def _set_sms_wish(voice: Voice, now: datetime, *, is_on: bool) -> None:
 
 
 def _set_door_consent(voice: Voice, *, is_on: bool) -> None:
-    """Make the speaker's door the problem's location, or leave only the words that they gave for it."""
+    """Make the speaker's door the problem's location, or leave only its building and the words that they gave."""
     words = voice.where if is_on else voice.where.removeprefix(voice.address).strip()
-    location = parse_problem_location(words, home=voice.place, at_home=is_on, door=voice.address)
+    location = locate_problem_at_home(words, home=voice.place, door=voice.address, near=voice.spot, shows_door=is_on)
     columns = location.to_voice_fields()
     voice.where = columns["where"]
     voice.spot = columns["spot"]
-    voice.save(update_fields=["where", "spot"])
+    voice.at_home = True
+    voice.save(update_fields=["where", "spot", "at_home"])
     search_index.refresh_search_index(search.VOICE, [voice.pk])
+
+
+def _map_switches(voice: Voice, choice: SpeakerChoice) -> dict[SpeakerChoice, bool]:
+    """Return the switches that a choice moves, each with whether it is on; none if the report does not offer it."""
+    if not can_make_choices(voice):
+        return {}
+    if choice is SpeakerChoice.CONTACT:
+        return map_contact_details(voice)
+    if choice is SpeakerChoice.DOOR:
+        return {choice: is_door_shown_to_unit(voice)} if has_door(voice) else {}
+
+    switches = map_speaker_choices(voice) | map_contact_details(voice)
+    return {choice: switches[choice]} if choice in switches else {}
 
 
 def set_speaker_choice(*, number: str, choice: SpeakerChoice, is_on: bool, by: Viewer, now: datetime) -> Voice:
@@ -49,17 +70,19 @@ def set_speaker_choice(*, number: str, choice: SpeakerChoice, is_on: bool, by: V
         require_speaker_or_worker(by, voice)
         require_active_voice(voice)
 
-        choices = map_speaker_choices(voice)
-        if choices.get(choice, False) == is_on:
-            return voice
-        if choice not in choices:
+        switches = _map_switches(voice, choice)
+        if is_on and not switches:
             raise Refusal(_("此项现在不能开启。请核对所留的电话或门牌，或联系社区。"))
 
-        if choice is SpeakerChoice.SMS:
+        moved = {switch for switch, was_on in switches.items() if was_on != is_on}
+        if not moved:
+            return voice
+
+        if SpeakerChoice.SMS in moved:
             _set_sms_wish(voice, now, is_on=is_on)
-        elif choice is SpeakerChoice.DOOR:
+        if SpeakerChoice.DOOR in moved:
             _set_door_consent(voice, is_on=is_on)
-        else:
+        if SpeakerChoice.CALL in moved:
             voice.unit_may_call = is_on
             voice.save(update_fields=["unit_may_call"])
 

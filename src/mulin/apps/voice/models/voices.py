@@ -55,7 +55,8 @@ class Voice(models.Model):
     address as text where it matches no known door. The problem's location is separate: `where` in the
     speaker's words, `spot` the known place that they name, and a map point. `for_unit` means the speaker was
     told beforehand that the unit sent there reads the location, and `words_for_unit` that it also reads the words,
-    without names, doors and telephones.
+    without names, doors and telephones. The door of a problem `at_home` is in `spot` or `where` only while the
+    speaker lets whoever comes see it.
 
     `ticket` is the voice's number in another system (a hotline); `source_key` identifies it when it arrives
     again. For a ticket, `handed_at` is when the hotline handed it over, `ticket_due_at` the hotline's
@@ -107,6 +108,7 @@ class Voice(models.Model):
     spot = models.ForeignKey("places.Place", on_delete=models.PROTECT, null=True, related_name="+")
     lat_e7 = models.IntegerField(null=True)  # degrees times 10**7
     lon_e7 = models.IntegerField(null=True)
+    at_home = models.BooleanField(default=False, db_default=False)  # the problem is inside the speaker's home
     for_unit = models.BooleanField(default=False)
     words_for_unit = models.BooleanField(default=False, db_default=False)
     unit_may_call = models.BooleanField(default=False, db_default=False)  # the speaker lets the unit ring `telephone`

@@ -22,6 +22,7 @@ _DETAIL = re.compile(
 )
 _BUILDING_WITH_DETAIL = re.compile(_NUMBERED_BUILDING.pattern + _DETAIL.pattern)
 _SAYS_HOME = re.compile(r"(?:(?:我们?|本人|家)[就现居]?住在?|住在|(?:我们?|本人)是|我家在)[^，。,；！？\s]{0,8}$")
+_SAYS_ROLE = re.compile(r"(?:小区)?的?(?:一[名位个])?(?:业主|居民|住户|租户|村民)")
 _ENDS_LIKE_ESTATE = re.compile(r"(?:[园苑城府庭湾]|[^们个本]小区|新村|[一二三四五\d]期|[A-Za-z]区)[的里 ]?$")
 _READ_CHARACTERS = 400
 
@@ -70,7 +71,8 @@ def _may_be_problem_place(words: str, name: NameInText[Any]) -> bool:
 def _list_estate_mentions(words: str, gazetteer: Gazetteer) -> Iterator[PlaceMention]:
     for name in gazetteer.area_names.find_longest_names(words):
         estates = [area for area in name.bearers if area.kind in COMPOUNDS]
-        if estates and _may_be_problem_place(words, name):
+        speaks_for_estate = _SAYS_ROLE.match(words, name.end) is not None
+        if estates and (speaks_for_estate or _may_be_problem_place(words, name)):
             yield _build_mention(words, name.start, name.end, estates[:1])
 
 
@@ -84,7 +86,7 @@ def _list_facility_mentions(words: str, facilities: Sequence[str]) -> Iterator[P
             yield _build_mention(words, name.start, name.end, ())
 
 
-def _list_building_mentions(words: str, gazetteer: Gazetteer) -> Iterator[PlaceMention]:
+def _list_building_mentions(words: str, gazetteer: Gazetteer, within: str) -> Iterator[PlaceMention]:
     """Yield the buildings that the words name, each narrowed by the estate before it or by the only estate named."""
     estate_paths = tuple({estate.path for estate in _list_estate_mentions(words, gazetteer)})
     for span in find_buildings_in_line(words, gazetteer):
@@ -97,6 +99,7 @@ def _list_building_mentions(words: str, gazetteer: Gazetteer) -> Iterator[PlaceM
         buildings = span.buildings
         if len(estate_paths) == 1:
             buildings = tuple(building for building in buildings if building.path.startswith(estate_paths))
+        buildings = tuple(building for building in buildings if building.path.startswith(within)) or buildings
         buildings = tuple(building for building in buildings if matches_building_type(span.text, building.name))
         if buildings:
             yield _build_mention(words, span.start, span.end, buildings)
@@ -107,14 +110,15 @@ def _list_short_community_names(gazetteer: Gazetteer) -> tuple[str, ...]:
     return tuple(place.name.removesuffix("社区") for place in places if place.kind == Kind.COMMUNITY)
 
 
-def find_place_mention(words: str, places: CommunityPlaces) -> PlaceMention | None:
+def find_place_mention(words: str, places: CommunityPlaces, *, within: str = "") -> PlaceMention | None:
     """Return the one building that a report is about, else its one facility, else its one estate; else None.
 
-    A place that the speaker gives as her home is not where the problem is.
+    A place that the speaker gives as her home is not where the problem is, except for the estate in whose name she
+    speaks (我是锦绣苑的业主). Among buildings of one number, that of the estate at the path `within` is meant.
     """
     opening = words[:_READ_CHARACTERS]
     mentions_by_kind = (
-        _list_building_mentions(opening, places.gazetteer),
+        _list_building_mentions(opening, places.gazetteer, within),
         _list_facility_mentions(opening, places.facilities),
         _list_estate_mentions(opening, places.gazetteer),
     )

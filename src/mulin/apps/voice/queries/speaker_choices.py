@@ -12,9 +12,13 @@ from mulin.core.places.models import Kind
 
 
 class SpeakerChoice(StrEnum):
-    """News by text message, a call from the unit, and the speaker's door for the unit."""
+    """News by text message, and the one choice whether whoever comes sees the speaker's door and telephone.
+
+    `CALL` and `DOOR` are the halves of `CONTACT`. No page offers them, but those of earlier versions post them.
+    """
 
     SMS = auto()
+    CONTACT = auto()
     CALL = auto()
     DOOR = auto()
 
@@ -35,6 +39,27 @@ def is_door_shown_to_unit(voice: Voice) -> bool:
     return bool(voice.address) and voice.where.partition(" ")[0] == voice.address.partition(" ")[0]
 
 
+def has_door(voice: Voice) -> bool:
+    """Return whether a report has a door that a unit could be told, known or as typed."""
+    return voice.for_unit and (voice.place.kind == Kind.DOOR or bool(voice.address))
+
+
+def map_contact_details(voice: Voice) -> dict[SpeakerChoice, bool]:
+    """Return what the one choice covers, each with whether the unit sees it; the door only for a problem at home."""
+    details = {}
+    if has_door(voice) and (voice.at_home or is_door_shown_to_unit(voice)):
+        details[SpeakerChoice.DOOR] = is_door_shown_to_unit(voice)
+    if voice.unit_may_call or voice.telephone:
+        details[SpeakerChoice.CALL] = voice.unit_may_call
+    return details
+
+
+def can_make_choices(voice: Voice) -> bool:
+    """Return whether a report stands, and is a resident's about which a unit may learn anything."""
+    is_private = voice.confidential or hasattr(voice, "petition")
+    return not (voice.state in Voice.GONE or voice.words.shredded_at or voice.speaker_group_id or is_private)
+
+
 def _gets_messages_anyway(voice: Voice) -> bool:
     """Return whether a registered speaker has chosen messages for all their news."""
     if voice.speaker_id is None:
@@ -44,15 +69,12 @@ def _gets_messages_anyway(voice: Voice) -> bool:
 
 def map_speaker_choices(voice: Voice) -> dict[SpeakerChoice, bool]:
     """Return the choices that a voice offers, each with whether it is on. One that is on can always be ended."""
-    is_private = voice.confidential or hasattr(voice, "petition")
-    if voice.state in Voice.GONE or voice.words.shredded_at or voice.speaker_group_id or is_private:
+    if not can_make_choices(voice):
         return {}
 
     choices = {}
     if voice.wants_sms or (can_receive_sms(voice.telephone) and not _gets_messages_anyway(voice)):
         choices[SpeakerChoice.SMS] = voice.wants_sms
-    if voice.unit_may_call or voice.telephone:
-        choices[SpeakerChoice.CALL] = voice.unit_may_call
-    if voice.for_unit and (voice.place.kind == Kind.DOOR or voice.address):
-        choices[SpeakerChoice.DOOR] = is_door_shown_to_unit(voice)
+    if details := map_contact_details(voice):
+        choices[SpeakerChoice.CONTACT] = any(details.values())
     return choices

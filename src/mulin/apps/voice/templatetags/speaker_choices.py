@@ -9,7 +9,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries.speaker_choices import SpeakerChoice, map_speaker_choices
+from mulin.apps.voice.queries.speaker_choices import SpeakerChoice, map_contact_details, map_speaker_choices
 
 register = template.Library()
 
@@ -19,15 +19,32 @@ class _Wording(NamedTuple):
     button: str | Promise
 
 
-# By choice and whether it is on
-_WORDINGS = {
-    (SpeakerChoice.SMS, False): _Wording(_("有进展可以发短信通知"), _("接收短信")),
-    (SpeakerChoice.SMS, True): _Wording(_("有进展会发短信通知"), _("停发短信")),
-    (SpeakerChoice.CALL, False): _Wording(_("上门人员看不到电话"), _("告知电话")),
-    (SpeakerChoice.CALL, True): _Wording(_("上门人员可以打电话"), _("不告知电话")),
-    (SpeakerChoice.DOOR, False): _Wording(_("上门人员看不到门牌"), _("告知门牌")),
-    (SpeakerChoice.DOOR, True): _Wording(_("上门人员能看到门牌"), _("不告知门牌")),
+_SMS_WORDINGS = {
+    False: _Wording(_("有进展可以发短信通知"), _("接收短信")),
+    True: _Wording(_("有进展会发短信通知"), _("停发短信")),
 }
+# By what whoever comes sees, or would see
+_SHOWN = {
+    (SpeakerChoice.DOOR, SpeakerChoice.CALL): _("上门的人能看到门牌和电话"),
+    (SpeakerChoice.DOOR,): _("上门的人能看到门牌"),
+    (SpeakerChoice.CALL,): _("上门的人能看到电话"),
+}
+_HIDDEN = {
+    (SpeakerChoice.DOOR, SpeakerChoice.CALL): _("上门的人看不到门牌和电话"),
+    (SpeakerChoice.DOOR,): _("上门的人看不到门牌"),
+    (SpeakerChoice.CALL,): _("上门的人看不到电话"),
+}
+
+
+def _word_choice(voice: Voice, choice: SpeakerChoice, *, is_on: bool) -> _Wording:
+    if choice is SpeakerChoice.SMS:
+        return _SMS_WORDINGS[is_on]
+
+    details = map_contact_details(voice)
+    if not is_on:
+        return _Wording(_HIDDEN[tuple(details)], _("改为可以看"))
+    shown_details = tuple(detail for detail, is_shown in details.items() if is_shown)
+    return _Wording(_SHOWN[shown_details], _("改为不给看"))
 
 
 @register.filter
@@ -39,7 +56,7 @@ def has_speaker_choices(voice: Voice) -> bool:
 def speaker_choices(voice: Voice, back: str = "", single_choice: str = "") -> dict[str, Any]:
     """Show a voice's choices, or a single one; `back` names the page to return to."""
     rows = [
-        (choice, is_on, _WORDINGS[choice, is_on])
+        (choice, is_on, _word_choice(voice, choice, is_on=is_on))
         for choice, is_on in map_speaker_choices(voice).items()
         if not single_choice or choice == single_choice
     ]
