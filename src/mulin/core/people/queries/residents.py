@@ -59,6 +59,14 @@ def get_signed_in_resident(viewer: Viewer) -> Person:
     return person
 
 
+def get_signed_in_participant(viewer: Viewer) -> Person:
+    """Return the record under which the viewer helps and takes part, a guest's too; raise 404 if there is none."""
+    person = Person.with_guests.filter(uuid=viewer.participant).first() if viewer.participant else None
+    if person is None:
+        raise Http404
+    return person
+
+
 def search_people(
     text: str, *, viewer: Viewer, within: str = "", newest: bool = False, include_departed: bool = False
 ) -> QuerySet[Person]:
