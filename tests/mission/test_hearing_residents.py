@@ -7,6 +7,8 @@ Each test begins on 1 December 2026. The only residents are the ten `RESIDENTS`,
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from django.urls import reverse
 from django.utils import timezone
@@ -39,7 +41,7 @@ def test_a_diary_entry_becomes_a_report_that_its_speaker_calls_solved(site: Inst
 
     call = site.open("/desk/calls/", COLLEAGUE).follow("登记回访")
     call.press("保存回访", solved="yes", heard="yes", satisfied="5", how="phone")
-    assert "1幢路灯不亮 反映人确认已解决" in site.open("/matters/", PASSER_BY).text
+    assert re.search("1幢路灯不亮 .*居民确认已解决", site.open("/matters/", PASSER_BY).text)
 
 
 @pytest.mark.main_path("briefs")

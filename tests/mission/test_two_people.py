@@ -217,7 +217,7 @@ def test_the_supervisor_calls_back_where_one_recorded_and_the_other_answered(
     assert "可通过“交给他人办理”交给马凤仙。" in small_site.open(call.url, WORKER).text
 
     call.press("保存回访", solved="yes", heard="yes", satisfied="5", how="phone")
-    assert "反映人确认已解决" in matter.open("/matters/").text
+    assert "居民确认已解决" in matter.open("/matters/").text
 
 
 def test_a_handed_call_that_is_not_on_the_call_list_can_be_handed_back(small_site: Installation) -> None:

@@ -39,6 +39,7 @@ OFFLINE_EQUIVALENTS = {
     "voice:withdraw": OfflineEquivalent("voice:hers", "own"),
     "voice:forget": OfflineEquivalent("voice:hers", "own"),
     "voice:restore": OfflineEquivalent("voice:hers", "own"),
+    "voice:join": OfflineEquivalent("voice:intake", "say"),
     "voice:me_too": OfflineEquivalent("voice:intake", "say"),
     "voice:recognise": OfflineEquivalent("voice:known", "own"),
     "voice:thread": OfflineEquivalent("voice:thread", "say"),
@@ -87,7 +88,7 @@ OFFLINE_EQUIVALENTS = {
 MACHINE_ENDPOINTS = ("voice:open311", "district:offers")  # addresses that other programs send to, with a key
 
 EXEMPT_PAGES = {
-    "voice:alike": "shows what is alike while one types; the counter's line shows it too",
+    "voice:alike": "shows the open matters of a picked place; the counter's line shows similar ones",
     "voice:slip_door": "shows one's own page; at the counter the worker opens it by the number",
     "voice:slip_clear": "concerns only what one's own phone remembers",
     "voice:judge_undo": "takes back a press on one's own phone; a worker removes what she recorded at voice:unjudge",

@@ -151,7 +151,7 @@ def test_the_public_list_is_narrowed_by_words_and_numbers(town: world.World) -> 
 
     def list_numbers(words: str) -> list[str]:
         page = Client().get("/matters/", {"q": words}).content.decode()
-        return re.findall(r"/t/([^/]+)/", page)
+        return re.findall(r'/t/([^/]+)/"', page)
 
     assert list_numbers("要修") == [lamp, manhole]
     assert list_numbers("修 井") == [manhole]

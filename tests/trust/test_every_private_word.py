@@ -325,11 +325,11 @@ def _is_harmless_page(path: str, scout_markers: dict[str, set[bytes] | None]) ->
 
 
 def build_suggestion_requests() -> dict[str, dict[str, object]]:
-    """Return the read-only POSTs that suggest similar matters while somebody types."""
+    """Return the read-only POSTs that suggest matters to somebody who fills in a form."""
     matter = Matter.objects.get(thread__number=NUMBERS["running"])
     home = Place.objects.get(path=get_community_path(matter.place_path))
     fields = {"words": f"{matter.title} {matter.description}", "community": home.pk}
-    return {"/say/alike/": fields, "/desk/alike/": {**fields, "community": home.path}}
+    return {"/say/alike/": {"place": matter.place_path}, "/desk/alike/": {**fields, "community": home.path}}
 
 
 @pytest.fixture

@@ -506,7 +506,7 @@ def test_the_past_of_a_matter_stays_with_the_community_that_it_left(desk: Desk) 
         assert world.gh.name in desk.open(f"{MARCH}rows/{figure}/", "office-1").text
     assert world.yx.name in desk.open(f"/office/rows/solved/?place={world.yx.path}", "office-1").text
 
-    assert f"受理时属{world.gh.name}" in Page(Client(), "/matters/").text
+    assert f"受理时属{world.gh.name}" in Page(Client(), "/matters/?state=ended").text
     assert list_told_matters(world.gh, since=march(10)) == list_told_matters(world.yx, since=march(11)) == ["长凳"]
     assert list_told_matters(world.gh, since=march(11)) == list_told_matters(world.yx, since=date(2026, 4, 7)) == []
 
@@ -525,8 +525,8 @@ def test_a_matter_is_shown_where_it_was_closed_even_if_that_is_typed_after_a_mer
     desk.open(f"/desk/judge/{number}/", "office-1").press("保存回访", solved="yes", how="phone", on=march(11))
 
     assert f"地点 {world.gh.name}" in Page(Client(), f"/t/{number}/").text
-    assert f"{world.gh.name} {number}" in Page(Client(), f"/matters/?place={world.gh.path}").text
-    assert number not in Page(Client(), f"/matters/?place={world.yx.path}").text
+    assert "长凳" in Page(Client(), f"/matters/?place={world.gh.path}").text
+    assert "长凳" not in Page(Client(), f"/matters/?place={world.yx.path}").text
 
 
 def test_a_split_an_unlinking_and_an_undone_merge_can_be_put_on_their_days(desk: Desk) -> None:

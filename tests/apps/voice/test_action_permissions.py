@@ -50,6 +50,7 @@ from mulin.apps.voice.actions import (
     matter_creation,
     matter_merging,
     matters,
+    me_too,
     paper_forms,
     petitions,
     photos,
@@ -100,6 +101,7 @@ WORDING = {"title": "楼道灯", "description": "灯不亮", "category": "shared
 UNCHECKED = {
     intake.record_voice: Open("anybody may speak, also without an account"),
     linking.record_voice_about_matter: Open("anybody may speak, and only the voice that she records is linked"),
+    me_too.join_matter: Open("anybody may say that she has a public matter's problem too"),
     bulk.run_bulk_action: Open("it only repeats the action it is given, which checks"),
     consequences.derive_consequences: Step(attention.raise_voice_urgency, through=consequences),
     require_named_people_present: Step(tickets.record_hotline_ticket),

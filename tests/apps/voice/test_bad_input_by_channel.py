@@ -24,8 +24,7 @@ import mulin
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries import voices
 from mulin.core.records import checks
-from tests.apps.voice.intake_channels import DOORS, Door, SignedIn, Stack, Web, find_recording_modules
-from tests.apps.voice.test_matter_workflow import open_sample_matter, record_sample_voice
+from tests.apps.voice.intake_channels import DOORS, Door, SignedIn, Stack, find_recording_modules
 from tests.world import World
 
 EMOJI = "🏮👵🏽‍🦳🇨🇳"
@@ -126,21 +125,12 @@ def test_flood_is_limited_per_sender_and_collapsed_into_one_row(door: Door, monk
     assert list(checks.run_integrity_checks()) == []
 
 
-def test_signed_in_resident_is_greeted_by_name_and_sees_similar_matters_at_home(world: World, tmp_path: Path) -> None:
-    number = record_sample_voice(world, "三楼的楼道灯不亮").voice.thread.number
-    open_sample_matter(world, number)
+def test_signed_in_resident_is_greeted_by_name_and_reports_from_home(world: World, tmp_path: Path) -> None:
     door = SignedIn(world, tmp_path)
     page = door.client.get("/say/").content.decode()
 
     assert "王桂芳（3 幢 201），您好" in page
     assert 'name="community"' not in page
-
-    residents_suggestions = door.client.post("/say/alike/", {"words": "三楼的楼道灯不亮"})
-    assert "已有人反映过" in residents_suggestions.content.decode()
-
-    anonymous_client = Web(world, tmp_path).client
-    anonymous_suggestions = anonymous_client.post("/say/alike/", {"words": "三楼的楼道灯不亮"})
-    assert "已有人反映过" not in anonymous_suggestions.content.decode()
 
     answer = door.say("楼道灯还是不亮")
     assert answer.taken

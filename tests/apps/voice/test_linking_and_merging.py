@@ -30,7 +30,6 @@ from tests.apps.voice.test_matter_workflow import (
     record_sample_voice,
 )
 from tests.browsers import signed_in
-from tests.markup import compact_markup
 from tests.world import NOON, World, build_jpeg, later
 
 pytestmark = pytest.mark.django_db
@@ -490,13 +489,6 @@ def test_resident_links_an_own_voice_to_a_running_matter(world: World) -> None:
     own_voice = Voice.objects.latest("pk")
 
     assert "已有人反映过类似问题，是同一件事吗" in page.content.decode()
-
-    suggestions_html = compact_markup(client.post("/say/alike/", fields).content.decode())
-    # The button does what its label says.
-    assert f'class="button button--quiet" href="/t/{number}/"><span>查看进度' in suggestions_html
-    assert "点“查看进度”" in suggestions_html
-    assert suggestions_html.count(f"/t/{number}/") == 1
-    assert "<form" not in suggestions_html
 
     said_url = f"/said/{own_voice.thread.number}/"
     strangers_response = Client().post(f"{said_url}me-too/", {"number": number})

@@ -23,10 +23,8 @@ WORDS = "楼道灯不亮，二楼"
 DOOR = re.compile(r"[幢/\-\s]\s*201\b")
 
 
-def fetch_similar_matters(world: World, words: str = WORDS) -> str:
-    """The similar matters that a visitor is shown while typing."""
-    response = Client().post("/say/alike/", {"community": world.gh.pk, "words": words})
-    return response.content.decode()
+def fetch_public_list() -> str:
+    return Client().get("/matters/").text
 
 
 def test_matter_keeps_only_the_building_of_its_first_speakers_door(world: World) -> None:
@@ -39,7 +37,7 @@ def test_matter_keeps_only_the_building_of_its_first_speakers_door(world: World)
     assert matter.thread.place_path == "BG/GH/3/"
     assert set(Round.objects.values_list("place_path", flat=True)) == {"BG/GH/3/"}
 
-    page = fetch_similar_matters(world)
+    page = fetch_public_list()
     assert number in page
     assert "桂花新村社区" in page
     assert not DOOR.search(page)
@@ -55,8 +53,8 @@ def test_migration_moves_old_matters_from_the_door_to_the_building(world: World)
     Round.objects.update(place_path=world.door.path)
     Thread.objects.filter(number=number).update(place_path=world.door.path)
 
-    # The suggestions never print a matter's `place`, so they do not give the door away even before the migration.
-    assert not DOOR.search(fetch_similar_matters(world))
+    # The list never prints a matter's `place`, so it does not give the door away even before the migration.
+    assert not DOOR.search(fetch_public_list())
 
     migration = import_module("mulin.apps.voice.migrations.0017_matters_without_doors")
     for _again in range(2):

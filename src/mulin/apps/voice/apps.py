@@ -62,9 +62,8 @@ class VoiceConfig(AppConfig):
         import_types.register_imports()
         group_posts.register_group_posts()
         contacts.register(notifying.APP, notifying.get_speaker_contacts)
-        kinds.register(notifying.ASSESSMENT)
-        kinds.register(notifying.KEPT_SAY)
-        kinds.register(notifying.TAKEN_IN)
+        for kind in (notifying.ASSESSMENT, notifying.KEPT_SAY, notifying.TAKEN_IN, notifying.ME_TOO_NEWS):
+            kinds.register(kind)
         history.register_history()
         profile.register_profile()
         retention.register_retention()

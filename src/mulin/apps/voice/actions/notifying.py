@@ -50,6 +50,8 @@ ENDS_ASSESSMENT = frozenset({"settled", "reopened"})
 KEPT_SAY = kinds.NotificationKind(KEPT_SAY_KIND, at_once=True)
 # That a report was taken in, by itself or with a neighbour's, is worth a text but no call or visit.
 TAKEN_IN = kinds.NotificationKind("voice.taken_in", is_gateway_only=True)
+# Nobody rings or visits a neighbour who only pressed 我也遇到了, except to ask for a rating that she may give.
+ME_TOO_NEWS = kinds.NotificationKind("voice.me_too_news", is_gateway_only=True)
 _TAKING_IN_EVENT_TYPES = frozenset({"opened", "linked_to", "merged"})
 SILENT_EVENT_TYPES = frozenset(
     {
@@ -81,7 +83,7 @@ _ADDRESSEE_COLUMNS = ("place_path", "speaker_name", "speaker_phone", "confidenti
 ACTIVE_VOICES = (
     Voice.objects.exclude(state__in=Voice.GONE)
     .select_related("thread", "speaker")
-    .only(*_ADDRESSEE_COLUMNS, "thread__number", "speaker__id", "speaker__phone")
+    .only(*_ADDRESSEE_COLUMNS, "source_key", "thread__number", "speaker__id", "speaker__phone")
 )
 
 
@@ -116,9 +118,9 @@ def _takes_sms(voice: Voice) -> bool:
 def build_speaker_notification_drafts(voices: Iterable[Voice]) -> list[Addressee]:
     """Build one notification draft per speaker, under that speaker's first voice, so nobody is notified twice.
 
-    A voice for which the speaker asked for text messages comes before their others.
+    A voice for which the speaker asked for text messages comes before their others, and then one with words.
     """
-    ordered_voices = sorted(voices, key=lambda voice: (not voice.wants_sms, voice.pk))
+    ordered_voices = sorted(voices, key=lambda voice: (not voice.wants_sms, voice.is_me_too, voice.pk))
     people_by_voice = map_voices_to_people(ordered_voices)
     drafts: dict[object, Addressee] = {}
     for voice in ordered_voices:
@@ -279,6 +281,30 @@ def _withdraw_outdated_invitations(matter: Matter, event_types: set[str], now: d
         delivery_records.expire_pending_notifications(_list_late_evaluation_invitations(matter), now)
 
 
+def _find_me_too_followers(matter: Matter, voices: Sequence[Voice]) -> set[str]:
+    """Return the numbers of the voices whose speakers only pressed 我也遇到了, and may not evaluate."""
+    me_too_ids = [voice.pk for voice in voices if voice.is_me_too]
+    links = matter.links.filter(voice__in=me_too_ids, undone_at=None, judges=False)
+    return set(links.values_list("voice__thread__number", flat=True))
+
+
+def _tell_speakers(
+    matter: Matter,
+    voices: Sequence[Voice],
+    drafts: Sequence[Addressee],
+    text: str,
+    details: MessageDetails,
+    *,
+    now: datetime,
+) -> None:
+    me_too_numbers = {voice.thread.number for voice in voices if voice.is_me_too}
+    messages = []
+    for draft in drafts:
+        own_details = replace(details, kind=ME_TOO_NEWS.name) if draft.number in me_too_numbers else details
+        messages.append((draft, notifications.build_notification(APP, draft, matter.thread.number, text, own_details)))
+    notifications.save_deliverable_notifications(messages, now)
+
+
 def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer: RegisterWriter) -> None:
     """Notify a matter's speakers and followers of its new entries, in Chinese."""
     # A new unit is no news until it answers, unless she would wait in vain for the former one.
@@ -311,13 +337,14 @@ def notify_matter_speakers(matter: Matter, entries: Sequence[EntryData], writer:
     if is_ready_for_evaluation:
         question = ASK_IF_ACCEPTED if "explained" in event_types else ASK_IF_SOLVED
         request_details = _build_notification_details(steps, matter.title, link, request=SHORT_REQUEST)
-        _ask_speakers_to_evaluate(matter, voices, text + question, request_details, writer.now)
+        onlookers = _find_me_too_followers(matter, voices)
+        asked = [voice for voice in voices if voice.thread.number not in onlookers]
+        _ask_speakers_to_evaluate(matter, asked, text + question, request_details, writer.now)
+        uninformed = [draft for draft in speakers if draft.number in onlookers]
     else:
         informed = _find_speakers_who_said_so(matter, announced, writer)
         uninformed = [draft for draft in speakers if draft.number not in informed]
-        notifications.queue_notifications(
-            app=APP, about=matter.thread.number, text=text, drafts=uninformed, now=writer.now, details=details
-        )
+    _tell_speakers(matter, voices, uninformed, text, details, now=writer.now)
 
     speaker_people = {draft.person for draft in speakers}
     follower_drafts = [

@@ -33,6 +33,7 @@ def reconcile_resident_dates(matter: Matter, state: MatterState, now: datetime) 
     """Keep one message waiting for each speaker whose page shows another deadline than she knows, or a passed one."""
     due = state.due if state.phase in LIVE else None
     linked = Voice.objects.filter(links__matter_id=matter.pk, links__undone_at=None)
+    linked = linked.exclude(source_key__startswith=Voice.ME_TOO_SOURCE)  # these messages may become calls
     rows = list(linked.values_list("pk", "shown_due_at", "overdue_notice_at"))
     former_dues = {pk: shown_due for pk, shown_due, _notice_at in rows if shown_due != due}
     late_ids = {pk for pk, _shown_due, notice_at in rows if notice_at and notice_at <= now and pk not in former_dues}

@@ -533,4 +533,4 @@ def show_similar_items_while_typing(request: Request) -> HttpResponse:
     path = get_current_community_path(request.POST.get("community", ""))
     words = request.POST.get("words", "")[:MAX_TYPED_CHARACTERS]
     similar = find_similar_items(words, viewer=viewer, path=path, now=timezone.now(), most=_MAX_SIMILAR_ITEMS)
-    return render(request, "voice/alike_typing.html", {"alike": similar, "public": False})
+    return render(request, "voice/alike_typing.html", {"alike": similar})

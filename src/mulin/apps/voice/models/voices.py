@@ -91,6 +91,7 @@ class Voice(models.Model):
 
     GONE = (State.WITHDRAWN, State.MISTAKE)  # nobody works on these any more, and no list shows them
     MASKING_COLUMNS = ("confidential", "speaker_name", "speaker_phone")  # for an `only()` before `shown_words`
+    ME_TOO_SOURCE = "me-too:"  # begins the `source_key` of a voice that is only a press of 我也遇到了
     OPEN_QUESTIONS = (DangerQuestion.ASKED, DangerQuestion.UNANSWERED)
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
@@ -252,6 +253,11 @@ class Voice(models.Model):
     def only_aloud(self) -> bool:
         """Return whether the voice is only an audio recording, without typed text."""
         return is_recording_placeholder(self.unmasked_words)
+
+    @property
+    def is_me_too(self) -> bool:
+        """Return whether the speaker only pressed 我也遇到了 on a matter, and wrote no words."""
+        return self.source_key.startswith(self.ME_TOO_SOURCE)
 
     def find_recording(self) -> object:
         """Return the uuid of the recording sent with the original voice, or None."""

@@ -165,6 +165,12 @@ class MatterStory:
         return join_recorded_texts(step.payload["text"] for step in steps)
 
     @property
+    def progress(self) -> str:
+        """What a unit last reported of work that goes on, or ""."""
+        steps = self._list_steps("progress", "milestone", "delivered")
+        return join_recorded_texts(step.payload["text"] for step in steps[-1:])
+
+    @property
     def days(self) -> int:
         """The days from the first report until the work was done."""
         last_step = self._list_steps("opened", "reopened", "delivered", "explained")[-1]
@@ -193,8 +199,7 @@ class MatterStory:
             verb = "重新办理" if self._list_steps("reopened") else "办理"
             yield f"经{'、'.join(units) or self.holder}{verb}，历时{self.days}天办结：{self.work}"
         elif steps := self._list_steps("progress", "milestone", "delivered"):
-            progress = join_recorded_texts([steps[-1].payload["text"]])
-            yield f"{self._format_day(get_act_day(steps[-1]))}的进展：{progress}"
+            yield f"{self._format_day(get_act_day(steps[-1]))}的进展：{self.progress}"
 
     def describe_verdict(self) -> str:
         """Say what those who raised it have confirmed; a unit's 办结 is never called solved."""

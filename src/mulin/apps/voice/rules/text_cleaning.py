@@ -13,6 +13,7 @@ MAX_TEXT_LENGTH = 20_000  # characters of one voice, and of one entry of a diary
 RECORDING_PLACEHOLDER = "（录音）"  # stands for the text of an addition that is only a recording
 RECORDING_PREFIX = "（录音 "  # begins that of a report
 PHOTO_PREFIX = "（照片 "
+ME_TOO_PREFIX = "（我也遇到了 "
 
 
 def strip_unstorable_characters(raw: str) -> str:
@@ -56,15 +57,20 @@ def format_photo_placeholder(number: str) -> str:
     return f"{PHOTO_PREFIX}{number}）"
 
 
+def format_me_too_placeholder(matter_number: str) -> str:
+    """Return the text for the voice of a neighbour who only pressed 我也遇到了 on a matter."""
+    return f"{ME_TOO_PREFIX}{matter_number}）"
+
+
 def is_media_placeholder(text: str) -> bool:
-    """Return whether a text is only the placeholder for a recording or a photo.
+    """Return whether a text is only the placeholder for a recording, a photo or 我也遇到了, and nobody's words.
 
     >>> is_media_placeholder(format_photo_placeholder("GH-2026-000123-4"))
     True
     >>> is_media_placeholder("（照片 在群里）灯坏了")
     False
     """
-    return is_recording_placeholder(text) or re.fullmatch(rf"{PHOTO_PREFIX}[A-Za-z0-9-]+）", text) is not None
+    return re.fullmatch(rf"(?:{RECORDING_PREFIX}|{PHOTO_PREFIX}|{ME_TOO_PREFIX})[A-Za-z0-9-]+）", text) is not None
 
 
 def _keep_letters_and_digits(text: str) -> str:

@@ -1,4 +1,4 @@
-"""The "me too" (我也是) pages, on which a resident links their own voice to a similar matter or follows it."""
+"""The pages on which a neighbour joins a matter (我也遇到了), and later shows who she is in order to rate it."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from urllib.parse import urlencode
 
 from django.contrib import messages
 from django.core.signing import BadSignature, TimestampSigner
-from django.http import HttpResponse
+from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
@@ -15,43 +15,81 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions import speakers
 from mulin.apps.voice.actions.linking import link_own_voice_to_matter
-from mulin.apps.voice.queries.similar import MAX_TYPED_CHARACTERS, find_similar_items
-from mulin.apps.voice.views.receipt_session import remember_receipt_in_session
-from mulin.core.gate import Viewer
-from mulin.core.people.models import Person
+from mulin.apps.voice.actions.me_too import find_joining_resident, join_matter, require_me_too_offered
+from mulin.apps.voice.forms.me_too import MeTooForm
+from mulin.apps.voice.models import Matter
+from mulin.apps.voice.queries.matters import find_matter_by_number
+from mulin.apps.voice.queries.me_too import count_reporters, list_offered_matters, map_matters_to_own_voices
+from mulin.apps.voice.queries.speaker_choices import has_sms_gateway
+from mulin.apps.voice.queries.standing import build_matter_standing
+from mulin.apps.voice.views.rate_limit import reject_over_daily_limit
+from mulin.apps.voice.views.receipt_session import build_phone_viewer, remember_receipt_in_session
+from mulin.core import gate
+from mulin.core.access.phone_memory import remember_telephone
 from mulin.core.places.models import Place
-from mulin.core.places.queries import find_community_of_path
 from mulin.core.records.numbering import parse_register_number
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, find_refusal
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.web.submit import refusal_as_message
+from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
 SIGN_IN_TIMEOUT = timedelta(minutes=15)  # to find the card and type its PIN
-MAX_KEY_DIGITS = 9  # of a primary key sent by the form
 
 
-def _find_visitor_community(viewer: Viewer, chosen: str) -> Place | None:
-    """Return the community chosen in the form, or else that of the signed-in resident."""
-    if chosen.isdecimal() and len(chosen) <= MAX_KEY_DIGITS:
-        return Place.objects.filter(pk=int(chosen)).first()
-    if not viewer.person:
-        return None
+def _build_me_too_form(request: Request, *, is_resident: bool) -> MeTooForm:
+    form = MeTooForm(request.POST if request.method == "POST" else None)
+    if is_resident or not has_sms_gateway():  # her record says how to reach her, or no text could be sent
+        del form.fields["phone"]
+    return form
 
-    person = Person.objects.filter(uuid=viewer.person).first()
-    return find_community_of_path(person.place_path) if person else None
+
+@declare_page_access(everybody=True, post=True)
+def show_me_too_form(request: Request, number: str) -> HttpResponse:
+    """Let a neighbour join a matter with one press, and lead her to her own page."""
+    now = timezone.now()
+    matter = find_matter_by_number(number)
+    if matter is None:
+        raise Http404
+    while matter.merged_into:
+        matter = Matter.objects.select_related("thread", "holder").get(thread__number=matter.merged_into)
+
+    matter_number = matter.thread.number
+    viewer = build_phone_viewer(request)
+    is_resident = find_joining_resident(viewer, matter) is not None
+    form = _build_me_too_form(request, is_resident=is_resident)
+    if form.is_valid() and not reject_over_daily_limit(request, form, now=now, about=matter_number):
+        with refusal_as_form_error(form):
+            receipt = join_matter(number=matter_number, by=viewer, now=now, **form.cleaned_data)
+            own_number = receipt.voice.thread.number
+            if receipt.secret:
+                remember_receipt_in_session(request, own_number, key=form.cleaned_data["key"])
+            messages.success(request, _("已算上您一个。"))
+            response = redirect("voice:said", number=own_number)
+            remember_telephone(request, response, form.cleaned_data.get("phone", ""))
+            return response
+
+    if own_number := map_matters_to_own_voices(viewer).get(matter_number, ""):
+        return redirect("voice:slip", number=own_number)
+    if refusal := find_refusal(lambda: require_me_too_offered(matter)):
+        messages.info(request, str(refusal))
+        return redirect("voice:thread", number=matter_number)
+
+    context = {"matter": matter, "standing": build_matter_standing(matter, now), "form": form, "may_rate": is_resident}
+    return render(request, "voice/me_too.html", context, status=get_form_status_code(request))
 
 
 @declare_page_access(everybody=True, get=False, post=True)
-def show_similar_public_matters(request: Request) -> HttpResponse:
-    """Render the fragment of public matters similar to what a resident is typing; the text is not stored."""
-    viewer = request.viewer
-    chosen = request.POST.get("community", "")
-    place = _find_visitor_community(viewer, chosen)
-    similar = []
-    if place is not None:
-        words = request.POST.get("words", "")[:MAX_TYPED_CHARACTERS]
-        similar = find_similar_items(words, viewer=viewer, path=place.path, now=timezone.now(), public=True, most=3)
-    return render(request, "voice/alike_typing.html", {"alike": similar, "public": True})
+def show_offered_matters(request: Request) -> HttpResponse:
+    """Render the fragment that offers the open matters of the place which a resident has picked on the form."""
+    places = gate.filter_visible(Place.objects.filter(path=request.POST.get("place", "")), gate.ANONYMOUS, "read")
+    return render(request, "voice/me_too_offer.html", build_offer_context(request, places.first()))
+
+
+def build_offer_context(request: Request, place: Place | None) -> dict[str, object]:
+    """Return the matters that the form offers for a place, each with its reporters' count and the visitor's report."""
+    matters = list_offered_matters(place) if place else []
+    own_numbers = map_matters_to_own_voices(build_phone_viewer(request)) if matters else {}
+    offers = [(matter, count_reporters(matter), own_numbers.get(matter.thread.number)) for matter in matters]
+    return {"offers": offers}
 
 
 @declare_page_access(everybody=True, get=False, post=True)

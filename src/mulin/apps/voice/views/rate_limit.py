@@ -24,7 +24,7 @@ def _get_submitted_content(form: forms.Form) -> str:
     return words
 
 
-def _consume_daily_attempt(request: Request, form: forms.Form, now: datetime) -> bool:
+def _consume_daily_attempt(request: Request, content: str, now: datetime) -> bool:
     """Count a submission, and return whether it is within the daily limits.
 
     The sender is the signed-in person or unit account. For anybody else only the IP address is known, which many
@@ -35,20 +35,19 @@ def _consume_daily_attempt(request: Request, form: forms.Form, now: datetime) ->
         return rate_limits.consume_rate_limit_attempt(f"say:{sender} ", limit=DAILY_LIMIT, window=DAY, now=now)
 
     address = rate_limits.get_client_ip(request)
-    words = _get_submitted_content(form)
-    if not rate_limits.consume_rate_limit_attempt(f"say:{address} {words}", limit=DAILY_LIMIT, window=DAY, now=now):
+    if not rate_limits.consume_rate_limit_attempt(f"say:{address} {content}", limit=DAILY_LIMIT, window=DAY, now=now):
         return False
     return rate_limits.consume_rate_limit_attempt(f"say-from:{address}", limit=DAILY_LIMIT_PER_IP, window=DAY, now=now)
 
 
-def reject_over_daily_limit(request: Request, form: forms.Form, *, now: datetime) -> bool:
+def reject_over_daily_limit(request: Request, form: forms.Form, *, now: datetime, about: str = "") -> bool:
     """Count a submission and, if its sender is over the daily limit, add a form error and return True.
 
-    The typed text stays in the form.
+    The typed text stays in the form. A form without a text is told from others by what it is `about`.
     """
     if request.viewer.can_somewhere("voice.record"):
         return False
-    if _consume_daily_attempt(request, form, now):
+    if _consume_daily_attempt(request, about or _get_submitted_content(form), now):
         return False
 
     # A form that is sent again only shows its receipt and stores nothing.

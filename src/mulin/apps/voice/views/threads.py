@@ -1,8 +1,6 @@
-"""Public pages: the list of matters, one thread, and its large-print version."""
+"""Public pages: one thread, and its large-print version."""
 
 from __future__ import annotations
-
-from dataclasses import replace
 
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
@@ -13,20 +11,12 @@ from django.utils.safestring import SafeString
 from mulin.apps.voice import paper
 from mulin.apps.voice.matter_body import get_cached_matter_body
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.matters import (
     PAGE_RELATIONS,
-    ROWS,
-    STATES,
-    MatterFilters,
     build_matter_page,
     find_matter_by_number,
-    list_visible_matters,
-    load_matter_rows,
     to_last_second,
 )
-from mulin.apps.voice.queries.pagination import DeepPaginator
-from mulin.apps.voice.queries.past_places import match_matters_of_place
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -34,65 +24,9 @@ from mulin.core.exports.disclosure import NOBODY, render_printout
 from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings.queries import list_related_meetings
 from mulin.core.notifications.follow_form import handle_follow_form
-from mulin.core.places.queries import clean_public_place_path, list_cached_communities, list_communities
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code
-
-_LONGEST_SEARCH = 60  # characters
-
-
-def parse_matter_filters(request: Request) -> MatterFilters:
-    """Return the matter list filters from a request's query string."""
-    query = request.GET
-    place_path = clean_public_place_path(query.get("place", ""))
-    category = query.get("category", "")
-    if category not in categories.get_current_category_names():
-        category = ""
-
-    return MatterFilters(
-        state=query.get("state", ""),
-        place_path=place_path,
-        category=category,
-        words=query.get("q", "")[:_LONGEST_SEARCH],
-    )
-
-
-@declare_page_access(everybody=True)
-def show_public_matter_list(request: Request) -> HttpResponse:
-    """Show the public list of matters (大家的事), cached because it is the same for everybody."""
-
-    def render_matter_list() -> SafeString:
-        now = timezone.now()
-        filters = parse_matter_filters(request)
-        matters = list_visible_matters(ANONYMOUS, replace(filters, place_path=""), now=now)
-        if filters.place_path:
-            matters = matters.filter(match_matters_of_place(filters.place_path))
-
-        page = DeepPaginator(matters, ROWS).get_page(request.GET.get("page"))
-        community_titles = {community.path: community.title for community in list_cached_communities(ended=True)}
-        category_name = categories.get_current_category_names().get(filters.category) if filters.category else ""
-        filter_labels = (
-            filters.words,
-            STATES.get(filters.state),
-            community_titles.get(filters.place_path),
-            category_name,
-        )
-        context = {
-            "narrowed": [label for label in filter_labels if label],
-            "request": request,
-            "page": page,
-            "rows": load_matter_rows(page, now=now),
-            "filters": filters,
-            "states": STATES,
-            "categories": categories.get_current_category_names(),
-            "communities": list_communities(ended=True),
-            "now": now,
-        }
-        return render_to_string("voice/matters_found.html", context)
-
-    matter_list = get_cached_fragment(f"matters?{request.GET.urlencode()}", render_matter_list)
-    return render(request, "voice/matter_list.html", {"found": matter_list})
 
 
 def _render_cached_matter_page(matter: Matter) -> SafeString:
