@@ -170,7 +170,7 @@ def test_merge_and_unlink_forms_offer_numbers_to_choose(world: World) -> None:
     client = signed_in("gh-worker", "worker", world.gh)
     page = client.get(f"/desk/matter/{second_number}/?do=merge").content.decode()
 
-    assert f'name="into" value="{first_number}"' in page
+    assert f'<option value="{first_number}">三楼的楼道灯不亮' in page
 
     merge_url = f"/desk/matter/{second_number}/merge/"
     response = client.post(merge_url, {"into": "", "number": "", "reason": "同一盏灯"})

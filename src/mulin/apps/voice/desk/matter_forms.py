@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from datetime import timedelta
 from typing import Any
 
@@ -14,7 +14,8 @@ from mulin.apps.voice.forms import matter_handling
 from mulin.apps.voice.models import Commitment, Matter
 from mulin.apps.voice.queries import response_classes
 from mulin.apps.voice.queries.matters import list_matter_commitments
-from mulin.apps.voice.queries.similar import SimilarItem, find_similar_items
+from mulin.apps.voice.queries.similar import find_similar_items
+from mulin.apps.voice.queries.similarity_index import UNCLOSED_PHASES
 from mulin.apps.voice.queries.unit import find_finishing_unit
 from mulin.apps.voice.queries.voices import list_splittable_voices
 from mulin.apps.voice.rules.matter import Phase
@@ -23,8 +24,10 @@ from mulin.core.dates import to_deadline_day
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.groups.queries import list_units_for_place
 from mulin.core.i18n.date_formats import format_short_date
+from mulin.core.places.paths import get_community_path
 
 EXCERPT_LENGTH = 40
+MAX_LISTED_MATTERS = 100
 
 
 def _list_open_commitment_choices(
@@ -113,22 +116,30 @@ def build_matter_edit_form(matter: Matter, *form_args: Any) -> forms.Form:
     return form
 
 
-def build_matter_merge_form(matter: Matter, *form_args: Any) -> forms.Form:
-    """Build the merge form (合并); it suggests similar matters for a new matter, otherwise a number is typed."""
-    text = f"{matter.title} {matter.description}"
-    path = matter.place_path
-    own_number = matter.thread.number
-    is_new = matter.phase in {Phase.OPEN, Phase.ASKED, Phase.RETURNED}
-    similar: Sequence[SimilarItem] = []
-    if is_new:
-        similar = find_similar_items(
-            text, viewer=ANONYMOUS, path=path, now=timezone.now(), without=own_number, public=True
-        )
-    choices = [
-        (match.number, f"{match.number} · {match.row.title}") for match in similar if isinstance(match.row, Matter)
+def group_matter_choices(sections: Mapping[str, Sequence[Matter]]) -> list[tuple[str, list[tuple[str, str]]]]:
+    """Return matters as the choices of a list with headings, leaving out those that have none."""
+    return [
+        (heading, [(matter.thread.number, f"{matter.title} · {matter.thread.number}") for matter in matters])
+        for heading, matters in sections.items()
+        if matters
     ]
 
-    form = matter_handling.MergeForm(*form_args, near=choices)
+
+def build_matter_merge_form(matter: Matter, *form_args: Any) -> forms.Form:
+    """Build the merge form (合并), which lists the likely matters and then the community's other open ones."""
+    text = f"{matter.title} {matter.description}"
+    matches = find_similar_items(
+        text, viewer=ANONYMOUS, path=matter.place_path, now=timezone.now(), without=matter.thread.number, public=True
+    )
+
+    unclosed = Matter.objects.filter(place_path__below=get_community_path(matter.place_path), phase__in=UNCLOSED_PHASES)
+    others = list(unclosed.exclude(pk=matter.pk).select_related("thread").order_by("-pk")[:MAX_LISTED_MATTERS])
+    problem = (matter.place_id, matter.category, matter.problem_kind)
+    likely = [other for other in others if (other.place_id, other.category, other.problem_kind) == problem]
+    likely += [match.row for match in matches if isinstance(match.row, Matter) and match.row not in likely]
+
+    sections = {_("疑似同一事项"): likely, _("本社区在办事项"): [other for other in others if other not in likely]}
+    form = matter_handling.MergeForm(*form_args, matters=group_matter_choices(sections))
     if matter.phase == Phase.PROMISED:
         form.fields["reason"].help_text = _("合并后，本事项的承诺不再跟踪。如需保留，请将另一事项合并到本事项。")
     return form

@@ -22,6 +22,7 @@ from mulin.apps.voice.desk.attention import read_seen_additions
 from mulin.apps.voice.desk.bulk import read_selected_reference_numbers
 from mulin.apps.voice.desk.dispatches import describe_new_dispatch
 from mulin.apps.voice.desk.joined_words import add_dispatch_text_field, build_release_actions, is_text_held_back
+from mulin.apps.voice.desk.matter_forms import MAX_LISTED_MATTERS, group_matter_choices
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.desk.tickets import build_ticket_actions
 from mulin.apps.voice.forms import LocateForm, OpenMatterForm, TransferVoiceForm, build_single_textarea_form
@@ -32,7 +33,8 @@ from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import categories, voices
 from mulin.apps.voice.queries.categories import CategorySuggestion
 from mulin.apps.voice.queries.matters import find_matter_by_number
-from mulin.apps.voice.queries.similar import SimilarItem, find_similar_items
+from mulin.apps.voice.queries.same_problem import list_nearby_matters, list_nearby_reports
+from mulin.apps.voice.queries.similar import SimilarItem, build_matter_item, find_similar_items
 from mulin.apps.voice.queries.similarity_index import UNCLOSED_PHASES
 from mulin.apps.voice.rules.rounds import RECURRENCE_DAYS
 from mulin.apps.voice.rules.state import Outcome
@@ -46,7 +48,6 @@ from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 
-MAX_LISTED_MATTERS = 100
 EXCERPT_LENGTH = 40
 BACK_TO_NEXT = "next"  # as `back`: the worker goes through the list one voice after the other
 
@@ -60,12 +61,7 @@ class _TriageResult(NamedTuple):
 
 def _format_voice_choice(voice: Voice) -> tuple[str, str]:
     number = voice.thread.number
-    return number, f"{number} · {voice.place.title} · {voice.shown_words[:EXCERPT_LENGTH]}"
-
-
-def _format_matter_choice(matter: Matter) -> tuple[str, str]:
-    number = matter.thread.number
-    return number, f"{matter.title} · {number}"
+    return number, f"{voice.shown_words[:EXCERPT_LENGTH]} · {voice.shown_where or voice.place.title} · {number}"
 
 
 class VoiceActions:
@@ -99,7 +95,7 @@ class VoiceActions:
 
     @cached_property
     def similar(self) -> Sequence[SimilarItem]:
-        """Return the matters and voices similar to this voice, except voices with identical text."""
+        """Return the matters at this voice's place, and what is similar to it except the voices with identical text."""
         if not self.offers_suggestions or self.ticked_voices:
             return []
 
@@ -107,12 +103,19 @@ class VoiceActions:
         matches = find_similar_items(
             text, viewer=self.viewer, path=self.voice.place_path, now=self.now, without=self.number
         )
-        return [match for match in matches if not (isinstance(match.row, Voice) and match.row.shown_words == text)]
+        nearby = [build_matter_item(matter) for matter in list_nearby_matters(self.voice, self.viewer)]
+        listed_rows = [*(item.row for item in nearby), *self.identical_voices]
+        return [*nearby, *(match for match in matches if match.row not in listed_rows)]
+
+    @cached_property
+    def identical_voices(self) -> Sequence[Voice]:
+        """Return the other waiting voices with identical text, with only their keys."""
+        return list(voices.list_identical_voices(self.voice, self.viewer).only("pk")) if self.offers_suggestions else []
 
     @cached_property
     def identical_count(self) -> int:
         """Return the number of other waiting voices with identical text."""
-        return voices.list_identical_voices(self.voice, self.viewer).count() if self.offers_suggestions else 0
+        return len(self.identical_voices)
 
     @cached_property
     def category_suggestions(self) -> Sequence[CategorySuggestion]:
@@ -177,12 +180,23 @@ class VoiceActions:
         """Return what the form for accepting the voice proposes."""
         return Acceptance(self.voice, self.category_suggestions, self.words_choice, to_local_date(self.now))
 
+    def _map_voices_to_accept_together(self) -> dict[Voice, bool]:
+        """Return the voices that may join the new matter, each with whether its box starts ticked."""
+        if self.ticked_voices or not self.offers_suggestions:
+            return dict.fromkeys(self.ticked_voices, True)
+
+        nearby = list_nearby_reports(self.voice, self.viewer)
+        candidates = {other: is_same for other, is_same in nearby if other not in self.identical_voices}
+        for match in self.similar:
+            if isinstance(match.row, Voice):
+                candidates.setdefault(match.row, False)
+        return candidates
+
     def _build_new_matter_form(self, *form_args: Any) -> OpenMatterForm:
-        # Voices that may join the new matter: those ticked in the list, or else the similar ones.
-        candidates = self.ticked_voices or [match.row for match in self.similar if isinstance(match.row, Voice)]
+        candidates = self._map_voices_to_accept_together()
         return self.acceptance.build_form(
             *form_args,
-            ticked=[other.thread.number for other in self.ticked_voices],
+            ticked=[other.thread.number for other, is_ticked in candidates.items() if is_ticked],
             near=[_format_voice_choice(candidate) for candidate in candidates],  # the choices of `together`
             same=self.identical_count,  # if above 0, a checkbox offers to accept the identical voices too
         )
@@ -209,11 +223,7 @@ class VoiceActions:
             ),
         }
 
-        choices = []
-        for heading, section_matters in sections.items():
-            if section_matters:
-                choices.append((heading, [_format_matter_choice(matter) for matter in section_matters]))
-        form = ChooseMatterForm(*form_args, matters=choices, same=self.identical_count)
+        form = ChooseMatterForm(*form_args, matters=group_matter_choices(sections), same=self.identical_count)
         add_dispatch_text_field(form, self.voice, None, self.now)
         return form
 

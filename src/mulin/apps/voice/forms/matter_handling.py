@@ -131,7 +131,11 @@ class OpenMatterForm(TokenForm, DependentFieldsForm):
     ask = UnitField(required=False, empty=_("暂不派单"))
     message = PublicTextField(label=_("派单说明（公开）"), required=False, max_length=300)
     together = forms.MultipleChoiceField(
-        label=_("以下为同一问题，合并受理"), required=False, widget=forms.CheckboxSelectMultiple
+        label=_("以下为同一问题，合并受理"),
+        help_text=_("勾选的诉求并入本事项。不是同一问题的，请取消勾选。"),
+        required=False,
+        widget=forms.CheckboxSelectMultiple,
+        error_messages={"invalid_choice": _("%(value)s 刚被处理或撤回，已从列表中去掉。请核对后重新受理。")},
     )
     same = forms.BooleanField(required=False, initial=True)
 
@@ -459,19 +463,21 @@ class PublicReasonForm(forms.Form):
 
 
 class MergeForm(DependentFieldsForm):
-    """A form for choosing the matter to merge into: a similar one, or any other by its number."""
+    """A form for choosing the matter to merge into: one from a list, or any other by its number."""
 
-    into = forms.ChoiceField(label=_("合并到"), required=False, widget=forms.RadioSelect)
-    number = forms.CharField(label=_("编号"), required=False, max_length=40)
+    into = forms.ChoiceField(label=_("合并到"), required=False)
+    number = forms.CharField(label=_("其他事项编号"), required=False, max_length=40)
     reason = PublicReasonForm.base_fields["reason"]
     field_conditions = {"number": Excludes("into")}
 
-    def __init__(self, *args: Any, near: Sequence[tuple[str, str]], **kwargs: Any) -> None:
+    def __init__(self, *args: Any, matters: Sequence[tuple[Any, Any]], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        if near:
-            self.fields["into"].choices = [*near, ("", _("其他事项（在下方填写编号）"))]  # type: ignore[attr-defined]
+        self.fields["reason"].initial = _("反映的是同一问题")
+        if matters:
+            self.fields["into"].choices = [("", _("请选择")), *matters]  # type: ignore[attr-defined]
         else:
             del self.fields["into"]
+            self.fields["number"].label = _("编号")
 
     def clean_number(self) -> str:
         """Return the number of the chosen matter, or else the typed one."""

@@ -76,6 +76,11 @@ class SimilarItem:
         return self.score >= SAME_ISSUE_SIMILARITY
 
 
+def build_matter_item(matter: Matter) -> SimilarItem:
+    """Build the item for a matter that was found by other means than its text."""
+    return SimilarItem("matter", matter, (ExcerptPart(matter.title, shared=False),), MIN_SIMILARITY)
+
+
 def split_excerpt_for_highlighting(text: str, spans: Sequence[tuple[int, int]]) -> tuple[ExcerptPart, ...]:
     """Cut an excerpt into matching and other parts, starting shortly before the first matching span.
 

@@ -9,7 +9,7 @@ from datetime import datetime
 from functools import cache
 from typing import NamedTuple
 
-from django.db.models import Case, Count, Exists, F, OuterRef, Q, QuerySet, When, Window
+from django.db.models import BigIntegerField, Case, Count, Exists, F, OuterRef, Q, QuerySet, When, Window
 from django.db.models.functions import Coalesce, Right, RowNumber
 from django.shortcuts import get_object_or_404
 
@@ -60,12 +60,17 @@ def list_unhandled_voices(viewer: Viewer, within: str = "") -> QuerySet[Voice]:
     return voices.select_related("thread", "words", "place").only(*columns).order_by(URGENCY_RANK, "due_at", "pk")
 
 
+def _select_spot_key() -> Case:
+    """Return what identical words must share to be about one problem: the picked place, which no two homes do."""
+    return Case(When(at_home=True, then=-F("pk")), default=Coalesce("spot", 0), output_field=BigIntegerField())
+
+
 def collapse_identical_voices(rows: QuerySet[Voice]) -> QuerySet[Voice]:
     """Keep only the first due of each community's voices with identical text; `same` counts them.
 
     Filters added later still apply before the collapsing.
     """
-    same_text = [F("words__text"), select_community_path()]
+    same_text = [F("words__text"), select_community_path(), _select_spot_key()]
     rank = Window(RowNumber(), partition_by=same_text, order_by=[URGENCY_RANK.asc(), "due_at", "pk"])
     return rows.annotate(same=Window(Count("pk"), partition_by=same_text), rank=rank).filter(rank=1)
 
@@ -83,16 +88,22 @@ def list_ticked_voices(viewer: Viewer, numbers: Sequence[str], *, heaps: bool) -
         return waiting.filter(is_ticked)
 
     has_text_of_ticked_voice = _match_same_text_and_community(waiting.filter(is_ticked))
-    return waiting.alias(outer_community=select_community_path()).filter(is_ticked | has_text_of_ticked_voice)
+    return waiting.alias(outer_community=select_community_path(), outer_spot=_select_spot_key()).filter(
+        is_ticked | has_text_of_ticked_voice
+    )
 
 
 def _match_same_text_and_community(ticked_voices: QuerySet[Voice]) -> Q:
     """Return the condition that a voice has the text and community of a ticked one; an erased text matches nothing.
 
-    The outer query must have the voice's community as the alias `outer_community`.
+    The outer query must have the voice's community and spot as the aliases `outer_community` and `outer_spot`.
     """
-    identical_voices = ticked_voices.alias(ticked_community=select_community_path()).filter(
-        ticked_community=OuterRef("outer_community"), words__text=OuterRef("words__text")
+    identical_voices = ticked_voices.alias(
+        ticked_community=select_community_path(), ticked_spot=_select_spot_key()
+    ).filter(
+        ticked_spot=OuterRef("outer_spot"),
+        ticked_community=OuterRef("outer_community"),
+        words__text=OuterRef("words__text"),
     )
     return Q(Exists(identical_voices), words__shredded_at=None)
 
@@ -116,11 +127,16 @@ def find_next_waiting_voice_number(voice: Voice, viewer: Viewer) -> str:
 
 
 def list_identical_voices(voice: Voice, viewer: Viewer) -> QuerySet[Voice]:
-    """Return the community's other waiting voices with exactly the same text."""
+    """Return the community's other waiting voices with exactly the same text and spot; a home's are its own."""
+    if voice.at_home:
+        return Voice.objects.none()
+
     voices = Voice.objects.filter(
         viewer.build_scope_filter("matter.open"),
         state=Voice.State.WAITING,
         place_path__startswith=get_community_path(voice.place_path),
+        spot=voice.spot_id,
+        at_home=False,
         words__text=voice.unmasked_words,
         words__shredded_at=None,
     )
