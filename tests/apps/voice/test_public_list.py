@@ -8,16 +8,20 @@ from typing import Any
 
 import pytest
 from django.test import Client
+from django.urls import reverse
 from django.utils import timezone
 
-from mulin.apps.voice.actions import evaluations, finishing, unit_actions, verdicts
+from mulin.apps.voice.actions import evaluations, finishing, unit_actions, verdicts, voice_corrections
 from mulin.apps.voice.actions.photos import Photo
+from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.matter_cards import find_latest_result_card
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
+from mulin.core.records.models import Attachment
 from tests.apps.care.town import sign_in_by_card
 from tests.apps.voice.estates import NORTH, SOUTH, create_estates
+from tests.apps.voice.test_matter_workflow import open_sample_matter, record_sample_voice
 from tests.apps.voice.test_me_too import open_matter_at
 from tests.browsing import Page
 from tests.queries import no_query_per_row
@@ -28,7 +32,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture(autouse=True)
 def _estates(world: World, settings: Any, tmp_path: Path, time_machine: Any) -> None:
-    time_machine.move_to("2026-12-16T02:00:00+00:00")
+    time_machine.move_to("2026-12-16T02:00:00+00:00", tick=False)
     settings.MEDIA_ROOT = tmp_path / "files"
     create_estates(world)
 
@@ -100,6 +104,47 @@ def test_a_private_matter_shows_no_picture_and_nothing_of_the_work(world: World)
     assert len(results.main.xpath(".//img")) == 1
     assert find_latest_result_card(world.gh.path, now=timezone.now()).number == drain
     assert find_latest_result_card(world.yx.path, now=timezone.now()) is None
+
+
+def test_her_photo_is_public_only_with_her_consent_and_once_a_worker_has_seen_it(world: World) -> None:
+    now = timezone.now()
+    number = record_sample_voice(world, now=now, photos=[Photo(build_jpeg())]).voice.thread.number
+    address = reverse("voice:her_photo", args=[Attachment.objects.get().uuid])
+    speaker = sign_in_by_card(world.wang)
+
+    def find_public_photos() -> tuple[list[str], int]:
+        return Page(Client(), "/matters/").main.xpath(".//img/@src"), Client().get(address).status_code
+
+    speaker.post(f"/slip/{number}/choice/", {"on": "photo"})
+    assert find_public_photos() == ([], 404)
+
+    open_sample_matter(world, number, now=now)
+    assert find_public_photos() == ([address], 200)
+
+    speaker.post(f"/slip/{number}/choice/", {"off": "photo"})
+    assert find_public_photos() == ([], 404)
+
+    speaker.post(f"/slip/{number}/choice/", {"on": "photo"})
+    voice_corrections.correct_voice_photos(
+        number=number,
+        remove=[str(Attachment.objects.get().uuid)],
+        photos=[Photo(build_jpeg("red"))],
+        by=Viewer(slips=frozenset({number})),
+        now=now + timedelta(seconds=1),
+    )
+    assert find_public_photos() == ([], 404), "no worker has seen the new one"
+
+
+@pytest.mark.parametrize("acceptance", [{"withholds_photos": True}, {"category": "noise"}])
+def test_a_withheld_photo_and_that_of_a_private_matter_stay_private(world: World, acceptance: dict[str, Any]) -> None:
+    number = record_sample_voice(world, now=timezone.now(), photos=[Photo(build_jpeg())]).voice.thread.number
+    sign_in_by_card(world.wang).post(f"/slip/{number}/choice/", {"on": "photo"})
+
+    open_sample_matter(world, number, now=timezone.now(), **acceptance)
+
+    assert Voice.objects.get().photos_public
+    assert Page(Client(), "/matters/").main.xpath(".//img") == []
+    assert Client().get(reverse("voice:her_photo", args=[Attachment.objects.get().uuid])).status_code == 404
 
 
 def test_a_reopened_matter_does_not_show_the_work_that_failed(world: World) -> None:

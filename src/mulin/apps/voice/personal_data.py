@@ -211,6 +211,7 @@ def erase_voice(voice: Voice, *, by: Viewer, now: datetime) -> None:
         voice.speaker_phone = ""
         voice.spoken_by = None
         voice.words_public = False
+        voice.photos_public = False
         voice.slip_mac = ""
         voice.danger = ""  # the kind of danger, such as a gas leak, would reveal what the erased words were about
         voice.danger_since = voice.escalates_at = None
@@ -278,6 +279,8 @@ class VoiceData(PersonalModel[Voice]):
             facts = [str(voice.get_kind_display()), voice.get_channel_display(), str(voice.get_state_display())]
             if voice.words_public:
                 facts.append(_("同意公开原话"))
+            if voice.photos_public:
+                facts.append(_("同意公开照片"))
             optional_facts = (voice.speaker_name, voice.speaker_phone, voice.address, voice.where, voice.ticket)
             facts += [fact for fact in optional_facts if fact]
             yield PersonalDataRow(voice.heard_at, _("反映的事"), " · ".join(facts), number)

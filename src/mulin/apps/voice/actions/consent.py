@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from datetime import datetime
 
+from django.db.models import Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.actions.locking import get_represented_speaker, lock_voice, require_speaker_or_worker
@@ -25,11 +26,12 @@ def require_guardian_consent(person: Person | None, now: datetime, number: str =
 
 
 def on_consent_withdrawn(event: ConsentWithdrawn) -> bool:
-    """Unpublish a person's words when consent is withdrawn, however the consent was given."""
+    """Unpublish a person's words and photos when consent is withdrawn, however the consent was given."""
     if event.purpose != Purpose.WORDS:
         return False
 
-    voices = Voice.objects.filter(speaker__uuid=event.person, words_public=True).select_related("thread")
+    is_released = Q(words_public=True) | Q(photos_public=True)
+    voices = Voice.objects.filter(is_released, speaker__uuid=event.person).select_related("thread")
     if event.subject:
         voices = voices.filter(thread__number=event.subject)
 
@@ -37,7 +39,8 @@ def on_consent_withdrawn(event: ConsentWithdrawn) -> bool:
         public_voices = list(voices.order_by("pk"))
         for voice in public_voices:
             voice.words_public = False
-            voice.save(update_fields=["words_public"])
+            voice.photos_public = False
+            voice.save(update_fields=["words_public", "photos_public"])
             writer.add_entry(voice.thread, "consent_withdrawn", {})
     return bool(public_voices)
 

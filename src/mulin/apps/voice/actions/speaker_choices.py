@@ -8,6 +8,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import notifying
+from mulin.apps.voice.actions.consent import require_guardian_consent
 from mulin.apps.voice.actions.consequences import voice_transaction
 from mulin.apps.voice.actions.location import locate_problem_at_home
 from mulin.apps.voice.actions.locking import (
@@ -50,6 +51,13 @@ def _set_door_consent(voice: Voice, *, is_on: bool) -> None:
     search_index.refresh_search_index(search.VOICE, [voice.pk])
 
 
+def _set_photo_consent(voice: Voice, now: datetime, *, is_on: bool) -> None:
+    if is_on:
+        require_guardian_consent(voice.speaker, now, voice.thread.number)
+    voice.photos_public = is_on
+    voice.save(update_fields=["photos_public"])
+
+
 def _map_switches(voice: Voice, choice: SpeakerChoice) -> dict[SpeakerChoice, bool]:
     """Return the switches that a choice moves, each with whether it is on; none if the report does not offer it."""
     if not can_make_choices(voice):
@@ -82,6 +90,8 @@ def set_speaker_choice(*, number: str, choice: SpeakerChoice, is_on: bool, by: V
             _set_sms_wish(voice, now, is_on=is_on)
         if SpeakerChoice.DOOR in moved:
             _set_door_consent(voice, is_on=is_on)
+        if SpeakerChoice.PHOTO in moved:
+            _set_photo_consent(voice, now, is_on=is_on)
         if SpeakerChoice.CALL in moved:
             voice.unit_may_call = is_on
             voice.save(update_fields=["unit_may_call"])

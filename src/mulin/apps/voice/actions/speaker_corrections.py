@@ -158,8 +158,9 @@ def reassign_voice_speaker(
             "speaker_corrected",
             {"was": previous_speaker, "now": str(person.uuid), "slip_stopped": slip_astray},
         )
-        if voice.words_public and not _may_publish_voice_text(voice, number, now):
+        if (voice.words_public or voice.photos_public) and not _may_publish_voice_text(voice, number, now):
             voice.words_public = False
+            voice.photos_public = False
             writer.add_entry(voice.thread, "consent_withdrawn", {})
         voice.save()
 

@@ -100,6 +100,7 @@ class Voice(models.Model):
     # What a worker wrote from the words for the units (派单内容), and whether the report's photos are kept from them.
     dispatch_text = models.ForeignKey("records.Sealed", on_delete=models.PROTECT, null=True, related_name="+")
     photos_withheld = models.BooleanField(default=False, db_default=False)
+    photos_public = models.BooleanField(default=False, db_default=False)  # the speaker's consent
     kind = models.CharField(max_length=10, choices=CurrentChoices(VoiceKind), default=VoiceKind.COMPLAINT)
     channel = models.CharField(max_length=10, choices=CurrentChoices(Channel))
     place = models.ForeignKey("places.Place", on_delete=models.PROTECT, related_name="voices")

@@ -16,6 +16,7 @@ from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.kinds import is_matter_private
 from mulin.apps.voice.queries.me_too import can_be_joined, count_reporters
 from mulin.apps.voice.queries.past_places import match_matters_of_place, select_place_at
+from mulin.apps.voice.queries.public_photos import list_released_photos
 from mulin.apps.voice.queries.standing import Standing, map_matter_standings, name_unit_briefly
 from mulin.apps.voice.results import map_matter_stories
 from mulin.apps.voice.rules.news_text import MatterStory
@@ -126,6 +127,11 @@ def build_matter_cards(
     printable = map_printable_texts(_get_news(matter, story) for matter, story in stories.items())
     photos = _map_public_photos([matter for matter in loaded if not is_matter_private(matter)])
 
+    residents_photos = {
+        photo.thread_id: CardPhoto(reverse("voice:her_photo", args=[photo.uuid]))
+        for photo in list_released_photos(loaded).reverse()  # so that each report's first one stays
+    }
+
     cards = []
     for matter in loaded:
         story = stories[matter]
@@ -140,7 +146,7 @@ def build_matter_cards(
                 standing=standings[matter.pk],
                 news="" if is_matter_private(matter) else printable[_get_news(matter, story)],
                 days_taken=story.days,
-                before=before,
+                before=before or residents_photos.get(matter.thread_id),
                 after=after,
             )
         )

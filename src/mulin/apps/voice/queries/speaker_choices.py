@@ -5,6 +5,7 @@ from __future__ import annotations
 from enum import StrEnum, auto
 
 from mulin.apps.voice.models import Voice
+from mulin.apps.voice.queries.public_photos import can_publish_photos
 from mulin.core.notifications import backends
 from mulin.core.notifications.models import Channel, Wish
 from mulin.core.parsing.phones import is_mobile_number
@@ -19,6 +20,7 @@ class SpeakerChoice(StrEnum):
 
     SMS = auto()
     CONTACT = auto()
+    PHOTO = auto()  # whether everybody may see her photos
     CALL = auto()
     DOOR = auto()
 
@@ -77,4 +79,6 @@ def map_speaker_choices(voice: Voice) -> dict[SpeakerChoice, bool]:
         choices[SpeakerChoice.SMS] = voice.wants_sms
     if details := map_contact_details(voice):
         choices[SpeakerChoice.CONTACT] = any(details.values())
+    if voice.photos_public or can_publish_photos(voice):
+        choices[SpeakerChoice.PHOTO] = voice.photos_public
     return choices

@@ -245,7 +245,10 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
     ),
     "urgency_raised": lambda _payload: (_("标为紧急"), ""),
     "urgency_lowered": lambda _payload: (_("改为不紧急"), ""),
-    "choice_changed": lambda _payload: (_("已修改联系方式的选项"), ""),
+    "choice_changed": lambda payload: (
+        _("已修改照片是否公开") if payload.get("choice") == "photo" else _("已修改联系方式的选项"),
+        "",
+    ),
     "danger_denied": lambda _payload: (_("已确认没有人身危险"), ""),
     "danger_attended": lambda _payload: (_("社区已接手紧急情况"), ""),
     "addition_handled": lambda _payload: (_("社区已处理补充内容"), ""),

@@ -23,6 +23,10 @@ _SMS_WORDINGS = {
     False: _Wording(_("有进展可以发短信通知"), _("接收短信")),
     True: _Wording(_("有进展会发短信通知"), _("停发短信")),
 }
+_PHOTO_WORDINGS = {
+    False: _Wording(_("照片不公开"), _("同意公开照片")),
+    True: _Wording(_("照片经社工看过后，邻居都能看到"), _("不再公开照片")),
+}
 # By what whoever comes sees, or would see
 _SHOWN = {
     (SpeakerChoice.DOOR, SpeakerChoice.CALL): _("上门的人能看到门牌和电话"),
@@ -39,6 +43,8 @@ _HIDDEN = {
 def _word_choice(voice: Voice, choice: SpeakerChoice, *, is_on: bool) -> _Wording:
     if choice is SpeakerChoice.SMS:
         return _SMS_WORDINGS[is_on]
+    if choice is SpeakerChoice.PHOTO:
+        return _PHOTO_WORDINGS[is_on]
 
     details = map_contact_details(voice)
     if not is_on:

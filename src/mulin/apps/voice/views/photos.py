@@ -1,4 +1,4 @@
-"""Serving a photo sent with a voice to its speaker, to staff, and to those who work on its matter."""
+"""Serving a photo sent with a voice to its speaker, staff and those who work on its matter; if released, to all."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from django.utils.translation import gettext_noop
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.queries.dispatch_content import list_photos_for_unit
+from mulin.apps.voice.queries.public_photos import list_released_photos
 from mulin.apps.voice.rules.attachment_roles import REPLACED_PHOTO, RESIDENT_PHOTO_ROLES
 from mulin.core import gate, storage
 from mulin.core.exports.disclosure import mark_as_download
@@ -18,6 +19,8 @@ from mulin.core.web.pages import Request, declare_page_access
 
 def _may_see_voice_photo(viewer: Viewer, voice: Voice, photo: Attachment) -> bool:
     if gate.has_permission(viewer, "read", voice):
+        return True
+    if voice.photos_public and photo in list_released_photos(Matter.objects.filter(thread=voice.thread_id)):
         return True
     if not list_photos_for_unit([voice]).filter(pk=photo.pk).exists():
         return False
