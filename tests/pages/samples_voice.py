@@ -256,6 +256,8 @@ def name_link() -> dict[str, str]:
 her_slip = partial(with_slip, "done")
 
 page("voice:say")
+page("voice:say", query="?community=GH")
+page("voice:say", query="?community=GH#where")
 page("voice:said", done, prepare=her_slip)
 page("voice:matters")
 page("voice:matters", query="?state=running")

@@ -18,6 +18,7 @@ from mulin.core.places.models import Place
 from mulin.core.worklog.models import Note
 from tests.browsers import signed_in
 from tests.pages.installations import ONE_COMMUNITY, on_both_installations, town
+from tests.pages.report_form import pick_place
 from tests.pages.test_matter_workflow import read_cookies
 
 __all__ = ["town"]
@@ -37,8 +38,8 @@ def test_a_resident_reports_a_fault(town: LiveServer, windows: Window) -> None:
     page = windows(town, "m")
     page.goto(f"{town.url}/say/?community=GH")
 
-    page.get_by_label("您要反映的事").fill("门口的路灯不亮了。")
-    page.get_by_label("在哪里").fill("3 幢门口")
+    page.get_by_label("什么事").fill("门口的路灯不亮了。")
+    pick_place(page, "别处", words="3 幢门口")
     page.get_by_role("button", name="发给社区").click()
     page.wait_for_url("**/said/**")
 

@@ -46,12 +46,9 @@ def test_oversized_photo_is_scaled_down_and_sent_with_a_report(
 
     chrome.open(server.url + "/say/")
     chrome.run("""
-        addEventListener("htmx:afterSwap", () => { window.suggested = true; });
         id_community.selectedIndex = 1;
         id_words.value = "楼道灯坏了";
-        id_words.dispatchEvent(new Event("input", { bubbles: true }));
     """)
-    chrome.until("window.suggested")
 
     chrome.run(f"""
         const bytes = Uint8Array.from(atob("{b64encode(photo).decode()}"), (sign) => sign.charCodeAt(0));

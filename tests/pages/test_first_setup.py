@@ -22,6 +22,7 @@ from mulin.core.records import checks
 from mulin.operations.backup.recovery_key import derive_recovery_key
 from mulin.operations.create_admin import create_or_reset_admin
 from tests.core.access.sign_in_steps import generate_totp_code, sign_in
+from tests.pages.report_form import pick_place
 from tests.pages.test_matter_workflow import open_next_step, read_cookies, submit_action_form
 from tests.world import build_jpeg
 
@@ -168,8 +169,8 @@ def test_from_an_empty_installation_to_a_solved_report(live_server, windows, tmp
     page = windows(live_server, "m")
     community = Place.objects.get(name="桂花社区")
     page.goto(f"{url}/say/?community={community.code}")
-    page.get_by_label("您要反映的事").fill("门口的路灯不亮了。")
-    page.get_by_label("在哪里").fill("桂花园3幢门口")
+    page.get_by_label("什么事").fill("门口的路灯不亮了。")
+    pick_place(page, "桂花园", "3幢")
     click_and_wait(page, "发给社区")
     *_, number, _after_last_slash = page.url.split("/")
     # The secret looks like 7K2M-9QXA; the number is taken out of the text first.

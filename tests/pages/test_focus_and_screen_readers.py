@@ -85,6 +85,11 @@ def test_chinese_is_marked_on_an_english_page_and_a_hint_says_one_sentence(
 ) -> None:
     page = windows(server, "m", cookies={"language": "en"})
     page.goto(server.url + get_sample("voice:say").url())
+    expect(page.locator("header").get_by_role("link", name="中文")).to_be_in_viewport()
+
+    counter = get_sample("voice:intake")
+    page = windows(server, "m", cookies=counter.cookies() | {"language": "en"})
+    page.goto(server.url + counter.url())
     # A `[data-hint]` is an area that is redrawn while one types. The page's script copies the sentence in its
     # `data-says` to the live region, so that a screen reader says only that and not the whole area.
     page.locator("[data-hint]").evaluate(
@@ -93,4 +98,3 @@ def test_chinese_is_marked_on_an_english_page_and_a_hint_says_one_sentence(
     expect(page.locator("#mixed [lang=zh-Hans]")).to_have_text("王奶奶")
     expect(page.locator("#mixed")).to_have_text("Reported by 王奶奶 today")
     expect(page.locator("[aria-live]")).to_have_text("One is listed.")
-    expect(page.locator("header").get_by_role("link", name="中文")).to_be_in_viewport()

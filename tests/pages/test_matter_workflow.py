@@ -22,6 +22,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.places.models import Place
 from mulin.core.records import checks
 from tests.browsers import signed_in
+from tests.pages.report_form import pick_place
 from tests.world import build_jpeg
 
 Window = Callable[..., Page]
@@ -81,8 +82,8 @@ def test_matter_judged_unsolved_after_delivery_is_reopened(
     resident = windows(server, "m", script=script)
     resident.goto(f"{server.url}/say/")
     resident.get_by_label("您住在哪个社区").select_option(label=community.name)
-    resident.get_by_label("您要反映的事").fill("门口的台阶缺了一块，雨天滑。")
-    resident.get_by_label("在哪里").fill("3 幢门口")
+    resident.get_by_label("什么事").fill("门口的台阶缺了一块，雨天滑。")
+    pick_place(resident, "别处", words="3 幢门口")
 
     large = {"name": "large.jpg", "mimeType": "image/jpeg", "buffer": build_jpeg(size=(4000, 3000))}
     small = {"name": "small.jpg", "mimeType": "image/jpeg", "buffer": build_jpeg()}

@@ -67,11 +67,10 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     resident = phone.page()
     resident.goto(f"{phone.url}/say/")
     resident.get_by_label("您住在哪个社区").select_option(label=world.gh.name)
-    resident.get_by_text("更多选项").click()
-    resident.get_by_label("问题在我家中").check()  # without a door, so the form comes back
+    resident.get_by_label("您的电话").fill("139")  # too short, so the form comes back
 
     start_recording(resident)
-    resident.get_by_role("button", name="点击结束录音").click()
+    resident.get_by_role("button", name="说完了").click()
     expect(resident.locator("[data-state]")).to_contain_text("录好了，还没发出。")
     assert resident.locator("audio").evaluate(PLAY) is None
 
@@ -79,7 +78,7 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     expect(resident.locator("[data-state]")).to_contain_text("刚才的录音已保留")
     assert resident.locator("audio").evaluate(PLAY) is None
 
-    resident.get_by_label("问题在我家中").uncheck()
+    resident.get_by_label("您的电话").fill("")
     resident.get_by_role("button", name="发给社区").first.click()
     resident.wait_for_url("**/said/**")
 
@@ -130,10 +129,10 @@ def test_silent_recording_and_unopened_microphone_are_reported(phones: Phones) -
     phone = phones(silent=True)
     page = phone.page()
     page.goto(f"{phone.url}/say/")
-    page.get_by_label("您要反映的事").fill("楼道灯不亮")
+    page.get_by_label("什么事").fill("楼道灯不亮")
 
     start_recording(page)
-    page.get_by_role("button", name="点击结束录音").click()
+    page.get_by_role("button", name="说完了").click()
     expect(page.locator("[data-state]")).to_contain_text("录音没有声音")
     expect(page.locator("[name=recording]")).to_be_hidden()
 

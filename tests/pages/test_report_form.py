@@ -1,4 +1,4 @@
-"""The residents' report form on a phone: its height, and choosing photos."""
+"""The residents' report form on a phone: its height, the place picker, and choosing photos."""
 
 from __future__ import annotations
 
@@ -8,9 +8,11 @@ import pytest
 from playwright.sync_api import Page, expect
 from pytest_django.live_server_helper import LiveServer
 
+from mulin.apps.voice.models import Voice
 from tests.world import build_jpeg
 
-PHONE = {"width": 390, "height": 844}
+SCREEN = {"width": 390, "height": 750}  # what a browser's own bars leave of a common phone
+HEIGHT = "document.documentElement.scrollHeight"
 
 
 @pytest.mark.browser
@@ -21,12 +23,43 @@ def test_form_fits_its_screens(
     server: LiveServer, windows: Callable[..., Page], *, address: str, script: bool, size: str, screens: int
 ) -> None:
     window = windows(server, size, script=script)
-    window.set_viewport_size(PHONE)
+    window.set_viewport_size(SCREEN)
     window.goto(server.url + address)
 
-    last_line = window.locator(".say__readers").bounding_box()
-    bottom_bar = window.locator("nav.bar").bounding_box()
-    assert last_line["y"] + last_line["height"] <= screens * PHONE["height"] - bottom_bar["height"]
+    assert window.evaluate(HEIGHT) <= screens * SCREEN["height"]
+
+
+@pytest.mark.browser
+def test_a_photo_and_a_home_are_reported_without_a_script(server: LiveServer, windows: Callable[..., Page]) -> None:
+    window = windows(server, "m", script=False)
+    window.set_viewport_size(SCREEN)
+    window.goto(server.url + "/say/?community=GH")
+    window.locator("#id_photos").set_input_files({"name": "a.jpg", "mimeType": "image/jpeg", "buffer": build_jpeg()})
+
+    window.get_by_role("link", name="在哪里").click()
+    expect(window.get_by_label("门牌")).to_be_hidden()
+    window.get_by_text("我家里").click()
+    window.get_by_label("门牌").fill("3-201")
+    window.get_by_role("button", name="选好了").click()
+
+    expect(window.get_by_text("照片1")).to_be_visible()
+    assert window.evaluate(HEIGHT) <= SCREEN["height"]
+    window.get_by_label("可以看").check()
+    window.get_by_role("button", name="发给社区").click()
+    expect(window.get_by_text("现在有人身危险吗？")).to_be_visible()
+
+    voice = Voice.objects.latest("pk")
+    assert (voice.spot.path, voice.thread.attachments.count()) == ("BG/GH/3/201/", 1)
+
+
+@pytest.mark.browser
+def test_enter_in_the_telephone_sends_the_report(server: LiveServer, windows: Callable[..., Page]) -> None:
+    window = windows(server, "m")
+    window.goto(server.url + "/say/?community=GH")
+    window.get_by_label("什么事").fill("楼道灯不亮")
+    window.get_by_label("您的电话").press("Enter")
+
+    window.wait_for_url("**/said/**")
 
 
 @pytest.mark.browser

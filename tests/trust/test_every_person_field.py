@@ -22,7 +22,7 @@ RESIDENTS_PAGES = ("/hours/mine/",)  # these must not tell who is on the roll
 REQUIRED_VALUES = {
     "starts": "09:00", "ends": "10:00", "began": "09:00", "ended": "10:00", "shares": "10", "helpers": LIVING,
 }  # fmt: skip
-UNTICKED = {"outsider", "outside", "at_home"}
+UNTICKED = {"outsider", "outside", "at_home", "in_home"}
 
 
 def send_dead_name(ground: Ground, form: Form, field_name: str) -> HttpResponse:

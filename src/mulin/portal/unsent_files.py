@@ -11,7 +11,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any
-from urllib.parse import quote, unquote
+from urllib.parse import unquote
 
 from django.conf import settings
 from django.core.exceptions import BadRequest
@@ -19,7 +19,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile, UploadedFile
 from django.http import HttpRequest
 from django.utils.deprecation import MiddlewareMixin
 
-PREFIX = "unsent_file_"
+from mulin.core.forms.carried_uploads import PREFIX, encode_upload_as_base64
+
 RECORDING = "recording"  # the name of every `RecordingField`
 KEPT_RECORDING = f"{RECORDING}_kept"
 SPARE = 2**16  # bytes of the next request that are left for its field names and boundaries
@@ -55,7 +56,7 @@ def encode_uploads_for_resubmission(request: HttpRequest) -> PackedUploads:
         encoded_files = None
         if size <= free_bytes:
             with suppress(OSError, ValueError):  # the view has closed or moved a file
-                encoded_files = [_encode_upload_as_base64(name, file) for file in files]
+                encoded_files = [encode_upload_as_base64(name, file) for file in files]
 
         if encoded_files:
             free_bytes -= size
@@ -73,13 +74,6 @@ def encode_uploads_for_resubmission(request: HttpRequest) -> PackedUploads:
 def _estimate_base64_upload_size(files: list[UploadedFile]) -> int:
     """Estimate the files' size in base64, with room for their names."""
     return sum((file.size or 0) * 4 // 3 + 4096 for file in files)
-
-
-def _encode_upload_as_base64(name: str, file: UploadedFile) -> str:
-    """Pack an upload into the value of one hidden field: "<field>:<file name>:<content type>:<content>"."""
-    file.seek(0)
-    header_parts = (quote(part or "", safe="") for part in (name, file.name, file.content_type))
-    return ":".join([*header_parts, base64.urlsafe_b64encode(file.read()).decode()])
 
 
 def restore_uploads_from_hidden_fields(request: HttpRequest) -> None:

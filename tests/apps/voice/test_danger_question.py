@@ -8,12 +8,14 @@ from typing import Any
 from uuid import uuid4
 
 import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.voice.actions import alarms, attention, danger_question, intake
 from mulin.apps.voice.models import EmergencyPhones, Voice
 from mulin.apps.voice.personal_data import erase_voice
+from mulin.apps.voice.queries.dispatch_content import list_photos_for_unit
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.jobs.models import Job
 from mulin.operations.tick import run_minute_tick
@@ -22,7 +24,7 @@ from tests.apps.voice.intake_channels import OfficialAccount
 from tests.apps.voice.own_phone import Phone
 from tests.apps.voice.test_urgency import GAS, LAMP, accept_voice, add_words, list_tasks, record_voice, send_alarms
 from tests.browsers import signed_in
-from tests.world import World
+from tests.world import World, build_jpeg
 
 BATTERY = "电池在楼道充电，鼓起来了还有怪味"
 QUESTION = "现在有人身危险吗？"
@@ -150,6 +152,43 @@ def test_recording_alone_is_in_question_until_heard(world: World) -> None:
 
     assert wait_minutes(2) == 1
     attention.record_recordings_heard(number=number, by=world.worker, now=timezone.now())
+    assert "voice.possible_danger" not in list_tasks(world.worker)
+
+
+def report_photo(world: World) -> tuple[Phone, str]:
+    phone = Phone()
+    photo: Any = SimpleUploadedFile("a.jpg", build_jpeg())
+    return phone, phone.report(world, "", photos=photo)
+
+
+def test_silence_about_a_photo_makes_a_task_and_wakes_nobody(world: World, worker: Phone, outbox: Path) -> None:
+    phone, number = report_photo(world)
+    assert QUESTION in phone.text
+
+    wait_minutes(3)
+    assert list_tasks(world.worker) == ["voice.possible_danger"]
+    assert send_alarms(outbox, timezone.now() + timedelta(minutes=30)) == []
+    assert "请查看照片后判断" in worker.open(f"/desk/voice/{number}/").text
+
+    phone.press("有危险")
+    assert [address for address, _text in send_alarms(outbox, timezone.now())] == ["13800000001"]
+
+
+def test_words_after_a_photo_are_asked_about_like_any(world: World, outbox: Path) -> None:
+    _phone, number = report_photo(world)
+    wait_minutes(3)
+    add_words(number, BATTERY)
+
+    assert wait_minutes(3) == 1
+    assert len(send_alarms(outbox, timezone.now() + timedelta(minutes=3))) == 1
+
+
+def test_photo_that_a_worker_has_accepted_needs_no_check(world: World) -> None:
+    _phone, number = report_photo(world)
+    assert not list_photos_for_unit(Voice.objects.all()).exists()
+
+    accept_voice(world, number)
+    wait_minutes(3)
     assert "voice.possible_danger" not in list_tasks(world.worker)
 
 

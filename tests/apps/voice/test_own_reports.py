@@ -27,7 +27,7 @@ from tests.world import World
 def test_reporting_takes_three_presses_from_the_home_page(world: World) -> None:
     phone = Phone().open("/")
     phone.follow("有事找社区")
-    assert len(phone.page.xpath("//*[@required][not(@type='radio')]")) == 1  # the community
+    assert len(phone.page.xpath("//*[@required][not(@aria-required='false')]")) == 1  # the community
     phone.presses += 1  # choosing it
     phone.press("发给社区", words=WORDS, community=str(world.gh.pk))
 

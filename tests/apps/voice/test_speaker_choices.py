@@ -55,17 +55,16 @@ def list_pending_ways() -> set[str]:
 def report_with_messages(world: World, mobile: str = MOBILE) -> tuple[Phone, str]:
     phone = Phone()
     number = phone.report(world, LAMP, phone=mobile)
-    phone.press("接收短信")
     return phone, number
 
 
-def test_form_says_who_reads_and_ticks_no_consent(world: World) -> None:
+def test_form_says_who_reads_and_gives_no_consent_unasked(world: World) -> None:
     phone = Phone().open("/say/")
-    assert NOTICE in phone.text
+    assert "会去掉话里的姓名、门牌和电话" in phone.text
 
     phone.report(world, LAMP, phone=MOBILE)
     choices = Voice.objects.values_list("words_for_unit", "unit_may_call", "wants_sms", "words_public", "spot")
-    assert choices.get() == (True, False, False, False, None)
+    assert choices.get() == (True, False, True, False, None)
 
 
 @pytest.mark.parametrize(("channel", "was_told"), [("counter", True), ("phone", True), ("box", False)])
@@ -106,13 +105,13 @@ def test_chosen_estate_stands_before_the_location(world: World) -> None:
 def test_consent_to_a_call_needs_a_telephone_and_can_be_ended(world: World) -> None:
     phone = Phone()
     phone.report(world, LAMP, unit_may_call="on")
-    assert "请填写电话，或取消勾选" in phone.text
+    assert not Voice.objects.get().unit_may_call
 
-    phone.press("发给社区", phone=MOBILE)
-    assert Voice.objects.get().unit_may_call
+    phone.report(world, LAMP, unit_may_call="on", phone=MOBILE)
+    assert Voice.objects.latest("pk").unit_may_call
 
     phone.press("改为不给看")
-    assert not Voice.objects.get().unit_may_call
+    assert not Voice.objects.latest("pk").unit_may_call
 
 
 @pytest.mark.parametrize(("door", "where"), [("3-201", "厨房"), ("9-101", "9-101 厨房")])

@@ -24,6 +24,7 @@ class RecordingInput(forms.FileInput):
     template_name = "django/forms/widgets/recording.html"
     kept = b""  # the valid recording to carry over; `RecordingField.clean` sets it
     send_label: str | Promise = ""
+    stop_label: str | Promise = _("点击结束录音")
     is_compact = False
 
     def value_from_datadict(self, data: Mapping[str, Any], files: Any, name: str) -> bytes | None:
@@ -52,6 +53,7 @@ class RecordingInput(forms.FileInput):
             "seconds": audio.MAX_SECONDS,
             "kept": kept_base64,
             "send_label": self.send_label,
+            "stop_label": self.stop_label,
             "kept_type": kept_type,
             "is_compact": self.is_compact,
             "start_label": pgettext("button", "录音") if self.is_compact else _("点击开始录音"),

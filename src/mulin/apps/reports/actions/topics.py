@@ -14,7 +14,6 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.reports.models import Topic
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.rules.text_cleaning import is_media_placeholder
 from mulin.core import jobs
 from mulin.core.jobs.kinds import Text
 from mulin.core.jobs.models import Job
@@ -62,7 +61,7 @@ def cluster_recent_voices(now: datetime) -> tuple[list[TopicCluster], list[Voice
     """Cluster the last year's residents' reports (voices); return clusters, reports and place names by path."""
     recent_voices = Voice.objects.filter(heard_at__gte=now - CLUSTERED_PERIOD, words__shredded_at=None)
     recent_voices = recent_voices.exclude(state__in=Voice.GONE).select_related("words").order_by("pk")
-    voices = [voice for voice in recent_voices.iterator() if not is_media_placeholder(voice.unmasked_words)]
+    voices = [voice for voice in recent_voices.iterator() if not voice.has_no_words]
 
     place_names = dict(Place.objects.standing().filter(kind__in=_NAMED_PLACE_KINDS).values_list("path", "name"))
     gazetteer = Gazetteer({path: [name] for path, name in place_names.items()}) if place_names else None

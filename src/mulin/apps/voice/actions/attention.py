@@ -20,7 +20,7 @@ from mulin.apps.voice.queries.emergency_phones import DUTY
 from mulin.apps.voice.queries.urgency import TIME_TO_TAKE
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
 from mulin.apps.voice.rules.deadlines import FIRST_RESPONSE_TIME
-from mulin.apps.voice.rules.text_cleaning import is_recording_placeholder
+from mulin.apps.voice.rules.text_cleaning import is_photo_placeholder, is_recording_placeholder
 from mulin.core import gate
 from mulin.core.danger.reading import DangerSign, read_danger
 from mulin.core.danger.words import Danger
@@ -82,7 +82,7 @@ def ask_about_danger(voice: Voice, kind: Danger, now: datetime) -> None:
     """Ask whether somebody is in danger now, unless an alarm is open; more words do not give more time to answer."""
     if voice.danger_since:
         return
-    if not voice.is_danger_in_question:
+    if not voice.is_danger_in_question or voice.is_only_photo_in_question:
         _update_voice(voice, danger_question=Question.ASKED, danger_asked_at=now, possible_danger=kind)
     elif kind is not Danger.STATED:
         _update_voice(voice, possible_danger=kind)
@@ -90,7 +90,8 @@ def ask_about_danger(voice: Voice, kind: Danger, now: datetime) -> None:
 
 def _request_call_at_once(voice: Voice, kind: Danger, now: datetime, *, with_message: bool = True) -> None:
     """Have a worker check a possible danger whose writer has no page on which to be asked."""
-    if voice.danger_since or voice.danger_question == Question.UNANSWERED:
+    was_call_requested = voice.danger_question == Question.UNANSWERED and not voice.is_only_photo_in_question
+    if voice.danger_since or was_call_requested:
         return
     _update_voice(voice, danger_question=Question.UNANSWERED, danger_asked_at=now, possible_danger=kind)
     if with_message:
@@ -115,6 +116,8 @@ def note_first_words(voice: Voice, text: str, *, recording: bool, urgent: bool, 
         _check_first_possible_danger(voice, sign.kind, now)
     elif voice.only_aloud and not voice.by_another_hand:
         ask_about_danger(voice, Danger.STATED, now)
+    elif is_photo_placeholder(voice.unmasked_words) and not voice.by_another_hand:
+        _update_voice(voice, danger_question=Question.ASKED, danger_asked_at=now)
 
     if recording:
         _update_voice(voice, unheard_since=now)
@@ -177,7 +180,7 @@ def repeat_alarm_at_new_place(voice: Voice, now: datetime) -> None:
     """Tell the duty worker of the community to which an urgent or unchecked report was passed."""
     if voice.danger:
         open_danger(voice, voice.danger, now, with_alarm=True)
-    elif voice.danger_question == Question.UNANSWERED:
+    elif voice.danger_question == Question.UNANSWERED and not voice.is_only_photo_in_question:
         queue_call_request(voice, now)
 
 

@@ -56,7 +56,7 @@ def set_voice_publication_consent(*, number: str, public: bool, by: Viewer, now:
         # A recording identifies its speaker.
         if public and voice.only_aloud:
             raise Refusal(_("录音可能暴露身份，不能公开。"))
-        if public and voice.is_me_too:
+        if public and voice.has_no_words:
             raise Refusal(_("这条反映没有原话，无需公开。"))
         if public:
             require_guardian_consent(voice.speaker, now, number)

@@ -63,6 +63,7 @@ def deny_danger(*, number: str, by: Viewer, now: datetime, seen: int | None = No
 def request_calls_after_silence(*, now: datetime) -> int:
     """Tell the duty worker to check each report whose question got no answer in time; return how many.
 
+    Silence about a photo without words makes only the task, and none if a worker has dealt with the report.
     Safe to repeat.
     """
     is_time_up = Q(danger_asked_at__lte=now - TIME_TO_ANSWER)
@@ -70,8 +71,12 @@ def request_calls_after_silence(*, now: datetime) -> int:
     overdue = Voice.objects.filter(is_time_up | was_clock_set_back, danger_question=Question.ASKED)
     count = 0
     for voice in overdue.exclude(state__in=Voice.GONE).order_by("pk"):
+        unchanged_voice = overdue.filter(pk=voice.pk)
         with transaction.atomic():
-            if overdue.filter(pk=voice.pk).update(danger_question=Question.UNANSWERED):
+            if voice.is_only_photo_in_question:
+                was_seen = voice.state != Voice.State.WAITING
+                unchanged_voice.update(danger_question="" if was_seen else Question.UNANSWERED)
+            elif unchanged_voice.update(danger_question=Question.UNANSWERED):
                 queue_call_request(voice, now)
                 count += 1
     return count

@@ -43,6 +43,7 @@ from mulin.apps.voice.rules.deadlines import FIRST_RESPONSE_TIME
 from mulin.apps.voice.rules.text_cleaning import (
     RECORDING_PLACEHOLDER,
     clean_limited_text,
+    format_photo_placeholder,
     format_recording_placeholder,
     strip_unstorable_characters,
 )
@@ -253,7 +254,7 @@ def record_voice(
     The response time runs from `now`, not from `heard_at`. Repeating a `key` records nothing and returns the same
     receipt.
 
-    - `words` may be empty if there is a `recording`, or if a photo or recording will arrive later. For the latter the
+    - `words` may be empty if there is a `recording` or a photo, or if one will arrive later. For the latter the
       caller passes `name_file`, a function that makes a placeholder text from the voice's number.
     - `place` is the speaker's door or community, and decides who works on the voice. `where` locates the problem.
     - `words_for_unit` means the speaker was told that the unit reads the words without names, doors and telephones.
@@ -272,8 +273,10 @@ def record_voice(
         The recording is invalid.
     """
     checked_recording = recordings.validate_optional_audio_recording(recording)
-    will_file_follow = name_file is not None
-    text, heard_time = _clean_first_words(words, heard_at, now, has_file=bool(checked_recording) or will_file_follow)
+    if photos and not checked_recording:
+        name_file = name_file or format_photo_placeholder
+    has_file = bool(checked_recording) or name_file is not None
+    text, heard_time = _clean_first_words(words, heard_at, now, has_file=has_file)
     report = _Report(
         speaker=speaker, text=text, place=follow_merged_place(place), words_public=words_public and bool(text)
     )

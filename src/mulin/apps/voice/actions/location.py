@@ -79,15 +79,19 @@ def parse_problem_location(
     *,
     home: Place,
     at_home: bool = False,
+    shows_door: bool = True,
     door: str = "",
     on: date | None = None,
     typist: Viewer = gate.ANONYMOUS,
 ) -> ProblemLocation:
     """Build a problem's location from a resident's description, using their home or typed door as context.
 
-    `at_home` means the problem is in the speaker's home, and the speaker agrees that the unit sees the door.
+    `at_home` means the problem is in the speaker's home, and `shows_door` that she lets the unit see the door.
     A late entry gives its day as `on`, and the `typist` is asked about a place that has been renumbered since.
     """
+    if at_home and not shows_door:
+        building = coarsen_place_to_building(home) if home.kind == Kind.DOOR else None
+        return ProblemLocation(text, building, for_unit=True, at_home=True)
     if at_home:
         place = home if home.kind == Kind.DOOR else None
         typed_door = "" if place else door
@@ -118,12 +122,8 @@ def locate_problem_at_home(
 
     If `home` is no registered door, `door` is her address as typed and `near` the building or estate, if known.
     """
-    surroundings = coarsen_place_to_building(home) if home.kind == Kind.DOOR else near
-    if not shows_door:
-        return ProblemLocation(words, surroundings, for_unit=True, at_home=True)
-
-    location = parse_problem_location(words, home=home, at_home=True, door=door)
-    return replace(location, place=location.place or surroundings)
+    location = parse_problem_location(words, home=home, at_home=True, shows_door=shows_door, door=door)
+    return replace(location, place=location.place or (near and coarsen_place_to_building(near)))
 
 
 def erase_voice_location(voice: Voice) -> None:
@@ -134,8 +134,20 @@ def erase_voice_location(voice: Voice) -> None:
     voice.save(update_fields=[*columns])
 
 
-def set_voice_location(*, number: str, text: str, at_home: bool, by: Viewer, now: datetime) -> Voice:
-    """Record the problem location that a speaker gave when asked, for the unit; the voice's words stay unchanged."""
+def set_voice_location(
+    *,
+    number: str,
+    text: str,
+    at_home: bool,
+    by: Viewer,
+    now: datetime,
+    shows_door: bool = True,
+    unit_may_call: bool | None = None,
+) -> Voice:
+    """Record the problem location that a speaker gave when asked, for the unit; the voice's words stay unchanged.
+
+    Her consent to a call stays as it is if `unit_may_call` is None.
+    """
     with voice_transaction(number, by=by, now=now) as writer:
         voice = lock_voice(number)
         gate.require_permission(by, "voice.record", voice)
@@ -144,12 +156,19 @@ def set_voice_location(*, number: str, text: str, at_home: bool, by: Viewer, now
         home = voice.place
         if home.kind != Kind.DOOR:  # the voice has no door, but the speaker's record may
             home = get_speaker_home(voice, by)
-        location = parse_problem_location(text.strip(), home=home, at_home=at_home, door=voice.address)
+        if at_home:
+            location = locate_problem_at_home(
+                text.strip(), home=home, door=voice.address, near=voice.spot, shows_door=shows_door
+            )
+        else:
+            location = parse_problem_location(text.strip(), home=home)
         if not location.words and location.place is None:
             raise Refusal(_("请填写位置。"))
 
         columns = {**location.to_voice_fields(), "lat_e7": voice.lat_e7, "lon_e7": voice.lon_e7}  # a map point stays
         columns["address"] = voice.address or location.address[:_MAX_ADDRESS_LENGTH]
+        if unit_may_call is not None:
+            columns["unit_may_call"] = unit_may_call and not voice.confidential
         for name, value in columns.items():
             setattr(voice, name, value)
         voice.save(update_fields=[*columns])

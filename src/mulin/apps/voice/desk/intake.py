@@ -30,6 +30,7 @@ from mulin.apps.voice.desk.lost_receipts import find_requested_restore, prefill_
 from mulin.apps.voice.desk.speaker_lookup import Unclear, identify_speaker
 from mulin.apps.voice.forms import IntakeForm
 from mulin.apps.voice.forms.fields import TELL_SPEAKER_WHO_READS
+from mulin.apps.voice.forms.intake import prefill_home_visit
 from mulin.apps.voice.forms.lost_receipts import ReentryForm
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.paper import build_receipt_disclosure, build_receipt_url, render_receipts_pdf
@@ -126,9 +127,8 @@ def _prefill_form_from_mistyped_voice(voice: Voice) -> dict[str, Any]:
         "for_whom": spoken_for.name if spoken_for else "",
         "words": voice.shown_words,
         "where": voice.where,
-        "at_home": voice.spot is not None and voice.spot == voice.place,
+        **prefill_home_visit(voice),
         "phone": voice.speaker_phone,
-        "unit_may_call": voice.unit_may_call,
         "wants_sms": voice.wants_sms,
     }
 
@@ -199,6 +199,7 @@ def save_intake_form(
                 data["where"],
                 home=named_place,
                 at_home=data["at_home"],
+                shows_door=data["shows_door"],
                 door=unknown_door,
                 on=data["heard_on"],
                 typist=viewer,
@@ -206,7 +207,7 @@ def save_intake_form(
             heard_at=_compute_voice_received_time(form, now),
             words_public=data.get("words_public") == "yes",
             words_for_unit=words_for_unit,
-            unit_may_call=data.get("unit_may_call", False),
+            unit_may_call=bool(data["unit_may_call"]),
             wants_sms=data.get("wants_sms", False),
             with_slip=False,
             stack=stack,

@@ -26,7 +26,7 @@ from mulin.apps.voice.desk.matter_forms import MAX_LISTED_MATTERS, group_matter_
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.desk.tickets import build_ticket_actions
 from mulin.apps.voice.forms import LocateForm, OpenMatterForm, TransferVoiceForm, build_single_textarea_form
-from mulin.apps.voice.forms.intake import build_public_textarea_form
+from mulin.apps.voice.forms.intake import build_public_textarea_form, prefill_home_visit
 from mulin.apps.voice.forms.matter_handling import ChooseMatterForm
 from mulin.apps.voice.group_replies import is_pasted_from_group
 from mulin.apps.voice.models import Matter, Voice
@@ -362,7 +362,7 @@ class VoiceActions:
                 lambda form: location.set_voice_location(
                     number=self.number, by=self.viewer, now=self.now, **form.cleaned_data
                 ),
-                partial(LocateForm, initial={"text": self.voice.shown_where}),
+                partial(LocateForm, initial={"text": self.voice.shown_where, **prefill_home_visit(self.voice)}),
                 guard=partial(require_active_voice, self.voice),
                 button=_("保存"),
                 icon="map-pin",

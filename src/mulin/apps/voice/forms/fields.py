@@ -126,6 +126,19 @@ class LocationField(forms.CharField):
             clean_limited_text(value, MAX_LOCATION_LENGTH)
 
 
+class ContactChoiceField(forms.TypedChoiceField):
+    """The one choice whether whoever comes may see a speaker's door and telephone; None until it is answered."""
+
+    widget = forms.RadioSelect
+
+    def __init__(self, **kwargs: Any) -> None:
+        kwargs.setdefault("label", _("给上门的人看吗？"))
+        choices = [("yes", _("可以看")), ("no", _("不给看"))]
+        super().__init__(
+            choices=choices, coerce=lambda answer: answer == "yes", empty_value=None, required=False, **kwargs
+        )
+
+
 class UnitField(forms.ChoiceField):
     """A choice among the units that can be assigned at a place, nearest first."""
 

@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.voice.forms.fields import (
     UNIT_CAN_READ_NOTICE,
     UNIT_READS_WORDS_NOTICE,
+    ContactChoiceField,
     LocationField,
     NameField,
     PublicWordsField,
@@ -18,12 +19,11 @@ from mulin.apps.voice.forms.fields import (
     build_resident_photos_field,
     format_identical_voices_label,
 )
-from mulin.apps.voice.models import Channel, VoiceKind
-from mulin.apps.voice.queries.speaker_choices import has_sms_gateway
+from mulin.apps.voice.models import Channel, Voice
+from mulin.apps.voice.queries.speaker_choices import has_sms_gateway, is_door_shown_to_unit
 from mulin.core.forms.fields import DayField, PhoneField, TokenForm
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.forms.recording_field import (
-    CompactRecordingInput,
     RecordingField,
     TextareaBesideRecording,
     make_text_optional_with_audio,
@@ -32,7 +32,7 @@ from mulin.core.people.forms.disambiguation import LONGEST_ANSWER
 from mulin.core.people.forms.person_field import PersonField
 from mulin.core.places.fields import DoorField
 from mulin.core.places.form_mixins import offer_communities_of_any_day
-from mulin.core.places.models import Kind, Place
+from mulin.core.places.models import Place
 
 # The channels that a worker chooses from when typing a voice in; the others are set where the voice arrives.
 STAFF_RECORDED_CHANNELS = (
@@ -57,123 +57,38 @@ def require_door_for_home_problem(form: forms.Form, data: dict[str, Any]) -> dic
     return data
 
 
-class ResidentVoiceForm(TokenForm):
-    """The form in which a resident submits a voice; a `known` resident is not asked for name and address."""
+class HomeVisitForm(forms.Form):
+    """A worker's two questions to a speaker: is the problem in her home, and may whoever comes see door and telephone?
 
-    MORE_OPTIONS = ("name", "door", "at_home", "words_public", "urgent", "kind")
+    It cleans to `at_home`, `shows_door` and `unit_may_call`, which is None if she was not asked. A paper form and the
+    pages of earlier versions post the two consents apart, as `at_home` and `unit_may_call`.
+    """
 
-    words = WordsField(
-        label=_("您要反映的事"),
-        widget=TextareaBesideRecording(attrs={"rows": 4, "placeholder": _("写一句话，或者录音")}),
-        error_messages={"required": _("请写一句话，或者录音。")},
-    )
-    recording = RecordingField(widget=CompactRecordingInput, help_text="")
-    photos = build_resident_photos_field()
-    community = forms.ModelChoiceField(
-        label=_("您住在哪个社区"),
-        queryset=Place.objects.none(),
-        empty_label=_("选择社区"),
-        error_messages={"required": _("请选择社区。")},
-    )
-    estate = forms.CharField(label=_("小区"), required=False, max_length=120, widget=forms.Select)
-    where = LocationField(
-        label=_("在哪里"), help_text="", widget=forms.TextInput(attrs={"placeholder": _("如：3幢门口")})
-    )
-    phone = PhoneField(label=_("您的电话"), autocomplete="tel")
-    unit_may_call = forms.BooleanField(label=_("上门人员可以打给我"), required=False)
-    name = NameField(label=_("您的称呼"), required=False, max_length=120)
-    door = DoorField(
-        label=_("您家的门牌"), required=False, dictated=True, widget=forms.TextInput(attrs={"placeholder": "3-201"})
-    )
-    at_home = forms.BooleanField(label=_("问题在我家中，可以告知门牌"), required=False)
-    words_public = forms.BooleanField(label=_("我同意公开我的原话"), required=False)
-    urgent = forms.BooleanField(label=URGENT_LABEL, required=False)
-    kind = forms.ChoiceField(
-        label=_("反映类型"), choices=VoiceKind.choices, initial=VoiceKind.COMPLAINT, required=False
-    )
-
-    def __init__(self, *args: Any, communities: Any, known: bool = False, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        make_text_optional_with_audio(self, "words")
-        if known:
-            for name in ("community", "door", "name", "phone"):
-                del self.fields[name]
-        else:
-            self.fields["community"].queryset = communities  # type: ignore[attr-defined]
-            self.fields["community"].required = not self.initial.get("community")
-            if len(communities) == 1:
-                self.fields["community"].widget = forms.HiddenInput()
-        self._offer_estates(communities)
-
-    def _offer_estates(self, communities: Any) -> None:
-        """Offer the estates and hamlets of the resident's community, if that is known and has several."""
-        posted_pk = self.data.get("community")
-        posted_community = next((community for community in communities if str(community.pk) == posted_pk), None)
-        community = posted_community or self.initial.get("community")
-        estates = Place.objects.standing().filter(kind__in=[Kind.COMPOUND, Kind.HAMLET]).order_by("path")
-        self.estates = {estate.path: estate for estate in estates.filter(parent=community)} if community else {}
-        if len(self.estates) < 2:
-            del self.fields["estate"]
-            return
-
-        choices = [(path, estate.title) for path, estate in self.estates.items()]
-        self.fields["estate"].widget.choices = [("", _("选择小区")), *choices]
-
-    @property
-    def asks_community(self) -> bool:
-        """Return whether the resident has to choose a community."""
-        return "community" in self.fields and not self["community"].is_hidden and self.settled_community is None
-
-    @property
-    def place_choices(self) -> list[forms.BoundField]:
-        """Return the lists that stand before the problem's location."""
-        community = [self["community"]] if self.asks_community else []
-        estate = [self["estate"]] if "estate" in self.fields else []
-        return community + estate
-
-    @property
-    def file_fields(self) -> list[forms.BoundField]:
-        return [self["recording"], self["photos"]]
-
-    @property
-    def more_options(self) -> list[forms.BoundField]:
-        return [field for field in self.visible_fields() if field.name in self.MORE_OPTIONS]
-
-    @property
-    def shows_more_options(self) -> bool:
-        """Return whether a folded field has an error, or a value that the resident should see again."""
-        return any(field.errors or (field.value() and field.name != "kind") for field in self.more_options)
-
-    @property
-    def settled_community(self) -> Place | None:
-        """Return the community that the page already knew, unless the resident has chosen another."""
-        community: Place | None = self.initial.get("community")
-        if "community" not in self.fields or community is None:
-            return None
-
-        chosen_pk = self["community"].value()
-        if chosen_pk and str(chosen_pk) != str(community.pk):
-            return None
-        return community
-
-    def clean_community(self) -> Place | None:
-        """Take the community that the page already knew if the resident chose none."""
-        community: Place | None = self.cleaned_data["community"] or self.initial.get("community")
-        return community
-
-    def clean_kind(self) -> str:
-        return str(self.cleaned_data["kind"] or VoiceKind.COMPLAINT)
+    in_home = forms.BooleanField(label=_("问题在本人家中"), required=False)
+    contact = ContactChoiceField(label=_("门牌和电话给上门的人看吗？"))
+    at_home = forms.BooleanField(required=False, widget=forms.HiddenInput)
+    unit_may_call = forms.BooleanField(required=False, widget=forms.HiddenInput)
 
     def clean(self) -> dict[str, Any]:
-        """Put the chosen estate before the location, and require the door and telephone that are to be passed on."""
+        """Require an answer to the one choice for a problem at home, and let it decide both consents."""
         data = super().clean() or {}
-        estate = self.estates.get(data.get("estate", ""))
-        if estate and "where" in data and estate.name not in data["where"]:
-            data["where"] = estate.name + data["where"]
+        is_in_home = data.pop("in_home", False)
+        contact = data.pop("contact", None)
+        if is_in_home and contact is None:
+            self.add_error("contact", _("问题在本人家中，请询问本人后选择。选“不给看”的，由社区约定上门时间。"))
 
-        if data.get("unit_may_call") and data.get("phone") == "":
-            self.add_error("phone", _("请填写电话，或取消勾选“上门人员可以打给我”。"))
-        return require_door_for_home_problem(self, data)
+        has_door_consent = data.get("at_home", False)
+        data["at_home"] = is_in_home or has_door_consent
+        data["shows_door"] = has_door_consent if contact is None else contact
+        data["unit_may_call"] = (data.get("unit_may_call") or None) if contact is None else contact
+        return data
+
+
+def prefill_home_visit(voice: Voice) -> dict[str, Any]:
+    """Return a `HomeVisitForm`'s initial values as a report has them."""
+    if voice.unit_may_call or is_door_shown_to_unit(voice):
+        return {"in_home": voice.at_home, "contact": "yes"}
+    return {"in_home": voice.at_home, "contact": "no" if voice.at_home else ""}
 
 
 class ReceiptForm(forms.Form):
@@ -244,7 +159,7 @@ class SpeakerField(NameField, PersonField):
     """A person field in which an unknown name registers a resident; `desk.speaker_lookup` resolves it."""
 
 
-class IntakeForm(TokenForm):
+class IntakeForm(TokenForm, HomeVisitForm):
     """The staff form for recording voices in a row; community, date and channel carry over to the next one."""
 
     community = forms.ModelChoiceField(
@@ -276,10 +191,8 @@ class IntakeForm(TokenForm):
     )
     words = WordsField(label=_("诉求内容"), widget=forms.TextInput)
     where = LocationField(help_text="", widget=forms.TextInput(attrs={"placeholder": _("3 幢楼下")}))
-    at_home = forms.BooleanField(label=_("问题在本人家中，同意告知上门人员"), required=False)
     urgent = forms.BooleanField(label=_("紧急"), required=False)
     phone = PhoneField()
-    unit_may_call = forms.BooleanField(label=_("同意上门人员来电"), required=False)
     wants_sms = forms.BooleanField(label=_("愿意接收短信"), required=False)
     person = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)
     for_person = forms.CharField(required=False, max_length=LONGEST_ANSWER, widget=forms.HiddenInput)

@@ -19,7 +19,7 @@ from mulin.apps.voice.forms.fields import (
     UnitTextField,
     format_identical_voices_label,
 )
-from mulin.apps.voice.forms.intake import LinkVoiceForm
+from mulin.apps.voice.forms.intake import HomeVisitForm, LinkVoiceForm
 from mulin.apps.voice.queries.categories import CategorySuggestion, get_current_category_names
 from mulin.apps.voice.queries.routes import UnitSuggestion
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
@@ -555,8 +555,8 @@ class TransferVoiceForm(forms.Form):
         self.fields["community"].queryset = communities  # type: ignore[attr-defined]
 
 
-class LocateForm(forms.Form):
+class LocateForm(HomeVisitForm):
     """A form for a problem's location as the speaker gave it to a worker."""
 
     text = LocationField(help_text=_("承办单位能看到此栏，请先征得反映人同意。"))
-    at_home = forms.BooleanField(label=_("问题在反映人家中，本人同意告知上门人员"), required=False)
+    field_order = ("text",)

@@ -58,6 +58,7 @@ class PrintSheetsForm(forms.Form):
 class VoiceSheetForm(IntakeForm):
     """The intake form for a voice written on the paper sheet 有事找社区; the channel is always paper."""
 
+    at_home = forms.BooleanField(label=_("问题在本人家中，同意告知上门人员"), required=False)
     words_public = forms.ChoiceField(label=_("原话是否可以公开"), choices=YES_NO, initial="no")
     field_order = ("community", "heard_on", "door", "name", "phone", "words", "where", "at_home", "words_public")
 
@@ -65,7 +66,7 @@ class VoiceSheetForm(IntakeForm):
         super().__init__(*args, **kwargs)
         for name in ("channel", "for_whom", "for_person"):
             del self.fields[name]
-        for name in ("unit_may_call", "wants_sms"):  # the paper does not ask
+        for name in ("in_home", "contact", "unit_may_call", "wants_sms"):  # the paper does not ask
             self.fields.pop(name, None)
 
 

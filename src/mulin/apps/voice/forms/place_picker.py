@@ -37,6 +37,7 @@ class PlacePicker(forms.Widget):
     template_name = "voice/place_picker.html"
     use_fieldset = True
     community_path = ""
+    first_area = ""  # the path of the area that is open while nothing is picked
     home_label: str | Promise = ""
     door_placeholder: str | Promise = _("如：2单元302")
 
@@ -58,10 +59,13 @@ class PlacePicker(forms.Widget):
 
     def get_context(self, name: str, value: Any, attrs: dict[str, Any] | None) -> dict[str, Any]:
         """Add the community's areas and the answers to the widget's context."""
+        answers = value or PickerAnswers()
+        answers = answers._replace(area=answers.area or self.first_area)
+
         context = super().get_context(name, None, attrs)
         context["widget"] |= {
             "areas": self.areas,
-            "answers": value or PickerAnswers(),
+            "answers": answers,
             "elsewhere": ELSEWHERE,
             "home_label": self.home_label,
             "door_placeholder": self.door_placeholder,
@@ -101,7 +105,7 @@ class PlacePickerField(forms.Field):
     def to_python(self, value: Any) -> PickedPlace:
         """Return the picked place, without the answers in parts that were hidden, or that are no longer offered."""
         answers = value or PickerAnswers()
-        is_home = bool(answers.home and self.widget.home_label)
+        is_home = answers.home == "on" and bool(self.widget.home_label)
         door = collapse_whitespace(answers.door) if is_home else ""
 
         area = next((area for area in self.widget.areas if area.place.path == answers.area), None)

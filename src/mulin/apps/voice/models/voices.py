@@ -9,7 +9,7 @@ from django.db import models
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.rules.text_cleaning import is_recording_placeholder
+from mulin.apps.voice.rules.text_cleaning import is_media_placeholder, is_recording_placeholder
 from mulin.apps.voice.rules.tickets import hide_confidential_caller, mask_caller_identity
 from mulin.core.danger.words import Danger
 from mulin.core.db.choices import CurrentChoices
@@ -260,6 +260,11 @@ class Voice(models.Model):
         """Return whether the speaker only pressed 我也遇到了 on a matter, and wrote no words."""
         return self.source_key.startswith(self.ME_TOO_SOURCE)
 
+    @property
+    def has_no_words(self) -> bool:
+        """Return whether the text is only a placeholder, as for a recording or a photo, with nothing to quote."""
+        return is_media_placeholder(self.unmasked_words)
+
     def find_recording(self) -> object:
         """Return the uuid of the recording sent with the original voice, or None."""
         return self.thread.attachments.filter(role="said_aloud").values_list("uuid", flat=True).first()
@@ -281,6 +286,11 @@ class Voice(models.Model):
         """Return whether the report may be about a danger, and nobody has said yet whether it is."""
         is_open = self.danger_question in self.OPEN_QUESTIONS
         return is_open and self.state not in self.GONE
+
+    @property
+    def is_only_photo_in_question(self) -> bool:
+        """Return whether danger is in question only because a photo came without words, which is no sign of one."""
+        return self.is_danger_in_question and not self.possible_danger
 
     @property
     def needs_attention(self) -> bool:

@@ -14,6 +14,10 @@ from mulin.core.places.queries import coarsen_place_to_building, find_place_by_a
 from mulin.core.places.table import COMPOUNDS
 
 
+def is_rural(area: Place) -> bool:
+    return area.kind in {Kind.HAMLET, Kind.VILLAGE}
+
+
 class Area(NamedTuple):
     """An estate or hamlet with its buildings, or a community with those that lie in none."""
 
@@ -22,7 +26,7 @@ class Area(NamedTuple):
 
     @property
     def is_rural(self) -> bool:
-        return self.place.kind in {Kind.HAMLET, Kind.VILLAGE}
+        return is_rural(self.place)
 
 
 def list_areas(community_path: str) -> list[Area]:
@@ -80,7 +84,7 @@ class PickedPlace:
         if self.area is None:
             return self.words
 
-        is_urban_yard = self.is_yard and not Area(self.area, []).is_rural
+        is_urban_yard = self.is_yard and not is_rural(self.area)
         return f"{self.area.name}院子里" if is_urban_yard else self.area.name
 
     @property

@@ -62,6 +62,10 @@ def format_me_too_placeholder(matter_number: str) -> str:
     return f"{ME_TOO_PREFIX}{matter_number}）"
 
 
+def is_photo_placeholder(text: str) -> bool:
+    return re.fullmatch(rf"{PHOTO_PREFIX}[A-Za-z0-9-]+）", text) is not None
+
+
 def is_media_placeholder(text: str) -> bool:
     """Return whether a text is only the placeholder for a recording, a photo or 我也遇到了, and nobody's words.
 

@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.calling import find_person_refusing_calls
+from mulin.apps.voice.queries.picked_place import PickedPlace, is_rural
 from mulin.apps.voice.queries.speaker_home import get_speaker_home
 from mulin.core.gate import Viewer
 from mulin.core.i18n.date_formats import format_act_moment
@@ -109,6 +110,23 @@ def rate_silent_count(rate: str, silent: int, *, for_staff: bool) -> str:
     if rate == "satisfied" and not for_staff:
         return _("未评满意度 %(n)s 件") % {"n": silent}
     return _("未评价 %(n)s 件") % {"n": silent}
+
+
+@register.simple_tag
+def picked_place_label(picked: PickedPlace) -> str:
+    """Name what a resident chose in the place picker: 桂花北院 3幢, or 我家里：桂花北院 3幢 302."""
+    area = picked.area
+    if picked.building:
+        place = picked.building.title_with_area if picked.building.is_in_estate else picked.building.own_title
+    elif area and picked.is_yard and not is_rural(area):
+        place = f"{area.title} {_('院子里')}"
+    else:
+        place = area.title if area else picked.words
+
+    if not picked.is_home:
+        return place
+    door = picked.door.removeprefix(picked.building.name) if picked.building else picked.door
+    return _("我家里：%(address)s") % {"address": f"{place} {door}".strip()}
 
 
 @register.simple_tag

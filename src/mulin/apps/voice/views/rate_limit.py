@@ -17,11 +17,11 @@ DAY = timedelta(days=1)
 
 
 def _get_submitted_content(form: forms.Form) -> str:
-    """Return a form's text followed by the hash of its recording, by which a repeat is recognised."""
+    """Return a form's text followed by the hash of its recording and the sizes of its photos, to recognise a repeat."""
     words: str = form.cleaned_data.get("words") or form.cleaned_data.get("text", "")
     if recording := form.cleaned_data.get("recording"):
         words += recording.sha256
-    return words
+    return words + "".join(f" {photo.size}" for photo in form.cleaned_data.get("photos", ()))
 
 
 def _consume_daily_attempt(request: Request, content: str, now: datetime) -> bool:

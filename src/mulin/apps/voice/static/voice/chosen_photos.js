@@ -7,7 +7,6 @@
   const input = document.getElementById(box.dataset.chosenPhotos);
   try { new DataTransfer(); } catch { return; } // iPhones before 14.5 cannot fill a file input
   let chosen = [];
-  box.parentElement.classList.add("has-previews");
 
   async function draw(file, canvas) {
     const picture = await createImageBitmap(file);
