@@ -102,6 +102,14 @@ def test_those_who_signed_up_are_not_moved_into_too_small_a_room(world: World) -
     with pytest.raises(Refusal, match="小间只能容纳 2 人，已有 3 人报名"):
         dates.reschedule_activity_occasion(order=1, to=plan, why="装修", **build_action_arguments(outing))
 
+    whole_day = {"day": plan.starts.date(), "room": plan.room, "why": "装修"}
+    with pytest.raises(Refusal, match="小间只能容纳 2 人，已有 3 人报名"):
+        dates.move_or_cancel_activity_day(**whole_day, **build_action_arguments(outing))
+
+    further_date = build_occasion_plan("2027-03-08 14:00", room=plan.room)
+    with pytest.raises(Refusal, match="小间只能容纳 2 人，已有 3 人报名"):
+        dates.add_occasions_to_activity(when=[further_date], **build_action_arguments(outing))
+
 
 def test_without_a_draw_the_room_fills_to_its_last_seat(world: World) -> None:
     room = add_room("小间", seats=4)

@@ -214,6 +214,8 @@ def add_occasions_to_activity(
             return
 
         require(when, _("请填写日期和起止时间。"))
+        for room in dict.fromkeys(plan.room for plan in when):
+            _require_seats_for_sign_ups(locked.activity, room)
         sign_up_deadline.bring_sign_up_deadline_forward(locked, min(plan.starts for plan in when))
 
         last_order = locked.activity.occasions.aggregate(last=Max("order"))["last"] or 0
@@ -251,6 +253,8 @@ def _apply_occasion_move(locked: ActivityTransaction, occasion: Occasion, plan: 
     old_start = occasion.starts_at
 
     require_occasion_movable(occasion)
+    if plan.room != occasion.room or occasion.cancelled:  # a cancelled date's room has not limited the sign-ups
+        _require_seats_for_sign_ups(activity, plan.room)
     sign_up_deadline.bring_sign_up_deadline_forward(locked, plan.starts)
     _validate_occasion(activity, plan, now)
     _require_rooms_free(activity, [plan], list(activity.occasions.exclude(pk=occasion.pk).select_related("room")))
@@ -294,10 +298,9 @@ def _notify_removed_helpers(
     locked.notify_people((helper.person, reference, text) for helper in removed_helpers)
 
 
-def _require_seats_in_new_room(activity: Activity, occasion: Occasion, plan: OccasionPlan) -> None:
+def _require_seats_for_sign_ups(activity: Activity, room: Facility | None) -> None:
     """Refuse a room too small for those who signed up; a set number of places is checked with the plan."""
-    room = plan.room
-    if activity.places or room is None or not room.capacity or room.pk == occasion.room_id:
+    if activity.places or room is None or not room.capacity:
         return
 
     placed_count = compute_sign_up_totals(activity).placed
@@ -319,7 +322,6 @@ def reschedule_activity_occasion(
     with activity_transaction(number, by=by, now=now, key=key) as locked:
         if not locked.is_replay:
             occasion = locked.get_occasion(order)
-            _require_seats_in_new_room(locked.activity, occasion, to)
             _apply_occasion_move(locked, occasion, to, why)
             _update_activity_state(locked)
 
