@@ -109,6 +109,7 @@ NO_POLICY = {
     "nearby.Picture": "reached only from its facility, which has a policy",
     "culture.FilingRule": "dated terms with their source; no person in them",
     "culture.YearAccount": "public sums, reached only from their association, which has a policy",
+    "culture.FinishedLesson": "read only for its own person: on the lesson's page, in her year and in her copy",
     "culture.Upload": "reached only from its lesson, which has a policy",
     "press.Photo": "reached only from its article or an issue, which have policies",
     "press.Praise": "reached only from its article, which has a policy",

@@ -33,6 +33,7 @@ from mulin.core.worklog.sources import EventQuery
 from mulin.demo import build, english, newspaper_issues
 from mulin.demo.clock import END
 from mulin.demo.context import get_story_reference_number
+from tests.browsing import Page
 from tests.demo.conftest import Home, use_demo_home
 from tests.demo.fixed_demo import FixedDemo
 
@@ -49,6 +50,14 @@ def test_every_whole_month_of_the_trend_has_matters(demo: build.DemoInfo, place:
     assert min(whole_months) >= least_per_month
     assert overview.get_solved_rate().enough
     assert overview.buildings
+
+
+def test_one_lesson_has_sound_and_says_that_the_voice_is_synthetic(demo: build.DemoInfo) -> None:
+    lesson = Page(Client(), "/lessons/").follow("冬天在家不摔跤")
+    (sound_url,) = lesson.main.xpath(".//audio/@src")
+
+    assert "录音由电脑合成" in lesson.text
+    assert lesson.open(sound_url).content == Path(build.__file__).with_name("lesson_sound.mp3").read_bytes()
 
 
 def test_activities_take_place_in_many_communities(demo: build.DemoInfo) -> None:

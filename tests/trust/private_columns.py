@@ -136,6 +136,7 @@ OPEN = {
         "written for everybody; drafts are the desk's",
     ),
     **dict.fromkeys(["culture.Lesson.film", "culture.Lesson.sound"], "a hash"),
+    "culture.FinishedLesson.noted_by": "a reference",
     "culture.Lesson.writers": "references",
     "press.Photo.alt": "read to everybody who cannot see the photo",
     "press.Photo.credit": "who took a photo is named beside it",

@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import random
+import shutil
+import tempfile
 from collections.abc import Iterator
 from datetime import date, datetime, timedelta
 from functools import cache
 from pathlib import Path
 from typing import Any
 
+from mulin.apps.culture import recording_storage
 from mulin.apps.culture.actions import associations, attendance, lessons, planning
 from mulin.apps.culture.actions.associations import AssociationProfile
-from mulin.apps.culture.models import Activity, Association
+from mulin.apps.culture.models import Activity, Association, Lesson
 from mulin.apps.culture.queries import associations as queries
 from mulin.apps.culture.rules import associations as associations_rules
 from mulin.apps.press.actions import article_review, praise
@@ -235,6 +238,15 @@ def _seed_annual_financial_reports(stage: DemoContext) -> Timeline:
         stage.action_count += 1
 
 
+def _attach_lesson_sound(number: str, file_name: str) -> None:
+    """Store a finished MP3 as an upload's job would, so that the demo is the same with and without ffmpeg."""
+    with tempfile.TemporaryDirectory() as folder:
+        # The store may link to the file instead of copying it, so it does not get the package's own.
+        copy = shutil.copy(Path(__file__).with_name(file_name), folder)
+        sound = recording_storage.store_recording(Path(copy), "mp3")
+    Lesson.objects.filter(thread__number=number).update(sound=sound)
+
+
 def _seed_published_lessons(stage: DemoContext) -> Timeline:
     writer = stage.staff.get_office_member(turn=1)
     for raw in sorted(_load_association_data()["lesson"], key=lambda lesson: lesson["day"]):
@@ -245,6 +257,8 @@ def _seed_published_lessons(stage: DemoContext) -> Timeline:
         words = lessons.LessonContent(raw["title"], raw["text"], raw["teacher"], course)
         with write_to_register(by=writer, now=now):
             number = lessons.create_lesson(words=words, place=stage.places.street, by=writer, now=now).number
+            if "sound" in raw:
+                _attach_lesson_sound(number, raw["sound"])
             lessons.submit_lesson_for_review(number=number, by=writer, now=now)
             lessons.publish_lesson(number=number, by=stage.staff.get_office_member(turn=0), now=now)
 

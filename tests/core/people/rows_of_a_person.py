@@ -206,6 +206,7 @@ def create_leisure_rows(create, person) -> None:
     create("people.Proof", person=person, thread=activity.thread)
     create("culture.Association", group=create("groups.Group", phone=person.phone))
     create("culture.Lesson").shown.add(person)
+    create("culture.FinishedLesson", person=person)
     create("press.Praise", person=person)
     create("press.Photo").shown.add(person)
 

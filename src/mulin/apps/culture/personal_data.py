@@ -17,7 +17,7 @@ from mulin.apps.culture import life_events
 from mulin.apps.culture.actions import sign_ups
 from mulin.apps.culture.actions.lessons import withdraw_lesson_recordings
 from mulin.apps.culture.actions.waiting_list_offers import format_sign_up_reference
-from mulin.apps.culture.models import Activity, Lesson, Presence, SignUp
+from mulin.apps.culture.models import Activity, FinishedLesson, Lesson, Presence, SignUp
 from mulin.apps.culture.retention import list_expired_activities
 from mulin.core import gate
 from mulin.core.gate import SYSTEM, Viewer
@@ -174,6 +174,17 @@ class LessonData(PersonalModel[Lesson]):
 
     def remove(self, rows: QuerySet[Lesson], by: Viewer, now: datetime) -> None:
         withdraw_lesson_recordings(rows, now=now)
+
+
+@LESSONS.declare
+class FinishedLessonData(PersonalModel[FinishedLesson]):
+    model = FinishedLesson
+    links = (Link("person", "it is her own statement"),)
+
+    def describe(self, rows: QuerySet[FinishedLesson], person: Person) -> Iterator[PersonalDataRow]:
+        for statement in rows.select_related("lesson__thread"):
+            lesson = statement.lesson
+            yield PersonalDataRow(statement.finished_on, _("本人自述已学完"), lesson.public_title, lesson.number)
 
 
 def _list_person_history_items(person: Person, viewer: Viewer, limit: int) -> Iterator[HistoryItem]:

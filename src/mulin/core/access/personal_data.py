@@ -23,7 +23,7 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 from mulin.core.access import life_events
 from mulin.core.access.actions.access_thread import open_access_register_transaction
 from mulin.core.access.actions.logins import end_sessions
-from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_for_data_subject
+from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_with_residents
 from mulin.core.access.models import Card, Login, Look, RoleGrant
 from mulin.core.access.retention import LEAST_NEEDED, SIX_MONTHS, delete_sealed_access_log, list_expired_look_seals
 from mulin.core.gate import SYSTEM, Viewer
@@ -207,7 +207,7 @@ class LookData(PersonalModel[Look]):
         return Look.objects.filter(subject=person.uuid)
 
     def describe(self, rows: QuerySet[Look], person: Person) -> Iterator[PersonalDataRow]:
-        actor_names = get_actor_names_for_data_subject(look.viewer for look in rows)
+        actor_names = get_actor_names_with_residents(look.viewer for look in rows)
         field_labels = get_access_log_field_labels()
         for look in rows:
             text = _("%(who)s查看了%(field)s，用途：%(purpose)s") % {

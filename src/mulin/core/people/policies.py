@@ -114,15 +114,15 @@ class CertificatePolicy:
         """Return the certificates the viewer manages and, except on staff pages, the viewer's own."""
         in_scope = viewer.build_scope_filter("hours.keep")
         sees_every_place = not in_scope  # an empty Q; joined with `|`, it would leave only the viewer's own rows
-        if purpose == "desk" or not viewer.person or sees_every_place:
+        if purpose == "desk" or not viewer.participant or sees_every_place:
             return rows.filter(in_scope)
-        return rows.filter(in_scope | Q(person__uuid=viewer.person))
+        return rows.filter(in_scope | Q(person__uuid=viewer.participant))
 
     def may(self, viewer: Viewer, verb: str, row: Proof) -> bool:
         """Allow staff with hours.keep anything, and the certificate's holder only to read."""
         if viewer.can("hours.keep", row.place_path):
             return True
-        return verb == "read" and str(row.person.uuid) == viewer.person
+        return verb == "read" and str(row.person.uuid) == viewer.participant
 
 
 class SensitivePolicy:

@@ -21,6 +21,7 @@ from mulin.apps.culture.actions.lessons import WRITE
 from mulin.apps.culture.desk.activity_desk import DOING, DONE, ENDED, WAITING
 from mulin.apps.culture.forms import lessons as lesson_forms
 from mulin.apps.culture.models import Activity, Lesson, Upload
+from mulin.apps.culture.policies import RUN_PERMISSION
 from mulin.apps.culture.rules.captions import MAX_CAPTION_BYTES
 from mulin.apps.culture.rules.kinds import list_kinds_with_trait
 from mulin.apps.culture.views.lessons import build_player_context, get_lesson_or_404
@@ -312,6 +313,8 @@ def manage_lesson(request: Request, number: str) -> HttpResponse:
     links = [Link(_("打印大字讲义"), reverse("culture:lesson_file", args=[number, "print"]), "printer")]
     if lesson.state == State.PUBLISHED:
         links.append(Link(_("预览公开页面"), reverse("culture:lesson", args=[number]), "eye"))
+        if request.viewer.can_somewhere(RUN_PERMISSION):
+            links.append(Link(_("代居民登记学完"), reverse("culture:lesson_note", args=[number]), "check"))
 
     return serve_record(request, record, lesson_actions, next_step=next_step, links=links)
 

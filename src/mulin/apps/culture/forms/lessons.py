@@ -9,8 +9,10 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.culture.actions.lessons import LessonContent
 from mulin.apps.culture.models import Activity
+from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import TokenField
 from mulin.core.forms.public_text import PublicTextField
+from mulin.core.people.forms.person_field import PersonField
 from mulin.core.places.form_mixins import PlaceChoicesMixin
 from mulin.core.places.models import Place
 
@@ -108,3 +110,11 @@ class ReviewNoteForm(forms.Form):
     """The reviewer's note on what must change in a lesson."""
 
     note = forms.CharField(label=_("修改意见"), max_length=200)
+
+
+class FinishedLessonForm(forms.Form):
+    """The worker's form for a resident who says that she has finished a lesson."""
+
+    person = PersonField(label=_("居民"), day="on", with_guests=True, help_text=_("填写姓名、门牌或卡号"))
+    on = ActDayField(label=_("学完日期"))
+    is_mistake = forms.BooleanField(label=_("此前登记有误，撤销此人的记录"), required=False)

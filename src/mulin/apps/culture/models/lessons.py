@@ -66,6 +66,16 @@ class Lesson(models.Model):
         return self.thread.number
 
     @property
+    def is_published(self) -> bool:
+        """Return whether everybody can open the lesson."""
+        return self.state == self.State.PUBLISHED
+
+    @property
+    def public_title(self) -> str:
+        """Return the title for residents, who may not read that of a lesson that has been withdrawn."""
+        return self.title if self.is_published else str(_("已撤下的课时"))
+
+    @property
     def digest(self) -> str:
         """Return the SHA-256 of the lesson's whole content, as recorded in its publication entry."""
         content = [self.title, self.teacher, self.text, self.captions, self.film, self.sound]
@@ -99,3 +109,19 @@ class Upload(models.Model):
     done = models.PositiveIntegerField(default=0)
     steps = models.PositiveIntegerField(default=0)
     touched_at = models.DateTimeField()
+
+
+class FinishedLesson(models.Model):
+    """A person's own statement that she has finished a lesson. It is neither attendance nor credit.
+
+    `noted_by` is the reference of the worker who noted it for her, and empty if she marked it herself.
+    """
+
+    lesson = models.ForeignKey(Lesson, on_delete=models.CASCADE, related_name="+")
+    person = models.ForeignKey("people.Person", on_delete=models.CASCADE, related_name="+")
+    finished_on = models.DateField()
+    recorded_at = models.DateTimeField()
+    noted_by = models.CharField(max_length=60, blank=True)
+
+    class Meta:
+        constraints = [models.UniqueConstraint(fields=["person", "lesson"], name="lesson_finished_once")]

@@ -18,7 +18,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture import recording_storage
-from mulin.apps.culture.models import Lesson
+from mulin.apps.culture.models import FinishedLesson, Lesson
 from mulin.apps.culture.rules.recordings import parse_range_header
 from mulin.core import gate, storage
 from mulin.core.exports.disclosure import NOBODY
@@ -81,7 +81,10 @@ def build_player_context(lesson: Lesson) -> dict[str, Any]:
 def show_lesson(request: Request, number: str) -> HttpResponse:
     """Show a published lesson; an unpublished one is not found here, even by its writers."""
     lesson = get_lesson_or_404(request, number, purpose="list")
-    return render(request, "culture/lesson.html", build_player_context(lesson))
+    context = build_player_context(lesson)
+    if own_uuid := request.viewer.participant:
+        context["finished"] = FinishedLesson.objects.filter(lesson=lesson, person__uuid=own_uuid).first()
+    return render(request, "culture/lesson.html", context)
 
 
 class _LimitedDownload:

@@ -21,7 +21,7 @@ from mulin.core.refusals import Refusal
 
 def issue_hours_certificate(*, person: Person, year: int, by: Viewer, now: datetime) -> Proof:
     """Issue a publicly checkable certificate of a year's credited hours; identical figures reuse the number."""
-    if str(person.uuid) != by.person and not by.can(MANAGE_HOURS_PERMISSION, person.place_path):
+    if str(person.uuid) != by.participant and not by.can(MANAGE_HOURS_PERMISSION, person.place_path):
         raise Http404
 
     first_day = date(year, 1, 1)

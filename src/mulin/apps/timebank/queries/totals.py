@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections import defaultdict
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
@@ -221,3 +222,13 @@ def compute_team_totals(year: int, groups: QuerySet[Group] | list[Group]) -> lis
         member_totals = (totals_by_helper.get(member, HoursTotal()) for member in members)
         team_totals.append(TeamTotal(team, len(members), reduce(add, member_totals, HoursTotal())))
     return team_totals
+
+
+def compute_totals_by_service(person: Person, year: int) -> dict[str, HoursTotal]:
+    """Return a helper's credited help of a year by the code of its service, as her certificate counts it."""
+    postings = select_credited_postings(date(year, 1, 1), date(year, 12, 31), str(person.uuid))
+    totals: dict[str, HoursTotal] = defaultdict(HoursTotal)
+    for basis, minutes in postings.order_by("number").values_list("basis", "minutes"):
+        service = json.loads(basis)["visit"]["service"]
+        totals[service] += HoursTotal(times=1, minutes=minutes)
+    return dict(totals)

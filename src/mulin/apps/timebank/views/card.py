@@ -31,7 +31,7 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
-from mulin.core.people.queries import get_signed_in_resident
+from mulin.core.people.queries import get_signed_in_participant, get_signed_in_resident
 from mulin.core.refusals import catch_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
@@ -125,7 +125,7 @@ def request_hours_certificate(request: Request) -> HttpResponse:
 
     with refusal_as_message(request):
         proof = certificates.issue_hours_certificate(
-            person=get_signed_in_resident(viewer), year=year, by=viewer, now=now
+            person=get_signed_in_participant(viewer), year=year, by=viewer, now=now
         )
         return redirect("timebank:proof_pdf", proof.uuid)
     return redirect("timebank:mine")
