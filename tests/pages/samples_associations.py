@@ -11,10 +11,12 @@ from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import Any
 
+from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.culture import recording_storage
 from mulin.apps.culture.actions import associations, lessons
+from mulin.apps.culture.actions.finished_lessons import mark_lesson_finished
 from mulin.apps.culture.models import Lesson
 from mulin.apps.culture.rules import associations as associations_rules
 from mulin.core.gate import Grant, Viewer
@@ -23,7 +25,9 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from mulin.core.records import money
 from tests.pages.samples import not_a_page, page, world
+from tests.pages.samples_access import as_resident
 from tests.pages.samples_voice import as_office, as_worker
+from tests.pages.samples_voice_activities import sign_in_neighbour
 
 VERBS = ("activity.run", "association.file", "press.write", "press.publish")
 GRANTS = tuple(Grant(verb, "BG/") for verb in VERBS)
@@ -90,6 +94,16 @@ def number_arguments_for(key: str) -> Callable[[], Mapping[str, Any]]:
     return lambda: {"number": NUMBERS[key]}
 
 
+def as_club_leader(client: Client) -> None:
+    sign_in_neighbour(client, "周雅琴")
+
+
+def name_finished_lesson() -> Mapping[str, Any]:
+    lesson = Lesson.objects.get(thread__number=NUMBERS["published"])
+    mark_lesson_finished(lesson=lesson, person=Person.objects.get(name="周雅琴"), by=AUTHOR, now=timezone.now())
+    return {"number": lesson.number}
+
+
 page("culture:associations")
 page("culture:association", number_arguments_for("filed"))
 page("culture:associations_desk", sign_in=as_office, desk=True)
@@ -98,9 +112,14 @@ page("culture:association_keep", number_arguments_for("filed"), sign_in=as_worke
 # A sample is named by its URL name and its query, so "?idea", which the view ignores, tells it from the one above.
 page("culture:association_keep", number_arguments_for("unfiled"), query="?idea", sign_in=as_office, desk=True)
 page("culture:association_keep", number_arguments_for("unfiled"), query="?do=file", sign_in=as_office, desk=True)
+for query in ("?leader", "?do=admit"):
+    page("culture:association_keep", number_arguments_for("filed"), query=query, sign_in=as_club_leader)
 not_a_page("culture:association_pdf", "a PDF")
 page("culture:lessons")
 page("culture:lesson", number_arguments_for("published"))
+page("culture:lesson", number_arguments_for("published"), query="?unfinished", sign_in=as_resident)
+page("culture:lesson", name_finished_lesson, query="?finished", sign_in=as_club_leader)
+page("culture:lesson_note", number_arguments_for("published"), sign_in=as_worker, desk=True)
 page("culture:lessons_desk", sign_in=as_worker, desk=True)
 page("culture:lesson_keep", number_arguments_for("draft"), sign_in=as_worker, desk=True)
 page("culture:lesson_keep", number_arguments_for("draft"), query="?do=upload", sign_in=as_worker, desk=True)

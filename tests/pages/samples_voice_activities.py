@@ -15,7 +15,7 @@ from functools import partial
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.culture.actions import attendance, cardless, planning, sign_ups
+from mulin.apps.culture.actions import attendance, cardless, dates, planning, sign_ups
 from mulin.apps.culture.actions.planning import ActivityDescription
 from mulin.apps.culture.models import Activity
 from mulin.core.access.actions import issue_neighbour_card
@@ -80,6 +80,13 @@ def name_activity(title, **more):
     return lambda: {"number": Activity.objects.get(title=title).number, **more}
 
 
+def name_cancelled_date():
+    """Cancel the course's third date, of which nobody has been told yet."""
+    number = Activity.objects.get(title=COURSE).number
+    dates.cancel_activity_occasion(number=number, order=3, why="老师病了", by=SYSTEM, now=timezone.now())
+    return {"number": number, "order": 3}
+
+
 def sign_in_neighbour(client: Client, name: str) -> None:
     issued = issue_neighbour_card(Person.objects.get(name=name), by=SYSTEM, now=timezone.now())
     response = client.post("/card/", {"number": issued.card.number, "pin": issued.pin})
@@ -124,6 +131,8 @@ page("culture:keep", name_activity(CAMPAIGN), query="?do=report", sign_in=as_lea
 office("culture:occasion", name_activity(COURSE, order=1))
 office("culture:occasion", name_activity(COURSE, order=4), query="?coming")
 office("culture:occasion", name_activity(COURSE, order=1), query="?do=roll")
+page("culture:occasion", name_cancelled_date, query="?cancelled", sign_in=as_leader)
+page("culture:occasion", name_cancelled_date, query="?do=told", sign_in=as_leader)
 office("culture:sign_ups", name_activity(COURSE))
 office("culture:sign_ups", name_activity(COURSE), query="?do=come")
 office("culture:helpers", name_activity(COURSE))

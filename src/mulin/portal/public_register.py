@@ -12,6 +12,7 @@ from django.utils.safestring import SafeString
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import gettext_noop
 
+from mulin.apps.culture.queries.officer_names import map_officer_names
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.canon import normalize_typed_code
@@ -66,11 +67,13 @@ def _render_register_entries(request: Request) -> SafeString:
     entries = list(page)
     parsed_entries = parse_entry_rows(entries)
     actor_names = get_public_actor_names({parsed.actor for parsed in parsed_entries})
+    officer_names = map_officer_names(entries)
 
     table = []
     for entry, parsed in zip(entries, parsed_entries, strict=True):
         link = _get_register_link(entry.thread, request.viewer)
-        actor_name = actor_names.get(parsed.actor) or get_resident_label(parsed, entry.thread.kind)
+        public_name = actor_names.get(parsed.actor) or officer_names.get(entry.seq)
+        actor_name = public_name or get_resident_label(parsed, entry.thread.kind)
         sentence, _detail = describe_entry(entry.thread.kind, parsed)
         table.append((entry, link, actor_name, sentence))
 

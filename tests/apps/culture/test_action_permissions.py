@@ -23,11 +23,13 @@ from datetime import date, timedelta
 from functools import partial
 
 from mulin.apps.culture.actions import (
+    association_members,
     associations,
     attendance,
     cardless,
     cardless_review,
     dates,
+    finished_lessons,
     lessons,
     lottery,
     planning,
@@ -35,16 +37,21 @@ from mulin.apps.culture.actions import (
     recording_uploads,
     sign_up_deadline,
     sign_ups,
+    telling,
     waiting_list_offers,
 )
 from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan
+from mulin.apps.culture.models import Lesson
 from mulin.apps.culture.rules import associations as associations_rules
+from mulin.core.access.actions import issue_neighbour_card
 from mulin.core.gate import ANONYMOUS
 from mulin.core.groups.actions import appoint_to_office, create_group
+from mulin.core.notifications.models import Notification
+from mulin.core.people.guests import GuestDetails
 from mulin.core.records import money
 from tests.actions.permission_lines import Open
 from tests.actions.scenarios import Scene, who_may
-from tests.apps.culture.activity_setup import Class, at_day_hour
+from tests.apps.culture.activity_setup import Class, at_day_hour, build_card_viewer
 
 KEEPERS = "activity.run or leader"
 RUNNERS = "activity.run or leader or officer"
@@ -106,6 +113,31 @@ def test_an_association(s: Scene) -> None:
         allowed="activity.run and association.file",
         by=s.clerk,
     )
+
+
+@who_may(
+    {
+        association_members.admit_association_members: KEEPERS,
+        association_members.undo_association_admission: KEEPERS,
+        association_members.undo_association_leaving: KEEPERS,
+        association_members.hand_over_association: "leader",
+    }
+)
+def test_the_members_of_an_association(s: Scene) -> None:
+    wang = s.world.wang
+    li = s.world.li
+    profile = associations.AssociationProfile(name="腰鼓队", kind="culture", field="arts", purpose="一起打腰鼓")
+    association = associations.found_association(about=profile, place=s.world.gh, leader=wang, **s.system)
+    s.party("leader", wang)
+    s.party("member", li)
+    do = partial(s.do, number=association.number, by=build_card_viewer(wang))
+
+    do(association_members.admit_association_members, newcomers=[li, GuestDetails("马兰")])
+    do(association_members.undo_association_admission, person=association.group.memberships.latest("pk").person)
+    associations.remove_association_member(number=association.number, person=li, **s.system)
+    do(association_members.undo_association_leaving, person=li)
+    issue_neighbour_card(li, **s.system)
+    do(association_members.hand_over_association, leader=li)
 
 
 def announce_course(s: Scene, **more: object) -> Class:
@@ -311,3 +343,32 @@ def test_an_activity_recorded_afterwards(s: Scene) -> None:
     past = recording.PastActivity(kind="talk", title="讲座", starts_at=s.now - timedelta(days=1), place=s.world.gh)
     activity = s.do(recording.record_past_activity, past=past, by=s.worker)
     s.do(recording.withdraw_recorded_activity, number=activity.number, by=s.worker)
+
+
+@who_may({telling.record_people_told: RUNNERS, telling.undo_people_told: RUNNERS})
+def test_telling_people_of_a_cancellation(s: Scene) -> None:
+    course = announce_course(s)
+    course.sign_up(s.world.wang)
+    dates.cancel_activity_occasion(order=1, why="下雨", **course.build_arguments())
+    messages = [Notification.objects.filter(person=s.world.wang).latest("pk").uuid]
+
+    s.do(telling.record_people_told, number=course.number, messages=messages, by=s.worker)
+    s.do(telling.undo_people_told, number=course.number, messages=messages, by=s.worker)
+
+
+@who_may(
+    {
+        finished_lessons.mark_lesson_finished: "activity.run or learner",
+        finished_lessons.unmark_lesson_finished: "activity.run or learner",
+    }
+)
+def test_finishing_a_lesson(s: Scene) -> None:
+    words = lessons.LessonContent("防诈骗", "不转账。")
+    number = lessons.create_lesson(words=words, place=s.world.gh, by=s.worker, now=s.now).number
+    lessons.submit_lesson_for_review(number=number, by=s.worker, now=s.now)
+    lessons.publish_lesson(number=number, by=s.secretary, now=s.now)
+    s.party("learner", s.world.wang)
+    do = partial(s.do, lesson=Lesson.objects.get(), person=s.world.wang, by=s.worker)
+
+    do(finished_lessons.mark_lesson_finished)
+    do(finished_lessons.unmark_lesson_finished)

@@ -21,7 +21,7 @@ from mulin.apps.voice.dispatch_links import build_dispatch_url, build_link_viewe
 from mulin.apps.voice.models import Assistance, Commitment, Dispatch, Matter, Voice
 from mulin.apps.voice.queries.timeline import build_thread_history
 from mulin.apps.voice.rules.appointments import list_next_slots
-from mulin.core.access.actor_names import get_actor_names_for_data_subject
+from mulin.core.access.actor_names import get_actor_names_with_residents
 from mulin.core.access.models import Look
 from mulin.core.dates import ZONE, to_deadline_day
 from mulin.core.groups.models import Group
@@ -489,7 +489,7 @@ def test_ringing_the_resident_is_logged_and_then_shows_the_number(world: World, 
     look = Look.objects.get()
     assert f"tel:{RESIDENT_PHONE}" in page.main.xpath(".//a/@href")
     assert (look.subject, look.field, look.purpose) == (world.wang.uuid, "phone", number)
-    assert get_actor_names_for_data_subject([look.viewer])[look.viewer] == "桂花新村物业（通过链接）"
+    assert get_actor_names_with_residents([look.viewer])[look.viewer] == "桂花新村物业（通过链接）"
 
 
 @pytest.mark.parametrize("obstacle", ["no consent", "confidential", "withdrawn", "dead"])

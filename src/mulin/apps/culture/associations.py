@@ -7,7 +7,7 @@ from datetime import date, datetime, timedelta
 from functools import partial
 from typing import Any
 
-from django.db.models import DateField, Exists, OuterRef, Q, QuerySet, Value
+from django.db.models import DateField, Q, QuerySet, Value
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
@@ -15,10 +15,12 @@ from django.utils.translation import gettext_lazy
 
 from mulin import canon
 from mulin.apps.culture.actions.associations import FILE, KEEP, RUN, THREAD
-from mulin.apps.culture.models import Association, YearAccount
-from mulin.apps.culture.queries.associations import AnnualFigures, build_annual_account_due_filter
+from mulin.apps.culture.models import Association
+from mulin.apps.culture.officer_items import list_led_associations
+from mulin.apps.culture.queries.associations import AnnualFigures, filter_owing_account, get_account_due_day
 from mulin.apps.culture.rules import associations
 from mulin.core import gate
+from mulin.core.access.own_items import register_own_items
 from mulin.core.dates import get_precision, to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.groups.queries import list_groups_managed_by, may_manage_group
@@ -131,19 +133,19 @@ def _list_filing_requests(viewer: Viewer, now: datetime) -> QuerySet[Association
 
 
 def _list_associations_owing_account(viewer: Viewer, now: datetime) -> QuerySet[Association]:
-    """Return the associations that still owe last year's account, due by the end of March by local custom."""
-    year = to_local_date(now).year
-    # An account is `whole` if it was posted after its year was over.
-    posted_accounts = YearAccount.objects.filter(association=OuterRef("pk"), year=year - 1, whole=True)
-    owing_associations = Association.objects.filter(build_annual_account_due_filter(year - 1), ~Exists(posted_accounts))
+    """Return the associations that still owe last year's account."""
+    last_year = to_local_date(now).year - 1
+    owing_associations = filter_owing_account(Association.objects.all(), last_year)
     return gate.filter_visible(owing_associations, viewer, "desk").annotate(
-        last_day=Value(date(year, 3, 31), DateField())
+        last_day=Value(get_account_due_day(last_year), DateField())
     )
 
 
 def register_associations() -> None:
     gate.register(Association, AssociationPolicy())
     entry_text.register([THREAD], _describe_association_entry)
+    entry_text.register_resident_label(THREAD, gettext_lazy("社团负责人"))
+    register_own_items("culture.associations", list_led_associations)
     checks.register(checks.Check("社团", Association.objects.count, _verify_associations))
 
     build_task_type = partial(

@@ -14,7 +14,7 @@ from django.utils.translation import gettext_noop
 from mulin.apps.privacy import rules
 from mulin.apps.privacy.models import Controller, Sheet, SheetKind
 from mulin.apps.privacy.purposes import PURPOSES
-from mulin.core.access.actor_names import get_actor_names_for_data_subject, get_public_actor_names
+from mulin.core.access.actor_names import get_actor_names_with_residents, get_public_actor_names
 from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Look, RoleGrant
 from mulin.core.dates import to_local_date
@@ -160,7 +160,7 @@ def _compute_privacy_audit_statistics(year: int) -> LabelledValues:
         staff__contains=OuterRef("viewer"),
     )
     unapproved_viewers = set(accesses.filter(~Exists(approvals)).values_list("viewer", flat=True))
-    names = get_actor_names_for_data_subject(unapproved_viewers)
+    names = get_actor_names_with_residents(unapproved_viewers)
     unapproved_names = "、".join(sorted(names.get(ref, ref) for ref in unapproved_viewers))
     guardian_consents = Consent.objects.filter(person__in=minors, withdrawn_at=None).exclude(given_by=None)
 

@@ -20,7 +20,7 @@ from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.apps.reporting.rules import PROVISIONS
 from mulin.core import gate
 from mulin.core.access.actions import log_access
-from mulin.core.access.actor_names import get_actor_names_for_data_subject
+from mulin.core.access.actor_names import get_actor_names_with_residents
 from mulin.core.places.queries import get_current_community_path
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
@@ -71,7 +71,7 @@ def _serve_non_staff_author_page(request: Request, report: Report) -> HttpRespon
             )
             return redirect("reporting:report", report.uuid)
 
-    names = get_actor_names_for_data_subject([report.noted_by, report.closed_by])
+    names = get_actor_names_with_residents([report.noted_by, report.closed_by])
     context = {
         "row": report,
         "form": form,

@@ -9,7 +9,7 @@ from django.http import HttpResponse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
-from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_for_data_subject
+from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_with_residents
 from mulin.core.access.models import Look
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
@@ -38,7 +38,7 @@ def _build_handover_blocks(person: Person, now: datetime) -> list[typeset.Headin
 
 def _build_look_blocks(looks: list[Look]) -> list[typeset.Heading | typeset.Paragraph]:
     """Return a heading for each day and a line for each of its looks, without repeats."""
-    actor_names = get_actor_names_for_data_subject(look.viewer for look in looks)
+    actor_names = get_actor_names_with_residents(look.viewer for look in looks)
     field_labels = get_access_log_field_labels()
 
     blocks: list[typeset.Heading | typeset.Paragraph] = []

@@ -63,8 +63,8 @@ def get_public_actor_names(refs: Iterable[str]) -> dict[str, str]:
     return names
 
 
-def get_actor_names_for_data_subject(refs: Iterable[str]) -> dict[str, str]:
-    """Return actor names for the person whose data was read; helping neighbours are named too."""
+def get_actor_names_with_residents(refs: Iterable[str]) -> dict[str, str]:
+    """Return actor names for a private page, on which a helping neighbour or an organiser is named too."""
     unique_refs = set(refs)
     public_names = get_public_actor_names(unique_refs)
     other_logins = Login.objects.filter(uuid__in=parse_ref_uuids(unique_refs - public_names.keys(), "login:"))

@@ -22,7 +22,7 @@ from mulin.core.notifications import actions, direct_recipients, kinds
 from mulin.core.notifications.actions import REMOTE_CHANNELS, Addressee, MessageDetails
 from mulin.core.notifications.date_wording import DateBelief, DateWordingStyle, Slot, compose_date_message
 from mulin.core.notifications.kinds import MessageWording
-from mulin.core.notifications.models import DATE_KIND_PREFIX, DELIVERED_OUTCOMES, Notification
+from mulin.core.notifications.models import DATE_KIND_PREFIX, DELIVERED_OUTCOMES, Channel, Notification
 from mulin.core.people.models import Person
 from mulin.core.registry import Registry
 
@@ -156,7 +156,8 @@ def _refresh_date_change_texts(rows: Sequence[Notification], now: datetime) -> d
     return wordings
 
 
-def _list_date_change_messages(references: Collection[str]) -> QuerySet[Notification]:
+def list_date_change_messages(references: Collection[str]) -> QuerySet[Notification]:
+    """Return all messages about the dates of the given meetings, activities or visits."""
     return Notification.objects.filter(about__in=references, kind__in=list(_styles))
 
 
@@ -293,7 +294,7 @@ def _load_recipient_dates(
     for notice in notices:
         accounts.setdefault(notice.account, _RecipientDates(notice.draft, notice.app, notice.subject))
 
-    messages = _list_date_change_messages(references).exclude(outcome=LAPSED).select_related("person").order_by("pk")
+    messages = list_date_change_messages(references).exclude(outcome=LAPSED).select_related("person").order_by("pk")
     for message in messages.select_for_update(of=("self",)):
         key = (message.about, message.person_id or message.number)
         new_account = _RecipientDates(_get_message_addressee(message), message.app, _load_notified_appointment(message))
@@ -302,7 +303,18 @@ def _load_recipient_dates(
     return accounts
 
 
-def _replace_pending_messages(accounts: Iterable[_RecipientDates], now: datetime) -> list[Notification]:
+def _save_muted_messages_as_lapsed(messages: Iterable[Notification], now: datetime) -> None:
+    muted_messages = [message for message in messages if message.way == Channel.NONE]
+    for message in muted_messages:
+        message.at = now
+        message.done_at = now
+        message.outcome = LAPSED
+    Notification.objects.bulk_create(muted_messages)
+
+
+def _replace_pending_messages(
+    accounts: Iterable[_RecipientDates], now: datetime, *, keeps_muted: bool = False
+) -> list[Notification]:
     changed_accounts = [account for account in accounts if account.needs_new_message]
     replaced_ids = [message.pk for account in changed_accounts for message in account.pending_messages]
     if replaced_ids:
@@ -314,7 +326,10 @@ def _replace_pending_messages(accounts: Iterable[_RecipientDates], now: datetime
         if message.text or account.pending_messages:  # one without text still keeps the dates of those it replaces
             new_messages.append((account.draft, message))
 
-    return actions.save_deliverable_notifications(new_messages, now)
+    saved_messages = actions.save_deliverable_notifications(new_messages, now)
+    if keeps_muted:
+        _save_muted_messages_as_lapsed((message for _draft, message in new_messages), now)
+    return saved_messages
 
 
 def _apply_changes_to_accounts(
@@ -346,11 +361,15 @@ def announce_date_changes(
     now: datetime,
     by: Viewer = SYSTEM,
     bystanders: Sequence[tuple[AppointmentSubject, DateChange]] = (),
+    keeps_muted: bool = False,
 ) -> list[Notification]:
     """Notify people, except the actor, of changed dates in the caller's transaction; return the messages.
 
     `bystanders` lists changes that have no addressee. A person who is no longer concerned, and so has no notice, may
     still have a pending message about such a date, and gets it corrected.
+
+    With `keeps_muted`, the message for somebody who wants none is saved as lapsed, so that an organiser sees who has
+    not been told.
 
     A message is queued even for a person recorded as moved away or dead. Delivery skips it unless that is reverted.
     """
@@ -368,7 +387,7 @@ def announce_date_changes(
         if is_to_actor:
             accounts[notice.account].dates.pop(notice.change.key, None)
 
-    return _replace_pending_messages(accounts.values(), now)
+    return _replace_pending_messages(accounts.values(), now, keeps_muted=keeps_muted)
 
 
 def _correct_superseded_message(message: Notification, now: datetime) -> None:
@@ -378,7 +397,7 @@ def _correct_superseded_message(message: Notification, now: datetime) -> None:
     it on. No correction is queued if the newest message has been delivered too.
     """
     is_same_recipient = Q(person=message.person) if message.person else Q(number=message.number)
-    recipient_messages = _list_date_change_messages([message.about]).filter(is_same_recipient)
+    recipient_messages = list_date_change_messages([message.about]).filter(is_same_recipient)
     later_messages = list(recipient_messages.filter(pk__gt=message.pk).select_related("person").order_by("pk"))
     if not later_messages or later_messages[-1].outcome in DELIVERED_OUTCOMES:
         return
@@ -403,9 +422,14 @@ def _correct_superseded_message(message: Notification, now: datetime) -> None:
     _replace_pending_messages([account], now)
 
 
+def list_date_keys(message: Notification) -> list[str]:
+    """Return the keys of the dates that a date-change notification covers."""
+    return [key for key, *_belief in message.dates["dates"]]
+
+
 def list_pending_date_messages(about: Collection[str]) -> QuerySet[Notification]:
     """Return the undelivered date-change notifications about the given meetings, activities or visits."""
-    return _list_date_change_messages(about).filter(done_at=None)
+    return list_date_change_messages(about).filter(done_at=None)
 
 
 def cancel_pending_date_messages(

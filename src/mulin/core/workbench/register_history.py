@@ -37,14 +37,17 @@ def build_register_timeline(
     describe: Callable[[EntryData], str] | None = None,
     keep: Callable[[EntryData], bool] | None = None,
     limit: int | None = None,
+    names_residents: bool = False,
 ) -> list[TimelineItem]:
-    """Return a timeline of a thread's newest register entries that pass a filter, naming staff but no residents.
+    """Return a timeline of a thread's newest register entries that pass a filter.
 
+    It names staff, and residents only with `names_residents`, which is for records that residents manage.
     `titles` gives the staff wording and the icon of an entry type; without one, the public register's is used.
     """
     newest_entries = parse_entry_rows(thread.entries.order_by("-seq")[:limit])
     entries = [entry for entry in newest_entries if keep is None or keep(entry)]
-    names = actor_names.get_public_actor_names(entry.actor for entry in entries)
+    get_names = actor_names.get_actor_names_with_residents if names_residents else actor_names.get_public_actor_names
+    names = get_names(entry.actor for entry in entries)
 
     timeline = []
     for entry in entries:

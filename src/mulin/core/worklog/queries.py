@@ -12,7 +12,7 @@ from typing import Any
 from django.db.models import QuerySet
 from django.http import Http404
 
-from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.access.actor_names import get_actor_names_with_residents
 from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, Membership
@@ -240,14 +240,14 @@ def get_recorder_name(event: Event) -> str:
         return event.proceedings.recorder
     if event.writeup is None:
         return ""
-    return get_public_actor_names([event.writeup.recorded_by]).get(event.writeup.recorded_by, "")
+    return get_actor_names_with_residents([event.writeup.recorded_by]).get(event.writeup.recorded_by, "")
 
 
 def list_edits(event: Event) -> list[tuple[datetime, str]]:
     """Return when and by whom an event's write-up was saved, the latest first."""
     entries = [entry for entry in load_thread_entries(event.thread) if entry.verb == WRITTEN_UP]
     entries = [entry for entry in entries if entry.payload["order"] == event.order]
-    names = get_public_actor_names(entry.actor for entry in entries)
+    names = get_actor_names_with_residents(entry.actor for entry in entries)
     return [(entry.at, names.get(entry.actor, "")) for entry in reversed(entries)]
 
 

@@ -8,6 +8,7 @@ from typing import Any
 
 from django.utils.translation import gettext_lazy
 
+from mulin.apps.culture.queries.officer_names import map_officer_names
 from mulin.apps.voice.queries.public_data import format_local_timestamp
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.records.entry_text import describe_entry, get_resident_label
@@ -42,9 +43,11 @@ def list_register_entries_json(params: Mapping[str, Any], now: datetime) -> ApiR
     page_entries = list(entries[:limit])
     lines = parse_entry_rows(page_entries)
     actor_names = get_public_actor_names({line.actor for line in lines})
+    officer_names = map_officer_names(page_entries)
     items = []
     for entry, line in zip(page_entries, lines, strict=True):
         headline, _text = describe_entry(entry.thread.kind, line)
+        public_name = actor_names.get(line.actor) or officer_names.get(entry.seq)
         items.append(
             {
                 "seq": entry.seq,
@@ -52,7 +55,7 @@ def list_register_entries_json(params: Mapping[str, Any], now: datetime) -> ApiR
                 "number": entry.thread.number,
                 "kind": entry.thread.kind,
                 "verb": entry.verb,
-                "who": actor_names.get(line.actor) or get_resident_label(line, entry.thread.kind),
+                "who": public_name or get_resident_label(line, entry.thread.kind),
                 "what": headline,
                 "previous": entry.previous,
                 "hash": entry.hash,

@@ -203,7 +203,7 @@ def found_association(
         require_present(leader, on=joined_on or to_local_date(now), by=by)
         require_present(*members, on=joined_on or to_local_date(now), by=by, as_guest=True)
         _appoint_leader(association, leader, now, is_new_group=is_new_group, on=UNKNOWN_DAY if precision else on)
-        _create_memberships(association, [leader, *members], now, is_new_group=is_new_group, on=joined_on)
+        create_memberships(association, [leader, *members], now, is_new_group=is_new_group, on=joined_on)
         idempotency.store_form_token_result(key, thread.number)
 
     return association
@@ -288,6 +288,22 @@ def _appoint_leader(
     )
 
 
+def replace_leader(association: Association, leader: Person, by: Viewer, now: datetime, on: date | None) -> None:
+    """Appoint a leader, and tell her and the former one in place of any unsent word of an earlier change."""
+    former_offices = _list_leader_offices(association, to_local_date(now)).exclude(person=leader)
+    former_leaders = [office.person for office in former_offices.select_related("person") if office.person]
+    _appoint_leader(association, leader, now, on=on)
+    create_memberships(association, [leader], now)
+
+    reference = private_notices.format_arrangement_reference("CL", association.group.uuid)
+    private_notices.cancel_pending_private_notices([reference], now=now)
+    name = association.group.name
+    texts = dict.fromkeys(former_leaders, f"“{name}”已更换负责人，您仍是成员。")
+    texts[leader] = f"您已是“{name}”的负责人，凭邻里卡登录即可管理社团。"
+    notes = [private_notices.PersonalNote(person, reference, text) for person, text in texts.items()]
+    private_notices.queue_personal_notes(notes, by=by, now=now)
+
+
 def change_association_leader(
     *, number: str, leader: Person, by: Viewer, now: datetime, on: date | None = None
 ) -> None:
@@ -296,11 +312,10 @@ def change_association_leader(
         association = lock_association(number, by, RUN)
         require_association_not_closed(association)
         require_present(leader, on=on or to_local_date(now), by=by)
-        _appoint_leader(association, leader, now, on=on)
-        _create_memberships(association, [leader], now)
+        replace_leader(association, leader, by, now, on)
 
 
-def _create_memberships(
+def create_memberships(
     association: Association,
     people: Sequence[Person],
     now: datetime,
@@ -308,6 +323,7 @@ def _create_memberships(
     is_new_group: bool = False,
     on: date | None = None,
 ) -> int:
+    """Make members of those who are not yet, in the caller's transaction; return how many they were."""
     member_ids: set[int] = set()
     if not is_new_group:
         member_ids = set(queries.list_current_memberships(association).values_list("person", flat=True))
@@ -335,7 +351,7 @@ def add_association_members(
         association = lock_association(number, by, RUN)
         require_association_not_closed(association)
         require_present(*people, on=on or to_local_date(now), by=by, as_guest=True)
-        return _create_memberships(association, people, now, on=on)
+        return create_memberships(association, people, now, on=on)
 
 
 def remove_association_member(

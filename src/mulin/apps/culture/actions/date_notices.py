@@ -128,7 +128,9 @@ def notify_date_changes(locked: ActivityTransaction, changed: Sequence[tuple[Occ
     # Somebody who is no longer a recipient may still have an unsent message about one of these dates. The changes
     # passed as `bystanders` are applied to such messages too, so that none goes out with an outdated time or place.
     all_changes = [(subject, change) for change in changes.values()]
-    appointments.announce_date_changes(notices, now=locked.writer.now, by=locked.writer.by, bystanders=all_changes)
+    appointments.announce_date_changes(
+        notices, now=locked.writer.now, by=locked.writer.by, bystanders=all_changes, keeps_muted=True
+    )
 
 
 def format_leader_vacancy_message(title: str) -> str:

@@ -8,7 +8,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from datetime import datetime
+from datetime import datetime, timedelta
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -26,6 +26,7 @@ from mulin.apps.culture.actions import attendance, dates, lottery, planning, sig
 from mulin.apps.culture.actions.sign_ups import sign_up_parties
 from mulin.apps.culture.desk import summary
 from mulin.apps.culture.desk.activity_desk import ActivityDesk, build_activity_state_cell, list_activity_history
+from mulin.apps.culture.desk.telling import Telling
 from mulin.apps.culture.forms import planning as forms
 from mulin.apps.culture.forms.copying import CopyActivityForm
 from mulin.apps.culture.forms.step_form import ActivityActionForm
@@ -414,6 +415,13 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
     actions["places"] = add_dependency_check(request, actions["places"], activity)
     hint, next_step = _suggest_next_activity_step(desk, actions, slots_awaiting_roll)
 
+    # Last week's dates stay in view, so that she can still note whom she told.
+    telling = Telling(desk, list(activity.occasions.filter(ends_at__gt=details.now - timedelta(weeks=1))))
+    actions |= telling.build_actions()
+    if telling.hint:
+        hint = telling.hint
+        next_step = "told"
+
     def build_context() -> dict[str, Any]:
         sign_ups = gate.filter_visible(
             activity.sign_ups.filter(occasion=None, state__in=activities.ACTIVE), viewer, "list"
@@ -429,6 +437,7 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
         past_slots = [slot for slot in details.past_slots if not slot.awaits_roll_call]
         return desk.build_context("keep") | {
             "turn": hint,
+            "telling": telling,
             "visible_links": [*paste_links, *desk.list_sign_up_check_links()],
             "setbacks": arrangements.list_activity_setbacks(activity),
             "status": build_activity_state_cell(activity, over=not details.open),

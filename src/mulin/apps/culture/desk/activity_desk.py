@@ -73,6 +73,7 @@ def list_activity_history(activity: Activity, order: int | None = None) -> list[
         ENTRIES,
         describe=describe_entry,
         keep=lambda entry: order is None or entry.payload.get("order") == order,
+        names_residents=True,
     )
 
 

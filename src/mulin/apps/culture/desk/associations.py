@@ -11,7 +11,6 @@ from collections.abc import Iterable
 from functools import partial
 from typing import Any
 
-from django.db import transaction
 from django.http import HttpResponse
 from django.urls import reverse
 from django.utils import timezone
@@ -26,6 +25,7 @@ from mulin.apps.culture.desk.association_list import (
     build_association_state_cell,
     list_filing_requirements,
 )
+from mulin.apps.culture.desk.association_members import build_member_actions
 from mulin.apps.culture.forms import associations as association_forms
 from mulin.apps.culture.models import Association, FilingRule
 from mulin.apps.culture.queries import associations as queries
@@ -36,13 +36,11 @@ from mulin.core.forms.act_day import ActDayForm
 from mulin.core.gate import Viewer
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.notifications.arrangements_desk import add_dependency_check
-from mulin.core.people.forms.person_field import resolve_person_field
-from mulin.core.people.models import Person
 from mulin.core.records import money
 from mulin.core.records.models import Money
 from mulin.core.records.money_forms import MoneyForm, MoneyReversalForm
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.workbench import Action, Link, Record, serve_list, serve_record
+from mulin.core.workbench import Action, Link, Record, TimelineItem, serve_list, serve_record
 from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.register_history import build_register_timeline
 
@@ -141,7 +139,7 @@ def _build_filing_actions(association: Association, by: Viewer, rules: Iterable[
     return filing_actions
 
 
-def _build_member_actions(association: Association, by: Viewer, members: list[Person]) -> dict[str, Action]:
+def _build_profile_actions(association: Association, by: Viewer) -> dict[str, Action]:
     arguments: dict[str, Any] = {"number": association.number, "by": by, "now": timezone.now()}
     build_action = partial(
         Action, group=_("资料和成员"), guard=partial(actions.require_association_not_closed, association)
@@ -149,7 +147,7 @@ def _build_member_actions(association: Association, by: Viewer, members: list[Pe
     profile = {name: getattr(association, name) for name in PROFILE_FIELDS}
     profile |= {"name": association.group.name, "phone": association.group.phone}
 
-    member_actions = {
+    return {
         "describe": build_action(
             _("编辑资料"),
             lambda form: actions.update_association(
@@ -164,42 +162,7 @@ def _build_member_actions(association: Association, by: Viewer, members: list[Pe
             icon="pencil-line",
             edits=True,
         ),
-        "release": build_action(
-            _("登记退出"),
-            lambda form: actions.remove_association_member(
-                person=form.members[form.cleaned_data["member"]], on=form.cleaned_data["on"], **arguments
-            ),
-            partial(association_forms.RemoveMemberForm, members=members),
-            offered=bool(members),
-            note=_("负责人退出前，须先变更负责人。"),
-            icon="log-out",
-        ),
     }
-
-    @transaction.atomic
-    def add_listed_members(form: association_forms.AddMembersForm) -> None:
-        people = form.questions.get_or_create_people(association.group.place_path)
-        actions.add_association_members(people=people, on=form.cleaned_data["on"], **arguments)
-
-    if by.can(RUN, association.group.place_path):
-        member_actions["admit"] = build_action(
-            _("新增成员"),
-            add_listed_members,
-            partial(association_forms.AddMembersForm, viewer=by),
-            note=_("只公开成员人数，不公开名单。"),
-            icon="plus",
-        )
-        member_actions["lead"] = build_action(
-            _("变更负责人"),
-            lambda form: actions.change_association_leader(
-                leader=resolve_person_field(form, "leader", by), on=form.cleaned_data["on"], **arguments
-            ),
-            association_forms.LeaderChangeForm,
-            note=_("变更后，原负责人不能再管理该社团。"),
-            icon="user-round",
-        )
-
-    return member_actions
 
 
 def _build_money_actions(
@@ -305,6 +268,10 @@ def _suggest_next_association_step(
     return "", next_step
 
 
+def _list_association_history(association: Association) -> list[TimelineItem]:
+    return build_register_timeline(association.thread, ENTRIES, describe=describe_association_day, names_residents=True)
+
+
 def _build_new_activity_link(association: Association) -> Link:
     href = reverse("culture:new", query={"kind": "practice", "group": association.group.uuid})
     return Link(_("安排社团活动"), href, "calendar-days", _("资料和成员"))
@@ -316,14 +283,16 @@ def manage_association(request: Request, number: str) -> HttpResponse:
     viewer = request.viewer
     today = timezone.localdate()
     association = gate.get_visible_or_404(queries.get_association_queryset(), viewer, KEEP, thread__number=number)
-    memberships = queries.list_current_memberships(association).select_related("person").order_by("starts_on", "pk")
+    current_memberships = queries.list_current_memberships(association).select_related("person")
+    memberships = list(current_memberships.order_by("starts_on", "pk"))
     members = [membership.person for membership in memberships]
     rules = FilingRule.objects.all()
     lines = list(money.list_money_lines(association.thread))
     year_context = _build_account_year_context(request, association)
 
     page_actions = (
-        _build_member_actions(association, viewer, members)
+        _build_profile_actions(association, viewer)
+        | build_member_actions(association, viewer, memberships)
         | _build_money_actions(association, viewer, lines, year_context)
         | _build_filing_actions(association, viewer, rules)
     )
@@ -348,7 +317,6 @@ def manage_association(request: Request, number: str) -> HttpResponse:
         "association": association,
         "status": build_association_state_cell(association),
         "members": members,
-        "admits": "admit" in page_actions,
         "officers": officers,
         "terms": terms,
         "turn": hint,
@@ -368,15 +336,14 @@ def manage_association(request: Request, number: str) -> HttpResponse:
         template="culture/association_keep.html",
         facts="culture/association_facts.html",
         dated=association,  # adds the action that corrects the association's mistyped dates
-        context=lambda: (
-            context
-            | {"history": build_register_timeline(association.thread, ENTRIES, describe=describe_association_day)}
-        ),
+        context=lambda: context | {"history": _list_association_history(association)},
         layout="desk.html" if is_staff else "base.html",
     )
 
     links = []
     if association.state not in {associations.CLOSED, associations.ASLEEP}:
         links.append(_build_new_activity_link(association))
+    if not is_staff:
+        links.append(Link(_("我负责的活动"), reverse("culture:desk"), "list-checks", _("资料和成员"), frequent=True))
     links.append(Link(_("预览公开页面"), reverse("culture:association", args=[number]), "eye", _("资料和成员")))
     return serve_record(request, record, page_actions, next_step=next_step, links=links)

@@ -17,6 +17,7 @@ from django.utils.translation import ngettext
 from mulin.apps.culture import policies
 from mulin.apps.culture.actions import attendance, dates, paper_sign_ups, sign_ups
 from mulin.apps.culture.desk.activity_desk import ActivityDesk, list_activity_history
+from mulin.apps.culture.desk.telling import Telling
 from mulin.apps.culture.forms import planning as forms
 from mulin.apps.culture.forms.sign_ups import AttendanceForm, ShiftSignUpForm
 from mulin.apps.culture.forms.step_form import ActivityActionForm
@@ -149,6 +150,8 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
 
     may_confirm = bool(attendance.list_shifts_to_confirm(occasion, unconfirmed_shifts, viewer))
     actions = _build_occasion_actions(desk, occasion, unconfirmed_shifts, open_places)
+    telling = Telling(desk, [occasion])
+    actions |= telling.build_actions()
     hint, next_step = _suggest_next_occasion_step(
         awaits_roll=actions["roll"].is_offered and not occasion.rolled_at,
         has_unconfirmed_shifts=bool(unconfirmed_shifts),
@@ -156,6 +159,9 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
     )
     if next_step == "confirm" and not may_confirm:
         hint += " " + attendance.describe_shift_confirmer(occasion, unconfirmed_shifts)
+    if telling.hint:
+        hint = telling.hint
+        next_step = "told"
 
     parent_activity = _choose_breadcrumb_activity(activity, viewer, to_local_date(now))
 
@@ -167,6 +173,7 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
             "helpers": helpers,
             "waiting": unconfirmed_shifts,
             "turn": hint,
+            "telling": telling,
             "stamp": attendance_queries.compute_attendance_checksum(lines),
             "history": list_activity_history(activity, occasion.order),
         }

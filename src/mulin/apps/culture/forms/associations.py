@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from datetime import date
 from typing import Any
 
 from django import forms
 from django.utils import timezone
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.culture.actions.associations import AssociationProfile
@@ -21,6 +22,8 @@ from mulin.core.forms.act_day import ActDayField, ActDayForm
 from mulin.core.forms.fields import AmountField, DayField, PhoneField, RoughDayField, TokenField, WholeNumberField
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.gate import Viewer
+from mulin.core.groups.models import Membership
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.i18n.stored_titles import translate_stored_text
 from mulin.core.people.forms.person_field import PersonField
 from mulin.core.people.models import Person
@@ -115,23 +118,61 @@ class AddMembersForm(forms.Form):
         self.questions = ParticipantQuestions.for_field(self, "names", viewer)
 
 
-class RemoveMemberForm(forms.Form):
+class AdmitMembersForm(forms.Form):
+    """The form on which an association's officer adds members, without any search of the roll."""
+
+    names = forms.CharField(
+        label=_("新成员"),
+        max_length=6000,
+        widget=forms.Textarea(attrs={"rows": 4}),
+        help_text=_("每行一人，写姓名和电话；有邻里卡的，只写卡号就行。不住在本社区的也可以加入。"),
+    )
+    on = RoughDayField(label=_("加入日期"), initial=timezone.localdate)
+
+
+class MemberChoiceForm(forms.Form):
+    """The base of the forms that choose one member. Namesakes are told apart by what the viewer may know of them."""
+
+    member = forms.ChoiceField(label=_("成员"))
+
+    def __init__(self, *args: Any, memberships: Sequence[Membership], viewer: Viewer, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.members = {str(membership.person.uuid): membership.person for membership in memberships}
+        name_counts = Counter(member.name for member in self.members.values())
+
+        labels: dict[str, str] = {}
+        for membership in memberships:
+            member = membership.person
+            label = member.name
+            if name_counts[member.name] > 1:
+                label = f"{member.name} {_describe_namesake(membership, viewer)}"
+            labels.setdefault(str(member.uuid), label)
+        self.fields["member"].choices = [("", _("请选择")), *labels.items()]  # type: ignore[attr-defined]
+
+    def get_member(self) -> Person:
+        """Return the member whom the valid form names."""
+        return self.members[self.cleaned_data["member"]]
+
+
+def _describe_namesake(membership: Membership, viewer: Viewer) -> str:
+    member = membership.person
+    if member.birth_year and viewer.can("people.read", member.place_path):
+        return str(member.birth_year)
+    return gettext("（%(day)s登记）") % {"day": format_full_date(membership.added_at or membership.starts_on)}
+
+
+class RemoveMemberForm(MemberChoiceForm):
     """The form for removing a member from an association."""
 
     member = forms.ChoiceField(label=_("退出的成员"))
     on = ActDayField(label=_("退出日期"))
 
-    def __init__(self, *args: Any, members: list[Person], **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        self.members = {str(member.uuid): member for member in members}
-        name_counts = Counter(member.name for member in members)
-        choices = []
-        for member_uuid, member in self.members.items():
-            label = member.name
-            if name_counts[member.name] > 1:
-                label = f"{member.name} {member.birth_year or ''}"
-            choices.append((member_uuid, label))
-        self.fields["member"].choices = [("", _("请选择")), *choices]  # type: ignore[attr-defined]
+
+class HandOverForm(MemberChoiceForm):
+    """The form on which an association's leader names her successor."""
+
+    member = forms.ChoiceField(label=_("新负责人"), help_text=_("姓名将公开，请先征得本人同意。"))
+    on = ActDayField(label=_("变更日期"))
 
 
 class AssociationReasonForm(forms.Form):

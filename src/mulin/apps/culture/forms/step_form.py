@@ -29,9 +29,10 @@ from mulin.core.people.matching.name_lists import (
     match_name_list,
 )
 from mulin.core.people.matching.pieces import UNREGISTERED
-from mulin.core.people.matching.reader import read_lines
+from mulin.core.people.matching.reader import TypedName, read_lines
 from mulin.core.people.matching.remarks import list_line_remarks, report_remarks
 from mulin.core.people.models import Person
+from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_current_community_path
 from mulin.core.refusals import Refusal, require
@@ -70,6 +71,7 @@ class NameResolver:
     @cached_property
     def _people_viewer_may_find(self) -> list[Person]:
         is_findable = Q(household__people__uuid=self.viewer.person) if self.viewer.person else Q(pk__in=[])
+        memberships = Membership.objects.none()
         activity = self.activity
         if self.runs and activity:
             activity_and_festival = [activity, activity.parent] if activity.parent else [activity]
@@ -82,7 +84,10 @@ class NameResolver:
             is_findable |= Q(pk__in=Presence.objects.filter(occasion__activity=activity).values("person"))
             is_findable |= Q(pk__in=leader_ids)
 
-        return list(people.list_current_residents().filter(is_findable).distinct())
+        residents = people.list_current_residents().filter(is_findable).distinct()
+        # A member whom her leader entered by name is a guest until a worker has matched her.
+        guest_members = guests.list_guests().filter(build_presence_filter(), pk__in=memberships.values("person"))
+        return [*residents, *guest_members]
 
     def resolve_name(self, typed: str, *, strangers: bool) -> Person | GuestDetails | str:
         """Resolve a name typed by somebody who may not search to a resident or a guest, or return it as it was.
@@ -158,26 +163,47 @@ class NameResolver:
         card = person_lookup.find_scanned_or_typed_card(entry.name) if self.runs and not entry.candidates else None
         return replace(entry, candidates=(card.person,), is_certain=True) if card else entry
 
-    def _split_names(self, text: str) -> list[str]:
-        """Return one text for each person of a list, without using the roll, which the viewer may not search."""
+    def _read_names(self, text: str) -> list[TypedName]:
+        """Return each person of a list, without using the roll, which the viewer may not search."""
         within = get_current_community_path(self.activity.place_path) if self.activity else ""
         lines = read_lines(text.splitlines(), within, knows_residents=False)
         names = [name for line in lines for name in line.names]
         has_excuse = any(parse_party_wording(line.wording).doubt for line in lines)
         require(len(names) <= MOST_NAMES, _("每次最多填写 %(n)s 个姓名。") % {"n": MOST_NAMES})
 
-        texts = []
         for name in names:
             mention = name.mention
             message = _("%(name)s：%(doubt)s请每行只填一人的姓名。")
             # A word such as 老伴 or 小宝 may well be all that is said of a companion.
             is_unclear = mention.doubt and (mention.remark or has_excuse)
             require(not is_unclear, message % {"name": mention.label, "doubt": mention.doubt})
-            parts = (mention.name, mention.address, mention.phone, UNREGISTERED if name.is_unregistered else "")
-            texts.append(mention.card or " ".join(filter(None, parts)))
 
         report_remarks(list_line_remarks(lines))
+        return names
+
+    def _split_names(self, text: str) -> list[str]:
+        """Return one text for each person of a list."""
+        texts = []
+        for name in self._read_names(text):
+            mention = name.mention
+            parts = (mention.name, mention.address, mention.phone, UNREGISTERED if name.is_unregistered else "")
+            texts.append(mention.card or " ".join(filter(None, parts)))
         return texts
+
+    def read_newcomers(self, text: str) -> list[Person | GuestDetails]:
+        """Return the holder of each card in a list, and everybody else as typed; no name is looked up."""
+        newcomers: list[Person | GuestDetails] = []
+        for name in self._read_names(text):
+            mention = name.mention
+            if card := person_lookup.find_scanned_or_typed_card(mention.card or mention.name):
+                newcomers.append(card.person)
+                continue
+
+            is_name = mention.name and not any(character.isdigit() for character in mention.name)
+            message = _("“%(text)s”不是姓名，也不是有效的邻里卡卡号，请核对。")
+            require(is_name, message % {"text": (mention.card or mention.label)[:_MAX_QUOTED_LENGTH]})
+            newcomers.append(GuestDetails(mention.name, mention.phone))
+        return newcomers
 
     def resolve_field(self, form: forms.Form, name: str, phone: str = "") -> Person | GuestDetails | str:
         """Resolve the person field `name` to a resident, a guest or the typed text.

@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterable
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, datetime, timedelta
 
 from django.db.models import Count, Exists, OuterRef, Q, QuerySet, Sum
 from django.utils.translation import gettext as _
@@ -20,6 +20,8 @@ from mulin.core.parsing import amounts
 from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.records.models import Entry, Money
 from mulin.core.records.search import build_column_search_filter
+
+UNDO_PERIOD = timedelta(days=30)
 
 
 def get_association_queryset() -> QuerySet[Association]:
@@ -57,10 +59,37 @@ def list_current_memberships(association: Association) -> QuerySet[Membership]:
     return Membership.objects.filter(build_taking_part_filter(column="person"), group=association.group, ends_on=None)
 
 
+def list_recent_admissions(association: Association, now: datetime) -> QuerySet[Membership]:
+    """Return the memberships that were entered lately enough to be taken back, except those of officers."""
+    officers = association.group.offices.exclude(person=None).values("person")
+    memberships = list_current_memberships(association).filter(added_at__gte=now - UNDO_PERIOD)
+    return memberships.exclude(person__in=officers).order_by("-added_at", "-pk")
+
+
+def list_recent_leavings(association: Association, now: datetime) -> QuerySet[Membership]:
+    """Return the memberships whose end was entered lately enough to be taken back, and not by a death or a move."""
+    memberships = Membership.objects.filter(
+        build_taking_part_filter(column="person"), group=association.group, end_recorded_at__gte=now - UNDO_PERIOD
+    )
+    current_members = list_current_memberships(association).values("person")
+    return memberships.exclude(person__in=current_members).order_by("-end_recorded_at", "-pk")
+
+
 def build_annual_account_due_filter(year: int) -> Q:
     """Build the filter for associations that must post a year's account: active, and entered before that July."""
     earlier_entries = Entry.objects.filter(thread=OuterRef("thread"), at__lt=start_of_day(date(year, 7, 1)))
     return Q(Exists(earlier_entries), state__in=associations.ACTIVE)
+
+
+def filter_owing_account(rows: QuerySet[Association], year: int) -> QuerySet[Association]:
+    """Narrow associations to those that must post a year's account, and have not since that year ended."""
+    posted_accounts = YearAccount.objects.filter(association=OuterRef("pk"), year=year, whole=True)
+    return rows.filter(build_annual_account_due_filter(year), ~Exists(posted_accounts))
+
+
+def get_account_due_day(year: int) -> date:
+    """Return the last day for posting a year's account: the end of the next March, by local custom."""
+    return date(year + 1, 3, 31)
 
 
 def owes_annual_account(association: Association, year: int) -> bool:

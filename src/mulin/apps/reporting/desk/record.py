@@ -17,7 +17,7 @@ from mulin.apps.reporting.models import Report
 from mulin.apps.reporting.policies import CARE_WORK_PERMISSION
 from mulin.apps.reporting.rules import PROVISIONS
 from mulin.core import gate
-from mulin.core.access.actor_names import get_actor_names_for_data_subject
+from mulin.core.access.actor_names import get_actor_names_with_residents
 from mulin.core.access.second_person import describe_second_person
 from mulin.core.dates import drop_unknown_time, to_act_moment
 from mulin.core.gate import Viewer
@@ -38,7 +38,7 @@ def _build_breadcrumb_parent_link(viewer: Viewer) -> Link:
 
 
 def _list_report_history(report: Report) -> list[TimelineItem]:
-    names = get_actor_names_for_data_subject([report.noted_by, report.closed_by])
+    names = get_actor_names_with_residents([report.noted_by, report.closed_by])
     seen_at = drop_unknown_time(to_act_moment(report.seen_on, report.noted_at))
     opening = mark_late_entry(_("登记情况"), seen_at, report.noted_at)
     items = [TimelineItem(seen_at, opening, names.get(report.noted_by, ""), quote=report.words.text, icon="inbox")]

@@ -12,7 +12,7 @@ from django.utils.translation import gettext
 
 from mulin.core import gate
 from mulin.core.access import access_log_pdf, queries
-from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_for_data_subject
+from mulin.core.access.actor_names import get_access_log_field_labels, get_actor_names_with_residents
 from mulin.core.people.changes.data_handovers import describe_handover, list_own_handovers
 from mulin.core.people.models import Person
 from mulin.core.people.queries import get_signed_in_resident
@@ -26,7 +26,7 @@ PAGE = 20
 def show_my_access_log(request: Request) -> HttpResponse:
     """Show who read the signed-in user's personal data, when and why, and its handovers to other bodies."""
     page = Paginator(queries.list_own_access_log(request.viewer), PAGE).get_page(request.GET.get("page"))
-    actor_names = get_actor_names_for_data_subject(look.viewer for look in page)
+    actor_names = get_actor_names_with_residents(look.viewer for look in page)
     field_labels = get_access_log_field_labels()
     lines = [
         (look.at, actor_names.get(look.viewer, ""), field_labels.get(look.field, look.field), gettext(look.purpose))
@@ -34,7 +34,7 @@ def show_my_access_log(request: Request) -> HttpResponse:
     ]
 
     own_handovers = list(list_own_handovers(request.viewer)) if page.number == 1 else []
-    giver_names = get_actor_names_for_data_subject(handover.made_by for handover in own_handovers)
+    giver_names = get_actor_names_with_residents(handover.made_by for handover in own_handovers)
     handovers = [
         (handover.made_at, giver_names.get(handover.made_by, ""), describe_handover(handover))
         for handover in own_handovers

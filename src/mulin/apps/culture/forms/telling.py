@@ -1,0 +1,53 @@
+"""The forms on which an organiser ticks whom she has told of a changed date."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+from uuid import UUID
+
+from django import forms
+from django.utils.translation import gettext_lazy as _
+
+from mulin.apps.culture.queries.told_people import ToldPerson
+from mulin.core.forms.act_day import ActDayField
+from mulin.core.forms.fields import TokenField
+
+
+class _MessagesField(forms.TypedMultipleChoiceField):
+    """The uuids of messages. The page may have shown some that were replaced since, so the action checks them."""
+
+    def __init__(self, **options: Any) -> None:
+        super().__init__(coerce=UUID, required=False, **options)
+
+    def valid_value(self, value: str) -> bool:
+        return True
+
+
+class ToldPeopleForm(forms.Form):
+    """A box for each of some people, whose value is the message that is meant."""
+
+    messages = _MessagesField(label=_("登记错的人"), widget=forms.CheckboxSelectMultiple)
+    key = TokenField(required=False)
+
+    def __init__(self, *args: Any, people: Sequence[ToldPerson], **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["messages"].choices = [(str(person.message.uuid), person.name) for person in people]  # type: ignore[attr-defined]
+
+
+class TellingForm(ToldPeopleForm):
+    """The form for saying who has been told; `shown` keeps "all of them" to those who were on the page."""
+
+    messages = _MessagesField(label=_("我已经通知到"), widget=forms.CheckboxSelectMultiple)
+    everybody = forms.BooleanField(label=_("以上所有人都通知到了"), required=False)
+    shown = _MessagesField(widget=forms.MultipleHiddenInput)
+    on = ActDayField(label=_("通知日期"))
+
+    def __init__(self, *args: Any, people: Sequence[ToldPerson], **kwargs: Any) -> None:
+        super().__init__(*args, people=people, **kwargs)
+        self.initial["shown"] = [str(person.message.uuid) for person in people]
+
+    def list_told_messages(self) -> list[UUID]:
+        """Return the messages that the valid form says were passed on."""
+        field_name = "shown" if self.cleaned_data["everybody"] else "messages"
+        return list(self.cleaned_data[field_name])
