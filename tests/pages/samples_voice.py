@@ -273,6 +273,8 @@ not_a_page("voice:slip_link", "the link in a message; it leads on to her list")
 for name in ("judge_undo", "slip_clear"):
     not_a_page(f"voice:{name}", "a button of her list")
 page("voice:slip", done, prepare=her_slip)
+page("voice:slip", running, prepare=partial(with_slip, "running"))
+not_a_page("voice:nudge", "a button of her page")
 page("voice:judge", done, prepare=her_slip)
 for name in ("more", "again", "confirm", "show", "hide", "withdraw", "forget", "restore", "own_phone", "own_photos"):
     page(f"voice:{name}", done, prepare=her_slip)

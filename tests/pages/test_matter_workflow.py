@@ -133,17 +133,18 @@ def test_matter_judged_unsolved_after_delivery_is_reopened(
     resident.get_by_role("button", name="查询").click()
     resident.wait_for_url(f"**/slip/{matter_number}/")
 
-    resident.get_by_role("button", name="没解决").click()
-    resident.locator("summary", has_text="您满意吗").click()
+    resident.get_by_role("link", name="没解决").click()
+    resident.get_by_label("还差什么").fill(WHY)
+    resident.get_by_role("button", name="没解决，告诉社区").click()
+    resident.get_by_role("link", name="您满意吗").click()
     resident.locator("input[name=heard][value=yes]").check()
     resident.locator("input[name=satisfied][value='2']").check()
-    resident.get_by_label("还有哪些问题没解决").fill(WHY)
     resident.get_by_role("button", name="发送补充").click()
     resident.wait_for_load_state()
 
     resident.goto(f"{server.url}/t/{matter_number}/")
     assert "未解决，重新办理" in resident.locator("main").inner_text()
-    assert resident.locator("figure.photo img").count() == 1  # the unit's photo; the resident's three are not public
+    assert resident.locator("main img").count() == 1  # the unit's photo; the resident's three are not public
 
     # The unit reads the reason and replies.
     unit = open_desk_window(staff.username, role=None)
@@ -165,5 +166,5 @@ def test_matter_judged_unsolved_after_delivery_is_reopened(
     resident_client.post("/slip/", {"number": matter_number, "secret": secret})
     resident = windows(server, "m", script=script, cookies=read_cookies(resident_client))
     resident.goto(f"{server.url}/slip/{matter_number}/")
-    assert "明天再补一次" in resident.locator("main section").first.inner_text()
+    assert "明天再补一次" in resident.locator(".track li").first.inner_text()
     assert list(checks.run_integrity_checks()) == []

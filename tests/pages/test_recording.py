@@ -109,7 +109,7 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     # The resident calls it solved, adds a second recording, and finally has both erased.
     resident.goto(f"{phone.url}/slip/{number}/")
     resident.get_by_role("button", name="解决了", exact=True).click()
-    resident.get_by_text("录音、拍照").click()
+    resident.get_by_role("link", name="您满意吗").click()
     start_recording(resident)
     resident.get_by_role("button", name="发送补充").click()  # while it still records
     expect(resident.get_by_text("已发给社区，谢谢您")).to_be_visible()

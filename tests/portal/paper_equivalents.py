@@ -27,6 +27,7 @@ OFFLINE_EQUIVALENTS = {
     "voice:judge": OfflineEquivalent("voice:judge_desk", "judge"),
     "voice:judge_more": OfflineEquivalent("voice:judge_desk", "judge"),
     "voice:more": OfflineEquivalent("voice:hers", "own"),
+    "voice:nudge": OfflineEquivalent("voice:hers", "own"),
     "voice:again": OfflineEquivalent("voice:hers", "own"),
     "voice:disagree": OfflineEquivalent("voice:voice_desk", "own"),
     "voice:own_choice": OfflineEquivalent("voice:voice_desk", "own"),

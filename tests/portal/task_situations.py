@@ -34,6 +34,7 @@ from mulin.apps.voice.actions import (
     finishing,
     intake,
     matters,
+    nudges,
     reminders,
     tickets,
     unit_actions,
@@ -196,6 +197,10 @@ def report_late_matter_to_office(scene: Scene) -> None:
     open_matter(scene)
     for _level in ("community", "office"):
         deadlines.escalate_overdue_matters(now=scene.now + timedelta(days=12))
+
+
+def nudge_late_matter(scene: Scene) -> None:
+    nudges.nudge_own_matter(number=open_matter(scene), by=scene.worker, now=scene.now + timedelta(days=12))
 
 
 def return_matter(scene: Scene) -> None:

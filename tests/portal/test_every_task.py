@@ -273,6 +273,7 @@ CASES = {
     "voice.judgement": Case("apps.voice:who_may_answer_a_matter", Step("/judge/", "solved=", solved="yes")),
     "voice.later_day": Case("apps.voice:who_may_answer_a_matter", Step()),
     "voice.later_words": Case("apps.voice:who_may_act_on_a_voice", Step("do=handled")),
+    "voice.nudged": Case("", FINISH_MATTER, then=situations.nudge_late_matter, days=12),
     "voice.office_handle": Case("", FINISH_MATTER, then=situations.assign_to_office),
     "voice.overdue": Case("apps.voice:who_may_answer_a_matter", FINISH_MATTER, days=45),
     "voice.petition": Case(

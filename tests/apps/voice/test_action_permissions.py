@@ -51,6 +51,7 @@ from mulin.apps.voice.actions import (
     matter_merging,
     matters,
     me_too,
+    nudges,
     paper_forms,
     petitions,
     photos,
@@ -248,6 +249,11 @@ def test_who_may_tell_a_unit_and_set_where_it_is_reached(s: Scene) -> None:
     robot = {"robot_url": "https://qyapi.weixin.qq.com/cgi-bin/webhook/send?key=made-up"}
     do(unit_contacts.set_unit_contact, unit=s.world.property, addresses=robot)
     do(dispatches.resend_dispatch, number=number, dispatch=dispatch)
+
+
+@who_may({nudges.nudge_own_matter: OWN})
+def test_who_may_nudge(s: Scene) -> None:
+    s.do(nudges.nudge_own_matter, number=open_matter(s), by=s.worker)
 
 
 @who_may({danger_answers.report_going_at_once: HOLDER, danger_answers.report_unable_to_go: HOLDER})

@@ -80,7 +80,7 @@ def test_a_neighbour_joins_from_the_page_of_the_matter(world: World) -> None:
     client = Client()
     join_url = f"/say/?about={number}"
 
-    assert f'href="{join_url}"' in client.get(f"/t/{number}/").content.decode()
+    assert f'href="/t/{number}/me-too/"' in client.get(f"/t/{number}/").content.decode()
 
     page = client.get(join_url).content.decode()
     assert "我也遇到了同样的问题。" in page
@@ -89,7 +89,7 @@ def test_a_neighbour_joins_from_the_page_of_the_matter(world: World) -> None:
     fields = {"community": world.gh.pk, "words": "我也遇到了同样的问题。", "kind": "complaint", "key": "too"}
     receipt_page = client.post(join_url, fields, follow=True).content.decode()
     client.post(join_url, fields)  # sent twice, recorded once
-    assert f"（{number}）合并办理" in receipt_page
+    assert f"合并办理，事项编号 {number}" in receipt_page
     assert Matter.objects.get().voice_count == Voice.objects.filter(state="linked").count() == 2
     assert VoiceLink.objects.latest("pk").reason == linking.SELF_LINK_REASON
     assert list(checks.run_integrity_checks()) == []

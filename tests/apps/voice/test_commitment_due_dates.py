@@ -320,7 +320,7 @@ def test_everybody_reads_both_days_with_their_years(world: World, monkeypatch: p
 
     # The later day has been asked for.
     check_days(for_staff="12月12日前；申请延期到 2027年1月20日")
-    assert "逾期 3 天" in read(anybody, f"/t/{number}/")
+    assert "晚了3天" in read(anybody, f"/t/{number}/")
 
     api_promise = anybody.get(f"/api/v1/matters/{number}").json()["promises"][0]
     assert (api_promise["due_on"], api_promise["asked_due_on"]) == ("2026-12-12", "2027-01-20")
@@ -328,7 +328,7 @@ def test_everybody_reads_both_days_with_their_years(world: World, monkeypatch: p
     # The community agrees to it.
     matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=start + timedelta(days=5))
     check_days(for_staff="2027年1月20日前；原定 12月12日")
-    above_history, _heading, _history = read(anybody, f"/t/{number}/").partition("办理记录")
+    above_history, _heading, _history = read(anybody, f"/t/{number}/").partition("办理进度")
     assert "逾期" not in above_history
 
     api_promise = anybody.get(f"/api/v1/matters/{number}").json()["promises"][0]

@@ -10,7 +10,7 @@ from django.utils import timezone
 from mulin.apps.voice.actions import intake, linking, matters, unit_actions
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries.matters import MAX_VOICES_SHOWN, build_matter_page
+from mulin.apps.voice.queries.matters import list_public_quotes
 from mulin.apps.voice.queries.voices import build_speaker_page
 from mulin.core.access.models import Look
 from mulin.core.gate import Viewer
@@ -56,7 +56,7 @@ def open_matter_and_list_quotes(world: World, voice: Voice) -> list[str]:
         by=world.worker,
         now=timezone.now(),
     )
-    return [quote.text for quote in build_matter_page(matter, now=timezone.now()).quotes]
+    return [quote.text for quote in list_public_quotes(matter)]
 
 
 def test_consent_given_on_the_slip_is_withdrawn_by_its_number_once(world: World) -> None:
@@ -80,8 +80,7 @@ def test_public_words_are_removed_when_consent_is_withdrawn_at_the_counter(world
     assert quotes == [WORDS]
 
     people.withdraw_consent(person=world.wang, purpose="words", by=world.worker, now=timezone.now())
-    page = build_matter_page(voice.links.get().matter, now=timezone.now())
-    assert not page.quotes
+    assert not list_public_quotes(voice.links.get().matter)
 
     entry = Entry.objects.get(verb="consent_withdrawn")
     assert (entry.thread, entry.on_behalf_of) == (voice.thread, str(world.wang.uuid))
@@ -104,21 +103,6 @@ def test_withdrawn_words_leave_a_cached_page_at_once(world: World, monkeypatch: 
 
     people.withdraw_consent(person=world.wang, purpose="words", by=world.worker, now=timezone.now())
     assert WORDS not in Client().get(url).content.decode()
-
-
-def test_a_page_loads_its_own_quotes_when_the_given_voices_may_be_cut_short(world: World) -> None:
-    """A caller may pass the voices that it has already loaded, which are at most `MAX_VOICES_SHOWN`.
-
-    A list of that length may have left out a public voice, so `build_matter_page` must not rely on it.
-    """
-    public_voice = record_voice(world, world.wang, public=True)
-    private_voice = record_voice(world, world.li, public=False)
-    open_matter_and_list_quotes(world, public_voice)
-    matter = public_voice.links.get().matter
-    full_list_without_public_voice = [private_voice] * MAX_VOICES_SHOWN
-    page = build_matter_page(matter, now=timezone.now(), voices=full_list_without_public_voice)
-
-    assert [quote.text for quote in page.quotes] == [WORDS]
 
 
 def test_withdrawing_consent_for_one_voice_leaves_the_others_public(world: World) -> None:

@@ -154,4 +154,4 @@ def test_an_assisting_unit_reports_from_its_own_page(world: World, client: Clien
     assert "本单位协办" in water.get(f"/unit/matter/{number}/").text
 
     submit_form(water, f"/unit/matter/{number}/?do=assist_report", text="水管不漏", done="on")
-    assert re.search(r"协办单位</dt>\s*<dd>\s*自来水营业所\s*<span[^>]*>协办完成", client.get(f"/t/{number}/").text)
+    assert "自来水营业所已完成协办部分" in client.get(f"/t/{number}/").text

@@ -196,7 +196,7 @@ def test_addition_is_asked_about_also_on_a_phone_that_only_remembers(world: Worl
     phone = Phone()
     number = phone.report(world, LAMP)
     phone.lose_session()
-    phone.open(f"/slip/{number}/").press("提交补充", text=BATTERY)
+    phone.open(f"/slip/{number}/").press("发给社区", text=BATTERY)
     assert QUESTION in phone.text
 
     phone.press("有危险")

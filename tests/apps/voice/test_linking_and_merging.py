@@ -485,19 +485,16 @@ def test_resident_links_an_own_voice_to_a_running_matter(world: World) -> None:
     open_sample_matter(world, number)
     client = Client()
     fields = {"community": world.gh.pk, "words": "楼道灯不亮，晚上不敢下楼，怕摔", "kind": "complaint", "key": "own"}
-    page = client.post("/say/", fields, follow=True)
+    client.post("/say/", fields)
     own_voice = Voice.objects.latest("pk")
-
-    assert "已有人反映过类似问题，是同一件事吗" in page.content.decode()
 
     said_url = f"/said/{own_voice.thread.number}/"
     strangers_response = Client().post(f"{said_url}me-too/", {"number": number})
     assert strangers_response.status_code == 404
-    assert "只能关注进展，不能评价" in client.get(said_url).text
     assert "只能关注进展，不能评价" in Client().get("/say/", {"about": number}).text
 
     joined_page = client.post(f"{said_url}me-too/", {"number": number}, follow=True)
-    assert f"（{number}）合并办理" in joined_page.content.decode()
+    assert f"合并办理，事项编号 {number}" in joined_page.content.decode()
 
     own_voice.refresh_from_db()
     assert own_voice.state == "linked"

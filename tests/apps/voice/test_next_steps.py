@@ -98,7 +98,9 @@ def read_head(page: Page) -> tuple[str, str, list[str]]:
 
 
 def read_public_step(number: str) -> str:
-    return Page(Client(), f"/t/{number}/").main.xpath('string(.//dt[.="下一步"]/following-sibling::dd)')
+    """Return the lines of the card on a matter's public page."""
+    lines = Page(Client(), f"/t/{number}/").main.xpath('.//section[@aria-labelledby="standing"]/*[self::h2 or self::p]')
+    return " ".join(line.text_content().strip() for line in lines)
 
 
 def let_days_pass(time_machine: Any, days: int) -> None:
@@ -120,8 +122,8 @@ def test_the_committees_own_matter_is_its_workers_task_at_once(world: World) -> 
     tone, line, _keys = read_head(open_page(world, COLLEAGUE, number))
     assert (tone, line) == ("waiting", "下一步：社区（gh-worker）办理并答复，3月9日前")
 
-    assert read_public_step(number) == "桂花新村居委会正在办理，3月9日前答复。"
-    assert "接单" not in Page(Client(), f"/t/{number}/").main.xpath("string(.//*[@aria-current='step'])")
+    assert read_public_step(number) == "下一步 社区正在办 最迟3月9日（周一）答复"
+    assert "接单" not in Page(Client(), f"/t/{number}/large/").main.xpath("string(.//*[@aria-current='step'])")
     assert number not in Page(page.client, "/desk/matters/?state=asked").text
 
 
@@ -153,7 +155,7 @@ def test_a_late_firm_is_followed_up_by_the_community_and_then_by_the_office(worl
     let_days_pass(time_machine, 9)
     assert (list_own_tasks(WORKER), list_own_tasks(OFFICE)) == (["voice.overdue"], [])
     assert "已上报街道" not in Page(Client(), f"/t/{number}/").text
-    assert read_public_step(number) == "桂花新村物业应在3月9日前办理，现已逾期。"
+    assert read_public_step(number) == "晚了2天，下一步 社区来催物业 期限是3月9日，已逾期"
 
     let_days_pass(time_machine, 11)
     assert (list_own_tasks(WORKER), list_own_tasks(OFFICE)) == (["voice.overdue"], ["voice.supervise"])
@@ -193,7 +195,7 @@ def test_a_plan_beyond_the_limit_is_reviewed_by_somebody_else(world: World, auth
 
     open_page(world, reviewer, number).follow_main_button().press("同意延期")
     assert list_own_tasks(reviewer) == ["voice.dispatch_call"]  # to tell the firm
-    assert read_public_step(number) == "桂花新村物业已列入计划，12月1日前完成下一步。立项"
+    assert read_public_step(number) == "下一步 物业已列入计划 最迟12月1日（周二）完成下一步 立项"
 
 
 def test_assisting_units_and_one_that_is_offered_the_matter_have_steps(world: World) -> None:
@@ -226,7 +228,7 @@ def test_a_merged_matter_asks_for_nothing_until_the_merge_is_undone(world: World
 
     matter_merging.merge_matters(into=kept, reason="同一件事", **act_as(WORKER, merged))
     assert list_own_tasks(WORKER) == ["voice.dispatch_call"]  # to tell the other matter's firm
-    assert read_public_step(kept) == "已交给桂花新村物业，请其在3月9日前答复。"
+    assert read_public_step(kept) == "下一步 已交给物业，等答复 最迟3月9日（周一）答复"
 
     matter_merging.unmerge_matter(reason="不是一件事", **act_as(WORKER, merged))
     assert list_own_tasks(WORKER) == ["voice.handle"]

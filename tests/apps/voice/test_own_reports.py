@@ -32,7 +32,7 @@ def test_reporting_takes_three_presses_from_the_home_page(world: World) -> None:
     phone.press("发给社区", words=WORDS, community=str(world.gh.pk))
 
     assert phone.presses == 3
-    assert "已发给社区" in phone.text
+    assert "已收到，谢谢您" in phone.text
 
 
 def test_judging_takes_two_presses_from_the_home_page_weeks_later(world: World, time_machine) -> None:
@@ -80,7 +80,8 @@ def test_a_known_community_can_be_changed(world: World) -> None:
 def test_receipt_shows_the_speakers_phone_number(world: World) -> None:
     phone = Phone()
     phone.report(world, phone="00000000528")
-    assert re.search(r"查询码 [0-9A-Z]{4}-[0-9A-Z]{4} 请截图保存 您的电话 000-?0000-?0528", phone.text)
+    assert re.search(r"请截图留好查询码 [0-9A-Z]{4}-[0-9A-Z]{4} ", phone.text)
+    assert re.search(r"您的电话 000-?0000-?0528", phone.text)
 
 
 def test_list_links_to_the_report_without_showing_its_words(world: World) -> None:
@@ -128,7 +129,7 @@ def test_a_remembering_phone_can_add_but_not_publish_or_withdraw(world: World) -
     number = phone.report(world)
     phone.lose_session()
 
-    phone.open(f"/slip/{number}/").press("提交补充", text="昨晚又剁了")
+    phone.open(f"/slip/{number}/").press("发给社区", text="昨晚又剁了")
     assert Correction.objects.get().words.text == "昨晚又剁了"  # a supplement is stored as a `Correction`
     assert "昨晚又剁了" not in phone.source
     for action in ("show", "withdraw", "forget"):
@@ -170,7 +171,7 @@ def test_a_counter_browser_collects_no_reports(world: World) -> None:
 def test_the_qr_code_shows_public_progress_to_anybody(world: World) -> None:
     number = Phone().report(world)
     stranger = Phone().open(f"/slip/?number={number}")
-    assert "社区最迟" in stranger.text
+    assert "社区看过后答复您 最迟" in stranger.text
 
     accept_and_assign(world, number)
     finish_with_photo(world, number)

@@ -82,7 +82,7 @@ def test_the_public_location_is_prefilled_only_with_the_name_of_a_known_place() 
         assert text in page.text  # the worker still reads it beside the form
 
 
-def test_promise_and_result_stand_above_the_question(client) -> None:
+def test_the_result_and_its_photo_stand_above_the_answers(client) -> None:
     town = populate_town()
     now = timezone.now()
     promise = Commitment.objects.get(what="换灯")  # made by `populate_town` for the matter `town.first`
@@ -96,6 +96,7 @@ def test_promise_and_result_stand_above_the_question(client) -> None:
     session.save()
     page = client.get(f"/slip/{town.first}/").text
     _before_section, _marker, evaluation_section = page.partition('id="judge"')
-    above_question, _question, _below_question = evaluation_section.partition("这件事解决了吗")
+    above_answers, _answer, below_answers = evaluation_section.partition('name="solved"')
 
-    assert above_question.index("换灯") < above_question.index("装了声控灯") < above_question.index("<img")
+    assert above_answers.index("装了声控灯") < above_answers.index("<img")
+    assert "换灯" in below_answers  # what was promised is one of the steps

@@ -184,7 +184,7 @@ def test_the_ambulance_comes_first_once_she_adds_that_somebody_is_unconscious(wo
     number, _page = say_online(world, resident, GAS)
 
     receipt = Page(resident, f"/slip/{number}/")
-    receipt = receipt.press("提交补充", **{receipt.find_field("补充内容"): "我妈叫不醒了"})
+    receipt = receipt.press("发给社区", **{receipt.find_field("还有什么情况"): "我妈叫不醒了"})
 
     assert receipt.main.xpath(".//section[@class='danger']//a/@href")[:3] == ["tel:120", "tel:119", "tel:110"]
 

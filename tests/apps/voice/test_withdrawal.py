@@ -309,7 +309,7 @@ def test_pages_say_what_happens_and_lead_back(world: World, time_machine: TimeMa
     number = open_own_matter(world)
     worker = signed_in("gh-worker", "worker", world.gh)
 
-    slip = open_slip(number).follow("撤回").submit()
+    slip = open_slip(number).press("撤回反映")
     assert "社区会看一下这件事还要不要办。如果不用办，最迟3月4日结束。" in slip.text
     assert "社区正在确认是否继续办理" in Page(Client(), f"/t/{number}/").text
 

@@ -221,7 +221,7 @@ def test_a_worker_hides_a_note_and_its_photo_from_the_record(world: World) -> No
     assert PHONE not in public_page
     assert "已上门" not in public_page
     assert str(picture.uuid) not in public_page
-    assert "已办好" in public_page
+    assert "说办完了" in public_page
     assert "桂花新村社区隐去了部分文字和照片：涉及个人信息。" in public_page
     assert f"桂花新村社区隐去了 {number} 的部分文字和照片：涉及个人信息" in Client().get("/register/").text
     assert Client().get(f"/photo/{picture.uuid}/").status_code == 404

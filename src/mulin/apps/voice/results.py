@@ -8,12 +8,13 @@ from dataclasses import replace
 from datetime import date
 from typing import NamedTuple
 
-from django.db.models import F, Q, QuerySet
+from django.db.models import Exists, F, OuterRef, Q, QuerySet
 from django.urls import reverse
 
 from mulin.apps.voice.models import Commitment, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.act_days import match_done_after, match_done_before, select_given_day
 from mulin.apps.voice.queries.past_places import annotate_step_place
+from mulin.apps.voice.queries.standing import can_wait_for_meeting
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.act_times import get_act_time
 from mulin.apps.voice.rules.matter import LIVE, Phase
@@ -21,6 +22,7 @@ from mulin.apps.voice.rules.news_text import MatterStory, Stage, list_lines_to_r
 from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.meetings.queries import HELD_STATES
+from mulin.core.meetings.queries.upcoming import list_coming_agenda_items
 from mulin.core.places.models import Kind
 from mulin.core.publications import results
 from mulin.core.publications.news import ensure_full_stop
@@ -47,6 +49,7 @@ _UNTOLD_VERBS = (
     "lost_slip_unlinked",
     "dispatch_text_saved",
     "late_told",
+    "nudged",
 )
 _HEADINGS = {
     "safety": Heading.SAFETY,
@@ -83,6 +86,8 @@ def select_tellable_matters(scope: ResultScope) -> QuerySet[Matter]:
         links = links.filter(voice__recorded_by=scope.viewer.ref)
 
     matters = Matter.objects.filter(pk__in=links.values("matter"), thread__public=True, opened_at__lt=scope.end)
+    agenda_items = list_coming_agenda_items(to_local_date(scope.now)).filter(about=OuterRef("thread__number"))
+    matters = matters.annotate(is_on_agenda=Exists(agenda_items))
     return matters.exclude(phase=Phase.MERGED).select_related("thread", "holder")
 
 
@@ -157,7 +162,9 @@ def _map_decisions(matters: Sequence[Matter], scope: ResultScope) -> dict[str, l
 
 
 def is_overdue(matter: Matter, scope: ResultScope) -> bool:
-    """Return whether a matter is overdue now, which is not told of a period long past."""
+    """Return whether a matter is overdue now, which is not told of a period long past, nor before its meeting."""
+    if getattr(matter, "is_on_agenda", False) and can_wait_for_meeting(matter):
+        return False
     return not scope.past and matter.phase in LIVE and matter.due_at is not None and matter.due_at <= scope.now
 
 

@@ -110,6 +110,7 @@ def register_step_tasks() -> None:
         _for_staff(StepTask.PROMISE_DUE, _("跟进到期承诺"), local=True),
         _for_staff(StepTask.MILESTONE, _("跟进计划节点"), refine=_drop_milestone_day, local=True),
         _for_staff(StepTask.OVERDUE, _("跟进逾期事项"), icon="hourglass", local=True),
+        _for_staff(StepTask.NUDGED, _("跟进居民催办"), icon="megaphone", local=True),
         _for_staff(StepTask.SUPERVISE, _("督促逾期事项"), icon="hourglass", verb="matter.steer"),
         _for_unit(StepTask.UNIT_ACCEPT, _("签收")),
         _for_unit(StepTask.UNIT_PROMISE, _("承诺时限")),

@@ -175,7 +175,7 @@ def find_wrong_page_of_speaker(scene: Scene, sight: Sight) -> Iterator[str]:
         yield "her page lacks the next step or the day"
     if matter.is_overdue and "逾期" not in shown:
         yield "her page does not say that it is overdue"
-    if matter.is_ended and sight.her_page.main.xpath('.//dt[. = "下一步"]'):
+    if matter.is_ended and sight.her_page.main.xpath('.//p[@class="standing__kind"][contains(., "下一步")]'):
         yield "her page has a next step for an ended matter"
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from mulin.apps.voice.actions import attention, evaluations, intake, withdrawals
+from mulin.apps.voice.actions import attention, evaluations, intake, nudges, withdrawals
 from mulin.core.gate import Viewer
 from tests.apps.voice.histories import reading
 from tests.apps.voice.histories.cast import HER_DETAILS, SECRETARY, UNITS, WORKER
@@ -48,6 +48,15 @@ def adds_danger(scene: Scene) -> None:
     scene.change_her_report(is_dangerous=True)
 
 
+def _is_waiting_too_long(scene: Scene, sight: Sight) -> bool:
+    return _is_waiting(scene, sight) and scene.matter.is_overdue
+
+
+@event("she nudges", when=_is_waiting_too_long, kind=Kind.CHANGE)
+def asks_for_haste(scene: Scene) -> None:
+    nudges.nudge_own_matter(number=scene.record.her_report, **_as_speaker(scene))
+
+
 @event("she withdraws", when=_is_waiting)
 def withdraws(scene: Scene) -> None:
     intake.withdraw_voice(number=scene.record.her_report, **_as_speaker(scene))
@@ -85,4 +94,4 @@ def rejects(scene: Scene) -> None:
         scene.add_news(unit, reading.REJECTED)
 
 
-SPEAKER_EVENTS = (adds_words, adds_danger, withdraws, returns, confirms, rejects)
+SPEAKER_EVENTS = (adds_words, adds_danger, asks_for_haste, withdraws, returns, confirms, rejects)

@@ -9,7 +9,7 @@ from django.db import models
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.actions import evaluation_checks, evaluations, intake, withdrawals
+from mulin.apps.voice.actions import evaluation_checks, evaluations, intake, nudges, withdrawals
 from mulin.apps.voice.models import Voice
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -21,6 +21,7 @@ class SpeakerAction(models.TextChoices):
     """The actions that a resident can take on their own report (voice)."""
 
     MORE = "more", gettext_lazy("补充情况")
+    NUDGE = "nudge", gettext_lazy("催一催")
     CONFIRM = "confirm", gettext_lazy("确认记录无误")
     AGAIN = "again", gettext_lazy("问题又出现了")
     SHOW = "show", gettext_lazy("同意公开原话")
@@ -58,6 +59,7 @@ def run_action_on_own_voice(
         SpeakerAction.MORE: lambda: intake.add_voice_supplement(
             number=number, words=text, for_unit=for_unit, by=by, now=now, key=key, on=on
         ),
+        SpeakerAction.NUDGE: lambda: nudges.nudge_own_matter(number=number, by=by, now=now),
         SpeakerAction.CONFIRM: lambda: intake.confirm_transcribed_voice_text(number=number, by=by, now=now, on=on),
         SpeakerAction.AGAIN: lambda: evaluations.reopen_closed_matter(
             voice=number, text=text, for_unit=for_unit, by=by, now=now, key=key, on=on

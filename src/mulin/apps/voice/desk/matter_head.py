@@ -25,6 +25,7 @@ from mulin.apps.voice.queries.next_steps import (
     list_office_grants,
     select_steps_with_units,
 )
+from mulin.apps.voice.queries.nudges import describe_unanswered_nudges
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
 from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
 from mulin.apps.voice.rules.matter import LIVE, Outcome, Phase
@@ -300,8 +301,11 @@ class MatterHead:
             yield _("街道办尚无账号，请联系街道后代为录入。")
 
     def _iter_requests(self) -> Iterator[str]:
-        """Yield what else holds the matter up."""
+        """Yield what else holds the matter up, and that residents have nudged."""
         matter = self.matter
+        if nudges := describe_unanswered_nudges(self.lines):
+            yield nudges
+
         review = next((step for step in self.steps if step.act == Act.REVIEW), None)
         if review and review.unit and matter.proposal:
             day = review.commitment.wanted_on if review.commitment else None

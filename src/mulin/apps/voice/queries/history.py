@@ -64,6 +64,7 @@ _WORDINGS = {
     "resumed": EntryWording(pgettext_lazy("history", "恢复计时"), "clock"),
     "late_told": EntryWording(_("已逾期，自动上报%(to_name)s"), "triangle-alert", "warm"),
     "urged": EntryWording(_("催办：请%(to_name)s在 %(due)s 前回复"), "megaphone", "warm"),
+    "nudged": EntryWording(_("反映人催办"), "megaphone", "gold"),
     "watched": EntryWording(_("督办：%(to_name)s承办，%(due)s 复查"), "eye", "warm"),
     "unwatched": EntryWording(pgettext_lazy("history", "结束督办"), "eye-off"),
     "reply_recounted": EntryWording(_("放假安排有变，答复期限调整为 %(due)s"), "calendar-days"),

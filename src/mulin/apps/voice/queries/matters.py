@@ -15,10 +15,9 @@ from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.voice import search
 from mulin.apps.voice.models import Commitment, Matter, Voice
-from mulin.apps.voice.queries import categories, reminders, response_classes, status_labels
-from mulin.apps.voice.queries.assistance import AssistingUnit, list_assisting_units
+from mulin.apps.voice.queries import reminders, status_labels
 from mulin.apps.voice.queries.cached_counts import count_closed_matters_by_outcome
-from mulin.apps.voice.queries.next_steps import OWN_PARTIES, describe_step_to_residents, select_steps_with_units
+from mulin.apps.voice.queries.next_steps import OWN_PARTIES
 from mulin.apps.voice.queries.past_places import get_shown_path, select_place_at
 from mulin.apps.voice.queries.public_steps import PublicStep, build_public_progress_steps
 from mulin.apps.voice.queries.speaker_input import MAX_VOICES_SHOWN
@@ -30,7 +29,6 @@ from mulin.apps.voice.rules.rounds import RECURRENCE_DAYS
 from mulin.core import gate
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import ANONYMOUS, Viewer
-from mulin.core.groups.models import Group
 from mulin.core.i18n.language import choose_localized_name
 from mulin.core.places.paths import get_community_path
 from mulin.core.places.queries import get_community_title
@@ -251,28 +249,13 @@ class PublicQuote:
 
 @dataclass(frozen=True)
 class MatterPage:
-    """The data shown on a matter's public page."""
+    """The data of a matter in large print."""
 
     matter: Matter
-    nearness: DeadlineNearness
     due: datetime | None
-    window_ends: datetime | None
     steps: list[PublicStep]
     story: list[HistoryLine]
     commitments: list[Commitment]
-    quotes: list[PublicQuote]
-    category: str
-    klass: response_classes.ResponseClassInfo
-    share: tuple[int, int, int]  # the speakers who say it is solved, those who evaluated, and all of them
-    place_name: str
-    today: date
-    next_step: str  # who does what by when
-    handover: str = ""  # the name of the unit that is asked to take over
-
-    @property
-    def assisting(self) -> list[AssistingUnit]:
-        """Return the units that assist on the matter."""
-        return list_assisting_units(self.matter, self.story)
 
     @property
     def recent(self) -> list[HistoryLine]:
@@ -319,7 +302,7 @@ def _load_public_voices(matter: int) -> QuerySet[Voice]:
     return (
         voices.select_related("words", "shortened_words")
         .only("heard_at", "state", "words_public", "words_review", "shortened_words__text", *WORDS_COLUMNS)
-        .order_by("pk")[:MAX_VOICES_SHOWN]
+        .order_by("pk")[:_MAX_QUOTES]
     )
 
 
@@ -333,29 +316,25 @@ def list_matter_commitments(matter: Matter) -> list[Commitment]:
     return list(attributes["promised"])
 
 
-def build_matter_page(matter: Matter, *, now: datetime, voices: Sequence[Voice] | None = None) -> MatterPage:
-    """Build the data for a matter's public page; already loaded `voices` are used unless they may be truncated."""
-    if voices is None or len(voices) == MAX_VOICES_SHOWN:
-        voices = list(_load_public_voices(matter.pk))
-    quotes = [PublicQuote(voice.public_words, voice.heard_at) for voice in voices if voice.shows_words]
+def list_public_quotes(matter: Matter) -> list[PublicQuote]:
+    """Return the first words that a matter's speakers have released and a worker has passed."""
+    return [PublicQuote(voice.public_words, voice.heard_at) for voice in _load_public_voices(matter.pk)]
 
+
+def describe_public_place(matter: Matter) -> str:
+    """Return a matter's community and its public location."""
+    return " · ".join(filter(None, (get_community_title(get_shown_path(matter)), matter.where)))
+
+
+def build_matter_page(matter: Matter) -> MatterPage:
+    """Build the data for a matter in large print."""
     lines = build_thread_history(matter.thread)
     return MatterPage(
         matter=matter,
-        nearness=compute_deadline_nearness(matter, now=now),
         due=to_last_second(matter.due_at),
-        window_ends=to_last_second(matter.window_ends),
         steps=build_public_progress_steps(matter, lines),
         story=lines,
         commitments=list_matter_commitments(matter),
-        quotes=quotes[:_MAX_QUOTES],
-        category=categories.get_category_name(matter.category),
-        klass=response_classes.describe_response_class(matter),
-        share=(matter.judged_yes, matter.judged_count, matter.speaker_count),
-        place_name=" · ".join(part for part in (get_community_title(get_shown_path(matter)), matter.where) if part),
-        today=to_local_date(now),
-        next_step=describe_step_to_residents(matter, select_steps_with_units().filter(matter=matter), now),
-        handover=Group.objects.get(uuid=matter.handover).name if matter.handover else "",
     )
 
 

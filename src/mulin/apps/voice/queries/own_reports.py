@@ -170,7 +170,7 @@ def _add_question(report: OwnReport, now: datetime) -> None:
     page = build_speaker_page(report.voice, now=now)
     if page.matter is None or not page.may_judge:
         return
-    matter_page = build_matter_page(page.matter, now=now)
+    matter_page = build_matter_page(page.matter)
     # `to_judge` has this round's history lines with the verbs "promised", "delivered" (the work is done) and
     # "explained" (it cannot be done), oldest first. The last two are results, and the latest result is evaluated.
     results = [line for line in matter_page.to_judge if line.verb != "promised"]
@@ -192,11 +192,6 @@ def list_own_voices(viewer: Viewer) -> list[Voice]:
         is_own |= Q(speaker__in=Person.objects.filter(uuid=viewer.person))
     voices = Voice.objects.filter(is_own).exclude(state__in=Voice.GONE).select_related("thread", "speaker")
     return list(voices.order_by("-recorded_at", "-pk")[:MAX_REPORTS])
-
-
-def build_public_report(voice: Voice, *, now: datetime) -> OwnReport:
-    """Build a report's card as anybody with its number sees it."""
-    return _build_plain_reports([voice], now)[0]
 
 
 def _build_plain_reports(voices: Sequence[Voice], now: datetime) -> list[OwnReport]:

@@ -11,15 +11,9 @@ from django.db.models.functions import Cast
 
 from mulin.apps.voice.queries.act_days import match_done_before
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
-from mulin.apps.voice.rules.matter import UNIT_ANSWER_EVENT_TYPES
-from mulin.apps.voice.rules.withdrawals import MATTER_WITHDRAWN
+from mulin.apps.voice.rules.reminders import RESPONSE_EVENT_TYPES
 from mulin.core.records.models import SHOWN_PAYLOAD, Entry
 
-RESPONSE_EVENT_TYPES = UNIT_ANSWER_EVENT_TYPES | {
-    *("progress", "replied", "declined", "date_proposed", "brought_forward", "handover_proposed"),
-    *("asked", "paused", "met", "discussed"),  # it is with somebody else now, or waits for something else
-    MATTER_WITHDRAWN,
-}
 BY_COMMUNITY = Q(verb="urged", payload__contains='"by":"community"')  # the payload is JSON text
 
 

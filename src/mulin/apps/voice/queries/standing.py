@@ -12,11 +12,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext, pgettext
 
 from mulin.apps.voice.models import Matter, NextStep, Voice, VoiceLink
-from mulin.apps.voice.queries.next_steps import choose_working_step, select_steps_with_units
+from mulin.apps.voice.queries.next_steps import OWN_PARTIES, choose_working_step, select_steps_with_units
 from mulin.apps.voice.rules.appointments import DAY_PART_LABELS, Slot, find_named_slot, is_appointment_wording
 from mulin.apps.voice.rules.corrections import iter_standing_entries
 from mulin.apps.voice.rules.next_steps import Act
-from mulin.apps.voice.rules.state import JUDGING, Outcome, Phase
+from mulin.apps.voice.rules.state import JUDGING, LIVE, Outcome, Phase
 from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.i18n.date_formats import format_deadline, format_short_date
@@ -55,6 +55,12 @@ def name_unit_briefly(unit: Group) -> str:
         GroupKind.OFFICE: pgettext("who has the work", "街道"),
     }
     return brief_names.get(unit.kind, unit.title)
+
+
+def can_wait_for_meeting(matter: Matter) -> bool:
+    """Return whether a meeting would be a matter's next step: no unit has it, and nothing is promised."""
+    is_promised = matter.phase in {Phase.PROMISED, Phase.PLANNED}
+    return matter.phase in LIVE and matter.holder.kind in OWN_PARTIES and not is_promised
 
 
 def _name_near_day(day: date, now: datetime) -> str:
@@ -184,7 +190,7 @@ def _word_matter(
         standing = Standing(_("反映人已撤回，社区正在确认是否继续办理"))
     elif step is None or matter.phase in JUDGING or matter.closed_at:
         standing = _word_result(matter)
-    elif step.act == Act.MEET and meeting_day:
+    elif meeting_day:
         day = _name_near_day(meeting_day, now) or format_short_date(meeting_day)
         standing = Standing(_("%(day)s开会商量") % {"day": day})
     else:
@@ -216,7 +222,7 @@ def map_matter_standings(matters: Iterable[Matter], now: datetime) -> dict[int, 
         steps[step.matter_id].append(step)
 
     slots = _map_appointments(matters, steps, now)
-    numbers_for_meeting = [matter.thread.number for matter in matters if matter.phase == Phase.MEETING]
+    numbers_for_meeting = [matter.thread.number for matter in matters if can_wait_for_meeting(matter)]
     meeting_days = map_next_meeting_days(numbers_for_meeting, today=to_local_date(now))
     return {
         matter.pk: _word_matter(

@@ -344,6 +344,7 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
         _("%(who)s催办：请%(unit)s在%(day)s前答复") % _build_supervision_params(payload),
         payload["text"],
     ),
+    "nudged": lambda _payload: (_("一位反映人催了一次"), ""),
     "watched": lambda payload: (
         _("%(who)s督办：由%(unit)s办理，%(who)s将于%(day)s复查") % _build_supervision_params(payload),
         payload["text"],

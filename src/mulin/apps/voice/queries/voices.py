@@ -35,7 +35,6 @@ from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.models import Kind, list_title_columns
 from mulin.core.places.queries import get_community_path
 from mulin.core.records.models import Entry
-from mulin.core.records.queries import annotate_latest_register_hash
 from mulin.core.records.search import build_column_search_filter, contains_all_search_words
 from mulin.core.records.writing import parse_entry_rows
 from mulin.core.refusals import find_refusal
@@ -44,7 +43,6 @@ MOBILE_NUMBER_DIGITS = 11  # digits of a number; a country code may stand before
 MAX_BATCH_SIZE = 200  # slips of one print run
 MAX_NUMBERS_IN_URL = 80  # voices whose numbers fit into one address
 _MAX_SPLITTABLE_VOICES = 100
-_MAX_REPLIES_SHOWN = 3
 _MAX_RECENT_VOICES = 5
 TITLE_COLUMNS = ("thread__number", "thread__title")
 SPLIT_FORM_COLUMNS = ("thread__number", "words__text", *list_title_columns("place"))
@@ -246,21 +244,12 @@ def read_direct_answer(voice: Voice) -> str:
     return read_voice_ending(answers[-1])
 
 
-class UnitReply(NamedTuple):
-    """A unit's public reply to a matter's speakers."""
-
-    unit: str
-    text: str
-    at: datetime
-
-
 @dataclass(frozen=True)
 class SpeakerPage:
     """The data that a speaker sees with a receipt or card."""
 
     voice: Voice
     added: list[Supplement]  # by the speaker, the newest first
-    replies: list[UnitReply]  # of units to those who spoke
     answer: str
     story: list[HistoryLine]
     matter: Matter | None
@@ -275,7 +264,6 @@ class SpeakerPage:
     may_say_again: bool
     may_undo_withdrawal: bool
     called_link: VoiceLink | None  # what came of ringing the speaker in this round
-    head: str  # of the register when the matter was read
 
     @property
     def has_photos(self) -> bool:
@@ -285,15 +273,14 @@ class SpeakerPage:
 
 @cache
 def _get_active_voice_links_queryset() -> QuerySet[VoiceLink]:
-    """Return the base queryset of active report-to-matter links, with three annotations.
+    """Return the base queryset of active report-to-matter links, with two annotations.
 
-    `first` is the speaker's first voice in the matter, `said` whether the speaker has evaluated this round, and
-    `head` the register's latest hash.
+    `first` is the speaker's first voice in the matter, and `said` whether the speaker has evaluated this round.
     """
     links = VoiceLink.objects.filter(undone_at=None).annotate(first=Coalesce("same_as", "voice"))
     has_evaluated = _match_speaker_already_evaluated(matter_field="matter", first_voice_field="first")
     related = (f"matter__{name}" for name in PAGE_RELATIONS)
-    return annotate_latest_register_hash(links.annotate(said=has_evaluated).select_related(*related))
+    return links.annotate(said=has_evaluated).select_related(*related)
 
 
 def _list_speaker_evaluations(matter: int, first_voice: int, round_number: int) -> QuerySet[Evaluation]:
@@ -303,20 +290,6 @@ def _list_speaker_evaluations(matter: int, first_voice: int, round_number: int) 
         Q(voice=first_voice) | Q(voice__in=repeat_voices), matter=matter, round=round_number
     )
     return evaluations.select_related("comment").order_by("-pk")
-
-
-def _list_replies_since_supplement(added: list[Supplement], matter: Matter | None) -> list[UnitReply]:
-    """Return the units' latest three replies that came after the speaker's first supplement."""
-    if not added or matter is None:
-        return []
-
-    first_supplement = added[-1]
-    reply_rows = Entry.objects.filter(thread=matter.thread_id, verb="replied").order_by("-seq")
-    return [
-        UnitReply(reply.payload["unit"], reply.payload["text"], reply.at)
-        for reply in parse_entry_rows(reply_rows[:_MAX_REPLIES_SHOWN])
-        if reply.at >= first_supplement.at
-    ]
 
 
 def get_own_voice_or_404(viewer: Viewer, number: str) -> Voice:
@@ -411,7 +384,6 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
     elif matter and evaluation and evaluation.voice_id != voice.pk:  # it may be the verdict of somebody else
         chance = _EvaluationChance(needs_other_credential=needs_other_credential(voice, matter))
 
-    replies = _list_replies_since_supplement(added, matter)
     if matter is None:
         answer = read_direct_answer(voice)
         story = build_thread_history(voice.thread, private=True)
@@ -427,7 +399,6 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
     return SpeakerPage(
         voice=voice,
         added=added,
-        replies=replies,
         answer=answer,
         story=story,
         matter=matter,
@@ -442,7 +413,6 @@ def build_speaker_page(voice: Voice, *, now: datetime) -> SpeakerPage:
         may_say_again=may_say_again,
         may_undo_withdrawal=not live and not find_refusal(lambda: require_withdrawal_undoable(voice, matter, now)),
         called_link=link if was_rung_this_round else None,
-        head=getattr(link, "head", ""),
     )
 
 

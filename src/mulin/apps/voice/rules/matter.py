@@ -69,6 +69,7 @@ __all__ = [
 UNANSWERED = frozenset({Phase.OPEN, Phase.ASKED, Phase.ACCEPTED, Phase.RETURNED})
 _MAX_MILESTONE_LENGTH = 300  # of `Matter.milestone`
 
+NUDGED = "nudged"
 UNIT_ANSWER_EVENT_TYPES = frozenset(
     {"accepted", "handover_accepted", "promised", "milestone", "delivered", "explained"}
 )
@@ -523,6 +524,9 @@ def apply_matter_entry(state: MatterState | None, entry: EntryData) -> MatterSta
 
     Entries of the voice that opened the number (`heard`, `consented` …) leave the state unchanged.
     """
+    if entry.verb == NUDGED and state is not None:  # no step of the work, so it ends nobody's way back
+        return replace(state, was_nudged=True)
+
     transition = _TRANSITIONS.get(entry.verb)
     if transition is None:
         return state

@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from mulin.apps.voice.rules import deadlines
 from mulin.apps.voice.rules.assistance import ASSISTANCE_ASKED
+from mulin.apps.voice.rules.reminders import CHASING_EVENT_TYPES, list_unanswered_nudges
 from mulin.apps.voice.rules.state import IN_THE_PLAN, JUDGING, LIVE, MatterState, Phase, parse_entry_date
 from mulin.core.dates import end_of_day, start_of_day, to_deadline_day, to_local_date
 from mulin.core.records.writing import EntryData
@@ -62,6 +63,7 @@ class StepTask(StrEnum):
     PROMISE_DUE = "voice.promise_due"
     MILESTONE = "voice.milestone"
     OVERDUE = "voice.overdue"
+    NUDGED = "voice.nudged"
     SUPERVISE = "voice.supervise"
     UNIT_ACCEPT = "voice.unit_accept"
     UNIT_PROMISE = "voice.unit_promise"
@@ -74,7 +76,7 @@ class StepTask(StrEnum):
 HANDLERS_TASKS: tuple[str, ...] = (
     *(StepTask.WITHDRAWN, StepTask.ASSIGN, StepTask.ESCALATED, StepTask.RETURNED),
     *(StepTask.OFFICE_HANDLE, StepTask.HANDLE, StepTask.URGENT, StepTask.FAILED, StepTask.CALL),
-    *(StepTask.PROMISE_DUE, StepTask.OVERDUE, StepTask.MILESTONE, StepTask.REVIEW),
+    *(StepTask.PROMISE_DUE, StepTask.OVERDUE, StepTask.MILESTONE, StepTask.REVIEW, StepTask.NUDGED),
 )
 
 
@@ -133,7 +135,7 @@ def depends_on_entries(state: MatterState) -> bool:
     """Return whether a matter's steps depend on who wrote an entry or when, which its state does not hold."""
     is_reported_to_office = state.escalation_steps >= deadlines.OFFICE
     has_dated_step = state.latest_requested_day or state.assistants or _has_milestone_under_resolution(state)
-    return state.phase in LIVE and bool(has_dated_step or is_reported_to_office)
+    return state.phase in LIVE and bool(has_dated_step or is_reported_to_office or state.was_nudged)
 
 
 def _find_last_entry(facts: StepFacts, *verbs: str, **values: object) -> EntryData | None:
@@ -296,6 +298,19 @@ def _iter_oversight(facts: StepFacts) -> Iterator[Step]:
         yield Step(Party.OFFICE, Act.SUPERVISE, StepTask.SUPERVISE, due, unit=state.holder)
 
 
+def _iter_answer_to_nudge(facts: StepFacts) -> Iterator[Step]:
+    """Yield a follow-up if a speaker nudged when the work was overdue, until somebody chases it or takes a step."""
+    state = facts.state
+    deadline = min(filter(None, (state.due, state.nearest_due)), default=None)
+    if deadline is None or not state.was_nudged:
+        return
+
+    nudges = list_unanswered_nudges(facts.entries, also_answered_by=CHASING_EVENT_TYPES)
+    if first := next((at for at in nudges if at >= deadline), None):
+        due = end_of_day(to_local_date(first) + _TIME_TO_DECIDE)
+        yield Step(facts.overseer, Act.FOLLOW_UP, StepTask.NUDGED, due, unit=state.holder)
+
+
 def _iter_steps(facts: StepFacts) -> Iterator[Step]:
     state = facts.state
     if state.awaits_withdrawal_decision and state.withdrawn_at:
@@ -312,6 +327,7 @@ def _iter_steps(facts: StepFacts) -> Iterator[Step]:
         yield from _iter_main_work(facts)
         yield from _iter_other_units_work(facts)
         yield from _iter_oversight(facts)
+        yield from _iter_answer_to_nudge(facts)
 
 
 def list_next_steps(facts: StepFacts) -> list[Step]:

@@ -225,6 +225,7 @@ class MatterState:
     result_counts: Mapping[str, int] = field(default_factory=dict)  # by entry type, over all rounds
     assistants: Mapping[str, AssistanceState] = field(default_factory=dict)  # by the unit's uuid
     watched: bool = False  # supervised by the sub-district office (督办)
+    was_nudged: bool = field(default=False, compare=False)  # by a speaker, in any round
     entered_late_at: datetime | None = None  # when the start of this round was typed, if that was on a later day
     hotline_deadlines: Mapping[str, datetime] = field(default_factory=dict)  # by voice
     uncapped_due: datetime | None = None  # when its own clock runs out, while a hotline's deadline is earlier

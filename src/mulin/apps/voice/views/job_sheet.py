@@ -35,6 +35,7 @@ from mulin.apps.voice.queries.dispatches import find_continuing_dispatch, is_vie
 from mulin.apps.voice.queries.emergency_phones import find_advice_for_unit
 from mulin.apps.voice.queries.job_sheet import Answer, JobSheet, load_job_sheet
 from mulin.apps.voice.queries.matters import list_linked_voices
+from mulin.apps.voice.queries.nudges import describe_unanswered_nudges
 from mulin.apps.voice.queries.speaker_input import load_locations_and_supplements
 from mulin.apps.voice.queries.unit_changes import UnitChanges, list_earlier_steps
 from mulin.apps.voice.queries.unit_wording import describe_ending
@@ -150,6 +151,7 @@ def _render_job_sheet(
         "earlier_steps": [] if News.AGAIN in changes.news else list_earlier_steps(job),
         "due": build_deadline_cell(job.deadline, now),
         "appointment": appointment,
+        "nudges": describe_unanswered_nudges(job.entries),
         "day_part": DAY_PART_LABELS[appointment.part] if appointment else "",
         "answers": [
             (name, action, sent[name] if name in sent else action.form(auto_id=f"{name}_%s"))

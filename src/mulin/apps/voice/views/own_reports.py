@@ -1,4 +1,4 @@
-"""我反映的事: the reports of this phone, card or link, and one report's progress without the speaker's words."""
+"""我反映的事: the reports of this phone, card or link."""
 
 from __future__ import annotations
 
@@ -15,14 +15,11 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.voice.forms import ReceiptForm, prefix_form_ids
 from mulin.apps.voice.forms.evaluations import AfterEvaluationForm
-from mulin.apps.voice.matter_body import get_cached_matter_body
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries import own_reports
-from mulin.apps.voice.queries.matters import can_report_recurrence
 from mulin.apps.voice.queries.own_reports import FreshEvaluation, OwnReport
 from mulin.apps.voice.queries.receipt_tags import is_link_tag_valid
 from mulin.apps.voice.views import receipt_session
-from mulin.core import gate
 from mulin.core.access.phone_memory import is_signed_in_for_work
 from mulin.core.forms.fields import TokenForm
 from mulin.core.web.pages import Request, declare_page_access
@@ -70,31 +67,6 @@ def render_own_report_list(request: Request, form: ReceiptForm, *, status: int =
     reports = own_reports.build_own_reports(own_reports.list_own_voices(viewer), now=timezone.now())
     context = {"cards": [_build_card(report) for report in reports], "form": form, "may_clear": bool(viewer.slips)}
     return _render_uncached(request, "voice/slip_door.html", context, status)
-
-
-def render_report_progress(request: Request, voice: Voice, *, status: int = 200, **forms: Any) -> HttpResponse:
-    """Render a report's public progress; a phone that remembers it can also evaluate it and add to it."""
-    now = timezone.now()
-    is_own = voice.state not in Voice.GONE and gate.has_permission(
-        receipt_session.build_phone_viewer(request), "own", voice
-    )
-    if is_own:
-        report = own_reports.build_own_reports([voice], now=now)[0]
-    else:
-        report = own_reports.build_public_report(voice, now=now)
-
-    after_form = forms.pop("after_form", None)
-    matter = report.matter
-    may_say_again = is_own and matter is not None and can_report_recurrence(matter, now=now)
-    context = {
-        "card": _build_card(report, after_form),
-        "is_own": is_own,
-        "may_say_again": may_say_again,
-        "body": get_cached_matter_body(matter) if matter else "",
-        "form": ReceiptForm(initial={"number": voice.thread.number}),
-        **forms,
-    }
-    return _render_uncached(request, "voice/slip_progress.html", context, status)
 
 
 @declare_page_access(everybody=True)

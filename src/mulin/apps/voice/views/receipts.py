@@ -10,55 +10,39 @@ A browser has one of two levels of access to a report:
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass, field, replace
-from datetime import datetime, timedelta
-from typing import Any
+from collections.abc import Callable
+from datetime import timedelta
 
 from django.contrib import messages
-from django.http import Http404, HttpResponse
+from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions import evaluations, intake, receipts, second_thoughts, speaker_actions
-from mulin.apps.voice.actions.linking import is_speaker_unverified, require_joinable_matter
+from mulin.apps.voice.actions import evaluations, intake, nudges, receipts, second_thoughts, speaker_actions
 from mulin.apps.voice.actions.locking import require_active_voice
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.actions.speaker_actions import SpeakerAction
-from mulin.apps.voice.forms import EvaluationForm, ReceiptForm, SupplementForm, prefix_form_ids
+from mulin.apps.voice.forms import EvaluationForm, ReceiptForm, SupplementForm
 from mulin.apps.voice.forms.evaluations import AfterEvaluationForm
-from mulin.apps.voice.matter_body import get_cached_matter_body, render_loaded_matter_body
-from mulin.apps.voice.models import Evaluation, Matter, Voice
-from mulin.apps.voice.paper import render_receipts_pdf
+from mulin.apps.voice.models import Evaluation, Voice
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.lost_receipts import find_reentered_voice
-from mulin.apps.voice.queries.matters import build_matter_page
-from mulin.apps.voice.queries.own_reports import find_fresh_evaluation
-from mulin.apps.voice.queries.similar import find_similar_items
-from mulin.apps.voice.queries.voices import SpeakerPage, build_speaker_page
-from mulin.apps.voice.rules.rounds import WINDOW_DAYS
 from mulin.apps.voice.views.lost_receipts import render_lost_number
-from mulin.apps.voice.views.me_too import build_card_sign_in_url
-from mulin.apps.voice.views.own_reports import build_verdict_forms, render_own_report_list, render_report_progress
+from mulin.apps.voice.views.own_page import ReportForms, render_own_page
+from mulin.apps.voice.views.own_reports import render_own_report_list
 from mulin.apps.voice.views.rate_limit import reject_over_daily_limit
 from mulin.apps.voice.views.receipt_session import (
-    FORM_TOKENS_SESSION_KEY,
     build_phone_viewer,
     remember_receipt_in_session,
 )
 from mulin.core import gate
 from mulin.core.access import rate_limits
-from mulin.core.access.phone_memory import is_signed_in_for_work
-from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
-from mulin.core.meetings.queries import upcoming
 from mulin.core.records.models import Restore
 from mulin.core.records.numbering import BadNumber, parse_register_number
-from mulin.core.records.queries import pin_latest_register_hash
-from mulin.core.refusals import find_refusal
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error, refusal_as_message
 
@@ -67,83 +51,13 @@ MAX_TRIES_PER_NUMBER = 8
 MAX_TRIES_PER_IP = 60
 
 
-@dataclass(frozen=True)
-class _ReportForms:
-    """The forms of a report's page; a view passes in the one that it shows again with its errors."""
-
-    evaluation: EvaluationForm = field(default_factory=EvaluationForm)
-    supplement: SupplementForm = field(default_factory=SupplementForm)
-    recurrence: SupplementForm = field(default_factory=SupplementForm)  # to report that the problem is back
-    after_evaluation: AfterEvaluationForm | None = None  # its blank form comes from `build_verdict_forms`
-
-
-def _get_voice_and_secret(request: Request, number: str) -> tuple[Voice, str]:
-    """Return an own voice and its receipt's secret, which is "" unless this session can still derive it."""
-    voice = voices.get_own_voice_or_404(request.viewer, number)
-    form_token = request.session.get(FORM_TOKENS_SESSION_KEY, {}).get(number, "")
-    secret = receipts.derive_receipt_secret(number, form_token) if form_token else ""
-    if secret and receipts.is_receipt_secret_valid(voice, secret):
-        return voice, secret
-    return voice, ""
-
-
-def _list_similar_items(voice: Voice, number: str, viewer: Viewer) -> Sequence[Any]:
-    def is_joinable(row: Matter | Voice) -> bool:
-        return isinstance(row, Matter) and not find_refusal(lambda: require_joinable_matter(row, voice))
-
-    items = find_similar_items(
-        voice.shown_words, viewer=viewer, path=voice.place_path, now=timezone.now(), without=number, public=True, most=3
-    )
-    return [replace(item, is_joinable=is_joinable(item.row)) for item in items]
-
-
-def _require_access_and_check_if_full(request: Request, number: str) -> bool:
-    """Return True for full access to a report and False for limited access; raise Http404 for neither."""
-    _viewer, voice = _get_viewer_and_own_voice(request, number)
-    return gate.has_permission(request.viewer, "own", voice)
-
-
 @declare_page_access(everybody=True)
 def show_new_receipt(request: Request, number: str) -> HttpResponse:
-    """Thank the resident and show the new receipt to copy or print, for as long as the session lasts."""
-    has_full_access = _require_access_and_check_if_full(request, number)
-    if not has_full_access:  # for example, the page was reopened from the browser's history weeks later
+    """Show a report's page with thanks and its code, for as long as the session lasts."""
+    _viewer, voice = _get_viewer_and_own_voice(request, number)
+    if not gate.has_permission(request.viewer, "own", voice):  # reopened from the browser's history weeks later
         return redirect("voice:slip", number=number)
-
-    voice, secret = _get_voice_and_secret(request, number)
-    matter = None
-    similar: Sequence[Any] = []
-    if voice.state == Voice.State.LINKED:
-        matter = Matter.objects.filter(links__voice=voice, links__undone_at=None).select_related("thread").first()
-    elif voice.state == Voice.State.WAITING and voice.words.shredded_at is None:
-        similar = _list_similar_items(voice, number, request.viewer)
-
-    # "voice:slip_door" lists the visitor's own reports. For a worker it leaves out the receipts in the browser, which
-    # may be those of residents at the counter, so a worker is sent to this report's page instead.
-    if is_signed_in_for_work(request):
-        own_page_url = reverse("voice:slip", args=[number])
-    else:
-        own_page_url = reverse("voice:slip_door")
-
-    context = {
-        "voice": voice,
-        "secret": secret,
-        "matter": matter,
-        "alike": similar,
-        "would_follow": is_speaker_unverified(voice),
-        "answer_day": to_deadline_day(voice.reply_promised_by) if voice.reply_promised_by else None,
-        "own_page": own_page_url,
-    }
-    return render(request, "voice/said.html", context)
-
-
-@declare_page_access(everybody=True)
-def download_new_receipt(request: Request, number: str) -> HttpResponse:
-    """Return the newly issued receipt as a PDF."""
-    voice, secret = _get_voice_and_secret(request, number)
-    if not secret:
-        raise Http404
-    return render_receipts_pdf(request, [receipts.Receipt(voice, secret)], "a5")
+    return render_own_page(request, voice, is_new=True)
 
 
 @declare_page_access(everybody=True, post=True)
@@ -153,7 +67,7 @@ def enter_receipt_secret(request: Request) -> HttpResponse:
     if scanned:
         if gate.has_permission(request.viewer, "own", scanned):
             return redirect("voice:slip", number=scanned.thread.number)
-        return render_report_progress(request, scanned, **_build_form_context(_ReportForms()))
+        return render_own_page(request, scanned)
 
     if explanation := _explain_lost_receipt(request):
         return explanation
@@ -237,82 +151,11 @@ def _get_viewer_and_own_voice(request: Request, number: str) -> tuple[Viewer, Vo
     return viewer, voices.get_own_voice_or_404(viewer, number)
 
 
-def _build_form_context(forms: _ReportForms) -> dict[str, Any]:
-    """Return the forms for the template, each with its own label and HTML ids."""
-    forms.supplement.set_text_label(_("补充内容（不公开）"))
-    forms.recurrence.set_text_label(_("现在的情况（不公开）"))
-    return {
-        "evaluation_form": prefix_form_ids(forms.evaluation, "judge"),
-        "supplement_form": prefix_form_ids(forms.supplement, "more"),
-        "recurrence_form": prefix_form_ids(forms.recurrence, "again"),
-    }
-
-
-def _render_matter_body(speaker_page: SpeakerPage, now: datetime) -> tuple[str, Sequence[Any]]:
-    """Return the HTML of a report's matter, if it has one, and the lines of its history that await evaluation."""
-    if not speaker_page.matter:
-        return "", ()
-
-    if speaker_page.may_judge:
-        # The lines are not cached, so the matter's data is loaded anyway and the HTML is rendered from it.
-        matter_page = build_matter_page(speaker_page.matter, now=now)
-        return render_loaded_matter_body(matter_page, now=now), matter_page.to_judge
-
-    # The cache needs the hash of the register's latest entry. `head` is that hash, so passing it on saves a query.
-    with pin_latest_register_hash(speaker_page.head):
-        return get_cached_matter_body(speaker_page.matter), ()
-
-
-def _render_receipt_page(request: Request, voice: Voice, forms: _ReportForms, *, status: int = 200) -> HttpResponse:
-    """Render a report's page, or only its progress if the browser merely remembers the report."""
-    form_context = _build_form_context(forms)
-    is_formal_complaint = hasattr(voice, "petition")  # the office answers it privately
-    if is_formal_complaint:
-        for name in ("text", "photos"):
-            forms.supplement.fields[name].help_text = _("不公开，被反映单位也看不到。")
-
-    if not gate.has_permission(request.viewer, "own", voice):
-        return render_report_progress(request, voice, status=status, after_form=forms.after_evaluation, **form_context)
-    context = _build_receipt_page_context(request, voice, forms) | form_context
-    return render(request, "voice/slip.html", context, status=status)
-
-
-def _build_receipt_page_context(request: Request, voice: Voice, forms: _ReportForms) -> dict[str, Any]:
-    now = timezone.now()
-    speaker_page = build_speaker_page(voice, now=now)
-    matter_html, lines_to_evaluate = _render_matter_body(speaker_page, now)
-
-    fresh_evaluation = None
-    if speaker_page.matter and speaker_page.is_active:
-        fresh_evaluation = find_fresh_evaluation(voice, now=now)
-
-    # An unverified speaker who joined an existing matter only follows it and cannot evaluate. Signing in with a
-    # resident's card is a way to prove who they are.
-    card_sign_in_url = ""
-    if speaker_page.only_follows and not request.viewer.person:
-        card_sign_in_url = build_card_sign_in_url(voice.thread.number)
-
-    report_and_matter_numbers = {voice.thread.number}
-    if speaker_page.matter:
-        report_and_matter_numbers.add(speaker_page.matter.thread.number)
-
-    forms.evaluation.add_explained_help_text(speaker_page.matter)
-    return {
-        "own": speaker_page,
-        "lines_to_evaluate": lines_to_evaluate,
-        "by_card": card_sign_in_url,
-        "body": matter_html,
-        "announced": upcoming.list_announced_meetings(report_and_matter_numbers, today=to_local_date(now)),
-        "verdict": build_verdict_forms(voice.thread.number, fresh_evaluation, forms.after_evaluation),
-        "window_days": WINDOW_DAYS,
-    }
-
-
 @declare_page_access(everybody=True)
 def show_receipt_page(request: Request, number: str) -> HttpResponse:
     """Show a voice, its status and the speaker's actions to the holder of its receipt."""
     _viewer, voice = _get_viewer_and_own_voice(request, number)
-    return _render_receipt_page(request, voice, _ReportForms())
+    return render_own_page(request, voice)
 
 
 def _get_evaluation_channel(viewer: Viewer, voice: Voice) -> str:
@@ -351,7 +194,7 @@ def submit_own_evaluation(request: Request, number: str) -> HttpResponse:
                 key=data["key"],
             )
             return _redirect_to_evaluation_card(request, number)
-    return _render_receipt_page(request, voice, _ReportForms(evaluation=form), status=get_form_status_code(request))
+    return render_own_page(request, voice, ReportForms(evaluation=form), status=get_form_status_code(request))
 
 
 @declare_page_access(everybody=True, get=False, post=True)
@@ -394,9 +237,7 @@ def add_to_own_evaluation(request: Request, number: str) -> HttpResponse:
             if voice.danger:
                 return redirect("voice:slip", number=number)  # that page says whom to ring
             return _redirect_to_evaluation_card(request, number)
-    return _render_receipt_page(
-        request, voice, _ReportForms(after_evaluation=form), status=get_form_status_code(request)
-    )
+    return render_own_page(request, voice, ReportForms(after_evaluation=form), status=get_form_status_code(request))
 
 
 def _submit_supplement_form(
@@ -427,7 +268,7 @@ def submit_own_supplement(request: Request, number: str) -> HttpResponse:
     if is_accepted:
         messages.success(request, _("补充已提交，原内容仍会保留。"))
         return redirect("voice:slip", number=number)
-    return _render_receipt_page(request, voice, _ReportForms(supplement=form), status=get_form_status_code(request))
+    return render_own_page(request, voice, ReportForms(supplement=form), status=get_form_status_code(request))
 
 
 @declare_page_access(everybody=True, post=True)
@@ -444,7 +285,17 @@ def report_problem_recurred(request: Request, number: str) -> HttpResponse:
     if is_accepted:
         messages.success(request, _("已收到，这件事将交上一级重新办理。"))
         return redirect("voice:slip", number=number)
-    return _render_receipt_page(request, voice, _ReportForms(recurrence=form), status=get_form_status_code(request))
+    return render_own_page(request, voice, ReportForms(recurrence=form), status=get_form_status_code(request))
+
+
+@declare_page_access(everybody=True, get=False, post=True)
+def submit_own_nudge(request: Request, number: str) -> HttpResponse:
+    """Pass the speaker's 催一催 on to the community and the unit."""
+    viewer, _voice = _get_viewer_and_own_voice(request, number)
+    with refusal_as_message(request):
+        nudges.nudge_own_matter(number=number, by=viewer, now=timezone.now())
+        messages.success(request, _("已记下，社区和办事的单位打开这件事就能看到。"))
+    return redirect("voice:slip", number=number)
 
 
 _SUCCESS_MESSAGES: dict[str, Callable[[], str]] = {

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from datetime import datetime
+from functools import cache
+
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.template.loader import render_to_string
@@ -9,15 +12,19 @@ from django.utils import timezone
 from django.utils.safestring import SafeString
 
 from mulin.apps.voice import paper
-from mulin.apps.voice.matter_body import get_cached_matter_body
 from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.queries import categories, tracking
+from mulin.apps.voice.queries.kinds import is_matter_private
 from mulin.apps.voice.queries.matters import (
     PAGE_RELATIONS,
     build_matter_page,
+    describe_public_place,
     find_matter_by_number,
-    to_last_second,
+    list_public_quotes,
 )
-from mulin.apps.voice.rules.matter import LIVE, Phase
+from mulin.apps.voice.queries.standing import build_matter_standing
+from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
+from mulin.apps.voice.rules.matter import Phase
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, render_printout
@@ -29,20 +36,34 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code
 
 
-def _render_cached_matter_page(matter: Matter) -> SafeString:
-    """Render a matter's public page content, cached because it is the same for everybody."""
+def _render_matter_fragments(matter: Matter, now: datetime) -> dict[str, SafeString]:
+    """Render the card and the steps of a matter's public page, cached because they are the same for everybody."""
     number = matter.thread.number
 
-    def render_matter_content() -> SafeString:
-        context = {
-            "matter": matter,
-            "window_ends": to_last_second(matter.window_ends),
-            "body": get_cached_matter_body(matter),
-            "course": list_related_meetings([number], ANONYMOUS),
-        }
-        return render_to_string("voice/thread_whole.html", context)
+    @cache
+    def load_lines() -> list[HistoryLine]:
+        return build_thread_history(matter.thread)
 
-    return get_cached_fragment(f"thread.{number}", render_matter_content)
+    def render_card() -> SafeString:
+        result = tracking.find_shown_result(matter, load_lines(), is_for_speaker=False)
+        context = {"standing": build_matter_standing(matter, now), "result": result}
+        return render_to_string("voice/standing_card.html", context)
+
+    def render_steps() -> SafeString:
+        steps = tracking.list_matter_steps(matter, load_lines(), now)
+        context = {
+            "track": tracking.fold_steps(steps, tracking.find_shown_result(matter, load_lines(), is_for_speaker=False)),
+            "quotes": list_public_quotes(matter),
+            "course": list_related_meetings([number], ANONYMOUS),
+            "place_name": describe_public_place(matter),
+            "category": "" if is_matter_private(matter) else categories.get_category_name(matter.category),
+        }
+        return render_to_string("voice/thread_steps.html", context)
+
+    return {
+        "card": get_cached_fragment(f"matter.{number}", render_card),
+        "steps": get_cached_fragment(f"thread.{number}", render_steps),
+    }
 
 
 @declare_page_access(everybody=True, post=True)
@@ -56,7 +77,7 @@ def show_public_thread(request: Request, number: str) -> HttpResponse:
         follow = handle_follow_form(request, matter.thread, going_on=matter.phase != Phase.CLOSED)
         if follow.done:
             return redirect("voice:thread", number=number)
-        context = {"matter": matter, "whole": _render_cached_matter_page(matter), "offer": follow, "live": LIVE}
+        context = {"matter": matter, "offer": follow, **_render_matter_fragments(matter, now)}
         return render(request, "voice/thread.html", context, status=get_form_status_code(request))
 
     voice = Voice.objects.select_related("thread").filter(thread__number=number).first()
@@ -75,7 +96,7 @@ def show_large_print_matter(request: Request, number: str) -> HttpResponse:
     return render_printout(
         request,
         "voice/thread_large.html",
-        {"matter_page": build_matter_page(matter, now=now), "now": now},
+        {"matter_page": build_matter_page(matter), "now": now},
         discloses=NOBODY,
     )
 
@@ -87,4 +108,4 @@ def download_large_print_matter(request: Request, number: str) -> HttpResponse:
     matters = Matter.objects.select_related(*PAGE_RELATIONS)
     matter = gate.get_visible_or_404(matters, viewer, "print", thread__number=number)
     now = timezone.now()
-    return paper.render_large_print_matter(build_matter_page(matter, now=now), today=to_local_date(now))
+    return paper.render_large_print_matter(build_matter_page(matter), today=to_local_date(now))

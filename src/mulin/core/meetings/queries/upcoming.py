@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection
 from datetime import date
 
-from django.db.models import DateField, Q, Subquery, Value
+from django.db.models import DateField, Q, QuerySet, Subquery, Value
 from django.db.models.functions import Coalesce
 
 from mulin.core import gate
@@ -25,11 +25,15 @@ def register(name: str, posting: PostingSubquery) -> None:
     _postings.add(name, posting)
 
 
+def list_coming_agenda_items(today: date) -> QuerySet[AgendaItem]:
+    """Return the items of the public meetings that are announced and still to be held."""
+    meetings = Meeting.objects.filter(state=Meeting.State.NOTICED, starts_at__date__gte=today)
+    return AgendaItem.objects.filter(meeting__in=gate.filter_visible(meetings, gate.ANONYMOUS, "list"))
+
+
 def map_next_meeting_days(numbers: Collection[str], *, today: date) -> dict[str, date]:
     """Return the day of the next public meeting for each of these threads that is on an agenda, in one query."""
-    meetings = Meeting.objects.filter(state=Meeting.State.NOTICED, starts_at__date__gte=today)
-    public_meetings = gate.filter_visible(meetings, gate.ANONYMOUS, "list")
-    items = AgendaItem.objects.filter(about__in=numbers, meeting__in=public_meetings).order_by("-meeting__starts_at")
+    items = list_coming_agenda_items(today).filter(about__in=numbers).order_by("-meeting__starts_at")
     return {number: to_local_date(starts_at) for number, starts_at in items.values_list("about", "meeting__starts_at")}
 
 
