@@ -54,12 +54,14 @@ def test_twelve_old_pairs_take_one_form_and_make_no_task(
     assert not Notification.objects.exists()
     assert list_chores() == []
 
-    for days_later in (7, 60):
-        time_machine.shift(timedelta(days=days_later))
-        assert list_chores() == []
+    time_machine.shift(timedelta(days=10))  # a week after the first visits were due
+    assert list_chores() == []
+
+    time_machine.shift(timedelta(days=57))
+    assert [(task.kind.name, task.text) for task in list_chores()] == [("care.unvisited", "12 对逾期一周以上")]
 
     Assessment.objects.filter(person__name=FORTY_RESIDENTS[20]).update(risk=3, expires_on=date(2027, 12, 1))
-    assert [task.kind.name for task in list_chores()] == ["care.visit"]
+    assert [task.kind.name for task in list_chores()] == ["care.visit", "care.unvisited"]
 
 
 def test_an_old_pair_is_not_late_for_the_visits_before_it_was_entered(small_site: Installation) -> None:

@@ -46,6 +46,10 @@ def _create_visits(pair: Pair, worker: Viewer, now: datetime) -> None:
     visits.begin_visit(visit=finished_visit, how="phone", by=worker, now=began_at)
     visits.end_visit(visit=finished_visit, outcome="danger", by=worker, now=began_at + timedelta(minutes=30))
 
+    # The helper's own words about it. A report through the form would use up the booking whose slip is out.
+    sender = str(pair.helper.person.uuid)
+    finished_visit.reports.create(outcome="danger", words="她在厨房摔了一跤。", sender=sender, sent_at=now)
+
     plan_visit(starts_at=now + timedelta(hours=1), minutes=40, service="company")
 
 
@@ -149,6 +153,7 @@ def get_door_code_arguments() -> Mapping[str, Any]:
 
 page("care:mine", sign_in=as_helper)
 page("care:here", get_door_code_arguments, sign_in=as_helper)
+page("care:report", lambda: {"uuid": Pair.objects.get(person__name="王桂芳").uuid}, sign_in=as_helper)
 page("care:plan", pair_arguments_for("active"), sign_in=as_helper)
 for show in ("late", "soon", "alone", "asked", "all"):
     page("care:desk", query=f"?show={show}", sign_in=as_worker, desk=True)
@@ -187,6 +192,7 @@ page("care:asks", sign_in=as_worker, desk=True)
 page("care:glass", sign_in=as_caller, desk=True)
 page("care:opened", lambda: {"uuid": Emergency.objects.all()[0].uuid}, sign_in=as_office, desk=True)
 not_a_page("care:face", "a picture")
+not_a_page("care:recording", "a recording")
 not_a_page("care:letters", "a PDF")
 not_a_page("care:slip", "a PDF")
 not_a_page("care:every_letter", "a PDF")

@@ -70,6 +70,8 @@ OFFLINE_EQUIVALENTS = {
     "care:ask": OfflineEquivalent("care:ask_for", print_view="care:door"),
     "rounds:reply_by_card": OfflineEquivalent("rounds:door", print_view="rounds:doors"),
     "rounds:reply_by_link": OfflineEquivalent("rounds:door", print_view="rounds:doors"),
+    "care:report": OfflineEquivalent("care:visits", print_view="care:slip"),
+    "care:withdraw_report": OfflineEquivalent("care:pair", print_view="care:slip"),
     "care:here": OfflineEquivalent("care:pair_act", print_view="care:slip"),
     "timebank:mine": OfflineEquivalent("timebank:plan", "say"),
     "timebank:certify": OfflineEquivalent("timebank:account", "say"),

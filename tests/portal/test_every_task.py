@@ -82,6 +82,7 @@ CASES = {
     "care.slip": Case("apps.care:who_may_record_the_week_on_paper_and_absences", Step(outcome="well", signed="on")),
     "care.stand_in": Case("apps.care:who_may_record_the_week_on_paper_and_absences", Step(), AGREE, AGREE),
     "care.training": Case("", Step(trained_until="2027-03-01"), then=situations.let_training_expire),
+    "care.unvisited": Case("", Step(ROW, "do=plan"), then=pair_household_and_helper, days=45),
     "care.visit": Case("apps.care:who_may_pair_and_part", Step()),
     "collective.account": Case("", Step(), POST_STATEMENT, then=open_books, days=45),
     "collective.ending": Case(

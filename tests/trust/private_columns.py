@@ -11,6 +11,7 @@ from mulin.core.places.models import Kind
 PRIVATE = {
     "access.Card": ["number"],
     "access.Login": ["username", "sentences"],
+    "care.VisitReport": ["words"],
     "culture.Presence": ["name"],
     "culture.SignUp": ["name", "door", "line_name"],
     "collective.Stake": ["name", "why", "ended_why", "account", "household"],
@@ -73,6 +74,7 @@ OPEN = {
     "care.Contact.hours": "who is there for a door is public",
     "care.Visit.recorder": "a reference",
     "care.Visit.confirmer": "a reference",
+    "care.VisitReport.sender": "a reference",
     "notifications.Notification.kind": "a code",
     "notifications.Notification.receipt_id": "a hash, or the number that a provider gave the message",
     "notifications.Notification.link": "the path of a page, which passes the gate itself",

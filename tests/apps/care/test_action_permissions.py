@@ -37,6 +37,7 @@ from mulin.apps.care.actions import (
     past_visits,
     portraits,
     reopening,
+    visit_reports,
     visits,
     weekly_visits,
     wrong_person,
@@ -48,7 +49,7 @@ from mulin.core.access.models import Login
 from mulin.core.jobs.running import run_next_job
 from tests.actions.permission_lines import Step
 from tests.actions.scenarios import Scene, who_may
-from tests.apps.care.town import YES, add_neighbour, enlist_as_helper, pair_everybody, record_need
+from tests.apps.care.town import YES, add_neighbour, build_card_viewer, enlist_as_helper, pair_everybody, record_need
 from tests.world import NOON, build_jpeg
 
 WORKER = "care.work"
@@ -221,7 +222,7 @@ def test_who_may_plan_record_and_confirm_visits(s: Scene) -> None:
     do(visits.confirm_or_deny_visit, visit=visit, happened=False, allowed="care.confirm or household but not helper")
     do(visits.undo_visit_denial, visit=visit, by=s.colleague)
 
-    visit = do(visits.record_door_code_scan, visit=arrange_visit(s, pair), outcome="")
+    visit = do(visits.record_door_code_scan, pair=arrange_visit(s, pair).pair)
     do(visits.end_visit_retroactively, visit=visit, left_at=s.wait(hours=1), outcome="thing")
     visit.refresh_from_db()
     do(visits.mark_visit_followed_up, visit=visit)
@@ -230,6 +231,15 @@ def test_who_may_plan_record_and_confirm_visits(s: Scene) -> None:
     do(visits.mark_visit_followed_up, visit=visit, allowed=WORKER)
     # A helper records their own arrival only by scanning the door's code; a paper slip is entered by somebody else.
     do(visits.begin_visit, visit=arrange_visit(s, pair), how=Visit.How.SLIP, allowed="care.work but not helper")
+
+
+@who_may({visit_reports.report_visit: "helper", visit_reports.withdraw_visit_report: "helper"})
+def test_who_may_report_a_visit_and_take_that_back(s: Scene) -> None:
+    pair = pair_household_and_helper(s)
+    helper = build_card_viewer(pair.helper.person)
+
+    sent = s.do(visit_reports.report_visit, pair=pair, said=visit_reports.ReportInput(outcome="nobody"), by=helper)
+    s.do(visit_reports.withdraw_visit_report, report=sent.visit.reports.get(), by=helper)
 
 
 @who_may(

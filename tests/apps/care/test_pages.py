@@ -174,15 +174,12 @@ def test_helper_is_told_to_scan_the_door_card_only_if_it_has_a_code(
     settings.MULIN_PRIVATE_HOSTS = private_hosts
     settings.MULIN_PUBLIC_ORIGIN = ""
     monkeypatch.setattr(paper, "render_pdf_response", lambda *parts, **_options: HttpResponse(repr(parts)))
-    plan_visit_for_tomorrow(pair, world)
 
     card = read_page(signed_in("gh-worker", "worker", world.gh), reverse("care:door", args=[world.wang.uuid]))
-    helper_page = read_page(sign_in_by_card(world.li), "/help/")
 
-    assert ("请各扫一次下方二维码" in card) is has_code
-    assert ("请扫门卡上的二维码" in helper_page) is has_code
+    assert ("扫下方二维码" in card) is has_code
     assert ("到达和离开时，请打电话告知社区" in card) is not has_code
-    assert ("到达和离开时，请打电话告知社区" in helper_page) is not has_code
+    assert "请贴在屋内，不要贴在门外" in card
 
 
 def test_door_card_does_not_pass_the_hotline_off_as_the_duty_telephone(world: World, settings, monkeypatch) -> None:

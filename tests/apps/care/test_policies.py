@@ -28,6 +28,7 @@ from mulin.apps.care.models import (
     Pair,
     Run,
     Visit,
+    VisitReport,
 )
 from mulin.apps.care.queries import contacts, my_care, pairs, weekly_visits
 from tests.access.tables import access_table
@@ -104,6 +105,12 @@ def is_found_by_door_code(viewer, pair):
         ended               STAFF
         ended, helper left  STAFF
         helping there       helper OTHER_STAFF office
+    visible: report
+        active              helper
+        helping there       helper
+        ended               former_helper
+        ended, helper left  moved_away
+        any other           NOBODY
     visible: asked
         proposed            neighbour
         any other           NOBODY
@@ -217,6 +224,29 @@ def test_a_visit_is_read_by_resident_and_active_helper_but_not_confirmed_by_its_
         "begun by the secretary": past_visit("helper", state="ended", began_by=str(town.people["secretary"].uuid)),
         "by the former helper": past_visit("former_helper", state="confirmed", **confirmed),
         "by the helper who left": past_visit("moved_away", state="confirmed", **confirmed),
+    }
+
+
+@access_table(
+    VisitReport,
+    """
+    visible: list read | may: read
+        by the helper               helper STAFF
+        by the former helper        former_helper STAFF
+        any other                   STAFF
+    may: care.work
+        any                         STAFF
+    """,
+)
+def test_a_helpers_words_are_read_by_her_and_the_workers_but_not_by_the_resident(town):
+    def report(pair_role, sender_role):
+        visit = town.make(Visit, pair=town.pairs[pair_role], planned_at=NOW - HOUR, starts_at=NOW, ends_at=NOW + HOUR)
+        return town.make(VisitReport, visit=visit, outcome="thing", sender=str(town.people[sender_role].uuid))
+
+    return {
+        "by the helper": report("helper", "helper"),
+        "by the former helper": report("former_helper", "former_helper"),
+        "on a visit that was given to the helper": report("helper", "neighbour"),
     }
 
 

@@ -174,7 +174,8 @@ def create_help_rows(create, person, neighbour) -> None:
     pair = create(
         "care.Pair", person=person, helper=create("care.Helper", person=neighbour), began_at=LAST_MONTH, **agreed
     )
-    create("care.Visit", pair=pair, **NEXT_WEEK)
+    visit = create("care.Visit", pair=pair, **NEXT_WEEK)
+    create("care.VisitReport", visit=visit, outcome="thing", words=f"{person.name}家的灯坏了")
     create("care.FollowUp", pair=pair)
     create("care.Ban", person=person, reason=seal(f"{person.name}不愿意"))
     create("care.Ban", person=neighbour, helper=helper)

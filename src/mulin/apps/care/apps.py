@@ -17,6 +17,7 @@ class CareConfig(AppConfig):
             distances,
             entry_text,
             figures,
+            helper_items,
             history,
             paper,
             policies,
@@ -42,6 +43,7 @@ class CareConfig(AppConfig):
         from mulin.apps.care.imports import import_types
         from mulin.apps.care.queries import pairs, weekly_visits
         from mulin.core import events
+        from mulin.core.access.own_items import register_own_items
         from mulin.core.exports import pdf_response
         from mulin.core.notifications import appointments, contacts, kinds
         from mulin.core.people import availability, guests, note_parts
@@ -69,6 +71,7 @@ class CareConfig(AppConfig):
         events.subscribe(events.HelpMoved, wrong_person.on_timebank_hours_corrected)
         events.subscribe(events.ContactsChanged, alarms.on_contacts_changed)
         pairing_job.register_pairing_job()
+        register_own_items("care.helper", helper_items.list_helper_items)
         contacts.register(care_thread.KIND, emergency.find_emergency_reviewers)
         contacts.register(contact_notices.APP, contact_notices.find_asked_contacts)
         kinds.register(contact_notices.ASKED)

@@ -47,7 +47,7 @@ def _verify_confirmed_visits() -> Iterator[int | Finding]:
     for visit_uuid, helper_id, helper_uuid, confirmer, began, ended in rows:
         if str(helper_uuid) == confirmer:
             yield Finding(str(visit_uuid), "走访由帮扶人本人核实")
-        if began and ended:
+        if began and ended and began < ended:
             last_end = busy_until.get(helper_id)
             if last_end and began < last_end:
                 yield Finding(str(visit_uuid), "同一帮扶人的走访时间重叠")

@@ -172,7 +172,7 @@ def _build_visit_report_form(request: HttpRequest, pair: Pair) -> typeset.Form:
 def render_door_card(
     request: HttpRequest, person: Person, contacts: Sequence[Contact], helpers: Sequence[Helper], *, today: date
 ) -> HttpResponse:
-    """Render a resident's door card: contacts, helpers, and the code that a helper scans to check in and out."""
+    """Render a resident's door card: contacts, helpers, and the code that a helper scans to check in."""
     community, phone = _get_sender_and_phone(person)
     faces = [
         typeset.Face(
@@ -191,9 +191,10 @@ def render_door_card(
     blocks: list[typeset.Block] = [typeset.Faces(faces)] if faces else []
     blocks.append(typeset.Facts([(phone_label, phone)], large=True))
     if link:
-        blocks.append(typeset.Paragraph(_("帮扶人到达和离开时请各扫一次下方二维码。其他人扫码看不到任何信息。")))
+        blocks.append(typeset.Paragraph(_("帮扶人扫下方二维码，可以签到和记录走访情况。其他人扫码看不到任何信息。")))
     elif has_duty_phone:
         blocks.append(typeset.Paragraph(_("帮扶人到达和离开时，请打电话告知社区。")))
+    blocks.append(typeset.Paragraph(_("请贴在屋内，不要贴在门外。")))
 
     card = typeset.Poster(
         community=community,

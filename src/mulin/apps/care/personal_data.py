@@ -14,8 +14,20 @@ from mulin.apps.care.actions import notices, portraits
 from mulin.apps.care.actions.care_thread import KIND
 from mulin.apps.care.actions.contact_notices import format_request_reference
 from mulin.apps.care.actions.contacts import delete_contact_photo
-from mulin.apps.care.models import OPEN, Ask, Assessment, Ban, Contact, Emergency, FollowUp, Helper, Pair, Visit
-from mulin.apps.care.retention import LEGAL_BASIS
+from mulin.apps.care.models import (
+    OPEN,
+    Ask,
+    Assessment,
+    Ban,
+    Contact,
+    Emergency,
+    FollowUp,
+    Helper,
+    Pair,
+    Visit,
+    VisitReport,
+)
+from mulin.apps.care.retention import LEGAL_BASIS, TWO_YEARS
 from mulin.apps.care.rules.codes import NEEDS, TIPS, list_code_labels
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
@@ -192,6 +204,23 @@ class VisitData(PersonalModel[Visit]):
 
     def erase(self, rows: QuerySet[Visit], person: Person, by: Viewer, now: datetime) -> None:
         """Do nothing, as the visits go with their pairs."""
+
+
+@CARE.declare
+class VisitReportData(PersonalModel[VisitReport]):
+    model = VisitReport
+    about = ("visit__pair__person", "visit__pair__helper__person")
+    uuid_fields = ("sender",)
+    retention = (
+        Retention("care.reports", gettext_lazy("帮扶人反映的文字和录音"), TWO_YEARS, LEGAL_BASIS, since="sent_at"),
+    )
+
+    def describe(self, rows: QuerySet[VisitReport], person: Person) -> Iterator[PersonalDataRow]:
+        for report in rows.defer("sound"):
+            recording_label = _("录音") if report.content_type else ""
+            withdrawn_label = _("已撤回") if report.withdrawn_at else ""
+            parts = (report.get_outcome_display(), report.words, recording_label, withdrawn_label)
+            yield PersonalDataRow(report.sent_at, _("帮扶人反映"), " · ".join(filter(None, parts)), _("帮扶"))
 
 
 @CARE.declare

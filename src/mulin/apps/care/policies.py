@@ -2,13 +2,27 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
 from typing import Any
 
 from django.db.models import Q, QuerySet
 from django.db.models.functions import Coalesce
 from django.utils import timezone
 
-from mulin.apps.care.models import OPEN, Ask, Assessment, Ban, Contact, Emergency, FollowUp, Helper, Pair, Run, Visit
+from mulin.apps.care.models import (
+    OPEN,
+    Ask,
+    Assessment,
+    Ban,
+    Contact,
+    Emergency,
+    FollowUp,
+    Helper,
+    Pair,
+    Run,
+    Visit,
+    VisitReport,
+)
 from mulin.core import gate
 from mulin.core.access.second_person import match_secretarys_step
 from mulin.core.gate import Viewer
@@ -17,6 +31,8 @@ CARE_PERMISSION = "care.work"
 CONFIRM = "care.confirm"
 TRUST = "care.trust"
 MADE = "made"
+REPORT = "report"
+LATE_REPORT_PERIOD = timedelta(days=7)  # for which a former helper may still record a visit
 ACTIVE = Pair.State.ACTIVE
 
 
@@ -31,10 +47,10 @@ class _CarePolicy:
 
     def build_own_rows_filter(self, viewer: Viewer) -> Q:
         """Return a filter for the rows that concern the viewer personally."""
-        return Q(person__uuid=viewer.person)
+        return Q(person__uuid=viewer.participant)
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
-        own_filter = self.build_own_rows_filter(viewer) if viewer.person else _build_no_rows_filter()
+        own_filter = self.build_own_rows_filter(viewer) if viewer.participant else _build_no_rows_filter()
         return rows.filter(own_filter | viewer.build_scope_filter(CARE_PERMISSION, self.path))
 
     def may(self, viewer: Viewer, verb: str, row: Any) -> bool:
@@ -54,8 +70,8 @@ class AssessmentPolicy(_CarePolicy):
 
     def build_own_rows_filter(self, viewer: Viewer) -> Q:
         """Return a filter for the viewer's own assessments and those of the people the viewer now helps."""
-        pairs = Pair.objects.filter(helper__person__uuid=viewer.person, state=ACTIVE).values("person")
-        return Q(person__uuid=viewer.person) | Q(person__in=pairs, ended_at=None)
+        pairs = Pair.objects.filter(helper__person__uuid=viewer.participant, state=ACTIVE).values("person")
+        return Q(person__uuid=viewer.participant) | Q(person__in=pairs, ended_at=None)
 
 
 class HelperPolicy(_CarePolicy):
@@ -63,24 +79,41 @@ class HelperPolicy(_CarePolicy):
 
     def build_own_rows_filter(self, viewer: Viewer) -> Q:
         """Return a filter for the viewer's own helper row and those of the viewer's helpers."""
-        pairs = Pair.objects.filter(person__uuid=viewer.person, state__in=OPEN).values("helper")
-        return Q(person__uuid=viewer.person) | Q(pk__in=pairs)
+        pairs = Pair.objects.filter(person__uuid=viewer.participant, state__in=OPEN).values("helper")
+        return Q(person__uuid=viewer.participant) | Q(pk__in=pairs)
+
+
+def _filter_reportable_pairs(pairs: QuerySet[Pair], viewer: Viewer) -> QuerySet[Pair]:
+    if not viewer.participant:
+        return pairs.filter(_build_no_rows_filter())
+
+    since = timezone.now() - LATE_REPORT_PERIOD
+    ended_lately = Q(ended_at__gt=since) | Q(end_recorded_at__gt=since)
+    own_pairs = pairs.filter(helper__person__uuid=viewer.participant, began_at__isnull=False)
+    return own_pairs.filter(Q(state=ACTIVE) | ended_lately).exclude(end=Pair.End.ONCE)
 
 
 class PairPolicy(_CarePolicy):
     """Access to pairs: the resident, and the helper while the pair is active or, without names, proposed."""
 
     def visible(self, rows: QuerySet[Any], viewer: Viewer, purpose: str) -> QuerySet[Any]:
-        """Filter pairs for a viewer; for the purpose `asked`, a helper's proposed pairs, shown anonymously."""
+        """Filter pairs for a viewer. Two purposes give a helper pairs of which she must be shown no name.
+
+        `asked` gives her proposed pairs. `report` gives those on which she may record a visit, some of them ended.
+        """
+        if purpose == REPORT:
+            return _filter_reportable_pairs(rows, viewer)
         if purpose == "asked":
-            if not viewer.person:
+            if not viewer.participant:
                 return rows.filter(_build_no_rows_filter())
-            return rows.filter(helper__person__uuid=viewer.person, state=Pair.State.PROPOSED)
+            return rows.filter(helper__person__uuid=viewer.participant, state=Pair.State.PROPOSED)
         return super().visible(rows, viewer, purpose)
 
     def build_own_rows_filter(self, viewer: Viewer) -> Q:
         """Return a filter for the viewer's open pairs as recipient and active pairs as helper."""
-        return Q(person__uuid=viewer.person, state__in=OPEN) | Q(helper__person__uuid=viewer.person, state=ACTIVE)
+        return Q(person__uuid=viewer.participant, state__in=OPEN) | Q(
+            helper__person__uuid=viewer.participant, state=ACTIVE
+        )
 
 
 class VisitPolicy(_CarePolicy):
@@ -104,7 +137,20 @@ class VisitPolicy(_CarePolicy):
 
     def build_own_rows_filter(self, viewer: Viewer) -> Q:
         """Return a filter for the visits to the viewer, and those by the viewer while the pair is active."""
-        return Q(pair__person__uuid=viewer.person) | Q(pair__helper__person__uuid=viewer.person, pair__state=ACTIVE)
+        return Q(pair__person__uuid=viewer.participant) | Q(
+            pair__helper__person__uuid=viewer.participant, pair__state=ACTIVE
+        )
+
+
+class VisitReportPolicy(_CarePolicy):
+    """Access to a helper's words and recordings: the care workers, and she herself while she may report."""
+
+    path = "visit__pair__person__place_path"
+
+    def build_own_rows_filter(self, viewer: Viewer) -> Q:
+        """Return a filter for the reports that the viewer sent."""
+        own_pairs = _filter_reportable_pairs(Pair.objects.all(), viewer)
+        return Q(visit__pair__in=own_pairs, sender=viewer.participant)
 
 
 class FollowUpPolicy:
@@ -174,6 +220,7 @@ def register_policies() -> None:
     gate.register(Helper, HelperPolicy())
     gate.register(Pair, PairPolicy())
     gate.register(Visit, VisitPolicy())
+    gate.register(VisitReport, VisitReportPolicy())
     gate.register(FollowUp, FollowUpPolicy())
     gate.register(Ban, gate.PermissionPolicy(TRUST, "person__place_path"))
     gate.register(Run, RunPolicy())

@@ -22,7 +22,7 @@ from functools import partial
 from typing import Any
 from uuid import UUID
 
-from django.db.models import Case, Exists, OuterRef, Q, QuerySet, Subquery, TextField, Value, When
+from django.db.models import Case, Count, Exists, OuterRef, Q, QuerySet, Subquery, TextField, Value, When
 from django.db.models.functions import Cast, Coalesce, Greatest
 from django.urls import reverse
 from django.utils.functional import Promise
@@ -41,6 +41,8 @@ from mulin.core.gate import Viewer
 from mulin.core.people.models import ContactRecord
 from mulin.core.people.rules.own_record import build_own_record_filter
 from mulin.core.people.rules.presence import build_presence_filter
+from mulin.core.places.models import Place
+from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records import tasks
 from mulin.core.records.tasks import TaskType
 
@@ -152,6 +154,22 @@ def _select_pairs_to_plan(viewer: Viewer, now: datetime) -> QuerySet[Pair]:
     return weekly_visits.select_pairs_needing_visit_planned(viewer, today).exclude(keeps_own_rhythm)
 
 
+def _select_communities_with_unvisited_pairs(viewer: Viewer, now: datetime) -> QuerySet[Place]:
+    """Return each community once, with the number of its pairs that nobody visits and their earliest due date."""
+    unvisited_pairs = pairs.select_unvisited_pairs(to_local_date(now))
+    local_pairs = unvisited_pairs.filter(person__place_path__startswith=OuterRef("path"))
+    pair_count = local_pairs.order_by().values("state").annotate(count=Count("pk")).values("count")  # one group
+    earliest_due = local_pairs.order_by("next_due").values("next_due")[:1]
+
+    communities = Place.objects.filter(viewer.build_scope_filter(CARE_PERMISSION, "path"), kind__in=COMMUNITIES)
+    counted_communities = communities.annotate(pair_count=Subquery(pair_count), earliest_due=Subquery(earliest_due))
+    return counted_communities.filter(earliest_due__isnull=False)
+
+
+def _label_unvisited_pairs_task(task: tasks.Task, _today: date) -> tasks.Task:
+    return replace(task, text=_("%(n)s 对逾期一周以上") % {"n": task.text})
+
+
 def _select_expiring_assessments(viewer: Viewer, now: datetime) -> QuerySet[Assessment]:
     assessments = Assessment.objects.filter(
         viewer.build_scope_filter(CARE_PERMISSION, RESIDENT_COLUMNS["place"]), ended_at=None, person__left_on=None
@@ -243,6 +261,21 @@ def register_tasks() -> None:
             covers=("care.Pair.next_due",),
             suggestion=True,
             **RESIDENT_COLUMNS,
+        ),
+        TaskType(
+            "care.unvisited",
+            _("跟进无人走访的结对"),
+            CARE_PERMISSION,
+            _select_communities_with_unvisited_pairs,
+            day="earliest_due",
+            due=_make_deadline_function(days=14),  # a week from when it is listed
+            text="pair_count",
+            refine=_label_unvisited_pairs_task,
+            key="code",
+            url=lambda _code: reverse("care:desk", query={"show": pairs.LONG}),
+            pile_url=partial(reverse, "care:desk", query={"show": pairs.LONG}),
+            place="path",
+            local=True,
         ),
         TaskType(
             "care.slip",

@@ -16,7 +16,7 @@ from mulin.apps.care.desk import (
     weekly_visits,
 )
 from mulin.apps.care.desk import contacts as contacts_desk
-from mulin.apps.care.views import absence, contacts, my_care
+from mulin.apps.care.views import absence, contacts, my_care, visit_reports
 
 app_name = "care"
 urlpatterns = [
@@ -24,9 +24,12 @@ urlpatterns = [
     path("near-you/<uuid:uuid>/ask/", contacts.request_contact, name="ask"),
     path("help/", my_care.show_own_care, name="mine"),
     path("help/away/", absence.edit_own_absence, name="away"),
-    path("help/at/<str:code>/", my_care.check_in_at_door, name="here"),
+    path("help/at/<str:code>/", visit_reports.check_in_at_door, name="here"),
     path("help/<uuid:uuid>/", my_care.submit_own_pair_action, name="act"),
     path("help/<uuid:uuid>/plan/", my_care.plan_own_visit, name="plan"),
+    path("help/<uuid:uuid>/visit/", visit_reports.report_own_visit, name="report"),
+    path("help/report/<uuid:uuid>/withdraw/", visit_reports.withdraw_own_report, name="withdraw_report"),
+    path("help/report/<uuid:uuid>/recording/", visit_reports.play_report_recording, name="recording"),
     path("help/face/<uuid:uuid>/", my_care.show_helper_portrait, name="face"),
     path("desk/care/", overview.show_care_overview, name="desk"),
     path("desk/care/confirm/", lists.list_visits_to_confirm, name="confirming"),

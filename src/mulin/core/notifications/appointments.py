@@ -383,7 +383,7 @@ def announce_date_changes(
     # Whoever made the change knows it already. It was applied to their account all the same, so that any pending
     # message with the old time is replaced. The date is now taken out, so that the replacement does not mention it.
     for notice in notices:
-        is_to_actor = notice.draft.person and str(notice.draft.person.uuid) == by.person
+        is_to_actor = notice.draft.person and str(notice.draft.person.uuid) == by.participant
         if is_to_actor:
             accounts[notice.account].dates.pop(notice.change.key, None)
 

@@ -45,7 +45,7 @@ def queue_personal_notes(
     messages = []
     actor_uuids = []
     for note in notes:
-        is_actor = str(note.person.uuid) == by.person
+        is_actor = str(note.person.uuid) == by.participant
         if not gone_too and note.person.has_stopped_taking_part:
             continue
         if is_actor and not kinds.get_notification_kind(note.kind).on_told:

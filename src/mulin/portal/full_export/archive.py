@@ -18,6 +18,7 @@ from django.template.loader import render_to_string
 from django.utils import translation
 
 from mulin import __version__
+from mulin.apps.care.models import VisitReport
 from mulin.apps.culture.models import Lesson
 from mulin.apps.culture.recording_storage import get_recording_storage_name
 from mulin.apps.diary.models import DiaryPhoto, DiaryRecording
@@ -32,6 +33,7 @@ from mulin.core.people.models import Person
 from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
+from mulin.core.records import audio
 from mulin.core.records.models import Attachment
 from mulin.portal.full_export import roll
 from mulin.portal.full_export.catalogue import get_left_out_models, get_tables
@@ -88,7 +90,7 @@ class _ArchiveWriter:
         person_ids = roll_reader.list_person_ids()
         files = dict(self._iter_files(table_reader))
         self._size = sum(map(len, pks_by_table.values())) + len(person_ids) + len(files)
-        self._size += sum(len(pks_by_table[model]) for model in (Photo, Stop, DiaryPhoto, DiaryRecording))
+        self._size += sum(len(pks_by_table[model]) for model in (Photo, Stop, DiaryPhoto, DiaryRecording, VisitReport))
 
         headings, *places = roll.iter_place_rows(self._rows)
         self._write_sheet(PLACES_FILE, headings, places)
@@ -109,6 +111,8 @@ class _ArchiveWriter:
         for pk in pks_by_table[Photo]:
             self._copy_table_photo(pk)
         self._copy_note_files(pks_by_table[DiaryPhoto], pks_by_table[DiaryRecording])
+        for pk in pks_by_table[VisitReport]:
+            self._copy_helpers_recording(pk)
 
         self._summary.people = self._list_people(table_reader)
         self._write_description()
@@ -183,6 +187,13 @@ class _ArchiveWriter:
     def _copy_table_photo(self, pk: int) -> None:
         if photo := Photo.objects.filter(pk=pk).first():
             self._archive.writestr(format_photo_name(pk), bytes(photo.content))
+            self._summary.file_count += 1
+        self._advance(1)
+
+    def _copy_helpers_recording(self, pk: int) -> None:
+        if report := VisitReport.objects.filter(pk=pk).exclude(content_type="").first():
+            extension = audio.SUFFIXES[report.content_type]
+            self._archive.writestr(f"附件/帮扶人的录音/{report.uuid}{extension}", bytes(report.sound))
             self._summary.file_count += 1
         self._advance(1)
 

@@ -31,7 +31,7 @@ _VERBS_AND_TYPES = (
         pgettext_lazy("task", "跟进"),
         (
             "voice.overdue voice.promise_due voice.milestone voice.unit_milestone voice.watched voice.diary_watched "
-            "voice.nudged voice.diary_follow care.follow_up care.found resolutions.follow_up"
+            "voice.nudged voice.diary_follow care.follow_up care.found care.unvisited resolutions.follow_up"
         ),
     ),
     (pgettext_lazy("task", "催办"), "voice.urged_in_vain voice.supervise sharing.late"),

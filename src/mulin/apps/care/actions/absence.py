@@ -28,7 +28,7 @@ MAX_ABSENCE = timedelta(days=183)
 
 def _lock_helper(helper: Helper, by: Viewer) -> Helper:
     """Lock the row of a helper who is still here; the actor must be that helper or a care worker of the place."""
-    if by.person != str(helper.person.uuid):
+    if by.participant != str(helper.person.uuid):
         require_permission_at(by, CARE_PERMISSION, helper.person.place_path)
     require_not_departed(helper.person, as_guest=True)
     return Helper.objects.select_for_update(no_key=True).get(pk=helper.pk)

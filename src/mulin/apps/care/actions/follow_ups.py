@@ -7,14 +7,14 @@ from datetime import date, datetime
 from functools import partial
 
 from django.db import transaction
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.actions import notices
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
-from mulin.apps.care.models.follow_ups import CONSEQUENTIAL
+from mulin.apps.care.models.follow_ups import CONSEQUENTIAL, SEARCHES
 from mulin.apps.care.policies import TRUST
 from mulin.apps.care.rules.codes import DANGER, FOLLOW_UP_OUTCOMES, NOT_MET
 from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
@@ -26,7 +26,10 @@ from mulin.core.access.second_person import require_second_person
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.people.changes.contacts import IN_PERSON, Channel
 from mulin.core.people.models import ContactRecord, Person
+from mulin.core.people.queries.absences import list_unexplained_misses
+from mulin.core.people.rules.presence import has_departed
 from mulin.core.places.grids import GridMap
 from mulin.core.places.queries import list_path_prefixes
 from mulin.core.records.act_days import require_day_since
@@ -37,6 +40,7 @@ Kind = FollowUp.Kind
 Result = FollowUp.Result
 KIND_BY_OUTCOME = dict.fromkeys(FOLLOW_UP_OUTCOMES, Kind.FOUND) | {DANGER: Kind.DANGER, NOT_MET: Kind.NOT_MET}
 URGENT_REPORTS = (Kind.DANGER, Kind.NOT_MET, Kind.MISSING)  # the helper who made one is told when it is done
+_SETTLING_RESULTS = (Result.SPOKE, Result.WENT, Result.FAMILY, Result.RESCUE, Result.HOSPITAL)
 
 
 def is_involved_in_follow_up(follow_up: FollowUp, by: Viewer) -> bool:
@@ -122,10 +126,38 @@ def create_contact_follow_up(kind: str, contact: ContactRecord, now: datetime) -
     return save_assigned_follow_up(FollowUp(kind=kind, contact=contact, raised_at=now))
 
 
+def has_open_search(pair: Pair) -> bool:
+    """Return whether a worker is looking for a resident whom the helper did not find."""
+    return pair.follow_ups.filter(kind__in=SEARCHES, done_at=None).exists()
+
+
+def _is_resident_accounted_for(search: FollowUp) -> bool:
+    """Return whether the community knows why a door stayed shut, or has learnt since that the resident is safe.
+
+    A worker's own later contact is left to `alarms`, which ends the search and reopens it if that is taken back.
+    """
+    person = search.person
+    missed_at = search.missed_at
+    miss = ContactRecord(person=person, at=search.caused_at)
+    if has_departed(person) or not list_unexplained_misses([miss]):
+        return True
+
+    later_contacts = ContactRecord.objects.filter(IN_PERSON, person=person, at__gte=missed_at)
+    searches = FollowUp.objects.filter(Q(pair__person=person) | Q(contact__person=person), kind__in=SEARCHES)
+    settled_searches = searches.filter(done_at__gt=missed_at, result__in=_SETTLING_RESULTS)
+    settled_since = settled_searches.filter(Q(done_on=None) | Q(done_on__gte=to_local_date(missed_at)))
+    return later_contacts.filter(channel=Channel.HELPER).exists() or settled_since.exists()
+
+
 def create_follow_up_for_outcome(visit: Visit, now: datetime) -> None:
-    """Create the follow-up that a visit's outcome calls for, if any."""
-    if visit.outcome in KIND_BY_OUTCOME:
-        create_follow_up(KIND_BY_OUTCOME[visit.outcome], visit.pair, now, visit)
+    """Create the follow-up that a visit's outcome calls for, if any. A shut door raises one search at a time."""
+    if visit.outcome not in KIND_BY_OUTCOME:
+        return
+
+    follow_up = FollowUp(kind=KIND_BY_OUTCOME[visit.outcome], pair=visit.pair, visit=visit, raised_at=now)
+    if visit.outcome == NOT_MET and (has_open_search(visit.pair) or _is_resident_accounted_for(follow_up)):
+        return
+    save_assigned_follow_up(follow_up)
 
 
 def _end_handed_steps(follow_ups: Iterable[FollowUp]) -> None:

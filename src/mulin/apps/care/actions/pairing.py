@@ -200,7 +200,7 @@ def discard_pairing_run(*, run: Run, by: Viewer, now: datetime) -> None:
 def require_may_act_for_side(by: Viewer, pair: Pair, side: str) -> None:
     """Raise 404 unless the actor is the given side of a pair, a care worker of the place, or the system."""
     side_person = pair.helper.person if side == HELPER else pair.person
-    is_that_side = by.person and by.person == str(side_person.uuid)
+    is_that_side = by.participant and by.participant == str(side_person.uuid)
     if not (is_that_side or by.can(CARE_PERMISSION, pair.person.place_path) or by == SYSTEM):
         raise Http404
 

@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Collection
 from datetime import datetime
 
-from django.db.models import Q
-
 from mulin.apps.care.models import Visit
 from mulin.apps.care.rules.codes import DANGER, NOT_MET
 from mulin.core.people.changes.contacts import Channel, Finding, replace_contacts
@@ -21,8 +19,7 @@ def update_visit_contacts(visits: Collection[Visit], now: datetime, *, area: Pla
 
     Such a visit is given the place of its contact, which is within `area` if that is known.
     """
-    has_ended = ~Q(outcome="") | Q(how=Visit.How.SLIP, ended_at__isnull=False)  # a paper need not say how she was
-    ended_visits = Visit.objects.filter(has_ended, pk__in=[visit.pk for visit in visits])
+    ended_visits = Visit.objects.filter(ended_at__isnull=False, pk__in=[visit.pk for visit in visits])
     rows = ended_visits.exclude(state=Visit.State.DENIED).values_list(
         "uuid", "began_at", "outcome", "pair__person", "pair__helper__person__uuid"
     )

@@ -1,6 +1,7 @@
 """A home visit's steps: planned, begun, ended, and confirmed by somebody who neither made nor recorded it.
 
-A helper reports a visit by scanning the resident's door card, by telephone, or afterwards on a paper form (a "slip").
+A helper checks in by scanning the resident's door card or by telephone, or hands in a paper form (a "slip") afterwards.
+Her own report, which needs none of these, is in `visit_reports`.
 
 A visit stores who entered the arrival (`began_by`), who entered the departure (`recorder`), and who first answered
 whether it took place (`confirmer`, which is also set when that answer was a denial).
@@ -11,7 +12,7 @@ from __future__ import annotations
 from datetime import datetime, timedelta
 
 from django.db import transaction
-from django.db.models import Q
+from django.db.models import F, Q, QuerySet
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -21,6 +22,7 @@ from mulin.apps.care.actions.pairing import HELPER, lock_pair, require_may_act_f
 from mulin.apps.care.actions.visit_contacts import update_visit_contacts
 from mulin.apps.care.models import Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.queries.due import select_paused_assessments
+from mulin.apps.care.queries.my_care import find_visit_for_day
 from mulin.apps.care.rules.codes import NEEDS, NOT_MET, OUTCOMES
 from mulin.apps.care.rules.due import FIRST_DAYS, compute_first_visit_due, compute_next_visit_due
 from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_people
@@ -36,6 +38,7 @@ from mulin.core.refusals import Refusal, require
 CONFIRM_PERMISSION = "care.confirm"
 MIN_VISIT_LENGTH = timedelta(minutes=10)
 MAX_VISIT_LENGTH = timedelta(hours=8)
+USUAL_VISIT_LENGTH = timedelta(hours=1)  # stands for the agreed length where nothing was booked
 PLANNING_HORIZON = timedelta(days=92)
 CHECK_OUT_LIMIT = timedelta(hours=12)  # after this the time of leaving is no longer reliable
 SLIP_WAIT = timedelta(days=7)  # how long a slip is awaited; a later one is still accepted
@@ -57,10 +60,11 @@ def plan_visit(*, pair: Pair, starts_at: datetime, minutes: int, service: str, b
         require_may_act_for_side(by, locked_pair, HELPER)
         is_paused = select_paused_assessments().filter(person=locked_pair.person_id).exists()
         require_visits_plannable(locked_pair, is_paused=is_paused)
-        require(
-            now < starts_at <= now + PLANNING_HORIZON,
-            _("请选择今后三个月内的时间。已完成的走访请使用“录入帮扶记录表”。"),
-        )
+        if is_actor_among_people(by, locked_pair.helper.person):
+            wrong_time_message = _("请选择今后三个月内的时间。已经去过的不用预约，请点“记录走访情况”。")
+        else:
+            wrong_time_message = _("请选择今后三个月内的时间。已完成的走访请使用“录入帮扶记录表”。")
+        require(now < starts_at <= now + PLANNING_HORIZON, wrong_time_message)
         require(MIN_VISIT_LENGTH <= ends_at - starts_at <= MAX_VISIT_LENGTH, _("走访时长须在十分钟至八小时之间。"))
         require(service in NEEDS, _("请选择服务项目。"))
         require(locked_pair.covers_day(to_local_date(starts_at)), _("所选日期不在替班期间。"))
@@ -151,10 +155,19 @@ def end_visit_retroactively(*, visit: Visit, left_at: datetime, outcome: str, by
     return locked_visit
 
 
+def select_overlapping_visits(visit: Visit, helper_id: int, began: datetime, ended: datetime) -> QuerySet[Visit]:
+    """Return a helper's other visits between two times. One without a length overlaps nothing."""
+    if began == ended:
+        return Visit.objects.none()
+
+    helper_visits = Visit.objects.filter(pair__helper=helper_id, state__in=[State.BEGUN, State.ENDED, State.CONFIRMED])
+    lasts_into_period = Q(ended_at=None) | (Q(ended_at__gt=began) & Q(ended_at__gt=F("began_at")))
+    return helper_visits.filter(lasts_into_period, began_at__lt=ended).exclude(pk=visit.pk)
+
+
 def require_no_overlapping_visit(visit: Visit, helper_id: int, began: datetime, ended: datetime) -> None:
     """Refuse times at which the helper is recorded at another household."""
-    helper_visits = Visit.objects.filter(pair__helper=helper_id, state__in=[State.BEGUN, State.ENDED, State.CONFIRMED])
-    overlapping_visits = helper_visits.filter(began_at__lt=ended).exclude(ended_at__lte=began).exclude(pk=visit.pk)
+    overlapping_visits = select_overlapping_visits(visit, helper_id, began, ended)
     require(not overlapping_visits.exists(), _("该时段帮扶人已有另一户的走访记录，请核对。"))
 
 
@@ -189,13 +202,26 @@ def update_next_visit_due(pair: Pair, now: datetime) -> None:
     Pair.objects.filter(pk=pair.pk, state=Pair.State.ACTIVE).update(next_due=due_on)
 
 
-def record_door_code_scan(*, visit: Visit | None, outcome: str, by: Viewer, now: datetime) -> Visit:
-    """Begin or end a visit after the helper scanned the code at the door."""
-    if visit is None:
-        raise Refusal(_("今天没有预约走访，请先打电话约好时间。"))
-    if visit.state == State.PLANNED:
+def record_door_code_scan(*, pair: Pair, by: Viewer, now: datetime) -> Visit:
+    """Check a helper in with the code at the door, for today's booking if there is one; a second scan adds nothing."""
+    with transaction.atomic():
+        locked_pair = lock_pair(pair)
+        require_may_act_for_side(by, locked_pair, HELPER)
+
+        visit = find_visit_for_day(locked_pair, to_local_date(now))
+        if visit and visit.state == State.BEGUN:
+            return visit
+
+        visit = visit or Visit.objects.create(
+            pair=locked_pair,
+            service="company",
+            planned_at=now,
+            planned_by=by.ref,
+            starts_at=now,
+            ends_at=now + USUAL_VISIT_LENGTH,
+            unbooked=True,
+        )
         return begin_visit(visit=visit, how=Visit.How.CODE, by=by, now=now)
-    return end_visit(visit=visit, outcome=outcome, by=by, now=now)
 
 
 def cancel_lapsed_visits(*, now: datetime) -> int:
@@ -219,12 +245,17 @@ def cancel_lapsed_visits(*, now: datetime) -> int:
     return lapsed_count + unended_count
 
 
+def has_overstayed(visit: Visit, now: datetime) -> bool:
+    """Return whether a helper checked in so long ago that she should have left."""
+    agreed_length = visit.ends_at - visit.starts_at
+    return visit.began_at is not None and now > visit.began_at + agreed_length + OVERSTAYED
+
+
 def _follow_up_overstayed_visits(now: datetime) -> None:
     """Open one follow-up for each visit that has run far longer than agreed, so that a worker rings the helper."""
     open_visits = Visit.objects.filter(state=State.BEGUN).exclude(follow_ups__kind=FollowUp.Kind.LEFT_OPEN)
     for visit in open_visits.select_related("pair__person", "pair__helper__person"):
-        agreed_length = visit.ends_at - visit.starts_at
-        if visit.began_at and now > visit.began_at + agreed_length + OVERSTAYED:
+        if has_overstayed(visit, now):
             follow_ups.create_follow_up(FollowUp.Kind.LEFT_OPEN, visit.pair, now, visit)
 
 

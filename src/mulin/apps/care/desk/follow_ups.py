@@ -29,6 +29,7 @@ from mulin.apps.care.forms.visits import (
 )
 from mulin.apps.care.models import URGENT, FollowUp, Visit
 from mulin.apps.care.queries.follow_ups import find_follow_up_handlers, load_handler_names
+from mulin.apps.care.queries.visit_reports import list_follow_up_reports
 from mulin.core import gate
 from mulin.core.access.participants import resolve_participant_field
 from mulin.core.access.second_person import describe_second_person
@@ -276,6 +277,10 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
     def build_context() -> dict[str, Any]:
         shown_people = [person, pair.helper.person] if pair else [person]
         log_care_access(shown_people, viewer, field="phone")
+        reports = list_follow_up_reports(follow_up, viewer)
+        if reports:
+            log_care_access([person], viewer)
+
         with_same_cause = FollowUp.objects.filter(pair=pair, visit=follow_up.visit, contact=follow_up.contact)
         related_follow_ups = list(with_same_cause.order_by("-pk"))
         handler_names = load_handler_names(related_follow_ups, person, now)
@@ -299,6 +304,7 @@ def show_follow_up(request: Request, uuid: UUID) -> HttpResponse:
             "involved": follow_ups.is_involved_in_follow_up(follow_up, viewer),
             "history": history,
             "contacts": contacts,
+            "reports": reports,
         }
 
     record = Record(

@@ -204,6 +204,8 @@ def list_visits(request: Request) -> HttpResponse:
 def _build_visit_times_cell(visit: Visit) -> Cell:
     began = to_local_time(visit.began_at or visit.starts_at)
     ended = to_local_time(visit.ended_at or visit.ends_at)
+    if visit.how == Visit.How.OWN and visit.minutes:  # the helper named a length, but no hour
+        return Cell(began.date(), note=_("%(n)s 分钟") % {"n": visit.minutes})
     if began == ended:  # the visit was entered without its length
         return Cell(drop_unknown_time(began))
     return Cell(f"{format_short_date(began.date())} {began:%H:%M}–{ended:%H:%M}")

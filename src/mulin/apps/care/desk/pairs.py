@@ -30,6 +30,7 @@ from mulin.apps.care.models import URGENT, Assessment, FollowUp, Pair, Visit
 from mulin.apps.care.queries.due import filter_pairs_responsible_for_visit
 from mulin.apps.care.queries.follow_ups import load_handler_names
 from mulin.apps.care.queries.pairs import CARE_PERMISSION, RUNNING, describe_confirmer, load_current_assessments
+from mulin.apps.care.queries.visit_reports import select_reports
 from mulin.apps.care.rules.codes import NEEDS, TIPS, list_code_labels
 from mulin.apps.care.views.pair_buttons import (
     build_pair_buttons,
@@ -265,8 +266,10 @@ def show_pair(request: Request, uuid: UUID) -> HttpResponse:
         past_visits = [visit for visit in latest_visits if visit.state not in RUNNING]
         correctable_visits = [visit for visit in latest_visits if visit.ended_at]
         handler_names = load_handler_names(follow_ups, pair.person, now)
+        reports = select_reports(viewer).filter(visit__in=latest_visits).order_by("-pk")
         return {
             "pair": pair,
+            "reports": [report for report in reports if report.has_message],
             "today": today,
             "due": due_cell,
             "stands": assessment,  # the assessment of the resident's needs that is in force, or None

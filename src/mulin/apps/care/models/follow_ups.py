@@ -10,6 +10,7 @@ from django.db import models
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.rules.codes import NOT_MET
+from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.db.choices import CurrentChoices
 from mulin.core.people.models import ContactRecord, Person
 from mulin.core.people.rules.presence import has_departed
@@ -31,6 +32,7 @@ class FollowUp(models.Model):
         LEFT_OPEN = "open", _("帮扶人到达后一直未签退")
         DENIED = "denied", _("本人反映无人上门")
         FOUND = "found", _("走访发现需社区处理的情况")
+        WITHDRAWN = "withdrawn", _("帮扶人撤回了紧急反映")
         ENDED = "ended", _("结对已结束，需告知双方")
         RESUMED = "resumed", _("登记有误，结对照旧，需告知双方")
 
@@ -93,6 +95,9 @@ class FollowUp(models.Model):
         if self.contact and self.contact.finding == ContactRecord.Finding.MISSED:
             return self.contact.at
         if self.visit and self.visit.began_at and self.visit.outcome == NOT_MET:
+            day = to_local_date(self.visit.began_at)
+            if self.visit.began_at == start_of_day(day):  # the hour is not known, so it may have been the day's last
+                return min(end_of_day(day), self.raised_at)
             return self.visit.began_at
         return self.raised_at
 

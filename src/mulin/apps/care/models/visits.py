@@ -1,4 +1,4 @@
-"""The model of home visits, which are planned, begun, ended and confirmed by a third person."""
+"""The models of home visits, which a third person confirms, and of what helpers send about them."""
 
 from __future__ import annotations
 
@@ -36,6 +36,7 @@ class Visit(models.Model):
         CODE = "code", _("扫门卡二维码")
         PHONE = "phone", _("电话告知社区")
         SLIP = "slip", _("纸质回条")
+        OWN = "own", _("帮扶人自己记录")  # without a check-in, so the hour is not known
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     pair = models.ForeignKey("care.Pair", on_delete=models.CASCADE, related_name="visits")
@@ -56,7 +57,7 @@ class Visit(models.Model):
     confirmed_at = models.DateTimeField(null=True, blank=True)
     asked_at = models.DateTimeField(null=True, blank=True)  # when a worker asked about the problem found
     pair_ended_at = models.DateTimeField(null=True, blank=True)  # set when the end of the pair is what cancelled it
-    unbooked = models.BooleanField(default=False, db_default=False)  # entered afterwards, at `planned_at`
+    unbooked = models.BooleanField(default=False, db_default=False)  # its hours go by its real times, not by a plan
     lapsed = models.BooleanField(default=False, db_default=False)  # cancelled only because no slip had come
 
     @property
@@ -97,3 +98,33 @@ class Visit(models.Model):
                 name="visit_confirmed_by_another",
             ),
         ]
+
+
+class VisitReport(models.Model):
+    """What a helper herself sent about a visit. She may send more about the same visit, and take each back.
+
+    The visit's outcome is the gravest of the reports that stand. The resident's pages never show the words.
+    """
+
+    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
+    visit = models.ForeignKey(Visit, on_delete=models.CASCADE, related_name="reports")
+    outcome = models.CharField(max_length=10, choices=CurrentChoices(codes.OUTCOMES))
+    words = models.TextField(blank=True)
+    sound = models.BinaryField(default=b"")
+    content_type = models.CharField(max_length=60, blank=True)  # of the recording; empty if there is none
+    sender = models.CharField(max_length=36)  # her uuid; a correction may give the visit to another helper
+    sent_at = models.DateTimeField()
+    withdrawn_at = models.DateTimeField(null=True, blank=True)
+
+    @property
+    def has_message(self) -> bool:
+        """Return whether there are words or a recording."""
+        return bool(self.words or self.content_type)
+
+    @property
+    def can_be_withdrawn(self) -> bool:
+        """Return whether taking it back would change anything; a visit that somebody has answered for stands."""
+        if self.withdrawn_at or self.visit.state == Visit.State.DENIED:
+            return False
+        says_only_that_she_came = self.outcome == codes.WELL and not self.has_message
+        return not (says_only_that_she_came and self.visit.state == Visit.State.CONFIRMED)

@@ -6,6 +6,7 @@ import hmac
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
+from operator import attrgetter
 
 from django.db.models import Q
 from django.utils.functional import Promise
@@ -35,6 +36,19 @@ class HelpedHousehold:
     visits: list[Visit]
     paused: bool
 
+    @property
+    def due_on(self) -> date | None:
+        """Return the last day for her next visit, or None if she is not expected, as she or the neighbour is away."""
+        due_on = self.pair.next_due
+        away_from = self.pair.helper.away_from
+        is_stand_in = self.pair.last_on is not None
+        is_on_leave_by_then = not is_stand_in and away_from and due_on and away_from <= due_on
+        return None if self.paused or is_on_leave_by_then else due_on
+
+    def find_visit_on(self, day: date) -> Visit | None:
+        """Return the visit that is in progress or booked for a day, or None."""
+        return _pick_visit_for_day(self.visits, day)
+
 
 def derive_door_code(person: Person) -> str:
     """Return the unguessable code on a resident's door card, which works only for the resident's helper."""
@@ -43,9 +57,9 @@ def derive_door_code(person: Person) -> str:
 
 def list_own_helping_pairs(viewer: Viewer) -> list[Pair]:
     """Return the active pairs in which the viewer is the helper."""
-    if not viewer.person:
+    if not viewer.participant:
         return []
-    pairs = gate.filter_visible(Pair.objects.filter(helper__person__uuid=viewer.person), viewer, "read")
+    pairs = gate.filter_visible(Pair.objects.filter(helper__person__uuid=viewer.participant), viewer, "read")
     return list(pairs.filter(state=Pair.State.ACTIVE).select_related("person__place", "helper__person").order_by("pk"))
 
 
@@ -94,8 +108,8 @@ def list_pairs_awaiting_helper(viewer: Viewer) -> list[tuple[Pair, list[str | Pr
 
 def group_own_pairs_by_state(viewer: Viewer, now: datetime) -> dict[str, list[Pair]]:
     """Return the viewer's current and proposed `helpers`, and the recently `ended` pairs, to show without names."""
-    is_recipient = Q(person__uuid=viewer.person)
-    is_either_side = is_recipient | Q(helper__person__uuid=viewer.person)
+    is_recipient = Q(person__uuid=viewer.participant)
+    is_either_side = is_recipient | Q(helper__person__uuid=viewer.participant)
     ended_recently = is_either_side & Q(ended_at__gt=now - RECENT_PERIOD, began_at__isnull=False)
     # A pair that ended as `ONCE` was only a single visit.
     own_pairs = Pair.objects.filter((is_recipient & Q(state__in=OPEN)) | ended_recently).exclude(end=Pair.End.ONCE)
@@ -113,17 +127,18 @@ def group_own_visits_by_state(viewer: Viewer, now: datetime) -> dict[str, list[V
     `recorded` are recently confirmed visits, which the viewer can still deny. `made` are the viewer's recent
     visits as a helper, latest first.
     """
-    to_viewer = Q(pair__person__uuid=viewer.person) & (
+    to_viewer = Q(pair__person__uuid=viewer.participant) & (
         Q(state=Visit.State.ENDED)
         | Q(state=Visit.State.PLANNED, starts_at__gte=start_of_day(to_local_date(now)))
         | Q(state=Visit.State.CONFIRMED, confirmed_at__gt=now - RECENT_PERIOD)
     )
-    by_viewer = Q(pair__helper__person__uuid=viewer.person, ended_at__gt=now - RECENT_PERIOD)
+    by_viewer = Q(pair__helper__person__uuid=viewer.participant, ended_at__gt=now - RECENT_PERIOD)
     visible_visits = gate.filter_visible(Visit.objects.filter(to_viewer | by_viewer), viewer, "read")
     visits = list(visible_visits.select_related("pair__helper__person", "pair__person").order_by("starts_at", "pk"))
 
-    received_visits = [visit for visit in visits if str(visit.pair.person.uuid) == viewer.person]
-    made_visits = [visit for visit in reversed(visits) if visit not in received_visits]
+    received_visits = [visit for visit in visits if str(visit.pair.person.uuid) == viewer.participant]
+    made_visits = [visit for visit in visits if visit not in received_visits]
+    made_visits.sort(key=attrgetter("ended_at", "pk"), reverse=True)
     return {
         "made": made_visits[:RECENT_VISITS_SHOWN],
         "coming": [visit for visit in received_visits if visit.state == Visit.State.PLANNED],
@@ -141,13 +156,16 @@ def find_pair_by_door_code(viewer: Viewer, code: str) -> Pair | None:
     return None
 
 
-def find_visit_for_day(pair: Pair, day: date) -> Visit | None:
-    """Return a pair's visit that is in progress or planned for a day, or None."""
-    visits = pair.visits.filter(state__in=RUNNING).order_by("state", "starts_at")  # "begun" before "planned"
-    for visit in visits:
+def _pick_visit_for_day(running_visits: Iterable[Visit], day: date) -> Visit | None:
+    for visit in sorted(running_visits, key=attrgetter("state", "starts_at")):  # "begun" before "planned"
         if visit.state == Visit.State.BEGUN or to_local_date(visit.starts_at) == day:
             return visit
     return None
+
+
+def find_visit_for_day(pair: Pair, day: date) -> Visit | None:
+    """Return a pair's visit that is in progress or planned for a day, or None."""
+    return _pick_visit_for_day(pair.visits.filter(state__in=RUNNING), day)
 
 
 def list_current_helpers(person: Person) -> list[Helper]:

@@ -23,6 +23,7 @@ from mulin.apps.care.rules.participants import get_actor_uuid, is_actor_among_pe
 from mulin.core import gate
 from mulin.core.access.second_person import describe_second_person
 from mulin.core.access.viewers import load_staff
+from mulin.core.dates import start_of_day
 from mulin.core.gate import Viewer
 from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.people.rules.own_record import build_own_record_filter
@@ -82,6 +83,14 @@ def filter_unplanned_pairs(rows: QuerySet[Pair], today: date) -> QuerySet[Pair]:
     planned_ids = Visit.objects.filter(state__in=RUNNING).values("pair")
     due_pairs = filter_pairs_responsible_for_visit(rows, today).filter(next_due__lte=today + A_WEEK)
     return due_pairs.exclude(pk__in=planned_ids)
+
+
+def select_unvisited_pairs(today: date) -> QuerySet[Pair]:
+    """Return the pairs whose visit is over a week late, and for which none is booked or under way."""
+    is_coming = Q(state=Visit.State.BEGUN) | Q(state=Visit.State.PLANNED, starts_at__gte=start_of_day(today))
+    coming_ids = Visit.objects.filter(is_coming).values("pair")
+    overdue_pairs = filter_overdue_pairs(Pair.objects.all(), today)
+    return overdue_pairs.filter(next_due__lt=today - A_WEEK).exclude(pk__in=coming_ids)
 
 
 def filter_pairs_living_far_apart(rows: QuerySet[Pair]) -> QuerySet[Pair]:

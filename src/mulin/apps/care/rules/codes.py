@@ -56,7 +56,7 @@ RISK_LABELS: dict[int, Text] = {  # as pages show them
     1: _("一般关注（宜增加探访）"),
 }
 VISIT_INTERVALS: dict[int, Text] = {3: _("三天一次"), 7: _("每周一次"), 14: _("两周一次"), 30: _("每月一次")}
-OUTCOMES: dict[str, Text] = {
+OUTCOMES: dict[str, Text] = {  # the mildest first
     "well": _("都好"),
     "thing": _("有事要社区办"),
     "worse": _("比上次差，要重新看看需要什么"),
@@ -64,9 +64,11 @@ OUTCOMES: dict[str, Text] = {
     "nobody": _("未联系上"),
 }
 POOR_EYESIGHT = "eyes"
+WELL = "well"
+NEEDS_SOMETHING = "thing"
 NOT_MET = "nobody"
 DANGER = "danger"
-FOLLOW_UP_OUTCOMES = ("thing", "worse", DANGER)  # a worker must ask the helper for details
+FOLLOW_UP_OUTCOMES = (NEEDS_SOMETHING, "worse", DANGER)  # a worker must ask the helper for details
 
 
 def split_codes(codes: str) -> list[str]:

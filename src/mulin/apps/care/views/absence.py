@@ -22,10 +22,10 @@ from mulin.core.workbench import InlineForms
 def edit_own_absence(request: Request) -> HttpResponse:
     """Let the signed-in helper record or cancel an absence."""
     viewer = request.viewer
-    if not viewer.person:
+    if not viewer.participant:
         raise Http404
     helper = gate.get_visible_or_404(
-        Helper.objects.select_related("person"), viewer, "read", person__uuid=viewer.person
+        Helper.objects.select_related("person"), viewer, "read", person__uuid=viewer.participant
     )
 
     actions = build_absence_actions(request, helper)

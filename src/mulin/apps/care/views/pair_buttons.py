@@ -10,6 +10,7 @@ from django.contrib import messages
 from django.http import Http404, HttpResponse, QueryDict
 from django.utils import timezone
 from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
 
 from mulin.apps.care.actions import pair_ending, pair_resuming, pairing, visits
 from mulin.apps.care.actions.assessments import CARE_PERMISSION
@@ -21,14 +22,16 @@ from mulin.core.people import availability
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action, serve_button
 
+ALARM_ADVICE = gettext_lazy("已收到，社工今天会去了解。如情况紧急，请立即拨打 120、119 或 110，再致电社区。")
+
 
 def get_acting_side_of_pair(pair: Pair, data: QueryDict, by: Viewer) -> str:
     """Return whether an action is taken for the helper or the resident: the actor's side, or a worker's choice."""
     if by.can(CARE_PERMISSION, pair.person.place_path) and data.get("side") in {pairing.HELPER, pairing.HOME}:
         return str(data["side"])
-    if by.person == str(pair.helper.person.uuid):
+    if by.participant == str(pair.helper.person.uuid):
         return pairing.HELPER
-    if by.person == str(pair.person.uuid):
+    if by.participant == str(pair.person.uuid):
         return pairing.HOME
 
     # The viewer is neither one of the pair nor a worker who posted a valid side. This function grants nothing: the
@@ -107,12 +110,16 @@ def build_visit_buttons(request: Request, pair: Pair, now: datetime) -> dict[str
         visit = visits.end_visit(visit=get_visit(), outcome=request.POST.get("outcome", ""), **arguments)
         messages.success(request, describe_danger_advice(visit) or _("已签退，待他人核实。"))
 
+    def cancel_visit(_form: object) -> None:
+        visit = get_visit()
+        visits.cancel_visit(visit=visit, **arguments)
+        if visit.starts_at <= now and request.viewer.participant == str(pair.helper.person.uuid):
+            messages.warning(request, _("如果是去了没人开门，请点“记录走访情况”告诉社区。"))
+
     return {
         "begin": Action(_("登记到达"), begin_visit, success=_("已登记到达。")),
         "end": Action(_("登记走访结果"), end_visit, success=""),
-        "cancel": Action(
-            _("取消走访"), lambda _form: visits.cancel_visit(visit=get_visit(), **arguments), success=_("已取消。")
-        ),
+        "cancel": Action(_("取消走访"), cancel_visit, success=_("已取消。")),
         "so": Action(
             _("来过"),
             lambda _form: visits.confirm_or_deny_visit(visit=get_visit(), happened=True, **arguments),
@@ -142,7 +149,7 @@ def describe_danger_advice(visit: Visit) -> str:
     """Return the advice for a helper who reports that a resident may be in danger; otherwise an empty string."""
     if visit.outcome not in {DANGER, NOT_MET}:
         return ""
-    return _("已收到，社工今天会去了解。如情况紧急，请立即拨打 120、119 或 110，再致电社区。")
+    return str(ALARM_ADVICE)
 
 
 def flash_visit_planned(request: Request, at: datetime) -> None:

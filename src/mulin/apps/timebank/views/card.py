@@ -53,7 +53,10 @@ def show_own_card(request: Request) -> HttpResponse:
     """Show the viewer's time-bank balance, statement and open help, with a form to request or offer help."""
     viewer = request.viewer
     now = timezone.now()
-    person = get_signed_in_resident(viewer)
+    person = get_signed_in_participant(viewer)
+    if person.guest and request.method == "POST":  # she sees her hours; anything else is done at the counter
+        raise Http404
+
     form = HelpRequestForm(request.POST or None)
     if form.is_valid():
         help_fields = form.cleaned_data
@@ -66,7 +69,7 @@ def show_own_card(request: Request) -> HttpResponse:
     holder = Holder.objects.filter(person=person).first()
     card = build_card_statement(holder.account) if holder else None
 
-    shown_sessions = _select_help_shown_on_card(viewer, person, now)
+    shown_sessions = Help.objects.none() if person.guest else _select_help_shown_on_card(viewer, person, now)
     offered_uses = _list_offered_uses(person, holder)
     own_applications = Application.objects.filter(person=person).exclude(kind=Application.Kind.CARRY)
     statement_lines = card.lines if card else ()
@@ -135,7 +138,7 @@ def request_hours_certificate(request: Request) -> HttpResponse:
 @never_cache
 def download_own_statement(request: Request) -> HttpResponse:
     """Return the PDF of the viewer's card statement in large print."""
-    person = get_signed_in_resident(request.viewer)
+    person = get_signed_in_participant(request.viewer)
     holder = Holder.objects.filter(person=person).select_related("person").first()
     if holder is None:
         raise Http404

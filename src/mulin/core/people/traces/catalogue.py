@@ -99,6 +99,7 @@ EDITABLE = {
     "access.Login": ("sentences",),
     "access.SavedView": ("name", "query"),
     "care.Assessment": ("tips",),
+    "care.VisitReport": ("words",),
     "culture.Presence": ("name",),
     "culture.SignUp": ("name", "excused", "line_key", "line_name", "door"),
     "deliberation.ResolutionObjection": ("name", "phone"),
