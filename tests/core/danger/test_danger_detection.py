@@ -105,3 +105,38 @@ def test_kind_of_danger_is_detected(text: str, kind: str | None) -> None:
 
 def test_danger_is_detected_at_the_end_of_a_long_message_about_a_lecture() -> None:
     assert detect_danger("去年的消防讲座很好，希望再办。" * 300 + "楼道里有煤气味") == "gas"
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "楼上半夜一直在响，咚咚咚的，我孙子都吓醒了",
+        "我妈八十多了，高龄补贴还没到",
+        "有辆车堵在我车库门口，我出不去了",
+        "楼下烧烤店油烟太大，呛得窗户都不敢开",
+        "家里暖气不热，冷得不行了",
+        "我家停电了，别人家都有电",
+    ],
+)
+def test_nuisance_in_the_words_of_a_danger_is_not_asked_about(text: str) -> None:
+    assert read_danger(text) is None
+
+
+@pytest.mark.parametrize(
+    ("text", "kind"),
+    [
+        ("家里停电了，老伴的制氧机开不了", "collapsed"),
+        ("氧气机没电了，老人离不开", "collapsed"),
+        ("我走了，你们保重，猫麻烦帮我照顾", "self_harm"),
+        ("谢谢你们这些年的照顾，以后不会再麻烦大家了，再见了", "self_harm"),
+        ("这是我给你们的最后一条消息，钥匙放在门口了", "self_harm"),
+        ("孩子现在还没到，老师说早就走了", "missing"),
+        ("女儿放学两个小时了还没到家", "missing"),
+        ("楼道着火了，车堵在门口我们出不去", "fire"),
+    ],
+)
+def test_quiet_dangers_are_noticed(text: str, kind: str) -> None:
+    sign = read_danger(text)
+
+    assert sign is not None
+    assert sign.kind == kind

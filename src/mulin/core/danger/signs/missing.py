@@ -28,10 +28,12 @@ SIGNS = (
     match_in_order(
         DEPENDANT,
         match_any(
-            "(?<![包机证卡车匙西镜钱伞本单折籍案录])找不到(?:了|人|[他她,]|$) 到处.{0,3}找 (?:还|一直|现在|至今|一夜|一晚上?|再)[也都还]?[没未]有?[回到归](?![复答应话信音账])"
+            "(?<![包机证卡车匙西镜钱伞本单折籍案录])找不到(?:了|人|[他她,]|$) 到处.{0,3}找 (?:还|一直|现在|至今|一夜|一晚上?|再)[也都还]?[没未]有?(?:[回归](?![复答应话信音账])|到(?=家|学?校|幼儿园))"
         ),
         max_gap=22,
     ),
+    # A dependant has not arrived: 孩子现在还没到 (not 我妈的补贴还没到)
+    match_in_order(DEPENDANT, match_any("到?(?:还|一直|现在)[也都还]?没有?到(?=[,啊呢]|$)"), max_gap=0),
     # A dependant has vanished or lost the way: 奶奶迷路
     match_in_order(
         DEPENDANT,
