@@ -119,8 +119,8 @@ class VoiceActions:
 
     @cached_property
     def category_suggestions(self) -> Sequence[CategorySuggestion]:
-        """Return the categories suggested by the voice's words; an audio recording (`only_aloud`) has none."""
-        if not self.offers_suggestions or self.voice.only_aloud:
+        """Return the categories suggested by the voice's words; a recording or a photo alone has none."""
+        if not self.offers_suggestions or self.voice.has_no_words:
             return []
         return categories.suggest_categories(self.voice.shown_words)
 

@@ -7,6 +7,7 @@
   const input = document.getElementById(box.dataset.chosenPhotos);
   try { new DataTransfer(); } catch { return; } // iPhones before 14.5 cannot fill a file input
   let chosen = [];
+  input.required = false; // it only serves the tick that stands for a preview
 
   async function draw(file, canvas) {
     const picture = await createImageBitmap(file);
