@@ -74,17 +74,14 @@ def test_phone_given_with_a_voice_is_used_for_that_voice_only(world: World) -> N
     assert world.wang.phone == "00000001001", "what one call says does not change the registration"
 
 
-def test_a_neighbour_joins_from_the_page_of_the_matter(world: World) -> None:
+def test_the_old_address_leads_to_the_new_page_and_still_takes_words(world: World) -> None:
     number = record_sample_voice(world).voice.thread.number
     open_sample_matter(world, number)
     client = Client()
     join_url = f"/say/?about={number}"
 
     assert f'href="/t/{number}/me-too/"' in client.get(f"/t/{number}/").content.decode()
-
-    page = client.get(join_url).content.decode()
-    assert "我也遇到了同样的问题。" in page
-    assert f'value="{world.gh.pk}" selected' in page, "she most probably lives there"
+    assert client.get(join_url).url == f"/t/{number}/me-too/"
 
     fields = {"community": world.gh.pk, "words": "我也遇到了同样的问题。", "kind": "complaint", "key": "too"}
     receipt_page = client.post(join_url, fields, follow=True).content.decode()
@@ -98,17 +95,12 @@ def test_a_neighbour_joins_from_the_page_of_the_matter(world: World) -> None:
 def test_stranger_is_warned_that_joining_gives_no_right_to_assess(world: World) -> None:
     number = record_sample_voice(world, "三楼的楼道灯坏了").voice.thread.number
     open_sample_matter(world, number, title="三楼的楼道灯不亮")
-    # The receipt page looks for similar matters in an index that `keeper` holds in memory. Start from a current one.
-    keeper.replace_snapshot(build_full_similarity_index(to_local_date(timezone.now())))
     fields = {"community": world.gh.pk, "words": "三楼的楼道灯不亮", "kind": "complaint"}
     for key, client, warned in (("stranger", Client(), True), ("card", sign_in_by_card(world.li), False)):
-        form_page = client.get(f"/say/?about={number}").text
-        assert ("只能关注进展，不能评价" in form_page) is warned
+        form_page = client.get(f"/t/{number}/me-too/").text
+        assert ("办好后想评价，请" in form_page) is warned
 
-        receipt_page = client.post("/say/", {**fields, "key": key}, follow=True).text
-        assert "我也遇到了，合并办理" in receipt_page
-        assert ("只能关注进展，不能评价" in receipt_page) is warned
-
+        client.post("/say/", {**fields, "key": key})
         voice = Voice.objects.latest("pk")
         client.post(reverse("voice:me_too", args=[voice.thread.number]), {"number": number})
         may_assess = voice.links.get().judges
@@ -122,7 +114,7 @@ def test_voice_that_cannot_join_is_still_recorded(world: World) -> None:
     Client().post(f"/say/?about={number}", {**fields, "community": world.yx.pk, "key": "elsewhere"})
     promise_and_deliver(world, number)
 
-    assert "我也遇到了，一起反映" not in Client().get(f"/t/{number}/").content.decode()
+    assert "我也遇到了" not in Client().get(f"/t/{number}/").content.decode()
 
     # A delivered matter, an unknown number and no number at all.
     for key, about in enumerate((number, "GH-2026-999999-9", "%00")):
@@ -208,16 +200,3 @@ def test_a_flood_of_the_same_words_does_not_hide_the_matter(world: World) -> Non
     similar_items = find_similar_items("楼道灯不亮", viewer=Viewer(), path=world.gh.path, now=NOON, public=True)
 
     assert [similar.number for similar in similar_items] == [number]
-
-
-def test_a_finished_matter_is_shown_as_similar_but_cannot_be_joined(world: World) -> None:
-    number = record_sample_voice(world, "三楼的楼道灯坏了").voice.thread.number
-    open_sample_matter(world, number, title="三楼的楼道灯不亮")
-    promise_and_deliver(world, number)
-    keeper.replace_snapshot(build_full_similarity_index(to_local_date(timezone.now())))
-    fields = {"community": world.gh.pk, "words": "三楼的楼道灯不亮", "kind": "complaint", "key": "k"}
-
-    receipt_page = Client().post("/say/", fields, follow=True).text
-
-    assert number in receipt_page
-    assert "我也遇到了，合并办理" not in receipt_page

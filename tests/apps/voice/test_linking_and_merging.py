@@ -491,7 +491,6 @@ def test_resident_links_an_own_voice_to_a_running_matter(world: World) -> None:
     said_url = f"/said/{own_voice.thread.number}/"
     strangers_response = Client().post(f"{said_url}me-too/", {"number": number})
     assert strangers_response.status_code == 404
-    assert "只能关注进展，不能评价" in Client().get("/say/", {"about": number}).text
 
     joined_page = client.post(f"{said_url}me-too/", {"number": number}, follow=True)
     assert f"合并办理，事项编号 {number}" in joined_page.content.decode()

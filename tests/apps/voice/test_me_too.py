@@ -188,6 +188,21 @@ def test_a_landline_is_refused_and_kept_and_no_number_is_asked_without_a_gateway
     assert "手机号" not in Phone().open(address).text
 
 
+def test_the_remembered_mobile_is_offered_by_its_last_digits(world: World) -> None:
+    open_matter_at(world)
+    neighbour = join_from_list(phone=MOBILE)
+
+    neighbour.open(f"/t/{open_matter_at(world)}/me-too/")
+    assert "尾号3333" in neighbour.text
+    assert MOBILE not in neighbour.source
+
+    neighbour.press("算我一个")
+    neighbour.open(f"/t/{open_matter_at(world)}/me-too/").press("算我一个", wants_sms="")
+
+    joined = Voice.objects.filter(source_key__startswith="me-too:").order_by("pk")
+    assert list(joined.values_list("speaker_phone", "wants_sms")) == [(MOBILE, True), (MOBILE, True), ("", False)]
+
+
 def test_the_form_offers_two_open_matters_of_the_picked_place(world: World) -> None:
     open_matter_at(world, NORTH, "院子里 路灯不亮")
     open_matter_at(world, title="北院3幢 下水道堵塞")

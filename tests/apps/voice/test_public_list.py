@@ -14,7 +14,6 @@ from django.utils import timezone
 from mulin.apps.voice.actions import evaluations, finishing, unit_actions, verdicts, voice_corrections
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries.matter_cards import find_latest_result_card
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
@@ -102,8 +101,6 @@ def test_a_private_matter_shows_no_picture_and_nothing_of_the_work(world: World)
     assert list_titles(results) == ["邻里纠纷", "3幢 下水道堵塞"]
     assert "地毯" not in results.text
     assert len(results.main.xpath(".//img")) == 1
-    assert find_latest_result_card(world.gh.path, now=timezone.now()).number == drain
-    assert find_latest_result_card(world.yx.path, now=timezone.now()) is None
 
 
 def test_her_photo_is_public_only_with_her_consent_and_once_a_worker_has_seen_it(world: World) -> None:

@@ -1,11 +1,11 @@
-"""The cards on which residents see matters, in the list 大家的事 and on the home page. They hold only public facts."""
+"""The cards on which residents see matters in the list 大家的事. They hold only public facts."""
 
 from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import datetime
 from typing import NamedTuple
 
 from django.db.models import QuerySet
@@ -15,22 +15,19 @@ from django.utils.translation import ngettext
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.kinds import is_matter_private
 from mulin.apps.voice.queries.me_too import can_be_joined, count_reporters
-from mulin.apps.voice.queries.past_places import match_matters_of_place, select_place_at
+from mulin.apps.voice.queries.past_places import select_place_at
 from mulin.apps.voice.queries.public_photos import list_released_photos
 from mulin.apps.voice.queries.standing import Standing, map_matter_standings, name_unit_briefly
 from mulin.apps.voice.results import map_matter_stories
 from mulin.apps.voice.rules.news_text import MatterStory
-from mulin.apps.voice.rules.state import LIVE, Outcome, Phase
+from mulin.apps.voice.rules.state import LIVE, Outcome
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS
 from mulin.core.places.paths import get_community_path
 from mulin.core.places.queries import get_community_title
 from mulin.core.publications.news import NewsPeriod
-from mulin.core.publications.results import TAKEN_DOWN, build_public_scope, map_printable_texts
+from mulin.core.publications.results import build_public_scope, map_printable_texts
 from mulin.core.records.models import Attachment
-
-MAX_RESULT_AGE = timedelta(days=365)  # of the result on the home page
-_MAX_RESULTS_TRIED = 50
 
 
 class CardPhoto(NamedTuple):
@@ -151,17 +148,3 @@ def build_matter_cards(
             )
         )
     return cards
-
-
-def find_latest_result_card(place_path: str, *, now: datetime) -> MatterCard | None:
-    """Return the card of the matter that was last solved in a place, unless it is private or long past."""
-    solved = Matter.objects.filter(
-        match_matters_of_place(place_path),
-        phase=Phase.CLOSED,
-        outcome=Outcome.SOLVED,
-        closed_at__gte=now - MAX_RESULT_AGE,
-    )
-    solved = gate.filter_visible(solved.exclude(title__contains=TAKEN_DOWN), ANONYMOUS, "list")
-    latest = solved.order_by("-closed_at", "-pk")[:_MAX_RESULTS_TRIED]
-    result = next((matter for matter in latest if not is_matter_private(matter)), None)
-    return build_matter_cards(Matter.objects.filter(pk=result.pk), now=now)[0] if result else None

@@ -24,7 +24,6 @@ from mulin.core.places.queries import get_community_path, get_community_title
 from mulin.engines.text.repeats import combine_scores, find_shared_spans
 
 MIN_SIMILARITY = 1.0  # the score from which an item is offered; see `engines/text/repeats.py`
-SAME_ISSUE_SIMILARITY = 3.0  # and from which it is most probably the same thing
 OTHER_COMMUNITY_WEIGHT = 0.25  # what is about another community counts so much: only the very near is shown
 _MIN_TEXT_SIMILARITY = 0.3  # of one text, which may still support another
 _MAX_CANDIDATES = 300  # texts, from which those are taken that the viewer may see
@@ -56,7 +55,6 @@ class SimilarItem:
     row: Matter | Voice
     pieces: tuple[ExcerptPart, ...]
     score: float
-    is_joinable: bool = True  # staff join more than a resident may
 
     @property
     def number(self) -> str:
@@ -69,11 +67,6 @@ class SimilarItem:
         if isinstance(self.row, Voice):
             return self.row.place.title
         return " · ".join(part for part in (get_community_title(self.row.place_path), self.row.where) if part)
-
-    @property
-    def is_same_issue(self) -> bool:
-        """Return whether the item is similar enough to be most probably the same issue."""
-        return self.score >= SAME_ISSUE_SIMILARITY
 
 
 def build_matter_item(matter: Matter) -> SimilarItem:

@@ -23,10 +23,10 @@ from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.forms.resident_report import ResidentVoiceForm
 from mulin.apps.voice.models import Channel, Matter, VoiceKind
+from mulin.apps.voice.queries.me_too import can_be_joined
 from mulin.apps.voice.queries.picked_place import PickedPlace
 from mulin.apps.voice.queries.pre_meeting_input import build_pre_meeting_voice_key
 from mulin.apps.voice.queries.speaker_choices import can_receive_sms
-from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.views.known_community import find_known_community
 from mulin.apps.voice.views.rate_limit import reject_over_daily_limit
 from mulin.apps.voice.views.receipt_session import remember_receipt_in_session
@@ -57,13 +57,13 @@ def _resolve_door_or_community(community: Place, door: str) -> Place:
 
 
 def _find_matter_to_join(request: Request) -> Matter | None:
-    """Return the live public matter on whose page the resident pressed "me too" (我也是), or None."""
+    """Return the matter that `about` names, as 我也遇到了 of earlier versions did, if it can be joined."""
     number = _read_query_text(request, "about")
     if not number:
         return None
 
-    live_matters = Matter.objects.select_related("thread").filter(phase__in=[*LIVE], thread__public=True)
-    return live_matters.filter(thread__number=number).first()
+    matter = Matter.objects.select_related("thread").filter(thread__number=number).first()
+    return matter if matter and can_be_joined(matter) else None
 
 
 def _find_thread_being_asked_about(request: Request) -> Thread | None:
@@ -193,7 +193,7 @@ def _build_initial_values(
 ) -> dict[str, object]:
     """Return the form's initial values for the page from which the resident came."""
     if matter:
-        return {"community": find_community_of_path(matter.place_path), "words": _("我也遇到了同样的问题。")}
+        return {"community": find_community_of_path(matter.place_path)}
     if meeting:
         is_agenda_item = request.GET.get("send") == ITEM
         words = _("我想为“%(title)s”提一个议题：") if is_agenda_item else _("我无法参加“%(title)s”，我的意见是：")
@@ -247,6 +247,9 @@ def submit_resident_voice(request: Request) -> HttpResponse:
     now = timezone.now()
     person = Person.objects.select_related("place").filter(uuid=viewer.person).first() if viewer.person else None
     matter = _find_matter_to_join(request)
+    if matter and request.method != "POST":
+        return redirect("voice:join", number=matter.thread.number)
+
     facility = _find_referring_map_facility(request)
     meeting = _find_meeting_for_submission(request)
     submission_kind = request.GET.get("send", "")
@@ -273,16 +276,12 @@ def submit_resident_voice(request: Request) -> HttpResponse:
 
     form.keep_photos()
 
-    # An unverified resident who joins a matter can follow it, but not evaluate it.
-    would_follow = not viewer.ref.startswith("login:")
     context = {
         "form": form,
         "say_draft": draft,
         "me": person,
-        "about": matter,
         "meeting": meeting,
         "send": submission_kind,
-        "would_follow": would_follow,
     }
     status = get_form_status_code(request) if form.errors else HTTPStatus.OK
     return render(request, "voice/say.html", context, status=status)

@@ -25,7 +25,7 @@ from mulin.apps.voice.queries.standing import build_matter_standing
 from mulin.apps.voice.views.rate_limit import reject_over_daily_limit
 from mulin.apps.voice.views.receipt_session import build_phone_viewer, remember_receipt_in_session
 from mulin.core import gate
-from mulin.core.access.phone_memory import remember_telephone
+from mulin.core.access.phone_memory import get_remembered_telephone, remember_telephone
 from mulin.core.places.models import Place
 from mulin.core.records.numbering import parse_register_number
 from mulin.core.refusals import Refusal, find_refusal
@@ -36,10 +36,11 @@ SIGN_IN_TIMEOUT = timedelta(minutes=15)  # to find the card and type its PIN
 
 
 def _build_me_too_form(request: Request, *, is_resident: bool) -> MeTooForm:
-    form = MeTooForm(request.POST if request.method == "POST" else None)
-    if is_resident or not has_sms_gateway():  # her record says how to reach her, or no text could be sent
-        del form.fields["phone"]
-    return form
+    return MeTooForm(
+        request.POST if request.method == "POST" else None,
+        asks_phone=has_sms_gateway() and not is_resident,  # a resident's record says how to reach her
+        last_phone=get_remembered_telephone(request),
+    )
 
 
 @declare_page_access(everybody=True, post=True)
@@ -58,13 +59,14 @@ def show_me_too_form(request: Request, number: str) -> HttpResponse:
     form = _build_me_too_form(request, is_resident=is_resident)
     if form.is_valid() and not reject_over_daily_limit(request, form, now=now, about=matter_number):
         with refusal_as_form_error(form):
-            receipt = join_matter(number=matter_number, by=viewer, now=now, **form.cleaned_data)
+            key = form.cleaned_data["key"]
+            receipt = join_matter(number=matter_number, by=viewer, now=now, phone=form.get_phone(), key=key)
             own_number = receipt.voice.thread.number
             if receipt.secret:
-                remember_receipt_in_session(request, own_number, key=form.cleaned_data["key"])
+                remember_receipt_in_session(request, own_number, key=key)
             messages.success(request, _("已算上您一个。"))
             response = redirect("voice:said", number=own_number)
-            remember_telephone(request, response, form.cleaned_data.get("phone", ""))
+            remember_telephone(request, response, form.get_phone())
             return response
 
     if own_number := map_matters_to_own_voices(viewer).get(matter_number, ""):

@@ -113,7 +113,7 @@ def _render_matter_list(request: Request, path: str, own_numbers: dict[str, str]
     cards = build_matter_cards(
         cast("QuerySet[Matter]", page.object_list),
         now=now,
-        estate=estate.name if estate else "",
+        estate=estate.title if estate else "",
         names_community=len(list_cached_communities(ended=True)) > 1 and area == _get_widest_area(),
     )
 
