@@ -28,7 +28,7 @@ def read_members(club: Page) -> list[str]:
 
 
 def read_untold(page: Page) -> list[str]:
-    return page.main.xpath('.//*[@id="told"]/div/ul//b/text()')
+    return page.main.xpath('.//*[@id="told"]/div/p//b/text()')
 
 
 def list_people_to_call() -> set[str]:
@@ -107,11 +107,11 @@ def test_she_sees_who_was_told_of_a_cancellation_and_tells_the_others(
     set_notification_preference(
         person=muted, way="none", address="", pace="once", by=SYSTEM.with_grant("people.edit", ""), now=timezone.now()
     )
-    rehearsal = announce_rehearsals(choir).open_first_row()
+    announce_rehearsals(choir)
 
-    rehearsal = rehearsal.follow("取消场次").submit(why="老师病了")
+    rehearsal = choir.open(choir.url).follow("排练").follow("取消场次").submit(why="老师病了")
     assert "安排有变，还有 4 人没通知到。" in rehearsal.text
-    assert "程嘉敏 未通知（本人选择不接收通知）" in rehearsal.text
+    assert "选择了不接收通知，社区不会联系： 程嘉敏" in rehearsal.text
     assert "13800000000" not in rehearsal.response.text
 
     form = rehearsal.follow_main_button()

@@ -44,12 +44,13 @@ class YearLine:
 
 @dataclass(frozen=True)
 class YearPart:
-    """One section of a person's year."""
+    """One section of a person's year; with `is_figures` its lines are counts, and otherwise things that she did."""
 
     name: str
     title: str
     lines: list[YearLine]
     note: str = ""
+    is_figures: bool = False
 
 
 def _select_visits(person: Person) -> QuerySet[Visit]:
@@ -113,7 +114,7 @@ def _build_visits_part(person: Person, start: datetime, end: datetime) -> YearPa
         lines.append(YearLine(_("我走访他人"), detail))
     if counts["received"]:
         lines.append(YearLine(_("上门看望我"), _format_times(counts["received"])))
-    return YearPart("visits", _("走访"), lines)
+    return YearPart("visits", _("走访"), lines, is_figures=True)
 
 
 def _build_hours_part(person: Person, year: int) -> YearPart:
@@ -125,7 +126,7 @@ def _build_hours_part(person: Person, year: int) -> YearPart:
     if len(totals) > 1:
         whole = sum(totals.values(), HoursTotal())
         lines.append(YearLine(_("合计"), _format_times_and_minutes(whole.times, whole.minutes)))
-    return YearPart("hours", _("我的志愿服务"), lines, note=_describe_uncredited_help(person, year))
+    return YearPart("hours", _("我的志愿服务"), lines, note=_describe_uncredited_help(person, year), is_figures=True)
 
 
 def _describe_uncredited_help(person: Person, year: int) -> str:

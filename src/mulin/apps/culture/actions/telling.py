@@ -11,9 +11,10 @@ from django.db.models.functions import Greatest
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions.locking import activity_transaction
+from mulin.apps.culture.queries.told_people import list_date_messages_with_parts
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.notifications import appointments, delivery_records
+from mulin.core.notifications import delivery_records
 from mulin.core.notifications.models import DELIVERED_OUTCOMES, Channel, Notification
 from mulin.core.records.act_days import require_day_since
 from mulin.core.refusals import require
@@ -30,7 +31,7 @@ def record_people_told(
             return
 
         require(messages, _("请勾选已经通知到的人。"))
-        chosen_messages = appointments.list_date_change_messages([number]).filter(uuid__in=messages)
+        chosen_messages = list_date_messages_with_parts(locked.activity).filter(uuid__in=messages)
         untold_messages = list(chosen_messages.exclude(outcome__in=DELIVERED_OUTCOMES).order_by("pk"))
         for message in untold_messages:
             require_day_since(on, message.at, now)
@@ -48,9 +49,9 @@ def undo_people_told(*, number: str, messages: Collection[UUID], by: Viewer, now
             return
 
         require(messages, _("请勾选登记错的人。"))
-        all_messages = appointments.list_date_change_messages([number])
+        all_messages = list_date_messages_with_parts(locked.activity)
         own_messages = all_messages.filter(uuid__in=messages, outcome=Outcome.TOLD, done_by=by.ref)
-        later_messages = all_messages.filter(person=OuterRef("person"), pk__gt=OuterRef("pk"))
+        later_messages = all_messages.filter(person=OuterRef("person"), about=OuterRef("about"), pk__gt=OuterRef("pk"))
         # The later message was worded for somebody who knows the earlier one.
         require(
             not own_messages.filter(Exists(later_messages)).exists(),

@@ -416,7 +416,8 @@ def manage_activity(request: Request, number: str) -> HttpResponse:
     hint, next_step = _suggest_next_activity_step(desk, actions, slots_awaiting_roll)
 
     # Last week's dates stay in view, so that she can still note whom she told.
-    telling = Telling(desk, list(activity.occasions.filter(ends_at__gt=details.now - timedelta(weeks=1))))
+    occasions = Occasion.objects.filter(activities.build_occasions_filter(activity))
+    telling = Telling(desk, occasions.filter(ends_at__gt=details.now - timedelta(weeks=1)))
     actions |= telling.build_actions()
     if telling.hint:
         hint = telling.hint

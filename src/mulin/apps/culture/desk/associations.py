@@ -318,6 +318,7 @@ def manage_association(request: Request, number: str) -> HttpResponse:
         "status": build_association_state_cell(association),
         "members": members,
         "officers": officers,
+        "ahead": queries.list_next_occasions(association, timezone.now()),
         "terms": terms,
         "turn": hint,
         "table": money.build_money_table(lines, KINDS),

@@ -150,7 +150,7 @@ def manage_occasion(request: Request, number: str, order: int) -> HttpResponse:
 
     may_confirm = bool(attendance.list_shifts_to_confirm(occasion, unconfirmed_shifts, viewer))
     actions = _build_occasion_actions(desk, occasion, unconfirmed_shifts, open_places)
-    telling = Telling(desk, [occasion])
+    telling = Telling(desk, activity.occasions.filter(pk=occasion.pk))
     actions |= telling.build_actions()
     hint, next_step = _suggest_next_occasion_step(
         awaits_roll=actions["roll"].is_offered and not occasion.rolled_at,

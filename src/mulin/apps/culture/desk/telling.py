@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
 from functools import partial
 from typing import Any
 
+from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
@@ -21,25 +21,30 @@ from mulin.core.workbench import Action
 class Telling:
     """The people whom a change of some dates concerns, with the actions on them, for `culture/told_people.html`."""
 
-    def __init__(self, desk: ActivityDesk, occasions: Collection[Occasion]) -> None:
+    def __init__(self, desk: ActivityDesk, occasions: QuerySet[Occasion]) -> None:
         self.desk = desk
         self.people = list_told_people(desk.file.row, occasions)
         self.told_people = [person for person in self.people if person.is_told]
         self.untold_people = [person for person in self.people if not person.is_told]
+        self.muted_people = [person for person in self.untold_people if person.is_muted]
 
     @property
     def untold_texts(self) -> list[tuple[str, list[str]]]:
         """Return each wording that is still to be passed on, with the names of those whom it is for."""
         names_by_text: dict[str, list[str]] = {}
         for person in self.untold_people:
-            names_by_text.setdefault(person.message.text, []).append(person.name)
+            for message in person.messages:
+                names_by_text.setdefault(message.text, []).append(person.name)
         return list(names_by_text.items())
 
     @property
     def hint(self) -> str:
         """Return the page's hint while somebody could still come in vain, or else ""."""
         now = self.desk.file.now
-        count = sum(1 for person in self.untold_people if (person.message.stale_at or now) > now)
+        count = sum(
+            any(message.stale_at and message.stale_at > now for message in person.messages)
+            for person in self.untold_people
+        )
         if not count:
             return ""
         return ngettext("安排有变，还有 %(n)s 人没通知到。", "安排有变，还有 %(n)s 人没通知到。", count) % {"n": count}
@@ -51,7 +56,7 @@ class Telling:
         told_by_viewer = [
             person
             for person in self.people
-            if person.message.outcome == Notification.Outcome.TOLD and person.message.done_by == viewer.ref
+            if person.last_message.outcome == Notification.Outcome.TOLD and person.last_message.done_by == viewer.ref
         ]
 
         def record_told(form: TellingForm) -> None:

@@ -14,25 +14,36 @@ from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import TokenField
 
 
+def _format_message_uuids(person: ToldPerson) -> str:
+    return " ".join(message.uuid.hex for message in person.messages)
+
+
+def _parse_message_uuids(value: str) -> list[UUID]:
+    return [UUID(word) for word in value.split()]
+
+
 class _MessagesField(forms.TypedMultipleChoiceField):
-    """The uuids of messages. The page may have shown some that were replaced since, so the action checks them."""
+    """The uuids of some people's messages. Some may have been replaced since the page showed them, and still count."""
 
     def __init__(self, **options: Any) -> None:
-        super().__init__(coerce=UUID, required=False, **options)
+        super().__init__(coerce=_parse_message_uuids, required=False, **options)
+
+    def clean(self, value: Any) -> list[UUID]:
+        return [uuid for uuids in super().clean(value) for uuid in uuids]
 
     def valid_value(self, value: str) -> bool:
         return True
 
 
 class ToldPeopleForm(forms.Form):
-    """A box for each of some people, whose value is the message that is meant."""
+    """A box for each of some people, whose value names the messages that are meant."""
 
     messages = _MessagesField(label=_("登记错的人"), widget=forms.CheckboxSelectMultiple)
     key = TokenField(required=False)
 
     def __init__(self, *args: Any, people: Sequence[ToldPerson], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["messages"].choices = [(str(person.message.uuid), person.name) for person in people]  # type: ignore[attr-defined]
+        self.fields["messages"].choices = [(_format_message_uuids(person), person.name) for person in people]  # type: ignore[attr-defined]
 
 
 class TellingForm(ToldPeopleForm):
@@ -45,7 +56,7 @@ class TellingForm(ToldPeopleForm):
 
     def __init__(self, *args: Any, people: Sequence[ToldPerson], **kwargs: Any) -> None:
         super().__init__(*args, people=people, **kwargs)
-        self.initial["shown"] = [str(person.message.uuid) for person in people]
+        self.initial["shown"] = [_format_message_uuids(person) for person in people]
 
     def list_told_messages(self) -> list[UUID]:
         """Return the messages that the valid form says were passed on."""

@@ -21,6 +21,7 @@ from mulin.core.people.former_residents import build_taking_part_filter
 from mulin.core.records.models import Entry, Money
 from mulin.core.records.search import build_column_search_filter
 
+UPCOMING_SHOWN = 5
 UNDO_PERIOD = timedelta(days=30)
 
 
@@ -57,6 +58,12 @@ def get_filing_requirements(
 def list_current_memberships(association: Association) -> QuerySet[Membership]:
     """Return an association's current members who still live here; the caller decides who sees the names."""
     return Membership.objects.filter(build_taking_part_filter(column="person"), group=association.group, ends_on=None)
+
+
+def list_next_occasions(association: Association, now: datetime) -> QuerySet[Occasion]:
+    """Return the next few dates of an association's activities."""
+    occasions = Occasion.objects.filter(activity__group=association.group, ends_at__gt=now, cancelled=False)
+    return occasions.select_related("activity__thread", "room").order_by("starts_at")[:UPCOMING_SHOWN]
 
 
 def list_recent_admissions(association: Association, now: datetime) -> QuerySet[Membership]:

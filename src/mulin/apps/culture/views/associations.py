@@ -13,7 +13,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.culture.actions.associations import KEEP
-from mulin.apps.culture.models import Association, Occasion, YearAccount
+from mulin.apps.culture.models import Association, YearAccount
 from mulin.apps.culture.queries import associations as queries
 from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
@@ -26,7 +26,6 @@ from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines.typeset import Facts, Paragraph, Poster
 
 ROWS = 20
-UPCOMING_SHOWN = 5
 _MAX_SEARCH_LENGTH = 40
 LINES = 20  # money lines on a page
 
@@ -69,14 +68,13 @@ def show_association(request: Request, number: str) -> HttpResponse:
     requested_year = request.GET.get("year")
     account = next((posted for posted in accounts if str(posted.year) == requested_year), latest_account)
 
-    upcoming_occasions = Occasion.objects.filter(activity__group=association.group, ends_at__gt=now, cancelled=False)
     money_lines = queries.list_association_money(association).select_related("receipt").order_by("-day", "-pk")
     context: dict[str, Any] = {
         "association": association,
         "phone": _get_contact_phone(association),
         "officers": list_office_holders(association.group, timezone.localdate()).exclude(ends_on=timezone.localdate()),
         "members": queries.list_current_memberships(association).count(),
-        "ahead": upcoming_occasions.select_related("activity__thread", "room").order_by("starts_at")[:UPCOMING_SHOWN],
+        "ahead": queries.list_next_occasions(association, now),
         "accounts": accounts,
         "account": account,
         "year": queries.parse_posted_figures(account) if account else None,
