@@ -39,7 +39,7 @@ from mulin.apps.care.views.pair_buttons import (
     serve_pair_button,
 )
 from mulin.core import gate
-from mulin.core.dates import drop_unknown_time, to_act_moment, to_local_date
+from mulin.core.dates import drop_unknown_time, start_of_day, to_act_moment, to_local_date
 from mulin.core.people.models import ContactRecord
 from mulin.core.records import undo_window
 from mulin.core.records.day_corrections import mark_late_entry
@@ -107,6 +107,8 @@ def _list_pair_history(
         title = _("走访：%(service)s") % {"service": visit.get_service_display()}
         # A cancelled visit may have been planned for the future; the history must not run ahead of now.
         at = visit.began_at or min(visit.starts_at, timezone.now())
+        if visit.how == Visit.How.OWN and visit.minutes:  # the helper named a length, but no hour
+            at = start_of_day(to_local_date(at))
         title = mark_late_entry(title, visit.ended_at or at, typing_times.get(visit.uuid))
         timeline.append(
             TimelineItem(at, title, describe_visit_state(visit), visit.get_outcome_display(), icon="door-open")
