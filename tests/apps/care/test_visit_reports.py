@@ -225,15 +225,28 @@ def test_what_she_adds_belongs_to_the_same_visit_and_reaches_the_worker(world: W
 
 
 def test_a_visit_that_a_worker_has_entered_earns_no_hours_twice(world: World, pair: Pair) -> None:
-    entered = PastVisit(person=world.wang, helper=world.li, began_at=later(days=2), minutes=60)
+    entered = PastVisit(person=world.wang, helper=world.li, began_at=NOW - timedelta(hours=4), minutes=60)
     record_past_visit(visit=entered, by=world.worker, now=NOW)
-    on = date(2026, 3, 4)
 
-    assert send(pair, "well", on=on, minutes=60).is_repeat
-    send(pair, "thing", on=on, minutes=60, words="灯坏了")
+    assert send(pair, "well", minutes=60).is_repeat
+    send(pair, "thing", minutes=60, words="灯坏了")
 
     assert [visit.minutes for visit in Visit.objects.order_by("pk")] == [60, 0]
     assert list_open_kinds() == ["found"]
+
+
+def test_a_workers_sheet_does_not_count_her_own_report_again(world: World, pair: Pair) -> None:
+    send(pair, "well", minutes=60)
+    entered = PastVisit(person=world.wang, helper=world.li, began_at=NOW - timedelta(hours=4), minutes=60)
+
+    with pytest.raises(Refusal, match="当天已登记过"):
+        record_past_visit(visit=entered, by=world.worker, now=NOW)
+
+
+def test_two_visits_of_a_day_both_count_if_their_lengths_fit(pair: Pair) -> None:
+    sent = [send(pair, "well", minutes=30, now=NOW + timedelta(hours=hours)) for hours in (0, 5)]
+
+    assert [format_times(report.visit) for report in sent] == ["05 11:30-12:00", "05 16:30-17:00"]
 
 
 @pytest.mark.parametrize(("seen_on", "kinds"), [(3, ["nobody"]), (4, ["nobody"]), (5, [])])
@@ -256,7 +269,7 @@ def test_two_shut_doors_are_one_search_that_lasts_while_either_stands(pair: Pair
 
     take_back(pair, "nobody")
 
-    assert list_open_kinds() == ["withdrawn", "nobody"]
+    assert list_open_kinds() == ["nobody"]
 
 
 @pytest.mark.parametrize(
@@ -270,6 +283,15 @@ def test_taking_back_ends_the_task_and_the_worker_hears_of_an_alarm(pair: Pair, 
 
     pair.refresh_from_db()
     assert (Visit.objects.get().state, list_open_kinds(), pair.next_due) == ("cancelled", kinds, date(2026, 3, 9))
+
+
+def test_an_alarm_that_is_sent_again_replaces_the_news_of_its_withdrawal(pair: Pair) -> None:
+    send(pair, "danger")
+    take_back(pair, "danger")
+
+    send(pair, "nobody")
+
+    assert list_open_kinds() == ["nobody"]
 
 
 def test_a_search_in_which_a_worker_has_failed_too_outlasts_the_report(world: World, pair: Pair) -> None:

@@ -85,14 +85,15 @@ def _refuse_possible_duplicate(visit: PastVisit, visits_that_day: QuerySet[Visit
     """Refuse a pair's second visit on one day if it might be the first one entered again.
 
     If all the visits have a length, a repeated entry shows as an overlap, which `require_no_overlapping_visit`
-    refuses later. That check cannot be relied on when a length is unknown, so the second visit is refused here.
+    refuses later. That check cannot be relied on when a time is unknown, so the second visit is refused here.
     """
     finished_visits = visits_that_day.exclude(ended_at=None)
     # DENIED means that the helper did not come, and NOT_MET that the helper found nobody at home.
     visits_that_took_place = finished_visits.exclude(state=State.DENIED).exclude(outcome=NOT_MET)
 
-    is_any_length_unknown = not visit.minutes or visits_that_took_place.filter(began_at=F("ended_at")).exists()
-    if is_any_length_unknown:
+    lacks_times = Q(began_at=F("ended_at")) | Q(how=Visit.How.OWN)  # a helper's own report names no hour
+    is_any_time_unknown = not visit.minutes or visits_that_took_place.filter(lacks_times).exists()
+    if is_any_time_unknown:
         require(not visits_that_took_place.exists(), _("当天已登记过这次走访。"))
 
 

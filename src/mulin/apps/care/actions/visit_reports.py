@@ -11,7 +11,7 @@ from datetime import date, datetime, timedelta
 from typing import NamedTuple
 
 from django.db import transaction
-from django.db.models import Q, QuerySet
+from django.db.models import Max, Min, Q, QuerySet
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -27,7 +27,7 @@ from mulin.apps.care.actions.visits import (
 )
 from mulin.apps.care.models import Assessment, FollowUp, Helper, Pair, Visit, VisitReport
 from mulin.apps.care.policies import REPORT
-from mulin.apps.care.queries.visit_reports import find_check_in
+from mulin.apps.care.queries.visit_reports import find_check_in, has_open_alarm
 from mulin.apps.care.rules.codes import DANGER, NEEDS_SOMETHING, NOT_MET, OUTCOMES, WELL
 from mulin.core import gate
 from mulin.core.danger.reading import detect_danger
@@ -101,10 +101,14 @@ def _find_same_visit(pair: Pair, said: ReportInput, day: date, now: datetime) ->
         return misses.filter(follow_ups__isnull=False, follow_ups__done_at=None).last() if is_today else misses.last()
 
     visit = made_visits.exclude(outcome=NOT_MET).last()
-    if visit and visit.ended_at and visit.minutes and said.minutes and is_today:
-        fits_after_it = visit.ended_at <= now - timedelta(minutes=said.minutes)
-        return None if fits_after_it else visit
-    return visit
+    if visit is None or visit.ended_at is None:
+        return None
+
+    # The form shows her what she has sent, but not what a worker has entered for her.
+    is_her_record = visit.recorder == str(pair.helper.person.uuid)
+    fits_after_it = is_today and visit.ended_at <= now - timedelta(minutes=said.minutes)
+    is_second_visit = is_her_record and visit.minutes and said.minutes and fits_after_it
+    return None if is_second_visit else visit
 
 
 def _is_on_record(report: VisitReport, visit: Visit, now: datetime) -> bool:
@@ -131,12 +135,12 @@ def _place_visit_in_day(visit: Visit, day: date, minutes: int, now: datetime) ->
     began_at = now - length if is_today else start_of_day(day)
     while start_of_day(day) <= began_at <= min(now, end_of_day(day)) - length:
         clashes = select_overlapping_visits(visit, visit.pair.helper_id, began_at, began_at + length)
-        spans = list(clashes.exclude(ended_at=None).values_list("began_at", "ended_at"))
-        if not spans:
+        taken = clashes.exclude(ended_at=None).aggregate(since=Min("began_at"), until=Max("ended_at"))
+        if taken["since"] is None:
             visit.began_at = began_at
             visit.ended_at = began_at + length
             return
-        began_at = min(began for began, _ended in spans) - length if is_today else max(end for _began, end in spans)
+        began_at = taken["since"] - length if is_today else taken["until"]
 
 
 def _end_checked_in_visit(visit: Visit, minutes: int, now: datetime) -> None:
@@ -253,6 +257,12 @@ def _follow_up_changed_circumstances(visit: Visit, day: date, now: datetime) -> 
         Assessment.objects.filter(person=pair.person, ended_at=None, paused_until__gt=today).update(paused_until=today)
 
 
+def _end_outdated_withdrawals(pair: Pair, now: datetime) -> None:
+    """Stop telling a worker that an alarm was taken back while another stands."""
+    if has_open_alarm(pair):
+        follow_ups.close_obsolete_follow_ups(pair.follow_ups.filter(kind=Kind.WITHDRAWN), now)
+
+
 def _build_report(said: ReportInput, now: datetime) -> VisitReport:
     report = VisitReport(outcome=said.outcome, words=said.words.strip(), sent_at=now)
     if said.recording:
@@ -298,6 +308,7 @@ def report_visit(*, pair: Pair, said: ReportInput, by: Viewer, now: datetime) ->
         follow_ups.close_obsolete_follow_ups(silences, now)
 
         _raise_follow_up(report, now)
+        _end_outdated_withdrawals(pair, now)
         update_next_visit_due(pair, now)
         update_visit_contacts([visit], now)
         _follow_up_changed_circumstances(visit, day, now)
@@ -373,3 +384,4 @@ def withdraw_visit_report(*, report: VisitReport, by: Viewer, now: datetime) -> 
         unfollowed_misses = pair.visits.filter(outcome=NOT_MET, follow_ups=None)
         if miss := unfollowed_misses.order_by("began_at").last():
             follow_ups.create_follow_up_for_outcome(miss, now)
+        _end_outdated_withdrawals(pair, now)

@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.care.forms.visits import MINUTES
 from mulin.apps.care.models import Visit
-from mulin.apps.care.rules.codes import DANGER, NEEDS_SOMETHING, NOT_MET, OUTCOMES, WELL
+from mulin.apps.care.rules.codes import DANGER, NEEDS_SOMETHING, NOT_MET, OUTCOMES, WELL, Text
 from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.recording_field import CompactRecordingInput, RecordingField
 
@@ -37,7 +37,7 @@ class VisitReportForm(forms.Form):
     )
     words = forms.CharField(label=_("情况"), required=False, widget=forms.Textarea({"rows": 2}))
     recording = RecordingField(label=_("录音"), help_text="", widget=CompactRecordingInput)
-    minutes = forms.TypedChoiceField(label=_("待了多久"), required=False, coerce=int, empty_value=0)
+    minutes = forms.TypedChoiceField(label=_("待了多久"), required=False, coerce=int, empty_value=None)
     on = ActDayField(label=_("日期"), initial=None)  # a phone keeps the page for days
 
     def __init__(self, *args: Any, visit: Visit | None = None, **kwargs: Any) -> None:
@@ -46,7 +46,7 @@ class VisitReportForm(forms.Form):
             (code, format_html("{} <small>{}</small>", answer, meaning)) for code, (answer, meaning) in _ANSWERS.items()
         ]
 
-        lengths = dict(_LENGTHS)
+        lengths: dict[int, Text] = dict(_LENGTHS)
         is_checked_in = visit is not None and visit.began_at is not None
         if visit and not is_checked_in:
             booked_minutes = (visit.ends_at - visit.starts_at) // timedelta(minutes=1)
@@ -55,6 +55,9 @@ class VisitReportForm(forms.Form):
 
         no_length = _("从签到算到现在") if is_checked_in else _("不计时长")
         cast("forms.ChoiceField", self.fields["minutes"]).choices = [("", no_length), *sorted(lengths.items())]
+
+    def clean_minutes(self) -> int:
+        return self.cleaned_data["minutes"] or 0
 
     def clean_words(self) -> str:
         """Refuse a long text here, as with `max_length` a browser would cut it without a word."""
