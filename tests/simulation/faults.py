@@ -54,6 +54,9 @@ EXEMPTIONS = (
         {Promise.STORED},
         (r"culture:\w+ come others", r"\w+:paste_(sign_ups|roll|helpers) text", "timebank:find balances holder-N"),
     ),
+    Exemption(
+        "the picker's answers count only after 选好了", {Promise.STORED, Promise.KEPT}, (r"voice:say place_\w+",)
+    ),
     Exemption("she took the resident off the note, and so her rows", {Promise.KEPT}, (r"diary:write row\S+",)),
     Exemption(
         "the form says that it needs no reason if nothing moves", {Promise.STORED}, ("culture:occasion move why",)

@@ -41,7 +41,6 @@ EXEMPTIONS = (
         {Promise.STORED},
         ("timebank:desk sheet (door|began|ended|hours)-N",),
     ),
-    Exemption("the picker's answers count only after 选好了", {Promise.STORED}, (r"voice:say place_\w+",)),
     Exemption("only a stand-in's refusal differs by its side", {Promise.STORED}, ("care:pair no side",)),
     Exemption(
         "it only fills in the form that follows", {Promise.STORED}, ("sharing:add code", "group add_members file")
