@@ -14,6 +14,7 @@ from PIL import Image
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.dispatch_content import get_dispatch_content
 from mulin.core.records.models import Attachment
+from tests.apps.care.town import sign_in_by_card
 from tests.apps.voice.estates import NORTH, SOUTH, create_estates
 from tests.apps.voice.own_phone import accept_and_assign
 from tests.browsers import signed_in
@@ -166,6 +167,25 @@ def test_phone_remembers_her_estate_and_telephone_but_no_door() -> None:
 
     page.press(SEND, words="灯不亮", other_phone="on")
     assert (get_last_voice().speaker_phone, get_last_voice().spot) == ("", None)
+
+
+def test_signed_in_resident_is_not_asked_for_her_door(world: World) -> None:
+    page = Page(sign_in_by_card(world.wang), "/say/").press("选好了", place_home="on")
+    assert read_row(page) == "在哪里 我家里：3 幢 201 换"
+
+    page.press(SEND, words="漏水", contact="yes")
+    assert Voice.objects.values_list("speaker", "place", "spot").get() == (world.wang.pk, world.door.pk, world.door.pk)
+
+
+def test_worker_finds_a_photo_under_its_picked_place(world: World) -> None:
+    open_form().press("选好了", place_area=SOUTH).press(SEND, photos=[choose_photo()])
+    open_form().press("选好了", place_area=NORTH, place_building=f"{NORTH}3/").press(SEND, photos=[choose_photo()])
+
+    pile = Page(signed_in("gh-worker", "worker", world.gh), "/desk/voices/")
+    (sorting_link,) = pile.main.xpath(".//thead//a[contains(., '位置')]/@href")
+    rows = [row.text_content() for row in pile.open(sorting_link).main.xpath(".//tbody/tr")]
+    assert ["桂花北院3幢" in row for row in rows] == [True, False]
+    assert "桂花南院" in pile.open("?save=csv&as_shown=1").content.decode()
 
 
 def test_counter_asks_the_same_choice(world: World) -> None:

@@ -33,6 +33,7 @@ from mulin.core.gate import Viewer
 from mulin.core.i18n.date_formats import format_deadline
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.labels import format_label_for_viewer
+from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_title
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -82,9 +83,15 @@ def _build_voice_text_cell(voice: Any) -> Cell:
     return Cell(text, href=reverse("voice:voice_desk", args=[number]), note=number, tags=tuple(tags))
 
 
+def _get_problem_place(voice: Voice) -> Place:
+    """Return the place that was picked or named for the problem, or else where the speaker lives."""
+    return voice.spot or voice.place
+
+
 def _build_place_cell(voice: Voice) -> Cell:
+    place = _get_problem_place(voice)
     community = get_community_title(voice.place_path)
-    return Cell(voice.place, note="" if community == voice.place.title else community)
+    return Cell(place, note="" if community == place.title else community)
 
 
 def _build_bulk_actions(request: Request) -> dict[str, BulkAction]:
@@ -146,7 +153,7 @@ def _print_voices(request: Request, rows: Sequence[Voice]) -> HttpResponse:
         [
             voice.thread.number,
             Truncator(voice.exported_words).chars(_PRINTED_TEXT_LENGTH),
-            format_label_for_viewer(voice.place, request.viewer),
+            format_label_for_viewer(_get_problem_place(voice), request.viewer),
             format_deadline(voice.due_at),
         ]
         for voice in rows
@@ -238,6 +245,7 @@ def _build_waiting_listing(
     waiting = (
         gate.filter_visible(voices.list_unhandled_voices(viewer), viewer, "list")
         .defer(None)  # load all columns, not only those that `list_unhandled_voices` picks
+        .select_related("spot")
         .annotate(ground_path=voices.PROBLEM_PLACE_PATH)
     )
     late = Q(due_at__lte=now)
@@ -250,7 +258,7 @@ def _build_waiting_listing(
         rows=waiting if row_per_voice else voices.collapse_identical_voices(waiting),
         columns=[
             Column(_("诉求内容"), _build_voice_text_cell, sort="words__text"),
-            Column(_("位置"), _build_place_cell, sort="place_path"),
+            Column(_("位置"), _build_place_cell, sort="ground_path"),
             grids.build_column(),
             Column(_("来源"), Voice.get_channel_display, sort="channel"),
             Column(_("登记时间"), "recorded_at", sort="thread__number"),

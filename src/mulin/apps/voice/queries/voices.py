@@ -80,7 +80,7 @@ def list_ticked_voices(viewer: Viewer, numbers: Sequence[str], *, heaps: bool) -
     stands for its whole heap.
     """
     waiting = gate.filter_visible(list_unhandled_voices(viewer), viewer, "list")
-    waiting = waiting.defer(None)  # undoes the list's `only()`, so that all columns are loaded
+    waiting = waiting.defer(None).select_related("spot")  # undoes the list's `only()`, so that all columns are loaded
     is_ticked = Q(thread__number__in=numbers)
     if not heaps:
         return waiting.filter(is_ticked)
