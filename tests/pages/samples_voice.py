@@ -257,7 +257,6 @@ her_slip = partial(with_slip, "done")
 
 page("voice:say")
 page("voice:say", query="?community=GH")
-page("voice:say", query="?community=GH#where")
 page("voice:said", done, prepare=her_slip)
 page("voice:matters")
 page("voice:matters", query="?state=running")

@@ -97,4 +97,4 @@ def test_chinese_is_marked_on_an_english_page_and_a_hint_says_one_sentence(
     )
     expect(page.locator("#mixed [lang=zh-Hans]")).to_have_text("王奶奶")
     expect(page.locator("#mixed")).to_have_text("Reported by 王奶奶 today")
-    expect(page.locator("[aria-live]")).to_have_text("One is listed.")
+    expect(page.locator("p[aria-live]")).to_have_text("One is listed.")

@@ -9,6 +9,7 @@ from playwright.sync_api import Page, expect
 from pytest_django.live_server_helper import LiveServer
 
 from mulin.apps.voice.models import Voice
+from tests.pages.checks import list_page_faults
 from tests.world import build_jpeg
 
 SCREEN = {"width": 390, "height": 750}  # what a browser's own bars leave of a common phone
@@ -50,6 +51,17 @@ def test_a_photo_and_a_home_are_reported_without_a_script(server: LiveServer, wi
 
     voice = Voice.objects.latest("pk")
     assert (voice.spot.path, voice.thread.attachments.count()) == ("BG/GH/3/201/", 1)
+
+
+@pytest.mark.browser
+@pytest.mark.parametrize("size", ["m", "xl"])
+def test_open_picker_passes_the_checks_of_a_page(server: LiveServer, windows: Callable[..., Page], size: str) -> None:
+    window = windows(server, size)
+    window.goto(server.url + "/say/?community=GH")
+    window.get_by_role("link", name="在哪里").click()
+    window.get_by_text("我家里").click()
+
+    assert not list_page_faults(window, size, axe=True, desk=False, frame=False)
 
 
 @pytest.mark.browser
