@@ -148,8 +148,8 @@ def test_permit_decides_the_printed_lines_and_who_may_read(
         assert worker.get(address).status_code == 200
         assert Client().get(address).status_code == public_status
 
-    is_linked_from_home = "/newspaper/GH/1/" in Client().get("/community/GH/").text
-    assert is_linked_from_home == (public_status == 200)
+    is_listed = "/newspaper/GH/1/" in Client().get("/newspaper/").text
+    assert is_listed == (public_status == 200)
 
     is_in_feed = "楼道灯亮了" in Client().get("/newspaper/feed.atom").text
     assert is_in_feed == (public_status == 200)

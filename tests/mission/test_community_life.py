@@ -84,7 +84,7 @@ def test_an_article_reaches_the_website_and_the_newspaper(site: Installation) ->
     article = site.open("/desk/press/new/", WORKER).submit(title="路灯修好了", text="1幢门口的路灯修好了。")
     article.follow("提交审核").submit()
     site.open(article.url, SECRETARY).follow("审核发布").submit()
-    assert "路灯修好了" in site.open("/community/GH/", PASSER_BY).text
+    assert "路灯修好了" in site.open("/community/GH/", PASSER_BY).follow("全部服务").follow("公告和文章").text
 
     issue = site.open("/desk/newspaper/", SECRETARY).follow("新建一期").submit()
     finish_job(issue).follow("审定出版").submit()

@@ -101,6 +101,7 @@ def iter_addresses(
 page("gallery")
 page("gallery", query="?density=desk", desk=True)
 page("gallery", query="?q=路灯&state=now")
+not_a_page("set-place", "sets a cookie and leads to the community's page")
 not_a_page("set-size", "sets a cookie and goes back")
 not_a_page("set-language", "sets a cookie and goes back")
 

@@ -3,10 +3,16 @@
 from __future__ import annotations
 
 from tests.pages.samples import not_a_page, page
+from tests.pages.samples_access import as_resident
 from tests.pages.samples_voice import as_office, as_unit, as_worker
 
 page("home")
 page("home", sign_in=as_unit)
+page("home", sign_in=as_resident)
+page("mine")
+page("mine", sign_in=as_resident)
+page("mine", query="?past", sign_in=as_resident)
+page("services", query="?community=GH")
 page("desk", sign_in=as_worker, desk=True)
 page("desk", query="?view=all&suggestions=1", sign_in=as_worker, desk=True)
 page("tasks", sign_in=as_worker, desk=True)

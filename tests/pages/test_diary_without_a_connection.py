@@ -190,9 +190,9 @@ def test_signing_out_on_the_account_page_asks_and_leaves_nothing_to_read(phone: 
         dialog.accept()
 
     page.on("dialog", note_and_accept)
-    page.goto(phone.url + "/")
+    page.goto(phone.url + "/mine/")
     with page.expect_navigation():
-        page.click("footer a[href='/in/']")
+        page.click("main a[href='/in/']")
     with page.expect_navigation():
         page.click("form[action='/in/out/'] button")
 

@@ -93,6 +93,7 @@ MACHINE_ENDPOINTS = ("voice:open311", "district:offers")  # addresses that other
 EXEMPT_PAGES = {
     "voice:alike": "shows the open matters of a picked place; the counter's line shows similar ones",
     "voice:slip_door": "shows one's own page; at the counter the worker opens it by the number",
+    "mine": "shows one's own items; at the counter the worker opens them by the name or the number",
     "voice:slip_clear": "concerns only what one's own phone remembers",
     "voice:judge_undo": "takes back a press on one's own phone; a worker removes what she recorded at voice:unjudge",
     "access:card": "signing in with one's own card; at the counter the worker knows her",

@@ -22,6 +22,7 @@ from mulin.core.places.models import Place
 from mulin.core.records import fragment_cache
 from tests import world
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.queries import no_query_per_row
 
 pytestmark = pytest.mark.django_db
@@ -60,11 +61,12 @@ def schedule_talk(town: world.World, title: str = "晾衣绳放在哪里", ahead
     return number
 
 
-def test_community_page_shows_the_phone_number_first(town: world.World) -> None:
+def test_community_page_shows_its_contacts_and_events(town: world.World) -> None:
     schedule_talk(town)
     text = fetch_main("/community/GH/")
 
-    assert 0 < text.index("tel:00000000011") < text.index("查进度、作评价") < text.index("晾衣绳放在哪里")
+    assert "tel:00000000011" in text
+    assert "晾衣绳放在哪里" in text
     assert "方素琴，主任" in text
     assert "每天 8:30 到 17:30" in text
     assert "晾衣绳" not in fetch_text("/community/YX/")
@@ -72,12 +74,11 @@ def test_community_page_shows_the_phone_number_first(town: world.World) -> None:
 
 
 def test_a_community_says_what_belongs_to_it_and_how_to_get_back(town: world.World) -> None:
-    Place.objects.create(kind="compound", parent=town.gh, code="B", path="BG/GH/B/", name="桂花北院", name_key="-")
-    _before, _id, from_about = fetch_text("/community/GH/").partition('id="about"')
-    about, _end_tag, _after = from_about.partition("</section>")
+    for code, name in (("B", "桂花北院"), ("N", "桂花南院")):
+        Place.objects.create(kind="compound", parent=town.gh, code=code, path=f"BG/GH/{code}/", name=name, name_key="-")
+    _before, _id, sheet = fetch_text("/community/GH/").partition('id="where"')
 
-    assert 'href="/#homes"' in about
-    assert "桂花北院" in about
+    assert sheet.index("桂花北院") < sheet.index("切换社区") < sheet.index(f"/place/{town.yx.uuid}/")
 
 
 def test_what_comes_next_stands_on_the_first_page_today_included(town: world.World) -> None:
@@ -89,9 +90,8 @@ def test_what_comes_next_stands_on_the_first_page_today_included(town: world.Wor
 
 
 def test_the_first_page_leads_to_every_community(town: world.World) -> None:
-    text = fetch_text("/")
-    assert "/community/GH/" in text
-    assert "/community/YX/" in text
+    for community in (town.gh, town.yx):
+        assert Page(Client(), "/").follow(community.name).url == f"/community/{community.code}/"
 
 
 def _measure_transfer_size(asset_url: str) -> int:

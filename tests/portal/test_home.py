@@ -120,7 +120,7 @@ def test_a_matter_with_consent_comes_before_newer_ones(world: World) -> None:
     )
     with no_query_per_row():
         cards = find_elements("/", "solved")
-    assert [card.findtext(".//h3/a") for card in cards] == ["第0盏灯", "第3盏灯", "第2盏灯"]
+    assert [card.findtext(".//h3/a/span") for card in cards] == ["第0盏灯", "第3盏灯", "第2盏灯"]
 
 
 def test_matter_counts_as_unsolved_from_the_evaluation_until_it_is_solved(world: World) -> None:
@@ -155,10 +155,13 @@ def test_each_figure_leads_to_as_many_rows(world: World, monkeypatch: pytest.Mon
 
 def test_empty_parts_are_left_out(world: World) -> None:
     page = lxml.html.fromstring(Client().get("/").text)
-    assert page.xpath("//main//h2/text()") == ["您所在的社区"]
+    assert page.xpath("//main//section//h2/text()") == ["您住哪个社区？", "说了以后"]
     assert page.find_class("hero__act")[0].get("href") == "/say/"
-    assert len(page.find_class("way")) == 4  # the shortcuts: my reports, paperwork, neighbours' help and the canteen
+    assert page.find_class("tiles")[0].text_content().split() == ["办事材料", "活动课程", "有事找谁", "全部服务"]
     assert world.gh.name in page.text_content()
+
+    evaluate_matter(complete_matter(world), solved=True, now=later(hours=4))
+    assert "说了以后" not in Client().get("/").text
 
 
 def upload_photo(client: Client, data: bytes, address: str = UPLOAD, **changes: str) -> int:

@@ -17,6 +17,7 @@ from mulin.portal import context_processors
 from mulin.portal.templatetags import mulin as tags
 from tests import world
 from tests.browsers import signed_in
+from tests.browsing import Page
 
 pytestmark = pytest.mark.django_db
 
@@ -54,7 +55,7 @@ def test_english_name_only_where_there_is_one() -> None:
     assert context_processors.SiteContact("百果街道", "Baiguo").title() == "百果街道"
 
 
-@pytest.mark.parametrize("entry", [*context_processors.TABS, *context_processors.FOOTER], ids=lambda entry: entry.name)
+@pytest.mark.parametrize("entry", context_processors.TABS, ids=lambda entry: entry.name)
 def test_every_navigation_entry_has_a_url(entry: context_processors._NavEntry) -> None:
     assert reverse(entry.name)
 
@@ -68,10 +69,10 @@ def test_navigation_entry_without_a_page_is_hidden() -> None:
 
 def test_only_the_current_tab_is_marked() -> None:
     at_home = [link.is_current for link in context_processors.build_nav_links(context_processors.TABS, "/")]
-    assert at_home == [True, False, False]
+    assert at_home == [True, False, False, False]
 
     at_matters = [link.is_current for link in context_processors.build_nav_links(context_processors.TABS, "/matters/")]
-    assert at_matters == [False, False, True]
+    assert at_matters == [False, False, True, False]
 
 
 def test_workplace_is_the_place_of_the_grant() -> None:
@@ -87,18 +88,18 @@ def test_sign_out_is_offered_only_when_signed_in(client: Client) -> None:
     town = world.build_world()
     sign_out_url = reverse("access:sign_out")
 
-    assert sign_out_url not in client.get("/privacy/").content.decode()
+    assert sign_out_url not in client.get("/mine/").content.decode()
 
     client.force_login(get_or_create_resident_login(town.wang, now=timezone.now()))
-    page = client.get("/privacy/").content.decode()
+    page = client.get("/mine/").content.decode()
     assert f'action="{sign_out_url}"' in page
     assert "csrfmiddlewaretoken" in page
 
 
-def test_the_footer_leads_staff_to_the_page_that_signs_them_out() -> None:
+def test_my_page_leads_staff_to_the_page_that_signs_them_out() -> None:
     worker = signed_in("gh-worker", "worker", world.build_world().gh)
 
-    assert '<a href="/in/">我的账号' in worker.get("/privacy/").text
+    assert Page(worker, "/mine/").follow("我的账号").url == "/in/"
     assert 'action="/in/out/"' in worker.get("/in/").text
 
 

@@ -183,14 +183,16 @@ def test_with_everything_off_no_page_links_into_a_practice(town: world.World, ro
     else:
         client = Client()
 
-    pages = {"/", "/community/GH/", "/sitemap.xml"}
+    pages = {"/", "/services/", "/community/GH/", "/sitemap.xml"}
     if role:
         pages |= {"/desk/", f"/desk/people/{town.wang.uuid}/"}
 
     def find_links(page: str) -> set[str]:
         html = client.get(page).content.decode(errors="replace")
         links = re.findall(r'(?:<a [^>]*href="|formaction="|<loc>http://testserver)(/[^"<?#]*)', html)
-        return {link for link in links if link.endswith("/") and not link.startswith(("/size/", "/language/"))}
+        return {
+            link for link in links if link.endswith("/") and not link.startswith(("/size/", "/language/", "/place/"))
+        }
 
     linked_pages = {link for page in pages for link in find_links(page)}
     pages |= linked_pages

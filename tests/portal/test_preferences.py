@@ -63,8 +63,8 @@ def test_a_cached_page_is_not_served_in_another_language(monkeypatch: pytest.Mon
     monkeypatch.setattr(fragment_cache, "SECONDS", 60)
     cache.clear()
 
-    assert "Track and rate" in Client().get("/", headers={"Accept-Language": "en"}).text
-    assert "查进度、作评价" in Client().get("/").text
+    assert "All services" in Client().get("/", headers={"Accept-Language": "en"}).text
+    assert "全部服务" in Client().get("/").text
 
     cache.clear()
 

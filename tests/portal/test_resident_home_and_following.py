@@ -76,17 +76,20 @@ def test_home_page_of_a_signed_in_resident_shows_her_community(world: World) -> 
     create_meeting(world, "停车怎么停")
     home_page = read_main(sign_in_by_card(world.wang), "home")
 
-    assert home_page.index("食堂营业时间") < home_page.index("谁看过我的资料") < home_page.index("停车怎么停")
-    assert "您所在的社区" not in home_page
-    assert "您所在的社区" in read_main(Client(), "home")
+    assert "停车怎么停" in home_page
+    assert 'id="which"' not in home_page
+    assert 'id="which"' in read_main(Client(), "home")
 
     outsider = sign_in_by_card(add_neighbour(world, "邻村的", community="YX"))
     assert "停车怎么停" not in read_main(outsider, "home")
 
 
-def test_footer_offers_sign_in_only_to_visitors(world: World) -> None:
-    assert ">登录</a>" in read_main(Client(), "home")
-    assert ">我的账号</a>" in read_main(sign_in_by_card(world.wang), "home")
+def test_my_page_offers_sign_in_only_to_visitors(world: World) -> None:
+    assert "用邻里卡或账号登录" in read_main(Client(), "mine")
+
+    own_page = read_main(sign_in_by_card(world.wang), "mine")
+    assert "登录</div>" not in own_page
+    assert own_page.index("我的这一年") < own_page.index("谁看过我的资料") < own_page.index("我的账号")
 
 
 def test_hours_and_papers_are_listed_with_the_residents_own_community_first(world: World) -> None:

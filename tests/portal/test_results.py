@@ -22,7 +22,7 @@ from mulin.core.places.models import Place
 from mulin.core.publications import news, results, work_summary
 from mulin.core.takedowns.actions import take_down
 from mulin.core.takedowns.models import Ground
-from mulin.portal.home_outcomes import select_solved_examples
+from mulin.portal.home_outcomes import list_solved_examples
 from tests.apps.reports.briefs import create_matter, create_two_matters
 from tests.browsers import signed_in
 from tests.new_street import NOW, NewStreet, street
@@ -94,18 +94,18 @@ def test_a_matter_whose_title_was_taken_down_is_in_no_paper(world: World) -> Non
     take_down(number=number, ground=Ground.ABUSE, words=["楼道灯"], by=office, now=later(days=7))
 
     assert list_lines("matter", *MARCH) == []
-    assert not select_solved_examples(Q(), now=later(days=8))
+    assert not list_solved_examples(Q(), now=later(days=8))
     assert list_stories(f"matter:{number}", news.NewsPeriod("BG/", NOON, later(days=8))) == []
 
 
 def test_a_matter_in_the_reporters_home_is_counted_but_not_named(world: World) -> None:
     create_two_matters(world)
-    assert select_solved_examples(Q(), now=later(days=8))
+    assert list_solved_examples(Q(), now=later(days=8))
 
     door = Place.objects.filter(kind="door").earliest("pk")
     Voice.objects.update(place=door, spot=door)
 
-    assert not select_solved_examples(Q(), now=later(days=8))
+    assert not list_solved_examples(Q(), now=later(days=8))
     assert "楼道灯" not in "".join(list_lines("", *MARCH))
     assert list_lines("late", *MARCH) == ["截至3月31日，1件事项逾期未办结。"]
     assert [story.key for story in list_stories("", news.NewsPeriod("BG/", NOON, later(days=29)))] == ["late"]

@@ -14,7 +14,7 @@ from tests.simulation.pages import RECORD, Page, name_page, name_route
 from tests.simulation.steps import Outcome, Step
 
 # These change the language that the recipes read, or end the session.
-AVOIDED = re.compile(r"set-language|set-size|access:sign_out|gallery")
+AVOIDED = re.compile(r"set-language|set-size|set-place|access:sign_out|gallery")
 # These take away staff, places or features, so they wait for the last days of a life.
 LAST_DAYS_ONLY = re.compile(
     r"access:(login|disable|end_role|reset_second|first_password|change_password|verification|slips|revoke_card)\b"

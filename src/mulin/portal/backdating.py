@@ -27,6 +27,7 @@ _SIGN_IN_PAGES = {
     "access:sign_out",
     "first-steward",
     "recover-admin",
+    "mine",
     "voice:slip_door",
     "voice:slip_clear",
 }

@@ -18,11 +18,22 @@ from django.utils.translation import get_language, pgettext_lazy
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.access import sessions
+from mulin.core.access.phone_memory import get_remembered_path
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.i18n.language import is_english_active
 from mulin.core.notifications.official_account import find_sign_in_account
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.queries import COMMUNITIES, DUTY_KEY, HOTLINE, choose_duty_phone, is_community_alone
+from mulin.core.places.paths import get_community_path
+from mulin.core.places.queries import (
+    COMMUNITIES,
+    DUTY_KEY,
+    HOTLINE,
+    CommunitySummary,
+    choose_duty_phone,
+    get_current_community_path,
+    is_community_alone,
+    list_cached_communities,
+)
 from mulin.core.practices.registry import find_owning_feature
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.web.office_computer import is_at_office_computer
@@ -79,25 +90,9 @@ TABS = (
     _NavEntry("home", _("首页"), "house"),
     _NavEntry("voice:say", pgettext_lazy("tab", "有事找社区"), "message-circle-heart", _("找社区")),
     _NavEntry("voice:matters", _("大家的事"), "list-checks", pgettext_lazy("bar", "大家的事")),
+    _NavEntry("mine", pgettext_lazy("mast", "我的"), "user-round"),
 )
 SEARCH = _NavEntry("search", _("搜索"))
-# Rendered bars are cached by their links, ignoring the titles, so these two must differ in something else.
-SIGN_IN_ENTRY = _NavEntry("access:door", _("登录"))
-MY_ACCOUNT_ENTRY = _NavEntry("access:door", _("我的账号"), "user-round")
-FOOTER = (
-    _NavEntry("paper", _("打印纸质表格")),
-    _NavEntry("privacy", _("隐私说明")),
-    _NavEntry("culture:activities", _("活动和课程")),
-    _NavEntry("press:issues", _("社区报")),
-    _NavEntry("reports:briefs", _("建议和答复")),
-    _NavEntry("election:elections", _("选举")),
-    _NavEntry("culture:associations", pgettext_lazy("menu", "社团")),
-    _NavEntry("culture:lessons", _("空中课堂")),
-    _NavEntry("collective:overview", _("集体资产")),
-    _NavEntry("press:methods", _("工作法")),
-    _NavEntry("distances", _("我们离得有多近")),
-    _NavEntry("register", _("公开台账")),
-)
 
 
 def get_site_contact() -> SiteContact:
@@ -137,9 +132,9 @@ def build_nav_links(entries: tuple[_NavEntry, ...], path: str) -> list[NavLink]:
 
 
 @lru_cache(NAV_CACHE_SIZE)
-def _render_nav_bar(template: str, links: tuple[NavLink | MenuSection, ...], phone: str, _language: str) -> SafeString:
+def _render_nav_bar(template: str, links: tuple[NavLink | MenuSection, ...], _language: str) -> SafeString:
     """Render a bar of links, cached for all visitors with the same links and current page."""
-    return render_to_string(template, {"links": links, "phone": phone})
+    return render_to_string(template, {"links": links})
 
 
 def _get_workplace_name(viewer: Viewer) -> str:
@@ -153,11 +148,6 @@ def _get_workplace_name(viewer: Viewer) -> str:
     return workplace.title()
 
 
-def _list_footer_navigation_entries(viewer: Viewer) -> list[_NavEntry]:
-    switches = get_feature_switches()
-    return [entry for entry in FOOTER if switches.is_enabled_for(entry.name, viewer)]
-
-
 def _get_disabled_feature_title(request: HttpRequest, viewer: Viewer) -> Text:
     """Return the title of the page's feature if it is switched off for the URL's community or the viewer."""
     match = request.resolver_match
@@ -167,7 +157,21 @@ def _get_disabled_feature_title(request: HttpRequest, viewer: Viewer) -> Text:
     return ""
 
 
-def _choose_duty_phone(request: HttpRequest, viewer: Viewer, street: SiteContact) -> str:
+def _get_own_community_path(request: HttpRequest, viewer: Viewer) -> str:
+    """Return the path of the community that this phone remembers, else of the resident's own, or ""."""
+    remembered_path = get_remembered_path(request)
+    return get_community_path(remembered_path) if remembered_path else viewer.home
+
+
+def _find_mast_place(own_path: str) -> CommunitySummary | None:
+    """Return the community whose name and colours the frame bears for this visitor."""
+    if not own_path:
+        return None
+    current_path = get_current_community_path(own_path)
+    return next((community for community in list_cached_communities() if community.path == current_path), None)
+
+
+def _choose_duty_phone(request: HttpRequest, own_path: str, street: SiteContact) -> str:
     """Return the telephone of the page's community, else of the visitor's own, else the sub-district's."""
     url_kwargs = request.resolver_match.kwargs if request.resolver_match else {}
     references = (
@@ -176,7 +180,7 @@ def _choose_duty_phone(request: HttpRequest, viewer: Viewer, street: SiteContact
         request.GET.get("community"),
         request.GET.get("place"),
     )
-    place_reference = next((str(reference) for reference in references if reference), viewer.home)
+    place_reference = next((str(reference) for reference in references if reference), own_path)
 
     # The last segment of a path, the part of a register number before its dash, or a bare code is a community's code.
     _parents, _slash, last_segment = place_reference.strip("/").rpartition("/")
@@ -189,18 +193,13 @@ def build_layout_context(request: HttpRequest) -> dict[str, Any]:
     viewer: Viewer = getattr(request, "viewer", ANONYMOUS)
     street = get_site_contact()
     language = get_language()
-    phone = _choose_duty_phone(request, viewer, street)
+    own_path = _get_own_community_path(request, viewer)
+    phone = _choose_duty_phone(request, own_path, street)
     menu_viewer = getattr(request, "menu_viewer", viewer)  # without a permission that is lent for this page only
     staff_menu: Any = SimpleLazyObject(lambda: build_staff_menu(menu_viewer, request.path))
 
     def render_lazily(template: str, list_links: Callable[[], Iterable[NavLink | MenuSection]]) -> Any:
-        return SimpleLazyObject(
-            lambda: _render_nav_bar(f"frame/{template}.html", tuple(list_links()), phone, language or "")
-        )
-
-    def build_footer_links() -> list[NavLink]:
-        account_entry = MY_ACCOUNT_ENTRY if viewer.ref else SIGN_IN_ENTRY
-        return build_nav_links((account_entry, *_list_footer_navigation_entries(viewer)), "")
+        return SimpleLazyObject(lambda: _render_nav_bar(f"frame/{template}.html", tuple(list_links()), language or ""))
 
     def find_session_end() -> object:
         if not viewer.ref:
@@ -217,6 +216,7 @@ def build_layout_context(request: HttpRequest) -> dict[str, Any]:
         "has_terminal": not settings.MULIN_DESKTOP,
         "english": is_english_active(),
         "community": street.title(),
+        "mast_place": SimpleLazyObject(lambda: _find_mast_place(own_path)),
         "phone": phone,
         "community_alone": is_community_alone,
         "street_phone": street.phone,
@@ -231,7 +231,6 @@ def build_layout_context(request: HttpRequest) -> dict[str, Any]:
         "here": request.get_full_path(),
         "tabs": render_lazily("tabs", lambda: build_nav_links(TABS, request.path)),
         "mast_links": render_lazily("mast_links", lambda: build_nav_links((*TABS, SEARCH), request.path)),
-        "footer_links": render_lazily("footer_links", build_footer_links),
         "practice_off": lambda: _get_disabled_feature_title(request, viewer),
         "staff_menu": staff_menu,
         "sidebar": render_lazily("sidebar", lambda: staff_menu.sections),

@@ -1,21 +1,25 @@
-"""最新动态 on a community's home page: its latest results, and what is on display without one yet."""
+"""近期安排 and 最新动态 on a wide home page: coming events, latest results, and what is on display without one yet."""
 
 from __future__ import annotations
 
 from dataclasses import replace
 from datetime import date, datetime, timedelta
 from typing import NamedTuple
+from urllib.parse import urlencode
 
 from django.template.loader import render_to_string
 from django.utils.html import escape
 from django.utils.safestring import SafeString
 
+from mulin.apps.voice.models import Matter
+from mulin.apps.voice.queries.kinds import is_matter_private
 from mulin.apps.voice.queries.past_places import match_matters_of_place
 from mulin.core.dates import to_local_date
 from mulin.core.publications.news import NewsPeriod
 from mulin.core.publications.results import Result, build_public_scope, list_latest_headlines
 from mulin.core.records.models import Thread
-from mulin.portal.home_outcomes import select_solved_examples
+from mulin.portal.calendar import list_upcoming_events
+from mulin.portal.home_outcomes import list_solved_examples
 from mulin.portal.public_pages import describe_thread_kind, get_thread_link
 
 _MAX_AGE = timedelta(days=120)
@@ -40,14 +44,20 @@ def _build_line(thread: Thread, result: Result | None = None) -> _NewsLine:
 
 def render_latest_news(path: str, now: datetime) -> SafeString:
     """Render the list, or nothing. The solved examples stand further up on the page, and are not told again."""
-    examples = select_solved_examples(match_matters_of_place(path), now=now)
-    example_numbers = set(examples.values_list("thread__number", flat=True))
+    examples = list_solved_examples(match_matters_of_place(path), now=now)
+    example_numbers = {matter.thread.number for matter in examples}
     scope = build_public_scope(NewsPeriod(path, now - _MAX_AGE, now, past=True))
     scope = replace(scope, latest=_MATTERS_READ, told=example_numbers)
 
     results = list_latest_headlines(scope, _SOURCES, _MAX_RESULTS)
     threads = Thread.objects.in_bulk([result.number for result in results], field_name="number")
-    lines = [_build_line(threads[result.number], result) for result in results]
+    matters = Matter.objects.filter(thread__number__in=threads)
+    private_threads = {matter.thread_id for matter in matters if is_matter_private(matter)}
+    lines = [
+        _build_line(threads[result.number], result)
+        for result in results
+        if threads[result.number].pk not in private_threads  # what was done would tell whose home or quarrel it is
+    ]
 
     displayed = Thread.objects.filter(
         public=True, kind__in=_DISPLAYED_KINDS, place_path__below=path, changed_at__gte=scope.start
@@ -57,3 +67,10 @@ def render_latest_news(path: str, now: datetime) -> SafeString:
 
     lines = sorted((line for line in lines if line.link), key=lambda line: line.day, reverse=True)
     return render_to_string("portal/home_news.html", {"lines": lines}) if lines else escape("")
+
+
+def render_coming_events(path: str, now: datetime, *, above: bool) -> SafeString:
+    """Render a place's next events, or nothing; `above` adds the sub-district's own meetings."""
+    events = list_upcoming_events(now, within=path, above=above)
+    context = {"happenings": events, "filter": urlencode({"place": path}) if path else "", "today": to_local_date(now)}
+    return render_to_string("portal/home_calendar.html", context) if events else escape("")

@@ -4,23 +4,31 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from urllib.parse import urlencode
 
 from django.db.models import Count, Exists, OuterRef, Q, QuerySet
 from django.db.models.functions import Coalesce
+from django.template.loader import render_to_string
+from django.utils.safestring import SafeString
 
 from mulin.apps.voice.models import Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.act_days import match_done_after
+from mulin.apps.voice.queries.cached_counts import count_closed_matters_by_outcome
+from mulin.apps.voice.queries.kinds import is_matter_private
+from mulin.apps.voice.queries.matters import count_matters_by_state
 from mulin.apps.voice.queries.past_places import match_matters_of_place
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.results import IN_OWN_HOME, map_matter_stories
 from mulin.apps.voice.rules.matter import Outcome, Phase
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS
+from mulin.core.places.queries import CommunitySummary
 from mulin.core.publications.news import NewsPeriod
 from mulin.core.publications.results import TAKEN_DOWN, build_public_scope, map_printable_texts
 from mulin.core.records.models import Attachment, Entry
 
 STORIES = 3
+MAX_STORIES_TRIED = 30
 RECENT = timedelta(days=30)
 MAX_STORY_AGE = timedelta(days=365)
 
@@ -61,8 +69,8 @@ def _build_solved_matter_story(
     return SuccessStory(matter, days, work, quote, before, after)
 
 
-def select_solved_examples(is_local: Q, *, now: datetime) -> QuerySet[Matter]:
-    """Return a place's latest solved matters, preferring those with a quote and before-and-after photos."""
+def list_solved_examples(is_local: Q, *, now: datetime) -> list[Matter]:
+    """Return a place's latest solved matters that are not private, preferring those with a quote and photos."""
     solved_matters = Matter.objects.filter(
         is_local, phase=Phase.CLOSED, outcome=Outcome.SOLVED, closed_at__gte=now - MAX_STORY_AGE
     )
@@ -77,12 +85,13 @@ def select_solved_examples(is_local: Q, *, now: datetime) -> QuerySet[Matter]:
         quoted=has_quote, paired=has_before_photo
     )
     ranked_matters = ranked_matters.order_by("-quoted", "-paired", "-closed_at", "-pk")
-    return ranked_matters.select_related("thread", "holder")[:STORIES]
+    candidates = ranked_matters.select_related("thread", "holder")[:MAX_STORIES_TRIED]
+    return [matter for matter in candidates if not is_matter_private(matter)][:STORIES]
 
 
 def list_success_stories(is_local: Q, *, now: datetime) -> list[SuccessStory]:
     """List a place's solved examples with what was done."""
-    matters = list(select_solved_examples(is_local, now=now))
+    matters = list_solved_examples(is_local, now=now)
     voices = _list_voices_with_public_text().filter(links__matter__in=matters, links__undone_at__isnull=True)
     # The earliest voice comes last, so its text wins.
     public_words = Coalesce("shortened_words__text", "words__text")
@@ -118,3 +127,23 @@ def count_recent_matter_ratings(within: str, *, now: datetime) -> dict[str, int]
         unsolved=Count("pk", filter=unsolved),
         unjudged=Count("pk", filter=Q(outcome=Outcome.UNJUDGED) & ~unsolved),
     )
+
+
+def has_solved_matter(within: str) -> bool:
+    """Return whether a place has its first result."""
+    return Matter.objects.filter(place_path__startswith=within, outcome=Outcome.SOLVED).exists()
+
+
+def render_results(place: CommunitySummary | None, now: datetime) -> SafeString:
+    """Render a place's solved examples and figures, which are the same for all visitors."""
+    within = place.path if place else ""
+    is_local = match_matters_of_place(within)
+    context = {
+        "place": place,
+        "filter": urlencode({"place": within}) if within else "",
+        "stories": list_success_stories(is_local, now=now),
+        "figures": count_matters_by_state(is_local, "solved", "unsolved", "judging", "running", "late", now=now),
+        "unjudged": count_closed_matters_by_outcome(is_local).get(Outcome.UNJUDGED, 0),
+        "recent": count_recent_matter_ratings(within, now=now),
+    }
+    return render_to_string("portal/home_results.html", context)

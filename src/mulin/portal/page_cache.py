@@ -16,6 +16,7 @@ from django.core.cache import cache
 from django.http import HttpRequest, HttpResponse
 from django.utils.cache import get_conditional_response, set_response_etag
 
+from mulin.core.access.phone_memory import PLACE_COOKIE, get_remembered_path
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.records import fragment_cache
 from mulin.core.records.queries import get_latest_register_hash, pin_latest_register_hash
@@ -26,7 +27,7 @@ Row = TypeVar("Row")
 
 SECONDS = 60
 # These cookies say nothing about who the visitor is.
-ANONYMOUS_COOKIES = {SIZE_COOKIE, LANGUAGE_COOKIE, settings.CSRF_COOKIE_NAME}
+ANONYMOUS_COOKIES = {SIZE_COOKIE, LANGUAGE_COOKIE, PLACE_COOKIE, settings.CSRF_COOKIE_NAME}
 
 
 def get_cached_rows(key: str, ask: Callable[[], list[Row]]) -> list[Row]:
@@ -48,8 +49,9 @@ def cache_public_page(view: View) -> View:
         url = request.build_absolute_uri(request.path)
         language = get_visitor_language(request)
         size = get_text_size(request)
+        place = get_remembered_path(request)
         # The key holds the register's head, so any new entry makes every cached page obsolete.
-        key = f"mulin.page.{register_hash}.{get_feature_switches().seq}.{language}.{size}.{url}"
+        key = f"mulin.page.{register_hash}.{get_feature_switches().seq}.{language}.{size}.{place}.{url}"
         cached_page: tuple[str, bytes] | None = cache.get(key)
         if cached_page is None:
             with pin_latest_register_hash(register_hash):

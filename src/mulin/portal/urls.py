@@ -7,17 +7,19 @@ from django.urls import path, re_path
 from mulin.portal import (
     archives,
     calendar,
-    community,
     distances,
     gallery,
     group_posts,
     groups,
+    home,
     list_exports,
     meeting_report,
+    my_page,
     my_year,
     navigation,
     offices,
     preferences,
+    services,
     sitemaps,
     takedowns,
 )
@@ -28,7 +30,10 @@ from mulin.portal.population import views as population
 from mulin.portal.practices.views import show_feature_switches, submit_feature_request
 
 urlpatterns = [
-    path("community/<slug:code>/", community.show_community_home, name="community"),
+    path("community/<slug:code>/", home.show_community_home, name="community"),
+    path("mine/", my_page.show_my_page, name="mine"),
+    path("services/", services.list_services, name="services"),
+    path("place/<uuid:uuid>/", home.set_own_place, name="set-place"),
     path("calendar/", calendar.show_month_calendar, name="calendar"),
     path("calendar.ics", calendar.serve_calendar_feed, name="calendar-feed"),
     path("distances/", distances.show_indicator_overview, name="distances"),

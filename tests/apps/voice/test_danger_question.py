@@ -263,7 +263,7 @@ def test_urgent_receipt_promises_no_reply_by_the_next_day(world: World, words: s
     phone = Phone()
     number = phone.report(world, words)
 
-    for address in (f"/said/{number}/", f"/slip/{number}/", "/slip/"):
+    for address in (f"/said/{number}/", f"/slip/{number}/"):
         assert ("最迟" in phone.open(address).text) == is_promised, address
 
 

@@ -91,8 +91,7 @@ def type_evaluation(world: World) -> Typing:
     session[RECEIPTS_SESSION_KEY] = [number]  # as if she had entered her receipt's secret, which makes the report hers
     session.save()
     client.post(f"/slip/{number}/judge/", {"solved": "yes"})
-    own_reports_page = "/slip/"
-    return Typing(client, own_reports_page, {"text": "亮多了", "heard": "yes", "satisfied": "5"})
+    return Typing(client, f"/slip/{number}/", {"text": "亮多了", "heard": "yes", "satisfied": "5"})
 
 
 def type_diary_addition(world: World) -> Typing:
@@ -177,7 +176,7 @@ def type_article_correction(world: World) -> Typing:
 # Keyed by the draft's name as it stands in the source, with its placeholders.
 CASES: dict[str, Callable[[World], Typing]] = {
     "{{ say_draft }}": type_voice,
-    "judge-{{ number }}": type_evaluation,
+    "judge-{{ page.number }}": type_evaluation,
     "hers-{number}": type_addition_for_speaker,
     "{{ line_draft }}": lambda world: type_as_worker(world, "/desk/say/", words="石阶松了"),
     "open-{self.number}{self.words_choice}": type_new_matter,

@@ -26,6 +26,8 @@ from tests.apps.voice.own_phone import Phone, accept_and_assign, finish_with_pho
 from tests.browsers import signed_in
 from tests.world import World
 
+NOT_SOLVED = "没解决，告诉社区"
+
 
 class SatisfiedCounts(NamedTuple):
     """The rate of satisfaction, which counts rounds of a matter and not single answers.
@@ -39,6 +41,11 @@ class SatisfiedCounts(NamedTuple):
     silent: int
 
 
+def open_own_page(phone: Phone) -> Phone:
+    """Open the page of the one report that a phone remembers."""
+    return phone.open(phone.open("/mine/").page.xpath("string(.//a[starts-with(@href, '/slip/')]/@href)"))
+
+
 def start_judging(world: World, speakers: int = 1) -> tuple[list[Phone], list[str]]:
     """Finish one matter that several people reported; return their phones, open at their reports, and the numbers."""
     phones = [Phone() for _ in range(speakers)]
@@ -47,7 +54,7 @@ def start_judging(world: World, speakers: int = 1) -> tuple[list[Phone], list[st
     for number in numbers[1:]:
         linking.link_voice_to_matter(voice=number, matter=numbers[0], by=world.worker, now=timezone.now())
     finish_with_photo(world, numbers[0])
-    return [phone.open("/slip/") for phone in phones], numbers
+    return [open_own_page(phone) for phone in phones], numbers
 
 
 def as_holder(number: str) -> dict[str, object]:
@@ -89,7 +96,10 @@ def test_satisfaction_is_a_majority_of_those_who_said(world: World) -> None:
 
 @pytest.mark.parametrize(
     ("answer", "satisfied", "expected_counts"),
-    [("解决了", "4", SatisfiedCounts(good=1, n=1, silent=0)), ("没解决", "2", SatisfiedCounts(good=0, n=1, silent=0))],
+    [
+        ("解决了", "4", SatisfiedCounts(good=1, n=1, silent=0)),
+        (NOT_SOLVED, "2", SatisfiedCounts(good=0, n=1, silent=0)),
+    ],
 )
 def test_later_answers_reach_the_ended_round(
     world: World, answer: str, satisfied: str, expected_counts: SatisfiedCounts
@@ -107,7 +117,7 @@ def test_later_answers_reach_the_ended_round(
 
 def test_words_after_not_solved_reach_the_unit_as_the_reason(world: World) -> None:
     (phone,), _numbers = start_judging(world)
-    phone.press("没解决")
+    phone.press(NOT_SOLVED)
     assert "还有哪些问题没解决？" in phone.text
     phone.press("发送补充", text="昨晚还在响")
 
@@ -116,8 +126,9 @@ def test_words_after_not_solved_reach_the_unit_as_the_reason(world: World) -> No
     unit_view = load_locations_and_supplements(Matter.objects.get(), staff=False)
     assert unit_view.has_unsolved_reason is True
     assert unit_view.added[0].text == "昨晚还在响"
-    # The words are private, so the page that follows on the phone does not repeat them.
-    assert "昨晚还在响" not in phone.source
+    # The words are private, so a phone that only remembers the report does not repeat them.
+    phone.lose_session()
+    assert "昨晚还在响" not in open_own_page(phone).source
 
 
 def test_a_call_back_may_leave_the_questions_out(world: World) -> None:
@@ -132,7 +143,7 @@ def test_a_call_back_may_leave_the_questions_out(world: World) -> None:
 
 
 @pytest.mark.parametrize(
-    ("wrong_label", "right_label", "phase"), [("解决了", "没解决", "open"), ("没解决", "解决了", "closed")]
+    ("wrong_label", "right_label", "phase"), [("解决了", NOT_SOLVED, "open"), (NOT_SOLVED, "解决了", "closed")]
 )
 def test_a_mistaken_press_is_undone(world: World, wrong_label: str, right_label: str, phase: str) -> None:
     (phone,), (number,) = start_judging(world)
@@ -162,7 +173,7 @@ def test_whoever_was_told_the_wrong_verdict_is_told_again(world: World) -> None:
     # The tie reopens the matter. Only the neighbour is sent that news: a speaker whose answer brings about the verdict
     # that they chose knows it already.
     neighbour.press("解决了")
-    phone.press("没解决")
+    phone.press(NOT_SOLVED)
     Notification.objects.filter(done_at=None).update(done_at=timezone.now(), outcome="told")
     phone.press("选错了，重新评价")
 
@@ -174,10 +185,10 @@ def test_undoing_keeps_the_answer_of_the_neighbour_who_decided(world: World) -> 
     (first_phone, second_phone), numbers = start_judging(world, speakers=2)
 
     # The second answer is the last, so it brings about the verdict. It stays when the first is taken back.
-    first_phone.press("没解决")
+    first_phone.press(NOT_SOLVED)
     second_phone.press("解决了")
     second_phone.press("发送补充", satisfied="5")
-    first_phone.open("/slip/").press("选错了，重新评价")
+    open_own_page(first_phone).press("选错了，重新评价")
     assert Evaluation.objects.get().voice.thread.number == numbers[1]
 
     first_phone.press("解决了")
@@ -192,8 +203,8 @@ def test_a_late_evaluation_is_undone_to_not_judged(world: World, time_machine) -
     verdicts.close_evaluation_windows(now=timezone.now())
     rows_before = snapshot_rows()
 
-    for answer in ("解决了", "没解决"):
-        phone.open("/slip/").press(answer)
+    for answer in ("解决了", NOT_SOLVED):
+        open_own_page(phone).press(answer)
         assert Matter.objects.get().outcome != "unjudged"
         phone.press("选错了，重新评价")
         assert snapshot_rows() == rows_before
@@ -215,11 +226,11 @@ def test_undoing_cancels_the_meeting_that_the_press_asked_for(world: World) -> N
     (phone,), (number,) = start_judging(world)
     # The third "not solved" asks for a meeting.
     for staff in (world.worker, world.clerk):
-        phone.open("/slip/").press("没解决")
+        open_own_page(phone).press(NOT_SOLVED)
         finishing.finish_matter(
             number=number, text="又去了", photos=[], without_photo=True, by=staff, now=timezone.now()
         )
-    phone.open("/slip/").press("没解决")
+    open_own_page(phone).press(NOT_SOLVED)
     assert Meeting.objects.get().state == "wanted"
     phone.press("选错了，重新评价")
 
@@ -233,7 +244,7 @@ def test_undoing_cancels_the_meeting_that_the_press_asked_for(world: World) -> N
 def test_undoing_is_refused_once_things_have_moved_on(world: World, time_machine, change: str) -> None:
     (phone,), (number,) = start_judging(world)
     if change == "reassigned":
-        phone.press("没解决")
+        phone.press(NOT_SOLVED)
         matters.assign_matter_to_unit(number=number, unit=world.water, by=world.worker, now=timezone.now())
     elif change == "recurred":
         phone.press("解决了")
@@ -242,6 +253,6 @@ def test_undoing_is_refused_once_things_have_moved_on(world: World, time_machine
         phone.press("解决了")
         time_machine.move_to(timezone.now() + timedelta(hours=25))
 
-    assert "选错了，重新评价" not in phone.open("/slip/").text
+    assert "选错了，重新评价" not in open_own_page(phone).text
     with pytest.raises(Refusal, match="补充说明"):
         second_thoughts.undo_own_evaluation(**as_holder(number))

@@ -1,4 +1,4 @@
-"""我反映的事: few presses, a phone that remembers, and no private words for whoever picks it up next.
+"""A resident's reports: few presses, a phone that remembers, and no private words for whoever picks it up next.
 
 `Phone.report` sends the private WORDS, 楼上老刘家天天半夜剁肉; a page that shows them contains "剁肉".
 `accept_and_assign` opens a matter with the public TITLE, and `finish_with_photo` reports its result as 已上门劝说.
@@ -43,7 +43,7 @@ def test_judging_takes_two_presses_from_the_home_page_weeks_later(world: World, 
     finish_with_photo(world, number)
 
     phone.presses = 0
-    phone.open("/").follow("我反映的事")
+    phone.open("/").follow("请您评一评")
     assert "已上门劝说" in phone.text
     phone.press("解决了")
 
@@ -102,7 +102,7 @@ def test_an_answered_report_is_listed_without_the_answer(world: World) -> None:
 
     assert "社区已答复" in phone.open("/slip/").text
     assert "老刘" not in phone.source
-    phone.follow("看答复")
+    phone.follow("社区已答复")
     assert "已经找过老刘" in phone.text
 
 
@@ -147,7 +147,7 @@ def test_phone_forgets_a_report_whose_slip_was_replaced_voided_or_cleared(world:
     elif cause == "void":
         speaker_corrections.reassign_voice_speaker(number=number, person=world.li, slip_astray=True, **as_worker)
     else:
-        phone.open("/slip/").press("清除记录")
+        phone.open("/mine/").press("清除")
 
     assert f"/slip/{number}/" not in phone.open("/slip/").source
     assert phone.client.get(f"/slip/{number}/").status_code == 404

@@ -102,6 +102,10 @@ def test_a_private_matter_shows_no_picture_and_nothing_of_the_work(world: World)
     assert "地毯" not in results.text
     assert len(results.main.xpath(".//img")) == 1
 
+    home = Page(Client(), "/community/GH/")
+    assert home.main.xpath(".//section[@aria-labelledby='results']//h3/a/@href") == [f"/t/{drain}/"]
+    assert "地毯" not in home.text
+
 
 def test_her_photo_is_public_only_with_her_consent_and_once_a_worker_has_seen_it(world: World) -> None:
     now = timezone.now()

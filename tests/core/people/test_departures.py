@@ -22,7 +22,7 @@ from mulin.core.people.changes import departures
 from mulin.core.people.models import Delegation, Merge, Person, Vacancy
 from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
-from mulin.portal.community import list_public_phone_contacts
+from mulin.portal.contacts import list_public_phone_contacts
 from tests.browsers import signed_in
 from tests.world import build_world
 

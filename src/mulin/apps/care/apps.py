@@ -41,6 +41,7 @@ class CareConfig(AppConfig):
         )
         from mulin.apps.care.desk import call_back_part, note_part
         from mulin.apps.care.imports import import_types
+        from mulin.apps.care.own_items import list_received_care_items
         from mulin.apps.care.queries import pairs, weekly_visits
         from mulin.core import events
         from mulin.core.access.own_items import register_own_items
@@ -48,6 +49,7 @@ class CareConfig(AppConfig):
         from mulin.core.notifications import appointments, contacts, kinds
         from mulin.core.people import availability, guests, note_parts
 
+        register_own_items("care", list_received_care_items)
         policies.register_policies()
         results.register_results()
         import_types.register_imports()

@@ -16,11 +16,13 @@ class CultureConfig(AppConfig):
         """Register activities, associations and lessons with core."""
         from mulin.apps.culture import activities, associations, distances, group_posts, lessons, policies, worklog
         from mulin.apps.culture.actions import date_notices
+        from mulin.apps.culture.own_items import register_own_sign_ups
         from mulin.apps.culture.rules.associations import DEFAULT_REQUIREMENTS
         from mulin.core.i18n import stored_titles
         from mulin.core.notifications import appointments
         from mulin.core.takedowns import registry as takedowns
 
+        register_own_sign_ups()
         policies.register_policies()
         group_posts.register_group_posts()
         stored_titles.register(

@@ -27,12 +27,14 @@ class DeliberationConfig(AppConfig):
         )
         from mulin.apps.deliberation.actions import event_handlers, notifying
         from mulin.apps.deliberation.desk.meeting_record import build_meeting_page_additions
+        from mulin.apps.deliberation.own_items import list_own_meeting_items
         from mulin.apps.deliberation.queries.option_ballots import list_final_spending_poll_results
         from mulin.apps.deliberation.queries.related_meetings import (
             build_matter_origin_meetings_filter,
             build_posting_period_end_subquery,
         )
         from mulin.apps.deliberation.rules import room
+        from mulin.core.access.own_items import register_own_items
         from mulin.core.meetings import audience, rules
         from mulin.core.meetings.queries import upcoming
         from mulin.core.meetings.queries.related_meetings import register
@@ -40,6 +42,7 @@ class DeliberationConfig(AppConfig):
         from mulin.core.notifications import contacts
         from mulin.core.publications import priorities
 
+        register_own_items("deliberation", list_own_meeting_items)
         rules.register_event_types(room.ROOM_EVENT_TYPES, self.label)
         register(build_matter_origin_meetings_filter)
         record.register(self.label, build_meeting_page_additions)

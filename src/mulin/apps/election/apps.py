@@ -25,11 +25,14 @@ class ElectionConfig(AppConfig):
             worklog,
         )
         from mulin.apps.election.actions import date_notices, results, scheduling
+        from mulin.apps.election.own_items import list_own_election_items
         from mulin.apps.election.results import register_results
         from mulin.core import events
+        from mulin.core.access.own_items import register_own_items
         from mulin.core.meetings.actions.transition import register_guard
         from mulin.core.notifications import appointments, bare_names
 
+        register_own_items("election", list_own_election_items)
         checks.register_checks()
         register_results()
         tasks.register_tasks()

@@ -15,9 +15,12 @@ class RoundsConfig(AppConfig):
         from mulin.apps.rounds import history, policies, results, retention, roll_imports, tasks
         from mulin.apps.rounds.actions import answers, following, former_families, note_attempts
         from mulin.apps.rounds.desk import form_rounds, note_part
+        from mulin.apps.rounds.own_items import list_own_stop_items
         from mulin.core import events
+        from mulin.core.access.own_items import register_own_items
         from mulin.core.people import note_parts
 
+        register_own_items("rounds", list_own_stop_items)
         policies.register_policies()
         results.register_results()
         tasks.register_tasks()

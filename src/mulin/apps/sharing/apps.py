@@ -24,12 +24,15 @@ class SharingConfig(AppConfig):
         )
         from mulin.apps.sharing.actions import date_notices, reminders, request_expiry, response_deadlines
         from mulin.apps.sharing.imports import import_types
+        from mulin.apps.sharing.own_items import list_own_loan_items
         from mulin.apps.sharing.queries import catalogue, loans
         from mulin.core import events
+        from mulin.core.access.own_items import register_own_items
         from mulin.core.notifications import appointments
         from mulin.core.people import participation
         from mulin.core.places import bookings
 
+        register_own_items("sharing", list_own_loan_items)
         policies.register_policies()
         results.register_results()
         import_types.register_imports()

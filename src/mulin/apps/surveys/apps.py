@@ -15,14 +15,17 @@ class SurveysConfig(AppConfig):
         from mulin.apps.surveys import distances, policies, results, tasks
         from mulin.apps.surveys.desk.paper_entry import redirect_scanned_questionnaire
         from mulin.apps.surveys.entry_text import describe_survey_entry
+        from mulin.apps.surveys.own_items import list_own_survey_items
         from mulin.apps.surveys.queries.results import list_survey_budget_results
         from mulin.apps.surveys.rules import yearly
         from mulin.apps.voice.desk import paper_forms
+        from mulin.core.access.own_items import register_own_items
         from mulin.core.i18n import stored_titles
         from mulin.core.publications import priorities
         from mulin.core.records import entry_text
         from mulin.core.takedowns import registry as takedowns
 
+        register_own_items("surveys", list_own_survey_items)
         policies.register_policies()
         results.register_results()
         tasks.register_tasks()

@@ -36,12 +36,15 @@ class TimebankConfig(AppConfig):
             rule_sets,
         )
         from mulin.apps.timebank.actions.book_delivery import on_book_delivery_cancelled, on_book_delivery_wanted
+        from mulin.apps.timebank.own_items import list_own_help_items
         from mulin.apps.timebank.queries import cards, helps
         from mulin.core import events
+        from mulin.core.access.own_items import register_own_items
         from mulin.core.imports.undo import handlers
         from mulin.core.notifications import appointments
         from mulin.core.people import availability, guests, search
 
+        register_own_items("timebank", list_own_help_items)
         ledger_store.register_ledger_append_only_triggers()
         results.register_results()
         policies.register_policies()

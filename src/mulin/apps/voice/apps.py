@@ -24,6 +24,7 @@ class VoiceConfig(AppConfig):
             group_posts,
             history,
             news,
+            own_items,
             petitions,
             policies,
             profile,
@@ -65,6 +66,7 @@ class VoiceConfig(AppConfig):
         for kind in (notifying.ASSESSMENT, notifying.KEPT_SAY, notifying.TAKEN_IN, notifying.ME_TOO_NEWS):
             kinds.register(kind)
         history.register_history()
+        own_items.register_own_reports()
         profile.register_profile()
         retention.register_retention()
         search.register_search()
@@ -81,7 +83,6 @@ class VoiceConfig(AppConfig):
         news.register_news()
         tasks.register_tasks()
         attention_tasks.register_attention_tasks()
-        help_calls.register_help_call_job()
         public_text_tasks.register_public_text_tasks()
         deadline_tasks.register_deadline_tasks()
         step_tasks.register_step_tasks()
@@ -98,12 +99,20 @@ class VoiceConfig(AppConfig):
 
 
 def _register_jobs() -> None:
-    from mulin.apps.voice.actions import alarms, classifier_training, dispatch_sending, overdue_notices, recordings
+    from mulin.apps.voice.actions import (
+        alarms,
+        classifier_training,
+        dispatch_sending,
+        help_calls,
+        overdue_notices,
+        recordings,
+    )
     from mulin.apps.voice.wechat import media
 
     alarms.register_alarm_job()
     classifier_training.register_training_job()
     dispatch_sending.register_dispatch_jobs()
+    help_calls.register_help_call_job()
     media.register_media_job()
     overdue_notices.register_overdue_reminder_job()
     recordings.register_audio_conversion_job()

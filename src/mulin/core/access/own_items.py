@@ -7,6 +7,10 @@ from dataclasses import dataclass
 from datetime import date, datetime
 from enum import IntEnum
 
+from django.utils.translation import pgettext
+
+from mulin.core.dates import to_local_date
+from mulin.core.i18n.date_formats import format_clock_time, format_short_date
 from mulin.core.practices.state import get_feature_switches
 from mulin.core.registry import Registry
 from mulin.core.web.pages import Request
@@ -35,6 +39,11 @@ class OwnItem:
     icon: str = ""
     day: date | None = None
 
+    @property
+    def is_waiting(self) -> bool:
+        """Whether it waits for her."""
+        return self.stage == Stage.WAITING
+
 
 OwnItemSource = Callable[[Request, datetime], Iterable[OwnItem]]
 _sources: Registry[str, OwnItemSource] = Registry()
@@ -56,3 +65,20 @@ def list_own_items(request: Request, now: datetime) -> list[OwnItem]:
     switches = get_feature_switches()
     items = [item for source in _sources.values() for item in source(request, now)]
     return sorted((item for item in items if switches.is_url_enabled(item.url, request.viewer)), key=_get_sort_key)
+
+
+def format_near_day(day: date, now: datetime) -> str:
+    """Format a day as 今天, 明天 or its date, for use in a sentence."""
+    days_ahead = (day - to_local_date(now)).days
+    near_days = {0: pgettext("in a sentence", "今天"), 1: pgettext("in a sentence", "明天")}
+    return near_days.get(days_ahead) or format_short_date(day)
+
+
+def format_appointment(at: datetime, now: datetime) -> str:
+    """Format an appointment like 明天 09:00."""
+    return f"{format_near_day(to_local_date(at), now)} {format_clock_time(at)}"
+
+
+def build_past_item(title: str, ending: str, url: str, day: date) -> OwnItem:
+    """Build the row of something that has ended, with its day and how it ended."""
+    return OwnItem(Stage.PAST, title, f"{format_short_date(day)} · {ending}", url, day=day)

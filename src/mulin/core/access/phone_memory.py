@@ -11,7 +11,7 @@ from datetime import timedelta
 from typing import Any
 
 from django.conf import settings
-from django.http import HttpResponse
+from django.http import HttpRequest, HttpResponse
 
 from mulin.core.access import sessions
 from mulin.core.access.models import Login
@@ -64,7 +64,7 @@ def set_lasting_cookie(response: HttpResponse, name: str, value: str) -> None:
     response.set_signed_cookie(name, value, salt=_SALT, max_age=COOKIE_LIFETIME, **flags)
 
 
-def read_lasting_cookie(request: Request, name: str) -> str:
+def read_lasting_cookie(request: HttpRequest, name: str) -> str:
     """Return what `set_lasting_cookie` stored, or "" if the cookie is missing or was changed."""
     return request.get_signed_cookie(name, default="", salt=_SALT) or ""
 
@@ -79,9 +79,14 @@ def remember_place(request: Request, response: HttpResponse, place: Place) -> No
         set_lasting_cookie(response, PLACE_COOKIE, innermost.path)
 
 
+def get_remembered_path(request: HttpRequest) -> str:
+    """Return the path of the remembered community or estate as it was stored, or ""; this needs no query."""
+    return read_lasting_cookie(request, PLACE_COOKIE)
+
+
 def _find_remembered_place(request: Request) -> Place | None:
     """Return the remembered community or estate as it is today, after any move or merge."""
-    path = read_lasting_cookie(request, PLACE_COOKIE)
+    path = get_remembered_path(request)
     stored_place = Place.objects.filter(path=path).first() if path else None
     return find_latest_successor(stored_place) if stored_place else None
 

@@ -16,6 +16,7 @@ from mulin.apps.nearby.models import Errand
 from mulin.apps.press.models import Article
 from mulin.apps.press.models import Kind as ArticleKind
 from mulin.apps.press.queries.articles import list_published_articles
+from mulin.apps.press.search import ARTICLE
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.search import MATTER
@@ -115,18 +116,24 @@ def search_services_at_facilities(viewer: Viewer, words: str) -> QuerySet[Errand
 
 
 def search_notices_by_subject(_viewer: Viewer, words: str) -> QuerySet[Article]:
-    """Search the published notices for a question's subjects, by any of their everyday words."""
-    subjects = parse_everyday_words(words).subjects
+    """Search the published notices for what a question is about, whatever else it says.
+
+    That is its subjects, by any of their everyday words, or without a subject its keywords.
+    """
+    question = parse_everyday_words(words)
     notices = list_published_articles(place="", now=timezone.now(), kinds=[ArticleKind.NOTICE])
-    for subject in subjects:
+    if not question.subjects:
+        keywords = " ".join(question.keywords)
+        return index.filter_by_search(notices, ARTICLE, keywords) if keywords else notices.none()
+
+    for subject in question.subjects:
         mentions = Q(pk__in=[])  # matches nothing
         for word in list_subject_words(subject):
             mentions |= Q(title__contains=word)
-            if len(word) >= SHORTEST_TELLING_WORD:
-                mentions |= Q(blocks__contains=word)
+            if len(word) >= SHORTEST_TELLING_WORD or word in question.keywords:
+                mentions |= Q(deck__contains=word) | Q(blocks__contains=word)
         notices = notices.filter(mentions)
-
-    return notices if subjects else notices.none()
+    return notices
 
 
 def search_contacts(viewer: Viewer, words: str) -> QuerySet[Contact]:

@@ -28,14 +28,17 @@ from mulin.apps.voice.desk.lost_receipts import find_lost_number_url
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.emergency_phones import build_danger_advice
 from mulin.core import gate
+from mulin.core.access.phone_memory import get_remembered_path
 from mulin.core.danger.advice import DangerAdvice
 from mulin.core.danger.reading import detect_danger
 from mulin.core.gate import Viewer
 from mulin.core.people.access_log import deduplicate_access_log
 from mulin.core.places.queries import (
+    CommunitySummary,
     find_subdistrict,
     get_community_path,
     get_current_community_code,
+    get_current_community_path,
     list_cached_communities,
 )
 from mulin.core.records.models import Thread
@@ -47,6 +50,7 @@ from mulin.engines.text.tokens import normal
 from mulin.portal.public_pages import get_thread_link
 from mulin.portal.search.answers import Answer, answer_question
 from mulin.portal.search.hits import LONGEST_SEARCH, Search, SearchHit, SectionResults, StaffSearchSection
+from mulin.portal.search.near_misses import OFFERING_SECTIONS, find_named_services, find_titles_sharing_a_word
 from mulin.portal.search.notes import NOTES
 from mulin.portal.search.pages import (
     FOR,
@@ -105,8 +109,8 @@ def _get_visitor_community_path(request: Request) -> str:
             return community.path
 
     grants = request.viewer.grants
-    path = grants[0].path if grants else getattr(request.user, "home", "")
-    return get_community_path(path) if path else ""
+    path = grants[0].path if grants else get_remembered_path(request) or request.viewer.home
+    return get_current_community_path(get_community_path(path)) if path else ""
 
 
 def _search_sources_into_result_sections(
@@ -210,7 +214,7 @@ def _fit_results_to_answer(
     """Return the results to show to a resident below the directory's answer.
 
     The more exactly the answer meets the question, the fewer sections remain. Notices on the question's subject are
-    added at the top, unless the section of articles is still there.
+    added at the top.
     """
     question = answer.question
     has_answer = bool(answer.cards)
@@ -231,15 +235,58 @@ def _fit_results_to_answer(
         excluded_codes |= {"matters", "held", "activities", "lessons"}
 
     all_results = [results for results in all_results if results.code not in excluded_codes]
+    return _put_notices_first(all_results, request, words) if question.keywords else all_results
 
-    has_articles = any(results.code == NOTICES_BY_SUBJECT.code for results in all_results)  # "articles" too
-    if question.subjects and not has_articles:
-        (notices,) = _search_sources_into_result_sections(
-            [NOTICES_BY_SUBJECT], request, words, start=0, count=RESULTS_PER_SECTION
-        )
-        if notices.hits:
-            all_results.insert(0, replace(notices, has_more=False))
-    return all_results
+
+def _put_notices_first(all_results: list[SectionResults], request: Request, words: str) -> list[SectionResults]:
+    """Put the notices on a question's subject before all else, so that 明天停水吗 finds what 停水 finds."""
+    (notices,) = _search_sources_into_result_sections(
+        [NOTICES_BY_SUBJECT], request, words, start=0, count=RESULTS_PER_SECTION
+    )
+    if not notices.hits:
+        return all_results
+
+    articles = next((results for results in all_results if results.code == notices.code), None)
+    other_results = [results for results in all_results if results is not articles]
+    if articles is None:
+        return [replace(notices, has_more=False), *other_results]
+
+    notice_urls = {hit.url for hit in notices.hits}
+    hits = [*notices.hits, *(hit for hit in articles.hits if hit.url not in notice_urls)]
+    has_more = articles.has_more or len(hits) > RESULTS_PER_SECTION
+    return [replace(articles, hits=hits[:RESULTS_PER_SECTION], has_more=has_more), *other_results]
+
+
+def _find_near_misses(
+    all_results: Sequence[SectionResults], request: Request, words: str, question: Reading
+) -> list[SectionResults]:
+    """Return the offers whose titles share a word with a question, unless it found some, or anything as typed."""
+    if any(results.words == words or results.code in OFFERING_SECTIONS for results in all_results):
+        return []
+
+    sources = [source for source in FOR_ALL if source.code in OFFERING_SECTIONS]
+
+    def search_titles(piece: str) -> list[SectionResults]:
+        results = _search_sources_into_result_sections(sources, request, piece, start=0, count=RESULTS_PER_PAGE)
+        return _keep_hits_about_the_words(results)
+
+    return find_titles_sharing_a_word(question.keywords, search_titles)
+
+
+def _complete_resident_results(
+    all_results: Sequence[SectionResults],
+    answer: Answer,
+    request: Request,
+    search: Search,
+    community: CommunitySummary | None,
+) -> list[SectionResults]:
+    """Fit the results to the directory's answer and, unless that is what was asked for, add what else she may mean."""
+    results = _fit_results_to_answer(all_results, answer, request, search.words)
+    if answer.is_direct:
+        return results
+
+    near_misses = _find_near_misses(results, request, search.words, answer.question)
+    return [*results, *near_misses, *find_named_services(search, community)]
 
 
 def _find_danger_advice(words: str, home: str) -> DangerAdvice | None:
@@ -400,7 +447,9 @@ def show_search_results(request: Request) -> HttpResponse:
         community_path = community.path if community else ""
         if not is_staff:
             answer = _find_answer(viewer, words, question, home=community_path, has_results=bool(results))
-            results = _fit_results_to_answer(results, answer, request, words)
+            results = _complete_resident_results(results, answer, request, search, community)
+            if all(section.words != words_last_tried for section in results):
+                words_last_tried = words  # the retry found none of them
         elif _does_staff_search_need_answer(question, has_results=bool(results)):
             answer = _find_answer(viewer, words, question, home=community_path, has_results=bool(results))
 

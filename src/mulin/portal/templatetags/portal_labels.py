@@ -5,10 +5,12 @@ from __future__ import annotations
 from datetime import date
 
 from django import template
+from django.utils import dateformat
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core.i18n.date_formats import format_month
+from mulin.core.i18n.language import is_english_active
 from mulin.core.laws import Provision
 from mulin.portal.templatetags.mulin import day
 
@@ -39,3 +41,14 @@ def month_or_today(event_day: date, today: date) -> str:
     if event_day == today:
         return _("今天")
     return format_month(event_day)
+
+
+@register.filter
+def day_badge(notice_day: date, today: date) -> str:
+    """Give a coming day in a word: today, tomorrow, its weekday within a week, or else its date."""
+    days_ahead = (notice_day - today).days
+    if days_ahead >= 7:
+        return dateformat.format(notice_day, "j M" if is_english_active() else "n/j")
+
+    near_days = {0: _("今天"), 1: _("明天")}
+    return near_days.get(days_ahead) or dateformat.format(notice_day, "D").replace("星期", "周")

@@ -49,14 +49,21 @@ def _serialize_receipt(number: str, receipt: SignUpReceipt) -> str:
     return f"{number}\n{receipt.code}\n{canon.normalize_typed_code(receipt.secret)}"
 
 
+def is_receipt_of_sign_up(receipt: SignUpReceipt, sign_up: SignUp) -> bool:
+    """Return whether a receipt belongs to a sign-up, under the server's current key or a former one."""
+    if receipt.code != sign_up.code:
+        return False
+    macs = tokens.compute_macs_for_all_keys(_MAC, _serialize_receipt(sign_up.activity.number, receipt))
+    return any(constant_time_compare(sign_up.secret_mac, mac) for mac in macs)
+
+
 def find_sign_up_by_receipt(number: str, receipt: SignUpReceipt) -> SignUp | None:
-    """Return the sign-up that matches a receipt, under the server's current key or a former one."""
-    candidates = SignUp.objects.filter(activity__thread__number=number, code=receipt.code).exclude(secret_mac="")
-    sign_up = candidates.select_related("occasion__room").first()
-    macs = tokens.compute_macs_for_all_keys(_MAC, _serialize_receipt(number, receipt))
-    if sign_up and any(constant_time_compare(sign_up.secret_mac, mac) for mac in macs):
-        return sign_up
-    return None
+    """Return the sign-up that matches a receipt, for one activity or, with an empty number, for any."""
+    candidates = SignUp.objects.filter(code=receipt.code).exclude(secret_mac="")
+    if number:
+        candidates = candidates.filter(activity__thread__number=number)
+    candidates = candidates.select_related("occasion__room", "activity__thread")
+    return next((sign_up for sign_up in candidates if is_receipt_of_sign_up(receipt, sign_up)), None)
 
 
 def choose_sign_up_state(locked: ActivityTransaction, shift: Occasion | None) -> str:

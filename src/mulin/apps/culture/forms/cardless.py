@@ -39,6 +39,18 @@ class CardlessForm(ActivityActionForm):
         help_text=gettext_lazy("例如“3 幢 201”；非本社区居民请填写所住小区或村"),
     )
     phone = PhoneField(required=True, autocomplete="tel")
+    _last_phone = ""
+
+    def offer_last_phone(self, phone: str) -> None:
+        """Let an empty field mean the telephone that this phone remembers, of which only the end is shown."""
+        if phone:
+            self._last_phone = phone
+            self.fields["phone"].required = False
+            self.fields["phone"].help_text = _("不填就用上次留的电话，尾号%(digits)s") % {"digits": phone[-4:]}
+
+    def clean_phone(self) -> str:
+        """Return the typed telephone, or else the remembered one."""
+        return str(self.cleaned_data["phone"] or self._last_phone)
 
     def clean_name(self) -> str:
         """Validate the name and show a refusal as an error of this field."""

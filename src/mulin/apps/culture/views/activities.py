@@ -25,6 +25,7 @@ from mulin.apps.culture.rules.codes import parse_sign_up_code
 from mulin.apps.culture.rules.money import KINDS as MONEY_KINDS
 from mulin.apps.culture.views import cardless
 from mulin.apps.culture.views.page_actions import build_activity_buttons, build_sign_up_actions
+from mulin.apps.culture.views.receipt_cookie import read_receipt_cookie
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
@@ -236,7 +237,7 @@ def _build_activity_page_context(
         "rule": formatting.describe_lottery_rules(),
         "method": formatting.describe_lottery_algorithm(),
         "learnt": _can_request_certificate(details, request.viewer),
-        "has_receipt": bool(cardless.read_receipt_cookie(request, number)),
+        "has_receipt": bool(read_receipt_cookie(request, number)),
     }
 
 

@@ -25,43 +25,23 @@ from mulin.apps.culture.queries import activities, cardless_review
 from mulin.apps.culture.queries.activities import ActivityDetails
 from mulin.apps.culture.rules import formatting
 from mulin.apps.culture.rules.codes import parse_sign_up_code
-from mulin.core.access import rate_limits
+from mulin.apps.culture.views.receipt_cookie import keep_receipts, read_receipt_cookie
+from mulin.core.access import phone_memory, rate_limits
 from mulin.core.places.queries import choose_duty_phone
-from mulin.core.refusals import require
+from mulin.core.refusals import Refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import Action, get_posted_action, serve_button
 
-COOKIE = "sign_up_receipts"
-COOKIE_LIFETIME = timedelta(days=180)
-MAX_RECEIPTS = 8
 HOUR = timedelta(hours=1)
 SIGN_UPS_AN_HOUR = 60  # from one network address; a hall full of neighbours shares one
 TRIES = 10  # wrong secrets in an hour, for one code from one address
 TRIES_PER_ADDRESS = 100  # wrong secrets in an hour, from one address
 
 
-def read_receipt_cookie(request: Request, number: str) -> list[SignUpReceipt]:
-    """Return the sign-up receipts that this browser keeps for an activity, the latest first."""
-    cookie = request.get_signed_cookie(f"{COOKIE}_{number}", default="") or ""
-    # The cookie holds "code.secret" for each receipt, joined by "_".
-    return [SignUpReceipt(*serialized.split(".")) for serialized in cookie.split("_") if serialized]
-
-
 def _redirect_setting_receipt_cookie(request: Request, number: str, receipts: Sequence[SignUpReceipt]) -> HttpResponse:
     response = redirect("culture:receipt", number)
-    name = f"{COOKIE}_{number}"
-    # A part's cookie is read under the part's URL, and also under the festival's when a shift is booked there. Its
-    # path therefore covers all activities, and its name says which activity it belongs to.
-    path = reverse("culture:activities")
-
-    latest_receipts = list(dict.fromkeys(receipts))[:MAX_RECEIPTS]
-    if value := "_".join(".".join(receipt) for receipt in latest_receipts):
-        flags: dict[str, Any] = {"httponly": True, "samesite": "Lax", "secure": request.is_secure()}
-        response.set_signed_cookie(name, value, max_age=COOKIE_LIFETIME, path=path, **flags)
-    else:
-        response.delete_cookie(name, path=path)
-
+    keep_receipts(request, response, number, receipts)
     return response
 
 
@@ -90,6 +70,7 @@ def build_cardless_form_context(
 
     # `file` is the activity that the form is for, and `runs=False` says that the viewer does not act as its organiser.
     form = form_class(*data, auto_id=f"{prefix}-%s", file=details, viewer=request.viewer, runs=False)
+    form.offer_last_phone(phone_memory.get_remembered_telephone(request))
     return {
         "form": form,
         "url": reverse(url_name, args=[details.row.number]),
@@ -126,7 +107,9 @@ def _serve_cardless_form(request: Request, number: str, *, helping: bool) -> Htt
             booked_number = arguments["number"]
             receipt = cardless.sign_up_without_card(by=request.viewer, now=details.now, **arguments)
             receipts = [receipt, *read_receipt_cookie(request, booked_number)]
-            return _redirect_setting_receipt_cookie(request, booked_number, receipts)
+            response = _redirect_setting_receipt_cookie(request, booked_number, receipts)
+            phone_memory.remember_telephone(request, response, arguments["phone"])
+            return response
 
     return render(
         request, "culture/join.html", {"row": details.row, "offer": offer}, status=get_form_status_code(request)
@@ -145,33 +128,31 @@ def submit_cardless_shift(request: Request, number: str) -> HttpResponse:
     return _serve_cardless_form(request, number, helping=True)
 
 
-def _authenticate_receipt(request: Request, details: ActivityDetails, typed: dict[str, str]) -> SignUpReceipt:
-    """Check a typed code and secret under a rate limit, and return the receipt.
+def open_sign_up_by_receipt(request: Request, *, code: str, secret: str, number: str = "") -> HttpResponse:
+    """Check a typed code and secret under a rate limit, keep the receipt in this browser and lead to it.
 
-    Every wrong pair gets the same answer, so that nobody learns which codes have a receipt.
+    Without an activity's `number`, the secret tells which of the sign-ups with that code is meant. Every wrong pair
+    gets the same answer, so that nobody learns which codes have a receipt.
     """
-    number = details.row.number
     address = rate_limits.get_client_ip(request)
-    secret = canon.normalize_typed_code(typed["secret"])
-    receipt = SignUpReceipt(parse_sign_up_code(typed["code"]), f"{secret[:4]}-{secret[4:]}")
+    plain_secret = canon.normalize_typed_code(secret)
+    receipt = SignUpReceipt(parse_sign_up_code(code), f"{plain_secret[:4]}-{plain_secret[4:]}")
 
-    limits_by_bucket = {
-        f"receipt:{address} {number} {receipt.code}": TRIES,
-        f"receipt-from:{address}": TRIES_PER_ADDRESS,
-    }
+    limits_by_bucket = {f"receipt:{address} {receipt.code}": TRIES, f"receipt-from:{address}": TRIES_PER_ADDRESS}
     for bucket, limit in limits_by_bucket.items():
-        allowed = rate_limits.consume_rate_limit_attempt(bucket, limit=limit, window=HOUR, now=details.now)
+        allowed = rate_limits.consume_rate_limit_attempt(bucket, limit=limit, window=HOUR, now=timezone.now())
         require(allowed, _("尝试次数过多，请一小时后再试，或致电社区。"))
 
-    require(
-        cardless.find_sign_up_by_receipt(number, receipt),
-        _("报名号或查询码不正确。请对照回执重新输入，或致电社区。"),
-    )
+    sign_up = cardless.find_sign_up_by_receipt(number, receipt)
+    if sign_up is None:
+        raise Refusal(_("报名号或查询码不正确。请对照回执重新输入，或致电社区。"))
     for bucket in limits_by_bucket:
         # Only wrong attempts count towards the limit.
         rate_limits.refund_rate_limit_attempt(bucket)
 
-    return receipt
+    found_number = sign_up.activity.number
+    receipts = [receipt, *read_receipt_cookie(request, found_number)]
+    return _redirect_setting_receipt_cookie(request, found_number, receipts)
 
 
 def _build_receipt_buttons(
@@ -232,8 +213,7 @@ def show_sign_up_receipts(request: Request, number: str) -> HttpResponse:
     form = ReceiptForm(request.POST if request.method == "POST" else None)
     if form.is_valid():
         with refusal_as_form_error(form):
-            receipt = _authenticate_receipt(request, details, form.cleaned_data)
-            return _redirect_setting_receipt_cookie(request, number, [receipt, *kept_receipts])
+            return open_sign_up_by_receipt(request, number=number, **form.cleaned_data)
 
     receipts = _build_receipt_rows(details, number, kept_receipts)
     activity = details.row

@@ -6,16 +6,13 @@ from collections.abc import Iterable
 from datetime import date, datetime
 
 from django.db.models import Exists, Q, QuerySet
-from django.utils.translation import gettext as _
 
-from mulin.apps.voice.models import Matter, NextStep
+from mulin.apps.voice.models import NextStep
 from mulin.apps.voice.rules.next_steps import Act, Party
-from mulin.apps.voice.rules.state import Phase
 from mulin.core.access.models import RoleGrant
-from mulin.core.dates import to_deadline_day, to_local_date
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind
-from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.places.queries import is_community_alone
 
 OWN_PARTIES: dict[str, Party] = {GroupKind.COMMITTEE: Party.COMMUNITY, GroupKind.OFFICE: Party.OFFICE}
@@ -81,43 +78,3 @@ def choose_working_step(steps: Iterable[NextStep], now: datetime) -> NextStep | 
     steps = [step for step in steps if step.act not in _ACTS_BESIDE_THE_WORK]
     work = [step for step in steps if step.act != Act.DECIDE]  # on a danger, it goes on during that decision
     return choose_leading_step(work or steps, now)
-
-
-def _get_resident_sentence(matter: Matter, step: NextStep) -> str:
-    if step.act == Act.HANDLE and matter.phase == Phase.PROMISED:
-        act = Act.DELIVER
-    elif step.act == Act.HANDLE and matter.phase == Phase.PLANNED:
-        act = Act.MILESTONE
-    else:
-        act = Act(step.act)
-
-    if act is Act.EVALUATE and matter.phase == Phase.EXPLAINED:
-        return _("%(unit)s答复无法办理，正在请反映人评价。")
-    return {
-        Act.ASSIGN: _("%(unit)s正在安排办理单位，期限是%(day)s。"),
-        Act.REASSIGN: _("正在另找办理单位，期限是%(day)s。"),
-        Act.ACCEPT: _("已交给%(unit)s，请其在%(day)s前答复。"),
-        Act.PROMISE: _("%(unit)s已接单，%(day)s前答复何时办好。"),
-        Act.DELIVER: _("%(unit)s正在办理，承诺%(day)s前办好。"),
-        Act.MILESTONE: _("%(unit)s已列入计划，%(day)s前完成下一步。"),
-        Act.MEET: _("这件事将提交会议讨论。"),
-        Act.EVALUATE: _("%(unit)s说已办好，正在请反映人评价。"),
-        Act.DECIDE: _("反映人已撤回，社区正在确认是否继续办理。"),
-    }.get(act) or _("%(unit)s正在办理，%(day)s前答复。")
-
-
-def describe_step_to_residents(matter: Matter, steps: Iterable[NextStep], now: datetime) -> str:
-    """Return who does what by when, as one sentence; "" for a matter that has ended."""
-    step = choose_working_step(steps, now)
-    if step is None:
-        return ""
-
-    # Staff owe an urgent assignment at once, but residents were given the matter's deadline.
-    due = matter.due_at if step.act in {Act.ASSIGN, Act.REASSIGN} else step.due_at
-    unit = step.unit if step.unit and step.act != Act.REASSIGN else matter.holder
-    facts = {"unit": unit.title, "day": format_short_date(to_deadline_day(due)) if due else ""}
-
-    is_overdue = due is not None and due <= now and step.act not in {Act.MEET, Act.EVALUATE, Act.DECIDE}
-    if is_overdue:
-        return _("%(unit)s应在%(day)s前办理，现已逾期。") % facts
-    return _get_resident_sentence(matter, step) % facts

@@ -43,8 +43,6 @@ MOBILE_NUMBER_DIGITS = 11  # digits of a number; a country code may stand before
 MAX_BATCH_SIZE = 200  # slips of one print run
 MAX_NUMBERS_IN_URL = 80  # voices whose numbers fit into one address
 _MAX_SPLITTABLE_VOICES = 100
-_MAX_RECENT_VOICES = 5
-TITLE_COLUMNS = ("thread__number", "thread__title")
 SPLIT_FORM_COLUMNS = ("thread__number", "words__text", *list_title_columns("place"))
 PROBLEM_PLACE_PATH = Coalesce("spot__path", "place_path")  # where it is, else where the speaker lives
 
@@ -484,24 +482,6 @@ def list_open_call_requests(viewer: Viewer) -> QuerySet[CallRequest]:
     # Nobody is left to ring in a matter that is held back or has ended as withdrawn.
     requests = requests.filter(matter__ends_at=None).exclude(matter__outcome=Outcome.WITHDRAWN)
     return requests.select_related("matter__thread", "unit").order_by("asked_at")
-
-
-@cache
-def _get_recent_voices_queryset() -> QuerySet[Voice]:
-    """Return the base queryset of recent voices, built once because of its subqueries; only copies are run."""
-    voices = Voice.objects.exclude(state__in=Voice.GONE)
-    voices = voices.select_related("thread", "petition").only("recorded_at", "state", "petition__stage", *TITLE_COLUMNS)
-    return voices.annotate(
-        to_judge=Exists(_list_voice_links_awaiting_evaluation().filter(voice=OuterRef("pk")))
-    ).order_by("-recorded_at", "-pk")
-
-
-def list_recent_person_voices(person: str) -> list[Voice]:
-    """Return a resident's last five voices, with only their number, title, time and state.
-
-    `to_judge` means that the voice's matter awaits this resident's evaluation.
-    """
-    return list(_get_recent_voices_queryset().filter(speaker__uuid=person)[:_MAX_RECENT_VOICES])
 
 
 def _list_voice_links_awaiting_evaluation() -> QuerySet[VoiceLink]:

@@ -18,6 +18,7 @@ from django.utils import timezone
 from django.utils.functional import SimpleLazyObject
 
 from mulin.apps.voice.models import Voice
+from mulin.apps.voice.queries.own_reports import list_own_voices
 from mulin.apps.voice.queries.receipt_tags import compute_receipt_tag, is_tag_valid
 from mulin.core.access.phone_memory import COOKIE_LIFETIME, is_counter_browser, is_signed_in_for_work
 from mulin.core.access.viewers import RECEIPTS_SESSION_KEY
@@ -91,6 +92,14 @@ def build_phone_viewer(request: Request) -> Viewer:
     """
     remembered = {voice.thread.number for voice in list_remembered_voices(request)}
     return request.viewer.with_slips(request.viewer.slips | remembered)
+
+
+def list_visitor_voices(request: Request) -> list[Voice]:
+    """Return the latest reports of the signed-in resident and of this phone."""
+    viewer = build_phone_viewer(request)
+    if is_signed_in_for_work(request):  # a worker's browser holds the receipts of residents who came to the counter
+        viewer = viewer.with_slips(frozenset())
+    return list_own_voices(viewer)
 
 
 def _drop_receipts_from_session(request: Request, numbers: frozenset[str]) -> None:

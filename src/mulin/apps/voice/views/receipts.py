@@ -16,7 +16,6 @@ from datetime import timedelta
 from django.contrib import messages
 from django.http import HttpResponse
 from django.shortcuts import redirect, render
-from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
@@ -31,10 +30,10 @@ from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.lost_receipts import find_reentered_voice
 from mulin.apps.voice.views.lost_receipts import render_lost_number
 from mulin.apps.voice.views.own_page import ReportForms, render_own_page
-from mulin.apps.voice.views.own_reports import render_own_report_list
 from mulin.apps.voice.views.rate_limit import reject_over_daily_limit
 from mulin.apps.voice.views.receipt_session import (
     build_phone_viewer,
+    list_visitor_voices,
     remember_receipt_in_session,
 )
 from mulin.core import gate
@@ -62,7 +61,7 @@ def show_new_receipt(request: Request, number: str) -> HttpResponse:
 
 @declare_page_access(everybody=True, post=True)
 def enter_receipt_secret(request: Request) -> HttpResponse:
-    """List own reports and ask for a receipt's secret; a QR code's number alone shows that report's progress."""
+    """Ask for a receipt's secret, or lead to her reports; a QR code's number alone shows that report's progress."""
     scanned = _find_scanned_voice(request) if request.method != "POST" else None
     if scanned:
         if gate.has_permission(request.viewer, "own", scanned):
@@ -72,6 +71,9 @@ def enter_receipt_secret(request: Request) -> HttpResponse:
     if explanation := _explain_lost_receipt(request):
         return explanation
 
+    if request.method != "POST" and "number" not in request.GET and list_visitor_voices(request):
+        return redirect("mine")
+
     form = ReceiptForm(request.POST or None, initial={"number": request.GET.get("number", "")})
     status = 200
     if request.method == "POST":
@@ -80,7 +82,7 @@ def enter_receipt_secret(request: Request) -> HttpResponse:
             number = _check_receipt_credentials(request, form)
             if number is not None:
                 return redirect("voice:slip", number=number)
-    return render_own_report_list(request, form, status=status)
+    return render(request, "voice/slip_door.html", {"form": form}, status=status)
 
 
 def _explain_lost_receipt(request: Request) -> HttpResponse | None:
@@ -163,14 +165,6 @@ def _get_evaluation_channel(viewer: Viewer, voice: Voice) -> str:
     return Evaluation.How.CARD if by_card else Evaluation.How.SLIP
 
 
-def _redirect_to_evaluation_card(request: Request, number: str) -> HttpResponse:
-    """Redirect to the card on which the speaker rated, in the list or on the report's own page."""
-    is_asked_about_danger = Voice.objects.filter(thread__number=number, danger_question=Voice.DangerQuestion.ASKED)
-    if request.POST.get("back") == "list" and not is_asked_about_danger.exists():
-        return redirect(reverse("voice:slip_door") + f"#report-{number}")
-    return redirect("voice:slip", number=number)
-
-
 @declare_page_access(everybody=True, post=True)
 def submit_own_evaluation(request: Request, number: str) -> HttpResponse:
     """Record the evaluation (请您评一评) that a speaker submits with a receipt or card."""
@@ -193,7 +187,7 @@ def submit_own_evaluation(request: Request, number: str) -> HttpResponse:
                 now=timezone.now(),
                 key=data["key"],
             )
-            return _redirect_to_evaluation_card(request, number)
+            return redirect("voice:slip", number=number)
     return render_own_page(request, voice, ReportForms(evaluation=form), status=get_form_status_code(request))
 
 
@@ -205,7 +199,7 @@ def take_back_own_evaluation(request: Request, number: str) -> HttpResponse:
     if form.is_valid():
         with refusal_as_message(request):
             second_thoughts.undo_own_evaluation(voice=number, by=viewer, now=timezone.now(), **form.cleaned_data)
-    return _redirect_to_evaluation_card(request, number)
+    return redirect("voice:slip", number=number)
 
 
 @declare_page_access(everybody=True, post=True)
@@ -236,7 +230,7 @@ def add_to_own_evaluation(request: Request, number: str) -> HttpResponse:
             voice.refresh_from_db(fields=["danger"])
             if voice.danger:
                 return redirect("voice:slip", number=number)  # that page says whom to ring
-            return _redirect_to_evaluation_card(request, number)
+            return redirect("voice:slip", number=number)
     return render_own_page(request, voice, ReportForms(after_evaluation=form), status=get_form_status_code(request))
 
 
