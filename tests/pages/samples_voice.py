@@ -346,6 +346,8 @@ page("voice:route_end", lambda: {"route": Route.objects.earliest("pk").uuid}, si
 page("reports:topics", sign_in=as_office, desk=True)
 page("reports:topic", lambda: {"name": Topic.objects.get().uuid}, sign_in=as_office, desk=True)
 page("voice:categories", sign_in=as_office, desk=True)
+page("voice:new_kind", sign_in=as_office, desk=True)
+page("voice:kind", lambda: {"code": "drain"}, sign_in=as_office, desk=True)
 page("voice:new_category", sign_in=as_office, desk=True)
 page("voice:category", lambda: {"code": "parking"}, sign_in=as_office, desk=True)
 page("voice:said", waiting, prepare=partial(with_slip, "waiting"))

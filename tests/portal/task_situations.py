@@ -28,6 +28,7 @@ from mulin.apps.timebank.models import RuleSet
 from mulin.apps.voice.actions import (
     alarms,
     assistance,
+    categories,
     danger_question,
     deadlines,
     evaluations,
@@ -183,6 +184,13 @@ def assign_danger(scene: Scene) -> None:
     open_matter(scene)
     Matter.objects.update(klass="danger")
     derive_consequences(Matter.objects.get(), by=scene.worker, now=scene.now)
+
+
+def assign_job_in_flat(scene: Scene) -> None:
+    number = open_matter(scene)
+    categories.recategorise_matter(
+        number=number, category="shared", in_home=True, reason="在家里", by=scene.worker, now=scene.now
+    )
 
 
 def assign_to_committee(scene: Scene) -> None:

@@ -259,6 +259,7 @@ CASES = {
     "upkeep.key": Case("", Step(recovery_key=read_paper_key), then=situations.keep_key_half_a_year),
     "upkeep.locked_disk": Case("", Step(recovery_key=read_paper_key), then=situations.choose_disk_without_key),
     "upkeep.night": Case("", then=situations.fail_the_backup, ends_by="the next run of the job that succeeds"),
+    "voice.arrange_visit": Case("", Step(), then=situations.assign_job_in_flat),
     "voice.assign": Case("apps.voice:who_may_open_link_and_merge_matters", Step()),
     "voice.assist": Case("", Step(done="on"), then=situations.ask_second_unit),
     "voice.call": Case("apps.voice:who_may_answer_a_matter", Step()),

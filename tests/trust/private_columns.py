@@ -147,7 +147,7 @@ OPEN = {
         f"voice.Matter.{column}": "a matter's texts are public"
         for column in ("title", "description", "where", "milestone")
     },
-    **{f"voice.Matter.{column}": "a code" for column in ("category", "klass", "phase", "outcome")},
+    **{f"voice.Matter.{column}": "a code" for column in ("category", "problem_kind", "klass", "phase", "outcome")},
     "voice.Matter.handover": "a reference",
     "voice.Matter.merged_into": "a reference",
     "voice.Voice.danger": "a code, emptied with the words",

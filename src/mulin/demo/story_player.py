@@ -10,6 +10,7 @@ from mulin.apps.voice.actions.intake import ANONYMOUS, Speaker
 from mulin.apps.voice.actions.location import parse_problem_location
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries import categories
+from mulin.apps.voice.queries.kinds import suggest_kinds
 from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.core.gate import ANONYMOUS as PASSER_BY
 from mulin.core.gate import Viewer
@@ -122,6 +123,7 @@ class StoryPlayer(StorySteps):
         suggestions = categories.suggest_categories(story.first.words)
         suggested_code = next((suggestion.code for suggestion in suggestions), "")
 
+        fitting_kinds = (kind.code for kind in suggest_kinds(story.title) if kind.category == category_code)
         matter = matters.open_matter(
             number=self.number,
             title=story.title,
@@ -129,6 +131,7 @@ class StoryPlayer(StorySteps):
             where=story.first.where,
             dispatch_text=remove_personal_details(story.first.words.strip(), names=[story.first.speaker]),
             category=category_code,
+            problem_kind=next(fitting_kinds, ""),
             suggested=suggested_code,
             klass=story.klass,
             by=self._get_worker(),

@@ -300,6 +300,7 @@ def test_who_may_set_urgency_and_handle_later_words(s: Scene) -> None:
     {
         matters.open_matter: OPENER,
         matters.edit_matter_text: OPENER,
+        matters.record_visit_arranged: OPENER,
         matters.edit_dispatch_texts: OPENER,
         withheld_texts.confirm_withheld_text_read: OPENER,
         matters.assign_matter_to_unit: OPENER,
@@ -323,7 +324,8 @@ def test_who_may_open_link_and_merge_matters(s: Scene) -> None:
     do(matters.assign_matter_to_unit, number=number, unit=s.world.property)
     s.party("unit", s.world.unit)
     do(withheld_texts.confirm_withheld_text_read, number=number, seen="")
-    do(categories.recategorise_matter, number=number, category="other", reason="分错了")
+    do(categories.recategorise_matter, number=number, category="other", in_home=True, reason="分错了")
+    do(matters.record_visit_arranged, number=number)
 
     second_number = record_voice_with_parties(s, s.world.li)
     do(linking.lock_voices_to_link_together, matter.thread.voice, together=[second_number])
@@ -532,6 +534,7 @@ def test_who_may_evaluate_a_matter(s: Scene) -> None:
         routes.add_assignment_route: "rules.set",
         routes.end_assignment_route: "rules.set",
         categories.create_or_reword_category: "rules.set anywhere",
+        categories.create_or_reword_kind: "rules.set anywhere",
         categories.activate_classifier_version: "system.run anywhere",
     }
 )
@@ -566,6 +569,8 @@ def test_who_may_handle_petitions_and_set_local_rules(s: Scene) -> None:
     do(routes.end_assignment_route, route=route)
 
     do(categories.create_or_reword_category, code="pets", name="养犬", name_en="Dogs", words="狗", order=99)
+    kind = {"name": "犬只扰民", "name_en": "Dogs", "words": "狗", "is_private": False, "in_use": True}
+    do(categories.create_or_reword_kind, code="", category="shared", **kind)
     Learnt.objects.create(version=1, made_at=s.now, examples=20, last_decision=0, sha256="", data=b"")
     do(categories.activate_classifier_version, version=1, by=s.steward)
 

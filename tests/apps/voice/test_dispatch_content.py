@@ -82,7 +82,7 @@ def test_the_unit_reads_her_words_without_names_doors_and_telephones(world: Worl
     assert worker.main.xpath(".//blockquote//del/text()") == [world.li.name, "201", "王桂芳", "13800001111"]
     worker.press("受理")
 
-    assert Matter.objects.get().title == "北门进来右手边车棚旁的那盏路灯不亮了"
+    assert Matter.objects.get().title == "桂花新村社区 路灯不亮"
     assert read_text(number) == "书记您好！北门进来右手边车棚旁的那盏路灯不亮了，某居民昨晚摔了一跤。"
     assert "某居民昨晚摔了一跤" in read_as_unit(world, number)
     assert "摔了一跤" not in Client().get(f"/t/{number}/").text
@@ -142,13 +142,13 @@ def test_between_two_buildings_of_one_number_the_worker_is_asked(world: World) -
 def test_words_that_are_not_filled_in_take_one_more_press(world: World, words: str, more: Any, reason: str) -> None:
     worker, number = open_form(world, words, **more)
 
-    assert read_fields(worker, "title", "dispatch_text") == ["", ""]
+    assert read_fields(worker, "dispatch_text") == [""]
     assert "单元" not in read_fields(worker, "where")[0]
     assert reason in worker.main.text_content()
 
     follow_link(worker, "填入原话")
     worker.press("受理")
-    assert (Matter.objects.get().title, read_text(number)) == (words, words)
+    assert read_text(number) == words
 
 
 def test_the_words_of_the_units_own_employee_are_not_filled_in(world: World) -> None:
@@ -156,7 +156,7 @@ def test_the_words_of_the_units_own_employee_are_not_filled_in(world: World) -> 
 
     worker, _number = open_form(world, "电梯半年没有检修了")
 
-    assert read_fields(worker, "title", "dispatch_text") == ["", ""]
+    assert read_fields(worker, "dispatch_text") == [""]
 
 
 def test_the_worker_does_without_words_and_photo(world: World) -> None:
@@ -176,7 +176,7 @@ def test_a_confidential_callers_words_cannot_be_filled_in(world: World) -> None:
 
     worker.open(f"/desk/voice/{number}/?do=open&words=use")
 
-    assert read_fields(worker, "title", "dispatch_text", "where") == ["", "", ""]
+    assert read_fields(worker, "title", "dispatch_text", "where") == ["桂花新村社区 公共空间被占用", "", ""]
     assert "该诉求须保密" in worker.main.text_content()
     assert not worker.main.xpath(".//a[contains(@href, 'words=use')]")
 

@@ -168,16 +168,16 @@ def test_a_worker_accepts_a_plain_report_in_two_presses(world: World) -> None:
     worker = start_as_worker(world)
 
     worker.follow(number)
-    assert "按分工表，“楼道与公共设施”由桂花新村物业承办；" in worker.main.text_content()
+    assert "按分工表由桂花新村物业承办；" in worker.main.text_content()
     worker.press("受理")
 
     matter = Matter.objects.get()
     assert worker.presses == 2
-    assert (matter.title, matter.description, matter.klass) == ("3幢某户门口的楼道灯又不亮了", "", "ordinary")
+    assert (matter.title, matter.description, matter.klass) == ("3 幢 楼道灯不亮", "", "ordinary")
     assert (matter.phase, matter.holder) == ("asked", world.property)
 
 
-def test_the_title_of_a_long_letter_is_its_first_clause(world: World) -> None:
+def test_the_title_of_a_long_letter_names_its_category(world: World) -> None:
     letter = "交房两年还办不下房产证，我们找过开发商很多次。" * 9 + "楼道灯也不亮。"
     number = record_sample_voice(world, letter).voice.thread.number
     worker = start_as_worker(world)
@@ -185,7 +185,7 @@ def test_the_title_of_a_long_letter_is_its_first_clause(world: World) -> None:
     worker.follow(number)
 
     title_field = worker.main.xpath(".//input[@name='title']")[0]
-    assert title_field.value == "交房两年还办不下房产证"
+    assert title_field.value == "桂花新村社区 拆迁安置问题"
 
 
 def test_a_smell_of_gas_is_proposed_as_urgent(world: World) -> None:
@@ -196,7 +196,7 @@ def test_a_smell_of_gas_is_proposed_as_urgent(world: World) -> None:
     worker.press("受理")
 
     assert Matter.objects.values_list("title", "klass", "category").get() == (
-        "12幢楼道里煤气味很重",
+        "12幢 燃气问题",
         "danger",
         "utilities",
     )
@@ -208,7 +208,7 @@ def test_the_title_of_a_personal_matter_names_no_building(world: World) -> None:
 
     worker.follow(number)
 
-    assert worker.main.xpath(".//input[@name='title']/@value") == ["养老与帮扶问题"]
+    assert worker.main.xpath(".//input[@name='title']/@value") == ["桂花新村社区 住户家中的事"]
 
 
 def test_before_any_unit_exists_the_page_says_what_comes_first(world: World) -> None:

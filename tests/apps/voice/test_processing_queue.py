@@ -28,7 +28,7 @@ def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
     assert f'href="/desk/voice/{first_number}/?back=next"' in worker.get("/desk/voices/").text
     fields = {"title": "楼道照明维修", "category": "shared", "klass": "ordinary", "ask": "routed", "back": "next"}
 
-    refused_response = worker.post(f"/desk/voice/{first_number}/open/", {**fields, "category": ""})
+    refused_response = worker.post(f"/desk/voice/{first_number}/open/", {**fields, "klass": ""})
     assert 'name="back" value="next"' in refused_response.text
 
     next_page = worker.post(f"/desk/voice/{first_number}/open/", fields, follow=True)
@@ -48,14 +48,14 @@ def test_each_step_opens_the_next_voice_and_one_can_be_skipped() -> None:
     assert blank_response.context["form"]["text"].label == "答复内容（不公开）"
 
 
-def test_the_public_title_is_her_first_clause_unless_that_points_at_somebody() -> None:
+def test_the_public_title_has_none_of_her_words_and_points_at_nobody() -> None:
     world = build_world()
     worker = signed_in("gh-worker", "worker", world.gh)
     titles = {
-        "我们楼下的垃圾没人收": "我们楼下的垃圾没人收",
-        "儿子拿走存折还动手打人，别让他知道": "",  # a victim's words
-        "3幢二单元的狗天天半夜叫，太吵了": "狗天天半夜叫，太吵了",  # without the building of a quarrel
-        "我住3幢，菜场的路灯坏了": "菜场的路灯坏了",  # without 3幢, which is the speaker's home
+        "我们楼下的垃圾没人收": "桂花新村社区 垃圾未清运",
+        "儿子拿走存折还动手打人，别让他知道": "桂花新村社区 治安与安全问题",  # a victim's words
+        "3幢二单元的狗天天半夜叫，太吵了": "桂花新村社区 住户家中的事",  # without the building of a quarrel
+        "我住3幢，菜场的路灯坏了": "桂花新村社区 路灯不亮",  # without 3幢, which is the speaker's home
     }
     for words, title in titles.items():
         receipt = intake.record_voice(
@@ -75,7 +75,7 @@ def test_the_public_location_is_prefilled_only_with_the_name_of_a_known_place() 
     for text, public_location in cases:
         where = location.parse_problem_location(text, home=world.door)
         slip = intake.record_voice(
-            by=world.worker, now=later(), words="请来看看", channel="counter", place=world.door, where=where
+            by=world.worker, now=later(), words="灯坏了", channel="counter", place=world.door, where=where
         )
         page = worker.get(f"/desk/voice/{slip.voice.thread.number}/?do=open")
         assert page.context["form"]["where"].value() == public_location, text

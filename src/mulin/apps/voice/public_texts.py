@@ -49,7 +49,8 @@ def register_public_texts() -> None:
             # A take-down leaves these alone. The first two are private, and the others hold codes.
             untouched=(
                 *("voice.Voice", "voice.CallRequest"),
-                *("voice.Matter.category", "voice.Decision", "voice.Dispatch", "voice.NextStep"),
+                *("voice.Matter.category", "voice.Matter.problem_kind"),
+                *("voice.Decision", "voice.Dispatch", "voice.NextStep"),
             ),
             quotes=_list_quoted_voices,
             # Called during a take-down for copies of the texts outside the thread. Here those are the open forms.

@@ -8,24 +8,37 @@ from datetime import date, datetime, timedelta
 from functools import partial
 from typing import Any
 
-from django.db.models import Case, DateTimeField, F, Q, QuerySet, TextField, Value, When
-from django.db.models.functions import Coalesce, Concat
+from django.db.models import Case, CharField, DateTimeField, F, OuterRef, Q, QuerySet, Subquery, TextField, Value, When
+from django.db.models.functions import Coalesce, Concat, Right
 from django.urls import reverse
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.models import NextStep
+from mulin.apps.voice.models import NextStep, ProblemKind
 from mulin.apps.voice.queries.next_steps import PLACE_LOOKUP, list_viewer_steps
 from mulin.apps.voice.queries.urgency import UTILITY_CLASS
 from mulin.apps.voice.rules.matter import UNANSWERED
 from mulin.apps.voice.rules.next_steps import Act, Party, StepTask
 from mulin.apps.voice.rules.state import IN_THE_PLAN
+from mulin.apps.voice.rules.titles import HOUSEHOLD_SUBJECT
 from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
 
 _MILESTONE_DAY = re.compile(rf"{IN_THE_PLAN}\d+年\d+月\d+日前，")  # as `rules.matter` writes it
 _FIRST_ANSWERS = (Act.ASSIGN, Act.REASSIGN, Act.HANDLE, Act.ACCEPT, Act.PROMISE)
+_KIND_NAME = Subquery(ProblemKind.objects.filter(code=OuterRef("matter__problem_kind")).values("name"))
+_SERIAL = Right("matter__thread__number", len("000123-7"))
+# Several matters may have the same standard title, and that of a household says nothing of the work.
+_TITLE = Case(
+    When(matter__has_standard_title=False, then="matter__title"),
+    When(
+        Q(matter__title__endswith=HOUSEHOLD_SUBJECT) & ~Q(matter__problem_kind=""),
+        then=Concat("matter__title", Value(" · "), _KIND_NAME, Value(" · "), _SERIAL),
+    ),
+    default=Concat("matter__title", Value(" · "), _SERIAL),
+    output_field=CharField(),
+)
 
 
 def _list_steps_with_day(viewer: Viewer, now: datetime) -> QuerySet[NextStep]:
@@ -60,13 +73,13 @@ _STEPS = tasks.TaskType(
     day="day",
     hourly=True,
     text=Case(
-        When(task=StepTask.MILESTONE, then=Concat("matter__title", Value(" · "), "matter__milestone")),
+        When(task=StepTask.MILESTONE, then=Concat(_TITLE, Value(" · "), "matter__milestone")),
         When(
             party__in=[Party.COMMUNITY, Party.OFFICE],
             commitment__isnull=False,
-            then=Concat("matter__title", Value(" · "), "commitment__what"),
+            then=Concat(_TITLE, Value(" · "), "commitment__what"),
         ),
-        default=Coalesce("commitment__what", "matter__title"),
+        default=Coalesce("commitment__what", _TITLE, output_field=TextField()),
         output_field=TextField(),
     ),
     whom=Case(When(party=Party.UNIT, then=Value("")), default=F("unit__name"), output_field=TextField()),
@@ -104,6 +117,7 @@ def register_step_tasks() -> None:
         _for_staff(StepTask.URGENT, _("通知承办单位"), urgent=True),
         _for_staff(StepTask.CALL, _("致电承办单位"), icon="phone"),
         _for_staff(StepTask.FAILED, _("派单发送失败"), icon="phone"),
+        _for_staff(StepTask.ARRANGE, _("安排单位上门"), "arrange", icon="door-open", local=True),
         _for_staff(StepTask.REVIEW, _("审核延期"), "agree", icon="hourglass", pile_url=extensions_url),
         _for_staff(StepTask.HANDLE, _("办理社区事项"), local=True),
         _for_staff(StepTask.OFFICE_HANDLE, _("办理街道事项")),

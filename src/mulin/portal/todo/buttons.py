@@ -57,7 +57,7 @@ _VERBS_AND_TYPES = (
         pgettext_lazy("task", "安排"),
         (
             "care.alone care.stand_in rounds.pairing hours.asked people.vacancy groups.term meetings.call "
-            "governance.demanded governance.assembly governance.delegates governance.appraisal"
+            "voice.arrange_visit governance.demanded governance.assembly governance.delegates governance.appraisal"
         ),
     ),
     (pgettext_lazy("task", "调整"), "culture.setback election.setback meetings.setback sharing.setback"),

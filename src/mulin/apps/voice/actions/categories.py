@@ -1,4 +1,4 @@
-"""Choosing and correcting a matter's category, and editing the categories themselves.
+"""Choosing and correcting a matter's category, and editing the categories and their kinds.
 
 A correction is an entry of the matter. Categories are dated rows that record who set them; like response
 classes, they write no entry. `Decision` rows stand beside the entries as training data for the suggestions.
@@ -7,18 +7,26 @@ classes, they write no entry. `Decision` rows stand beside the entries as traini
 from __future__ import annotations
 
 import re
+import secrets
 from datetime import date, datetime
 
 from django.db import transaction
 from django.http import Http404
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.actions.transition import matter_transaction
-from mulin.apps.voice.models import Category, Decision, Learnt, Matter
-from mulin.apps.voice.queries import categories
+from mulin.apps.voice.actions.matter_creation import clean_problem
+from mulin.apps.voice.actions.matter_wording import reword_matter, save_reworded_matter
+from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
+from mulin.apps.voice.models import Category, Decision, Learnt, Matter, ProblemKind
+from mulin.apps.voice.queries import categories, kinds
+from mulin.apps.voice.queries.kinds import Problem, is_matter_private
+from mulin.apps.voice.queries.sites import Site
+from mulin.apps.voice.queries.titles import build_standard_title
+from mulin.apps.voice.rules.kinds import normalize_phrases
 from mulin.core.dates import to_local_date
 from mulin.core.db import shared_cache
 from mulin.core.gate import Viewer
+from mulin.core.people.rules.forbidden_topics import find_forbidden_topic
 from mulin.core.refusals import Refusal
 
 CODE_PATTERN = re.compile(r"[a-z][a-z0-9-]{1,39}")
@@ -34,27 +42,51 @@ def record_category_decision(
     return Decision.objects.create(matter=matter, kind=kind, category=category, was=suggested, by=by.ref, at=now)
 
 
+def _follow_problem_with_wording(locked: MatterTransaction, problem: Problem) -> None:
+    """Renew a standard title, and take the building out of the location of a matter that has become private."""
+    matter = locked.matter
+    where = matter.where
+    if problem.is_private and not is_matter_private(matter) and where:
+        where = Site(matter.place, where).without_building().where
+
+    standard_title = build_standard_title(problem, place=matter.place, where=where)
+    title = standard_title if matter.has_standard_title else matter.title
+    if (title, where) != (matter.title, matter.where):
+        reword_matter(locked, title=title, description=matter.description, where=where)
+
+
 def recategorise_matter(
-    *, number: str, category: str, reason: str, by: Viewer, now: datetime, on: date | None = None
+    *,
+    number: str,
+    category: str,
+    reason: str,
+    by: Viewer,
+    now: datetime,
+    problem_kind: str = "",
+    in_home: bool = False,
+    on: date | None = None,
 ) -> Matter:
-    """Change a matter's category; the register keeps the earlier one and the suggestions learn from the change."""
-    if category not in categories.get_current_category_names():
-        raise Refusal(_("请选择类别。"))
+    """Change a matter's category and kind; the register keeps the earlier ones, and the suggestions learn."""
+    problem = clean_problem(category, problem_kind, in_home=in_home)
     if not reason.strip():
         raise Refusal(_("请填写修改类别的原因。"))
 
     with matter_transaction(number, "matter.open", by=by, now=now, on=on) as locked:
         previous_category = locked.state.category
-        locked.apply_entry("recategorised", {"category": category, "was": previous_category, "reason": reason.strip()})
-        Decision.objects.create(
-            matter=locked.matter,
-            kind=Decision.Kind.CORRECTED,
-            category=category,
-            was=previous_category,
-            by=by.ref,
-            at=now,
-        )
-        return locked.save_and_notify()
+        payload = {"category": category, "was": previous_category, "problem_kind": problem_kind, "in_home": in_home}
+        locked.apply_entry("recategorised", {**payload, "reason": reason.strip()})
+        _follow_problem_with_wording(locked, problem)
+
+        if category != previous_category:
+            Decision.objects.create(
+                matter=locked.matter,
+                kind=Decision.Kind.CORRECTED,
+                category=category,
+                was=previous_category,
+                by=by.ref,
+                at=now,
+            )
+        return save_reworded_matter(locked)
 
 
 def create_or_reword_category(
@@ -101,6 +133,50 @@ def create_or_reword_category(
         )
     shared_cache.drop_cached_value(categories.KEY)
     return category
+
+
+def create_or_reword_kind(
+    *,
+    code: str,
+    category: str,
+    name: str,
+    name_en: str,
+    words: str,
+    is_private: bool,
+    in_use: bool,
+    by: Viewer,
+    now: datetime,
+) -> ProblemKind:
+    """Create a kind, if `code` is empty, or change one; the titles of existing matters stay."""
+    if not by.can_somewhere(EDIT_CATEGORIES_PERMISSION):
+        raise Http404
+
+    name = " ".join(name.split())
+    if not name:
+        raise Refusal(_("请填写小类名称。"))
+    if category not in categories.get_all_categories():
+        raise Refusal(_("请选择类别。"))
+    # The words count too, or a harmless name would mark whoever says them.
+    if topic := find_forbidden_topic(f"{name} {name_en} {words}"):
+        raise Refusal(_("小类只说明要办的事，不能用来标记%(topic)s。请修改名称或关键词。") % {"topic": topic})
+    if ProblemKind.objects.filter(name=name).exclude(code=code).exists():
+        raise Refusal(_("小类“%(name)s”已存在。") % {"name": name})
+
+    kind, _created = ProblemKind.objects.update_or_create(
+        code=code or f"local-{secrets.token_hex(4)}",
+        defaults={
+            "category": category,
+            "name": name,
+            "name_en": " ".join(name_en.split()),
+            "words": normalize_phrases(words),
+            "is_private": is_private,
+            "in_use": in_use,
+            "set_by": by.ref,
+            "set_at": now,
+        },
+    )
+    shared_cache.drop_cached_value(kinds.KEY)
+    return kind
 
 
 def activate_classifier_version(*, version: int, by: Viewer, now: datetime) -> Learnt:

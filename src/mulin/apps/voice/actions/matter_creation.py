@@ -21,7 +21,10 @@ from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
 from mulin.apps.voice.actions.transition import MatterTransaction, forbid_publishing_speaker_addresses, lock_matter
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries import categories
+from mulin.apps.voice.queries.kinds import Problem, find_kind
 from mulin.apps.voice.queries.location import find_place_in_location
+from mulin.apps.voice.queries.sites import Site
+from mulin.apps.voice.queries.titles import build_standard_title
 from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.state import DANGER_CLASS
@@ -39,27 +42,34 @@ from mulin.core.refusals import Refusal
 
 @dataclass(frozen=True)
 class MatterText:
-    """A worker's input for a new matter: public title, description and location, category and response class."""
+    """A worker's input for a new matter; an empty title is the standard one, and `klass` the response class."""
 
     title: str
     description: str
-    category: str
+    problem: Problem
     klass: str
-    where: str = ""
+    site: Site
 
 
-def clean_matter_text(*, title: str, description: str, category: str, klass: str, where: str = "") -> MatterText:
-    """Validate and normalise the title, description, category and location of a new matter."""
+def clean_problem(category: str, problem_kind: str = "", *, in_home: bool = False) -> Problem:
+    """Return a matter's category and kind, refusing those that cannot be chosen."""
+    if category not in categories.get_current_category_names():
+        raise Refusal(_("请选择类别。"))
+
+    kind = find_kind(problem_kind)
+    if problem_kind and kind is None:
+        raise Refusal(_("请选择小类或类别。"))
+    return Problem(category, kind, in_home)
+
+
+def clean_matter_text(*, title: str, description: str, problem: Problem, klass: str, site: Site) -> MatterText:
+    """Validate and normalise the title, description and location of a new matter."""
     title = " ".join(title.split())
-    description = description.strip()
-    if not title:
-        raise Refusal(_("请填写标题。标题将公开，请勿包含姓名、门牌和电话。"))
     if len(title) > LONGEST_TITLE:
         raise Refusal(_("标题最多 60 个字。"))
 
-    if category not in categories.get_current_category_names():
-        raise Refusal(_("请选择类别。"))
-    return MatterText(title, description, category, klass, clean_limited_text(where, MAX_LOCATION_LENGTH))
+    where = clean_limited_text(site.where, MAX_LOCATION_LENGTH)
+    return MatterText(title, description.strip(), problem, klass, Site(site.place, where))
 
 
 def create_voice_links(matter: Matter, voices: Sequence[Voice], *, by: Viewer, now: datetime, reason: str = "") -> None:
@@ -131,11 +141,21 @@ def create_matter(
     follower_numbers = extra_payload.get("follow", ())
     link_reason = extra_payload.get("reason", "")
 
+    # A matter is public, and the exact place may be a speaker's own door.
+    where = text.site.where
+    problem_place = text.site.place or first_voice.spot or find_place_in_location(first_voice.place_path, where)
+    public_place = coarsen_place_to_building(problem_place or first_voice.place)
+    standard_title = build_standard_title(text.problem, place=public_place, where=where)
+    title = text.title or standard_title
+
     payload = {
-        "title": text.title,
+        "title": title,
+        "standard_title": title == standard_title,
         "description": text.description,
-        "where": text.where,
-        "category": text.category,
+        "where": where,
+        "category": text.problem.category,
+        "problem_kind": text.problem.kind_code,
+        "in_home": text.problem.in_home,
         "class": text.klass,
         "class_from": response_class.starts_on.isoformat(),
         "pause_days": response_class.pause_days,
@@ -150,7 +170,7 @@ def create_matter(
     if hotline_deadlines:
         payload["limits"] = {number: end.isoformat() for number, end in hotline_deadlines.items()}
 
-    forbid_naming_confidential_callers([text.title, text.description, text.where], voices)
+    forbid_naming_confidential_callers([title, text.description, where], voices)
     # A person who sent several of the voices evaluates only once, so "same" maps each later voice to their first.
     evaluating_numbers = [number for number in numbers if number not in follower_numbers]
     repeat_speakers = speaker_marks.map_repeat_speakers(evaluating_numbers)
@@ -159,18 +179,15 @@ def create_matter(
     forbid_publishing_speaker_addresses(payload, Voice.objects.filter(pk__in=[voice.pk for voice in voices]))
     opened_entry = writer.add_entry(first_voice.thread, "opened", payload)
 
-    # A matter is public, and the exact place may be a speaker's own door.
-    problem_place = first_voice.spot or find_place_in_location(first_voice.place_path, text.where)
-    public_place = coarsen_place_to_building(problem_place or first_voice.place)
     writer.update_thread(first_voice.thread, place_path=public_place.path)
     matter = Matter.objects.create(
         thread=first_voice.thread,
-        title=text.title,
+        title=title,
         description=text.description,
-        category=text.category,
+        category=text.problem.category,
         place=public_place,
         place_path=public_place.path,
-        where=text.where,
+        where=where,
         opened_at=opened_at,
         klass=text.klass,
         klass_from=response_class.starts_on,

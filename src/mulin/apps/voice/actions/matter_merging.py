@@ -32,10 +32,12 @@ from mulin.apps.voice.actions.linking import (
     undo_voice_links,
 )
 from mulin.apps.voice.actions.locking import require_active_voice
-from mulin.apps.voice.actions.matter_creation import clean_matter_text, create_matter
+from mulin.apps.voice.actions.matter_creation import clean_matter_text, clean_problem, create_matter
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter, matter_transaction
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries import proposals
+from mulin.apps.voice.queries.home_visits import propose_in_home
+from mulin.apps.voice.queries.kinds import Problem, propose_kind
 from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.guards import require_step_possible
 from mulin.apps.voice.rules.matter import JUDGING, UNANSWERED, Phase
@@ -279,6 +281,14 @@ def _give_dispatch_text(writer: RegisterWriter, voice: Voice, category: str, hol
         store_dispatch_text(writer, voice, content)
 
 
+def _propose_split_problem(voice: Voice, category: str, source: Matter) -> Problem:
+    """Return what a split-off report is about; without a `category`, its kind's, or else that of its old matter."""
+    kind = propose_kind(voice)
+    category = category or (kind.category if kind else source.category)
+    kind_code = kind.code if kind and kind.category == category else ""
+    return clean_problem(category, kind_code, in_home=propose_in_home(voice, category))
+
+
 def split_matter(
     *,
     number: str,
@@ -296,12 +306,11 @@ def split_matter(
 
     The new matter keeps the escalation level, and its oldest voice governs its clock. Merging it back undoes
     the split. A voice cannot be moved if a matter bears its number, if it has evaluated, or if no voice
-    would remain.
+    would remain. An empty `title` or `category` follows from the oldest voice, as at its acceptance.
     """
     reason = reason.strip()
     if not reason:
         raise Refusal(_("请填写拆分原因。"))
-    text = clean_matter_text(title=title, description=description, category=category, klass=klass)
 
     with matter_transaction(number, "matter.open", by=by, now=now, on=on) as source:
         split_voices = [lock_voice(voice_number) for voice_number in sorted({*voices})]
@@ -327,7 +336,11 @@ def split_matter(
 
         is_escalated = bool(level)
         holder = source.matter.holder if is_escalated else get_community_committee(oldest_voice.place_path)
-        _give_dispatch_text(source.writer, oldest_voice, category, holder)
+        problem = _propose_split_problem(oldest_voice, category, source.matter)
+        _give_dispatch_text(source.writer, oldest_voice, problem.category, holder)
+        site = proposals.propose_site(oldest_voice, proposals.find_report_place(oldest_voice), quotes_words=False)
+        site = proposals.limit_site(site, problem, oldest_voice)
+        text = clean_matter_text(title=title, description=description, problem=problem, klass=klass, site=site)
         extra_payload = _build_carried_over_payload(source, split_voices) | {"out_of": number, "reason": reason}
         split_off = create_matter(
             source.writer, split_voices, text, holder=holder, level=level, done_at=source.done_at, **extra_payload
@@ -335,10 +348,10 @@ def split_matter(
         for voice in later_voices:
             source.writer.add_entry(voice.thread, "linked_to", {"matter": new_number, **act_payload})
             source.writer.update_thread(voice.thread, continues_in=new_number)
-        record_category_decision(split_off.matter, category, by=by, now=now)
+        record_category_decision(split_off.matter, problem.category, by=by, now=now)
 
         if source.state.phase in JUDGING:
             verdicts.recompute_outcome_after_leaving(source)
         source.save_and_notify()
-        publish_event(MatterOpened(new_number, text.title, split_off.matter.place_path, now))
+        publish_event(MatterOpened(new_number, split_off.matter.title, split_off.matter.place_path, now))
         return split_off.save_and_notify()

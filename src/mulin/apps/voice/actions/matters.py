@@ -9,38 +9,37 @@ from uuid import UUID
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice import search
 from mulin.apps.voice.actions import commitments
 from mulin.apps.voice.actions.categories import record_category_decision
 from mulin.apps.voice.actions.dispatch_texts import ReleasedContent, store_dispatch_text
 from mulin.apps.voice.actions.former_places import find_former_path, record_former_matter_places
 from mulin.apps.voice.actions.intake import lock_voice
 from mulin.apps.voice.actions.linking import attach_voices_to_matter, lock_voices_to_link_together
-from mulin.apps.voice.actions.location import MAX_LOCATION_LENGTH
 from mulin.apps.voice.actions.locking import require_active_voice, require_voice_waiting
-from mulin.apps.voice.actions.matter_creation import clean_matter_text, create_matter
+from mulin.apps.voice.actions.matter_creation import clean_matter_text, clean_problem, create_matter
+from mulin.apps.voice.actions.matter_wording import move_matter, reword_matter, save_reworded_matter
 from mulin.apps.voice.actions.projection import save_commitment_dates, save_released_commitments
 from mulin.apps.voice.actions.released_words import propose_public_words, store_words_review
 from mulin.apps.voice.actions.transition import MatterTransaction, matter_transaction
 from mulin.apps.voice.models import CallRequest, Matter
+from mulin.apps.voice.queries.home_visits import is_way_to_flat_missing
 from mulin.apps.voice.queries.routes import AssignmentReason
+from mulin.apps.voice.queries.sites import Site
 from mulin.apps.voice.queries.withdrawals import is_owed_to_public
 from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
 from mulin.apps.voice.rules.guards import require_matter_not_held_back, require_step_possible
 from mulin.apps.voice.rules.matter import MatterState, Phase
-from mulin.apps.voice.rules.state import UNASSIGNED
-from mulin.apps.voice.rules.text_cleaning import clean_limited_text
+from mulin.apps.voice.rules.state import UNASSIGNED, VISIT_ARRANGED
 from mulin.core import gate
 from mulin.core.access.second_person import require_second_person
 from mulin.core.events import MatterOpened, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import get_community_committee
-from mulin.core.notifications import retracting
 from mulin.core.places.models import Kind as PlaceKind
+from mulin.core.places.models import Place
 from mulin.core.records import idempotency
-from mulin.core.records import search as search_index
 from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Changed, Refusal, require
 
@@ -54,6 +53,9 @@ def open_matter(
     klass: str,
     by: Viewer,
     now: datetime,
+    problem_kind: str = "",
+    in_home: bool = False,
+    place: Place | None = None,
     where: str = "",
     dispatch_text: str = "",
     withholds_photos: bool = False,
@@ -70,14 +72,18 @@ def open_matter(
 ) -> Matter:
     """Open a matter from a waiting voice, under the voice's number, and optionally assign it to a unit.
 
-    `ask` is that unit and `why` the ground for choosing it. `on` is the day of acceptance, if not today.
+    An empty `title` is the standard one, of `where` and `problem_kind`. `place` is the estate or building, if a worker
+    chose one. `ask` is that unit and `why` the ground for choosing it. `on` is the day of acceptance, if not today.
     `suggested` is the proposed category; the suggestions learn from the worker's own choice. `where` is
     public. Other waiting voices may be linked at once: those in `together` and, with `same`, all in the
     community with identical text. `dispatch_text` is what the units read of the voice's words; they also see
     its photos, unless `withholds_photos`. If the speaker released the words, `public_words` is what becomes public
     of them; by default, all but their personal details. Without `reviews_words` they stay private, as a task.
     """
-    text = clean_matter_text(title=title, description=description, category=category, klass=klass, where=where)
+    problem = clean_problem(category, problem_kind, in_home=in_home)
+    text = clean_matter_text(
+        title=title, description=description, problem=problem, klass=klass, site=Site(place, where)
+    )
     with write_to_register(by=by, now=now) as writer:
         voice = lock_voice(number)
         gate.require_permission(by, "matter.open", voice)
@@ -102,7 +108,7 @@ def open_matter(
         # This also saves the matter and notifies its speakers.
         attach_voices_to_matter(writer, locked, further_voices, reason="")
         idempotency.store_form_token_result(key, number)
-        publish_event(MatterOpened(number, text.title, locked.matter.place_path, now))
+        publish_event(MatterOpened(number, locked.matter.title, locked.matter.place_path, now))
     return locked.matter
 
 
@@ -129,37 +135,36 @@ def _apply_unit_assignment(
 
 
 def edit_matter_text(
-    *, number: str, title: str, description: str, based_on: int, by: Viewer, now: datetime, where: str | None = None
+    *,
+    number: str,
+    title: str,
+    description: str,
+    based_on: int,
+    by: Viewer,
+    now: datetime,
+    where: str | None = None,
+    place: Place | None = None,
 ) -> Matter:
     """Change a matter's title, description and location; the earlier wording stays in the register.
+
+    A title that is empty, or standard and unchanged, follows the location. Another `place` does not change the unit.
 
     Raises
     ------
     Changed
         Somebody changed the matter after `based_on` was read.
     """
-    if not title.strip():
-        raise Refusal(_("请填写标题。标题将公开，请勿包含姓名、门牌和电话。"))
-
+    title = " ".join(title.split())
     with matter_transaction(number, "matter.open", by=by, now=now) as locked:
         if locked.matter.version != based_on:
             raise Changed(_("该事项已有更新。您填写的内容已保留，请核对最新内容后重新保存。"))
 
-        payload = {"title": " ".join(title.split())[:60], "description": description.strip()}
-        if where is not None:
-            payload["where"] = clean_limited_text(where, MAX_LOCATION_LENGTH)
-            locked.matter.where = payload["where"]
-            locked.matter.save(update_fields=["where"])
-        if payload["title"] != locked.matter.title:
-            retracting.retitle_notifications(number, old_title=locked.matter.title, title=payload["title"])
+        if place is not None and place != locked.matter.place:
+            move_matter(locked, place)
 
-        # The entry changes only the title in the matter's state. `save_and_notify` saves that state to the row, and the
-        # `description` attribute with it. It does not save `where`, which was therefore saved above.
-        locked.apply_entry("edited", payload)
-        locked.matter.description = description.strip()
-        edited = locked.save_and_notify()
-        search_index.index_search_texts(search.MATTER, [search.build_matter_search_text(edited)])
-        return edited
+        is_standard = locked.matter.has_standard_title and title == locked.matter.title
+        reword_matter(locked, title="" if is_standard else title, description=description.strip(), where=where)
+        return save_reworded_matter(locked)
 
 
 def edit_dispatch_texts(*, number: str, contents: Mapping[str, ReleasedContent], by: Viewer, now: datetime) -> Matter:
@@ -213,6 +218,21 @@ def assign_matter_to_unit(
         save_released_commitments(locked.state, locked.acted_at)
         locked.store_result(number)
         return locked.save_and_notify()
+
+
+def record_visit_arranged(*, number: str, by: Viewer, now: datetime, key: str = "", on: date | None = None) -> Matter:
+    """Record that a worker has agreed with the resident and the unit when and how the unit gets into the flat."""
+    with matter_transaction(number, "matter.open", by=by, now=now, key=key, on=on) as locked:
+        if locked.is_replay:
+            return locked.matter
+        require_visit_to_arrange(locked.matter)
+        locked.apply_entry(VISIT_ARRANGED, {"to": locked.state.holder})
+        return locked.save_and_notify()
+
+
+def require_visit_to_arrange(matter: Matter) -> None:
+    """Refuse to arrange a visit that the unit can make by itself, or that has been arranged."""
+    require(is_way_to_flat_missing(matter), _("该事项目前无需社区安排上门。"))
 
 
 def require_extension_reviewer(state: MatterState, by: Viewer) -> None:

@@ -12,6 +12,8 @@ from django.db.models import F
 
 from mulin.apps.voice.models import Matter, NextStep
 from mulin.apps.voice.queries.dispatches import is_matter_urgent, list_dispatches_awaiting_proof
+from mulin.apps.voice.queries.home_visits import can_unit_find_flat
+from mulin.apps.voice.queries.matters import list_linked_voices
 from mulin.apps.voice.queries.next_steps import OWN_PARTIES
 from mulin.apps.voice.rules.dispatches import list_engaged_units
 from mulin.apps.voice.rules.matter import compute_matter_state_from_entries
@@ -75,6 +77,7 @@ def compute_next_steps(
         unproved=unproved,
         is_urgent=is_with_nobody and is_matter_urgent(matter),
         is_holder_dissolved=matter.holder.ended_on is not None,
+        can_unit_find_flat=not state.in_home or can_unit_find_flat(list_linked_voices(matter)),
     )
     return list_next_steps(facts)
 

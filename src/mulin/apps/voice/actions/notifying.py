@@ -68,6 +68,7 @@ SILENT_EVENT_TYPES = frozenset(
         "asked",
         "call_wanted",
         "called",
+        "visit_arranged",  # the worker has just spoken to the resident
         "late_told",
         "missed",
         "holiday_skipped",

@@ -11,6 +11,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import intake, speakers
 from mulin.apps.voice.actions.confidential import unlink_confidential_caller
+from mulin.apps.voice.actions.consequences import derive_consequences
 from mulin.apps.voice.actions.intake import Speaker, compute_first_response_time
 from mulin.apps.voice.actions.location import ProblemLocation
 from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
@@ -139,6 +140,8 @@ def _save_voice_with_hotline_deadline(
         due = limit.isoformat() if limit else ""
         locked.apply_entry(TICKET_DUE_SET, {"voice": voice.thread.number, "due": due})
         locked.save_and_notify()
+    elif locked is not None:  # a unit does not read the door of a caller who has become confidential
+        derive_consequences(locked.matter, by=writer.by, now=writer.now, state=locked.state)
 
 
 def _make_voice_confidential(writer: RegisterWriter, voice: Voice) -> None:

@@ -13,14 +13,22 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice.desk.public_texts import build_public_words_field
 from mulin.apps.voice.forms import OpenMatterForm
 from mulin.apps.voice.models import Voice
-from mulin.apps.voice.queries import categories, proposals, response_classes, routes, urgency
-from mulin.apps.voice.queries.categories import CategorySuggestion
+from mulin.apps.voice.queries import proposals, response_classes, routes, urgency
+from mulin.apps.voice.queries.categories import CategorySuggestion, get_current_category_names
 from mulin.apps.voice.queries.dispatches import load_unit_reaches
+from mulin.apps.voice.queries.kinds import Problem
+from mulin.apps.voice.queries.picked_place import PickedPlace
 from mulin.apps.voice.queries.proposals import Reservation
+from mulin.apps.voice.queries.routes import UnitSuggestion
+from mulin.apps.voice.queries.sites import Site
+from mulin.apps.voice.queries.titles import build_standard_title
 from mulin.apps.voice.queries.unit_reading import list_speaker_names
 from mulin.apps.voice.rules.attachment_roles import WITHHOLDABLE_PHOTO_ROLES
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.groups.queries import list_units_for_place
+from mulin.core.parsing.personal_details import PersonalDetail
+from mulin.core.people.queries.details_in_text import find_personal_details
+from mulin.core.places.queries import get_community_path
 from mulin.core.records.models import Attachment
 
 # The values of the URL's `words`, with which a worker overrules whether the report's words are filled in.
@@ -35,41 +43,73 @@ class Acceptance:
         self.voice = voice
         self.suggestions = suggestions
         self.today = today
-        self.category, self.category_note = proposals.propose_category(voice, suggestions)
+        self.community_path = get_community_path(voice.place_path)
+        self.problem, self.category_note = proposals.propose_problem(voice, suggestions)
         self.mention = proposals.find_report_place(voice)
 
-        # The problem's location decides which units are responsible; `place_path` is only where the speaker lives.
-        named_path = self.mention.path if self.mention else ""
-        location_path = voice.spot.path if voice.spot else named_path or voice.place_path
-        self.units = self._list_units(location_path)
-        self.routes = routes.suggest_responsible_units(
-            location_path, categories.get_current_category_names(), units=self.units, day=today, words=voice.shown_words
-        )
+        bare_site = proposals.propose_site(voice, self.mention, quotes_words=False)
+        self.units = self._list_units(bare_site)
+        route = self._suggest_unit(bare_site, self.problem, self.units)
+        self.has_routes = route is not None
+        self.route = route if self.problem.category else None
 
         self.reservation = self._decide_reservation(choice)
-        self.texts = proposals.propose_texts(
-            voice, self.mention, category=self.category, uses_words=self.reservation is None
-        )
+        self.site = proposals.propose_site(voice, self.mention, quotes_words=self.reservation is None)
 
-    def _list_units(self, location_path: str) -> list[Group]:
-        units = list_units_for_place(self.voice.place_path)
-        if location_path == self.voice.place_path:
-            return units
-        return list(dict.fromkeys([*list_units_for_place(location_path), *units]))
+    def _get_location_path(self, site: Site) -> str:
+        """Return the path that decides which units are responsible; `place_path` is only where the speaker lives."""
+        return site.place.path if site.place else self.voice.place_path
+
+    def _list_units(self, site: Site) -> list[Group]:
+        paths = dict.fromkeys([self._get_location_path(site), self.voice.place_path])
+        return list(dict.fromkeys(unit for path in paths for unit in list_units_for_place(path)))
+
+    def _suggest_unit(self, site: Site, problem: Problem, units: Sequence[Group]) -> UnitSuggestion | None:
+        # The kind's name tells water from gas, also where the words do not.
+        words = problem.kind.name if problem.kind and not self.voice.danger else self.voice.shown_words
+        path = self._get_location_path(site)
+        suggestions = routes.suggest_responsible_units(
+            path, [problem.category], units=units, day=self.today, words=words
+        )
+        return suggestions.get(problem.category)
+
+    def find_route(self, site: Site, problem: Problem) -> UnitSuggestion | None:
+        """Return the unit that the routing table names for a problem at a site."""
+        return self._suggest_unit(site, problem, self._list_units(site))
+
+    def list_route_sentences(self) -> list[str]:
+        """Return the routing rules of the proposed place, each once: a rule for everything serves many categories."""
+        path = self._get_location_path(self.site)
+        suggestions = routes.suggest_responsible_units(
+            path, get_current_category_names(), units=self.units, day=self.today, words=self.voice.shown_words
+        )
+        return list(dict.fromkeys(suggestion.explanation for suggestion in suggestions.values()))
+
+    def limit_site(self, site: Site, problem: Problem) -> Site:
+        """Return as much of a site as may be public."""
+        return proposals.limit_site(site, problem, self.voice)
 
     def _decide_reservation(self, choice: str) -> Reservation | None:
-        route = self.routes.get(self.category)
-        unit = route.unit if route else None
-        reservation = proposals.find_reservation(self.voice, category=self.category, unit=unit, today=self.today)
+        unit = self.route.unit if self.route else None
+        reservation = proposals.find_reservation(
+            self.voice, category=self.problem.category, unit=unit, today=self.today
+        )
         if not choice or (reservation and reservation.is_final):
             return reservation
         return None if choice == USE_WORDS else Reservation.DECLINED
 
+    @cached_property
+    def removed_details(self) -> Sequence[PersonalDetail]:
+        """The personal details that were taken out of the text for the unit."""
+        if self.reservation:
+            return []
+        return find_personal_details(self.voice.shown_words, names=list_speaker_names(self.voice))
+
     @property
     def explanation(self) -> str:
-        """Why the title and the text for the unit are empty, and what the worker can do; "" if they are filled in."""
+        """Why the text for the unit is empty, and what the worker can do; "" if it is filled in."""
         explanations = {
-            Reservation.NO_WORDS: _("该诉求没有文字。请根据录音或照片填写标题和派单内容，承办单位听不到录音。"),
+            Reservation.NO_WORDS: _("该诉求没有文字。请根据录音或照片选择小类、填写派单内容，承办单位听不到录音。"),
             Reservation.PROTECTED: _("该诉求须保密，未填入原话。请概括问题，不要写能认出反映人的细节。"),
             Reservation.NOT_TOLD: _("登记时未告知反映人承办单位会看到原话，因此未填入。请概括问题，或告知本人后填入。"),
             Reservation.OWN_PEOPLE: _("该诉求可能涉及承办单位自己的人员，因此未填入原话。如不涉及，可直接填入。"),
@@ -82,7 +122,7 @@ class Acceptance:
         """Yield the report's words in parts, each with whether it was taken out of the text for the unit."""
         words = self.voice.shown_words
         position = 0
-        for detail in self.texts.removed:
+        for detail in self.removed_details:
             yield words[position : detail.start], False
             yield detail.text, True
             position = detail.end
@@ -103,22 +143,27 @@ class Acceptance:
     def _describe_namesakes(self) -> str:
         """Return the request to name the estate if the proposed location fits several buildings, or ""."""
         mention = self.mention
-        if mention is None or len(mention.places) <= 1 or not self.texts.where.startswith(mention.name):
+        if mention is None or len(mention.places) <= 1 or not self.site.where.startswith(mention.name):
             return ""
         names = _("、").join(place.title for place in mention.places)
-        return _("原话没有说明是哪一处：%(names)s。请核实后补上小区名称。") % {"names": names}
+        return _("原话没有说明是哪一处：%(names)s。请核实后选择小区。") % {"names": names}
 
     def build_form(self, *form_args: Any, ticked: Sequence[str], **options: Any) -> OpenMatterForm:
         """Build the form; `ticked` are the numbers of the reports that were chosen to be accepted with this one."""
         voice = self.voice
         classes = response_classes.list_response_class_choices(self.today)
+        problem = self.problem
+        place, where = self.limit_site(self.site, problem)
         initial = {
-            "title": self.texts.title,
-            "where": self.texts.where,
-            "dispatch_text": self.texts.dispatch_text,
-            "category": self.category,
+            "title": build_standard_title(problem, place=place or voice.place, where=where) if problem.category else "",
+            "place": PickedPlace.from_place(place),
+            "where": where,
+            "dispatch_text": "" if self.reservation else proposals.propose_dispatch_text(voice),
+            "problem_kind": problem.kind_code,
+            "in_home": problem.in_home,
+            "category": problem.category,
             "klass": urgency.propose_response_class(voice, [code for code, _name in classes]),
-            "ask": OpenMatterForm.ROUTED,  # the unit that `routes` gives for the category
+            "ask": OpenMatterForm.ROUTED,
             "together": ticked,
         }
 
@@ -126,7 +171,9 @@ class Acceptance:
             *form_args,
             units=self.units,
             classes=classes,
-            routes=self.routes,
+            proposal=self,
+            route=self.route,
+            likely_kinds=proposals.list_likely_kinds(voice, problem),
             reaches=self.reaches,
             suggested=self.suggestions,
             category_note=self.category_note,
@@ -141,11 +188,6 @@ class Acceptance:
 
     def _explain_fields(self, form: OpenMatterForm) -> None:
         fields = form.fields
-        fields["title"].widget.attrs["autofocus"] = not form.is_bound and not self.texts.title
-        if self.texts.title and self.texts.title in self.texts.dispatch_text:
-            fields["title"].help_text = _("取自原话，受理后人人可见，可直接修改。")
-        if self.reservation and not self.reservation.is_final:
-            fields["title"].error_messages["required"] = _("请概括问题作为标题，或点上方的“填入原话”。")
-        if self.texts.removed:
+        if self.removed_details:
             fields["dispatch_text"].help_text = _("只给承办单位看。划掉的姓名、门牌和电话已去除，可直接修改。")
         fields["where"].help_text = self._describe_namesakes() or fields["where"].help_text

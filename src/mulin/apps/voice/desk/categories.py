@@ -22,8 +22,9 @@ from mulin.apps.voice.actions.categories import (
 )
 from mulin.apps.voice.actions.classifier_training import VERSIONS_KEPT, parse_confusion_matrix
 from mulin.apps.voice.forms.rules import CategoryForm, NewCategoryForm
-from mulin.apps.voice.models import Category, Decision, Learnt
+from mulin.apps.voice.models import Category, Decision, Learnt, ProblemKind
 from mulin.apps.voice.queries import categories
+from mulin.apps.voice.queries.kinds import get_all_kinds
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.web.pages import Request, declare_page_access
@@ -81,6 +82,13 @@ def _list_categories_classifier_confuses(confusion: dict[tuple[str, str], int]) 
     ]
 
 
+def _group_kinds_by_category() -> list[tuple[str, list[ProblemKind]]]:
+    kinds = get_all_kinds().values()
+    names = categories.get_current_category_names()
+    groups = [(name, [kind for kind in kinds if kind.category == code]) for code, name in names.items()]
+    return [(name, category_kinds) for name, category_kinds in groups if category_kinds]
+
+
 @declare_page_access(verb="office.see")
 def list_matter_categories(request: Request) -> HttpResponse:
     """Show the categories with their suggestion accuracy, recent corrections and classifier versions."""
@@ -105,7 +113,7 @@ def list_matter_categories(request: Request) -> HttpResponse:
 
     listing = Listing(
         title=_("事项类别"),
-        subtitle=_("受理时根据原话推荐三个类别，由社工选定"),
+        subtitle=_("受理时根据原话推荐小类和类别，由社工选定"),
         rows=_build_classifier_accuracy_rows(categories.list_categories_on_date(to_local_date(now)), confusion),
         columns=[
             Column(gettext_lazy("类别"), build_name_cell, sort="name"),
@@ -127,6 +135,8 @@ def list_matter_categories(request: Request) -> HttpResponse:
     )
 
     context = {
+        "kinds_by_category": _group_kinds_by_category(),
+        "may_edit": may_edit,
         "versions": versions,
         "current": current,
         "pairs": _list_categories_classifier_confuses(confusion),

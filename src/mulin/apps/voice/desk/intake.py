@@ -27,7 +27,7 @@ from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.voiding import replace_mistyped_voice
 from mulin.apps.voice.desk.attention import warn_of_new_danger
 from mulin.apps.voice.desk.lost_receipts import find_requested_restore, prefill_reentry_form
-from mulin.apps.voice.desk.speaker_lookup import Unclear, identify_speaker
+from mulin.apps.voice.desk.speaker_lookup import Unclear, find_door_by_resident, identify_speaker
 from mulin.apps.voice.forms import IntakeForm
 from mulin.apps.voice.forms.fields import TELL_SPEAKER_WHO_READS
 from mulin.apps.voice.forms.intake import prefill_home_visit
@@ -178,7 +178,9 @@ def save_intake_form(
             place = community
             unknown_door = data["door"]  # kept as typed, as the residents' form does
         elif data["door"].strip():
-            place = get_or_create_door(community=community, text=data["door"], on=data["heard_on"], by=viewer, now=now)
+            place = find_door_by_resident(community, data["door"], data["name"]) or get_or_create_door(
+                community=community, text=data["door"], on=data["heard_on"], by=viewer, now=now
+            )
         else:
             place = community
     if attempt.refusal:

@@ -49,7 +49,7 @@ DATED_ACTIONS = frozenset(
     {
         *("urge", "watch", "look", "unwatch", "reply", "ask", "refer", "agree", "pause", "resume", "accept"),
         *("promise", "deliver", "report", "propose", "plan", "handover", "decline", "explain", "take"),
-        *("call", "category", "merge", "unmerge", "split", "unlink", "insist"),
+        *("call", "category", "merge", "unmerge", "split", "unlink", "insist", "arrange"),
     }
 )
 FREQUENT = ("urge", "deliver", "reply", "ask", "report", "propose", "handover", "decline")  # shown outside the menu too
@@ -91,7 +91,7 @@ class MatterActions:
             # A unit with an open commitment also owes work.
             ("owe", self._build_delivery_actions),
             ("answer", self._build_defer_or_decline_actions),
-            ("matter.open", partial(build_editing_actions, self.matter, self.kwargs)),
+            ("matter.open", partial(build_editing_actions, self.request, self.matter, self.kwargs)),
         )
 
         actions: Actions = {}

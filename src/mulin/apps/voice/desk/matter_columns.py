@@ -15,9 +15,11 @@ from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.models import Channel, Matter
 from mulin.apps.voice.queries import categories
 from mulin.apps.voice.queries.dispatches import match_urgent_matters
+from mulin.apps.voice.queries.kinds import find_kind
 from mulin.apps.voice.queries.matter_filters import HOTLINE, match_matter_intake_channel
 from mulin.apps.voice.queries.past_places import annotate_opening_place
 from mulin.apps.voice.queries.status_labels import get_staff_status
+from mulin.apps.voice.queries.titles import name_home_building
 from mulin.apps.voice.rules.matter import JUDGING, LIVE, Phase
 from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.i18n.date_formats import format_deadline
@@ -29,7 +31,7 @@ def annotate_matter_list(rows: QuerySet[Matter]) -> QuerySet[Matter]:
     """Annotate a queryset of matters with the values that the list columns show and sort by."""
     # `due` and `step` (the phase's position among the phases) exist only for sorting.
     progress = Case(*(When(phase=phase, then=position) for position, phase in enumerate(Phase)))
-    rows = rows.select_related("thread", "holder").alias(due=F("due_at"), step=progress)
+    rows = rows.select_related("thread", "holder", "place").alias(due=F("due_at"), step=progress)
     rows = annotate_opening_place(rows)
     return rows.annotate(
         channel=F("thread__voice__channel"),
@@ -103,7 +105,10 @@ def build_matter_list_columns(
 
     def build_title_cell(matter: Any) -> Cell:
         number = matter.thread.number
-        note = f"{number} · {categories.get_category_name(matter.category)}"
+        kind = find_kind(matter.problem_kind)
+        hidden_kind = kind.title if kind and kind.name not in matter.title else ""
+        facts = (number, categories.get_category_name(matter.category), hidden_kind, name_home_building(matter))
+        note = " · ".join(filter(None, facts))
         tags = tuple(list_matter_tags(matter, is_urgent=matter.is_urgent))
         return Cell(matter.title, href=reverse(page, args=[number]), note=note, tags=tags)
 

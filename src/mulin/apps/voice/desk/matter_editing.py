@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from datetime import datetime
 from functools import partial
 from typing import Any
 
+from django.contrib import messages
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -14,14 +16,30 @@ from mulin.apps.voice.desk import matter_forms
 from mulin.apps.voice.desk.dispatch_text import build_dispatch_text_action
 from mulin.apps.voice.forms import matter_handling
 from mulin.apps.voice.models import Matter
+from mulin.apps.voice.queries.reassignment import list_unit_choices
 from mulin.apps.voice.rules.guards import require_several_voices, require_step_possible
 from mulin.apps.voice.rules.matter import Phase
+from mulin.apps.voice.rules.state import ANSWERING, UNASSIGNED
+from mulin.core.dates import to_local_date
 from mulin.core.records.numbering import parse_register_number
 from mulin.core.refusals import FieldRefusal
+from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
 
 
-def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, Action]:
+def _tell_of_other_route(request: Request, before: Matter, after: Matter, now: datetime) -> None:
+    """Say so if a new place or category belongs to another unit; nobody is taken off a job unasked."""
+    is_same_case = (before.place_path, before.category) == (after.place_path, after.category)
+    if is_same_case or after.phase not in ANSWERING - UNASSIGNED:
+        return
+
+    _choices, suggestion = list_unit_choices(after, to_local_date(now))
+    if suggestion:
+        units = {"routed": suggestion.unit.title, "holder": after.holder.title}
+        messages.warning(request, _("按分工表应由%(routed)s承办，现仍由%(holder)s办理。如需更换，请点“改派”。") % units)
+
+
+def build_editing_actions(request: Request, matter: Matter, kwargs: dict[str, Any]) -> dict[str, Action]:
     """Return the actions that edit, merge or split a matter; `kwargs` has its `number`, `by` and `now`."""
     edit_action = partial(Action, group=_("整理"))
     is_merged = matter.phase == Phase.MERGED
@@ -30,6 +48,9 @@ def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, A
 
     def run_with_all_fields(action: Callable[..., object]) -> Callable[[Any], object]:
         return lambda form: action(**kwargs, **form.cleaned_data)
+
+    def run_and_compare_routes(action: Callable[..., Matter]) -> Callable[[Any], object]:
+        return lambda form: _tell_of_other_route(request, matter, action(**kwargs, **form.cleaned_data), now)
 
     def merge_into_other(form: Any) -> None:
         data = form.cleaned_data
@@ -49,19 +70,20 @@ def build_editing_actions(matter: Matter, kwargs: dict[str, Any]) -> dict[str, A
     return {
         "edit": edit_action(
             _("编辑标题和说明"),
-            run_with_all_fields(matters.edit_matter_text),
+            run_and_compare_routes(matters.edit_matter_text),
             partial(matter_forms.build_matter_edit_form, matter),
             offered=not is_merged,
             note=_("内容将公开，请勿填写姓名、门牌和电话。"),
             button=_("保存"),
+            fields="voice/edit_fields.html",
             icon="file-text",
             edits=True,
         ),
         "dispatch_text": build_dispatch_text_action(matter, kwargs),
         "category": edit_action(
             _("修改类别"),
-            run_with_all_fields(categories.recategorise_matter),
-            partial(matter_handling.RecategoriseForm, initial={"category": matter.category}),
+            run_and_compare_routes(categories.recategorise_matter),
+            partial(matter_handling.RecategoriseForm, matter=matter),
             offered=not is_merged,
             icon="layers",
             edits=True,

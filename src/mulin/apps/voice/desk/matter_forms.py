@@ -111,7 +111,7 @@ def build_handover_form(matter: Matter, *form_args: Any) -> forms.Form:
 
 def build_matter_edit_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for editing a matter's title and description."""
-    form = matter_handling.EditMatterForm(*form_args)
+    form = matter_handling.EditMatterForm(*form_args, matter=matter)
     form.initial = {**vars(matter), "description": matter.details, "based_on": matter.version}
     return form
 
@@ -152,7 +152,7 @@ def build_voice_unlink_form(matter: Matter, *form_args: Any) -> forms.Form:
 
 def build_matter_split_form(matter: Matter, *form_args: Any) -> forms.Form:
     """Build the form for splitting voices off into a new matter (拆分)."""
-    initial = {"category": matter.category, "klass": matter.klass}
+    initial = {"klass": matter.klass}
     classes = response_classes.list_response_class_choices(timezone.localdate())
     return matter_handling.SplitForm(
         *form_args, voices=_list_splittable_voices(matter), classes=classes, initial=initial

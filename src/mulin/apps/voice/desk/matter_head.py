@@ -43,6 +43,7 @@ _OWN_KEYS: dict[str, tuple[str, ...]] = {
     Act.DECIDE: ("end_withdrawn", "keep"),
     Act.REASSIGN: ("ask", "insist", "refer"),
     Act.TELL: ("", "ask"),  # its key is the button of its dispatch
+    Act.ARRANGE: ("arrange", "ask"),
     Act.REVIEW: ("agree",),
     Act.TAKE: ("take",),
     Act.ASSIGN: ("ask", "refer"),
@@ -63,6 +64,7 @@ def _describe_act(step: NextStep) -> str:
     return {
         Act.DECIDE: pgettext("step", "确认是否继续办理"),
         Act.REASSIGN: pgettext("step", "另找承办单位"),
+        Act.ARRANGE: pgettext("step", "安排单位上门"),
         Act.REVIEW: pgettext("step", "审核延期"),
         Act.TAKE: pgettext("step", "答复是否接手"),
         Act.ASSIGN: pgettext("step", "派单"),
@@ -272,7 +274,7 @@ class MatterHead:
     def title_keys(self) -> list[Link]:
         """The keys beside the title: a worker may at any time hear that a unit has finished."""
         step = self.step
-        is_with_others = step is not None and step.act in {Act.TELL, *_WORK} and self.main_key != "deliver"
+        is_with_others = step is not None and step.act in {Act.TELL, Act.ARRANGE, *_WORK} and self.main_key != "deliver"
         return self._build_keys("deliver") if self._is_staff and is_with_others else []
 
     def _iter_reasons(self, step: NextStep) -> Iterator[str]:
@@ -313,6 +315,8 @@ class MatterHead:
             yield _("%(unit)s申请延期到 %(day)s。") % request
             if self.dispatches.is_worker and is_viewer_barred(review, self.viewer):
                 yield describe_task_taker(StepTask.REVIEW, matter.thread.number, matter.place_path)
+        if any(step.act == Act.ARRANGE for step in self.steps):
+            yield _("问题在住户家中，%(unit)s看不到门牌和电话，须由社区安排上门。") % {"unit": matter.holder.title}
         if matter.handover:
             units = {"holder": matter.holder.title, "unit": Group.objects.get(uuid=matter.handover).title}
             yield _("%(holder)s申请改派给%(unit)s，对方签收前仍由%(holder)s负责。") % units

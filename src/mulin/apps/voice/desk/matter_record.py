@@ -35,6 +35,7 @@ from mulin.apps.voice.queries.calling import prefetch_people_to_call
 from mulin.apps.voice.queries.conflicts_of_interest import list_voices_for_follow_up
 from mulin.apps.voice.queries.dispatch_content import add_estate_to_location, join_dispatch_texts, list_photos_for_unit
 from mulin.apps.voice.queries.handlers import get_matter_handler_name
+from mulin.apps.voice.queries.kinds import find_kind
 from mulin.apps.voice.queries.matters import (
     find_matter_by_number,
     list_linked_voices,
@@ -47,6 +48,7 @@ from mulin.apps.voice.queries.speaker_input import (
     load_locations_and_supplements,
 )
 from mulin.apps.voice.queries.timeline import HistoryLine
+from mulin.apps.voice.queries.titles import name_home_building
 from mulin.apps.voice.queries.voices import list_voices_awaiting_evaluation
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.core import gate
@@ -164,6 +166,8 @@ def _build_matter_context(request: Request, head: MatterHead) -> dict[str, Any]:
         "assisting": list_assisting_units(matter, lines),
         "extensions": list(history.build_entry_timeline(extension_requests)),
         "handler": lambda: get_matter_handler_name(head.handlers, lines),
+        "problem_kind": find_kind(matter.problem_kind),
+        "home_building": name_home_building(matter),
         "category": categories.get_category_name(matter.category),
         "klass": response_classes.describe_response_class(matter),
         "community": get_community_title(matter.place_path),

@@ -28,6 +28,7 @@ from mulin.core.people.matching.resolver import Resolution, Scope, resolve_menti
 from mulin.core.people.models import Person
 from mulin.core.people.queries import Namesake, build_namesake_details
 from mulin.core.people.rules.presence import has_departed
+from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key
 from mulin.core.places.queries import get_community_path
@@ -70,6 +71,18 @@ class _NameLookup(NamedTuple):
     def none_of_them(self) -> str:
         """Return the choice value that means another person of the same name."""
         return disambiguation.build_none_of_them_answer(self.name, self.form.cleaned_data["door"])
+
+
+def find_door_by_resident(community: Place, door: str, name: str) -> Place | None:
+    """Return the door of a typed address that fits several estates, if the named resident lives at just one."""
+    matches = load_gazetteer(community.path).match_label(door)
+    if len(matches) < 2 or not name.strip():
+        return None
+
+    fitting_doors = [fitting.pk for match in matches for fitting in match.doors]
+    residents = Person.objects.filter(place__in=fitting_doors, name_key=build_name_key(name))
+    door_ids = set(residents.values_list("place", flat=True))
+    return Place.objects.get(pk=door_ids.pop()) if len(door_ids) == 1 else None
 
 
 def identify_speaker(form: IntakeForm, place: Place, viewer: Viewer, now: datetime) -> Speaker:

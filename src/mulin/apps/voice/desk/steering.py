@@ -17,6 +17,7 @@ from mulin.apps.voice.queries.dispatches import get_unit_reach, is_own_committee
 from mulin.apps.voice.queries.reassignment import UnitChoice, find_returning_unit, list_unit_choices
 from mulin.apps.voice.rules.state import UNASSIGNED, Phase
 from mulin.core.dates import to_local_date
+from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.i18n.language import is_english_active
@@ -87,7 +88,7 @@ def _describe_reminder(matter: Matter) -> str:
 
 
 def build_steering_actions(matter: Matter, by: Viewer, now: datetime) -> dict[str, Action]:
-    """Return the three actions; the notes are worded only when their page is shown, as they need queries."""
+    """Return the actions; the notes are worded only when their page is shown, as they need queries."""
     kwargs: dict[str, Any] = {"number": matter.thread.number, "by": by, "now": now}
     follow_up = partial(Action, group=_("跟进"))
 
@@ -112,6 +113,17 @@ def build_steering_actions(matter: Matter, by: Viewer, now: datetime) -> dict[st
             note=_describe_assignment(matter),
             fields="voice/assignment_fields.html",
             icon="send",
+        ),
+        "arrange": follow_up(
+            _("已约好上门"),
+            lambda form: matters.record_visit_arranged(**kwargs, **form.cleaned_data),
+            TokenForm,
+            offered=matter.in_home,
+            guard=partial(matters.require_visit_to_arrange, matter),
+            note=_(
+                "请先问住户何时在家，再和单位约好时间和碰头的地方。住户同意单位看门牌和电话的，可在其诉求页面登记。"
+            ),
+            icon="door-open",
         ),
         "insist": follow_up(
             _("仍由原单位办"),

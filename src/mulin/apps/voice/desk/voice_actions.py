@@ -240,8 +240,13 @@ class VoiceActions:
 
     def _open_matter(self, data: dict[str, Any]) -> _TriageResult:
         best_category = self.category_suggestions[0].code if self.category_suggestions else ""
-        matters.open_matter(number=self.number, by=self.viewer, now=self.now, suggested=best_category, **data)
+        if kind := self.acceptance.problem.kind:
+            best_category = kind.category
+
+        matter = matters.open_matter(number=self.number, by=self.viewer, now=self.now, suggested=best_category, **data)
         message = _("已受理，编号仍为 %(number)s。") % {"number": self.number}
+        if matter.has_standard_title:
+            message += _("标题：%(title)s。") % {"title": matter.title}
         assigned_unit = data["ask"]
         if assigned_unit:
             message += describe_new_dispatch(self.number, assigned_unit.title, self.now)

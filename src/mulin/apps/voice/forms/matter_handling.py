@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any, cast
+from typing import Any, Protocol, cast
 from uuid import UUID
 
 from django import forms
@@ -20,14 +20,28 @@ from mulin.apps.voice.forms.fields import (
     format_identical_voices_label,
 )
 from mulin.apps.voice.forms.intake import HomeVisitForm, LinkVoiceForm
+from mulin.apps.voice.forms.place_picker import PlacePickerField
+from mulin.apps.voice.forms.problem_fields import (
+    KindField,
+    build_in_home_field,
+    build_place_field,
+    build_title_field,
+    group_kind_choices,
+    read_problem,
+    read_site,
+)
+from mulin.apps.voice.models import Matter, ProblemKind
 from mulin.apps.voice.queries.categories import CategorySuggestion, get_current_category_names
+from mulin.apps.voice.queries.kinds import Problem, find_kind, is_matter_private, list_current_kinds
 from mulin.apps.voice.queries.routes import UnitSuggestion
+from mulin.apps.voice.queries.sites import Site
 from mulin.apps.voice.rules.pausing import PAUSE_REASONS
 from mulin.core.forms.dependent_fields import DependentFieldsForm, Excludes, Needs
 from mulin.core.forms.fields import PlannedDayField, TokenForm
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Place
+from mulin.core.places.queries import get_community_path
 from mulin.engines.text.stock_phrases import STOCK_PHRASES
 
 
@@ -51,7 +65,7 @@ def _describe_category_suggestions(suggested: Sequence[CategorySuggestion]) -> s
         return ""
     parts = [_describe_category_suggestion(suggestion) for suggestion in suggested]
     text = gettext("根据原话推荐：%(list)s。") % {"list": gettext("；").join(parts)}
-    # `propose_category` preselects the best suggestion if it leads clearly (`sure`) or if any words speak for it.
+    # `propose_problem` preselects the best suggestion if it leads clearly (`sure`) or if any words speak for it.
     best = suggested[0]
     if best.sure:
         return text + gettext("已自动选择第一项（可信度高），请核对。")
@@ -60,17 +74,15 @@ def _describe_category_suggestions(suggested: Sequence[CategorySuggestion]) -> s
     return text
 
 
-def _describe_route(category: str, routes: Mapping[str, UnitSuggestion], reaches: Mapping[Group, str]) -> str:
-    """Return help text naming the unit that the proposed category leads to, and how it is told; empty without one."""
-    if category not in routes:
+def _describe_route(route: UnitSuggestion | None, reaches: Mapping[Group, str]) -> str:
+    """Return help text naming the unit that the proposal leads to, and how it is told."""
+    if route is None:
         return ""
 
-    unit = routes[category].unit
-    names = {"category": get_current_category_names()[category], "unit": unit.title}
-    route = gettext("按分工表，“%(category)s”由%(unit)s承办；修改类别后按新类别派单。") % names
-    if unit not in reaches:
-        return route
-    return gettext("%(route)s通知方式：%(reach)s。") % {"route": route, "reach": reaches[unit]}
+    text = gettext("按分工表由%(unit)s承办；改了位置、小类或类别，按改后的派单。") % {"unit": route.unit.title}
+    if route.unit not in reaches:
+        return text
+    return gettext("%(route)s通知方式：%(reach)s。") % {"route": text, "reach": reaches[route.unit]}
 
 
 def _group_category_choices(suggested: Sequence[CategorySuggestion]) -> list[tuple[Any, Any]]:
@@ -109,24 +121,47 @@ def build_sends_photos_field() -> forms.BooleanField:
     return forms.BooleanField(label=_("照片一并发给单位"), help_text=help_text, required=False)
 
 
+class Proposal(Protocol):
+    """What the form for accepting a report needs to know beyond its fields."""
+
+    @property
+    def community_path(self) -> str:
+        """The community whose places are offered."""
+
+    @property
+    def site(self) -> Site:
+        """The proposed place, with its location as a public problem would have it."""
+
+    @property
+    def has_routes(self) -> bool:
+        """Whether the routing table can name any unit."""
+
+    def limit_site(self, site: Site, problem: Problem) -> Site:
+        """Return as much of a site as may be public."""
+
+    def find_route(self, site: Site, problem: Problem) -> UnitSuggestion | None:
+        """Return the unit that the routing table names."""
+
+
 class OpenMatterForm(TokenForm, DependentFieldsForm):
     """The form in which a worker opens a matter from a voice.
 
-    `ask` is the unit to assign it to, and `routes` the suggested unit by category. `near` are the choices of similar
+    `ask` is the unit to assign it to, and `route` the one that the proposal leads to. `near` are the choices of similar
     voices to accept with it, and `same` is the number of identical ones. `reaches` says how each unit is told.
     `public_words` is the field for the words of a speaker who released them.
     """
 
-    title = PublicTextField(
-        label=_("标题（公开）"), max_length=60, help_text=_("用一句话概括，请勿包含姓名、门牌和电话")
-    )
+    title = build_title_field()
     description = PublicTextField(
         label=_("说明（公开）"), required=False, widget=forms.Textarea(attrs={"rows": 2}), max_length=4000
     )
+    place = build_place_field()
     where = build_public_location_field()
+    problem_kind = KindField()
+    in_home = build_in_home_field()
     dispatch_text = build_dispatch_text_field()
     sends_photos = build_sends_photos_field()
-    category = forms.ChoiceField(label=_("类别"), choices=[])
+    category = forms.ChoiceField(label=_("类别"), choices=[], required=False)
     klass = forms.ChoiceField(label=_("紧急程度"), choices=[])
     ask = UnitField(required=False, empty=_("暂不派单"))
     message = PublicTextField(label=_("派单说明（公开）"), required=False, max_length=300)
@@ -143,8 +178,11 @@ class OpenMatterForm(TokenForm, DependentFieldsForm):
         "key",
         "dispatch_text",
         "sends_photos",
-        "title",
+        "place",
         "where",
+        "problem_kind",
+        "in_home",
+        "title",
         "category",
         "klass",
         "ask",
@@ -159,7 +197,9 @@ class OpenMatterForm(TokenForm, DependentFieldsForm):
         *args: Any,
         units: Any,
         classes: list[tuple[str, str]],
-        routes: Mapping[str, UnitSuggestion],
+        proposal: Proposal,
+        route: UnitSuggestion | None,
+        likely_kinds: Sequence[ProblemKind],
         reaches: Mapping[Group, str],
         has_photos: bool = False,
         speaker_names: Sequence[str] = (),
@@ -171,7 +211,9 @@ class OpenMatterForm(TokenForm, DependentFieldsForm):
         **kwargs: Any,
     ) -> None:
         super().__init__(*args, **kwargs)
-        self.routes = routes
+        self.proposal = proposal
+        cast("PlacePickerField", self.fields["place"]).set_community(proposal.community_path)
+        cast("KindField", self.fields["problem_kind"]).offer_kinds(likely_kinds)
         if public_words:
             self.fields["public_words"] = public_words
             self.order_fields(["key", "dispatch_text", "sends_photos", "where", "title", "public_words"])
@@ -197,22 +239,23 @@ class OpenMatterForm(TokenForm, DependentFieldsForm):
         self.fields["category"].help_text = category_note or _describe_category_suggestions(suggested)
         self.fields["category"].choices = [("", _("请选择")), *_group_category_choices(suggested)]  # type: ignore[attr-defined]
 
-        routed_choices = [(self.ROUTED, _("按分工表派单"))] if routes else []
-        current_category = self["category"].value() or ""
+        routed_choices = [(self.ROUTED, _("按分工表派单"))] if proposal.has_routes else []
         self.fields["ask"].set_unit_choices(units, routed_choices)  # type: ignore[attr-defined]
-        self.fields["ask"].help_text = _describe_route(current_category, routes, reaches)
+        self.fields["ask"].help_text = _describe_route(None if self.is_bound else route, reaches)
 
     def list_further_fields(self) -> list[forms.BoundField]:
         """Return the fields that only some reports have, which follow those that the page lays out."""
         return [field for field in self.visible_fields() if field.name not in self.field_order]
 
-    def list_route_sentences(self) -> list[str]:
-        """Return the routing rules that apply, each once: a rule for everything serves many categories."""
-        return list(dict.fromkeys(suggestion.explanation for suggestion in self.routes.values()))
-
     def clean(self) -> dict[str, Any]:
-        """Put the routed unit in `ask` if routing was chosen; `why` is the reason for that unit, or else None."""
+        """Let title and unit follow the place and kind as they were sent; `why` is the reason for a routed unit."""
         data = super().clean() or {}
+        problem = read_problem(self)
+        site = self.proposal.limit_site(read_site(self, self.proposal.site, self.proposal.community_path), problem)
+        data |= {"category": problem.category, "problem_kind": problem.kind_code, **site._asdict()}
+        if data.get("title") == self.initial.get("title"):
+            data["title"] = ""  # nobody wrote it
+
         data["withholds_photos"] = not data.pop("sends_photos", True)  # without photos there is no tick
 
         # The speaker may have released the words after the page was opened, and then nobody has checked them.
@@ -220,7 +263,7 @@ class OpenMatterForm(TokenForm, DependentFieldsForm):
 
         # `UnitField` cleans both ROUTED and "" to None, so only the raw value tells them apart.
         is_routed = self.data.get("ask") == self.ROUTED
-        suggested = self.routes.get(data.get("category", "")) if is_routed else None
+        suggested = self.proposal.find_route(site, problem) if is_routed and problem.category else None
         if suggested:
             data["ask"] = suggested.unit
             data["why"] = suggested.why
@@ -301,12 +344,28 @@ class InsistForm(TokenForm):
 class EditMatterForm(forms.Form):
     """A form for a matter's title, description and location, with the version on which the edit is based."""
 
-    title = PublicTextField(label=_("标题（公开）"), max_length=60)
+    title = build_title_field()
     description = PublicTextField(
         label=_("说明（公开）"), required=False, widget=forms.Textarea(attrs={"rows": 4}), max_length=4000
     )
     where = build_public_location_field()
+    place = PlacePickerField(label=_("改到其他小区或楼栋"), help_text=_("位置不变的不用选。改位置不会改派承办单位。"))
     based_on = forms.IntegerField(widget=forms.HiddenInput)
+
+    def __init__(self, *args: Any, matter: Matter, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.matter = matter
+        self.community_path = get_community_path(matter.place_path)
+        cast("PlacePickerField", self.fields["place"]).set_community(self.community_path)
+
+    def clean(self) -> dict[str, Any]:
+        """Put the place and the public location as they are after the edit in `place` and `where`."""
+        data = super().clean() or {}
+        before = Site(self.matter.place, self.matter.where)
+        site = read_site(self, before, self.community_path)
+        if site != before and is_matter_private(self.matter):
+            site = site.without_building()
+        return data | site._asdict()
 
 
 class _DueForm(TokenForm):
@@ -446,14 +505,25 @@ class DeliverForm(TokenForm):
 
 
 class RecategoriseForm(forms.Form):
-    """A form for a matter's new category and the reason."""
+    """A form for a matter's new kind or category and the reason."""
 
+    problem_kind = forms.ChoiceField(label=_("小类"), required=False, help_text=_("只改小类时，类别随之改变。"))
     category = forms.ChoiceField(label=_("新类别"), choices=[])
+    in_home = build_in_home_field()
     reason = PublicTextField(label=_("原因（公开）"), max_length=200)
 
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
+    def __init__(self, *args: Any, matter: Matter, **kwargs: Any) -> None:
+        initial = {"category": matter.category, "problem_kind": matter.problem_kind, "in_home": matter.in_home}
+        super().__init__(*args, initial=initial, **kwargs)
+        kinds = dict.fromkeys(filter(None, [*list_current_kinds(), find_kind(matter.problem_kind)]))
+        self.fields["problem_kind"].choices = [("", _("不选小类")), *group_kind_choices(list(kinds))]  # type: ignore[attr-defined]
         self.fields["category"].choices = [*get_current_category_names().items()]  # type: ignore[attr-defined]
+
+    def clean(self) -> dict[str, Any]:
+        """Make kind and category agree."""
+        data = super().clean() or {}
+        problem = read_problem(self)
+        return data | {"category": problem.category, "problem_kind": problem.kind_code}
 
 
 class PublicReasonForm(forms.Form):
@@ -529,7 +599,7 @@ class SplitForm(forms.Form):
     voices = forms.MultipleChoiceField(label=_("要拆分的诉求"), widget=forms.CheckboxSelectMultiple)
     title = OpenMatterForm.base_fields["title"]
     description = OpenMatterForm.base_fields["description"]
-    category = forms.ChoiceField(label=_("类别"), choices=[])
+    category = forms.ChoiceField(label=_("类别"), choices=[], required=False)
     klass = forms.ChoiceField(label=_("紧急程度"), choices=[])
     reason = PublicTextField(label=_("拆分原因（公开）"), max_length=200)
 
@@ -539,7 +609,7 @@ class SplitForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.fields["voices"].choices = voices  # type: ignore[attr-defined]
         self.fields["klass"].choices = classes  # type: ignore[attr-defined]
-        self.fields["category"].choices = [*get_current_category_names().items()]  # type: ignore[attr-defined]
+        self.fields["category"].choices = [("", _("按诉求内容确定")), *get_current_category_names().items()]  # type: ignore[attr-defined]
 
 
 class TransferVoiceForm(forms.Form):

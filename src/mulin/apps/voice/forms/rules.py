@@ -1,4 +1,4 @@
-"""Forms for the office's dated rules: response classes, the minimum sample, routes and categories."""
+"""Forms for the office's dated rules: response classes, the minimum sample, routes, categories and kinds."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.queries import categories as category_queries
 from mulin.core.forms.fields import DayField, WholeNumberField
+from mulin.core.forms.public_text import PublicTextField
 from mulin.core.groups.models import Group
 from mulin.core.places.models import Place
 from mulin.core.places.queries import is_community_alone
@@ -106,3 +107,28 @@ class NewCategoryForm(CategoryForm):
 
     code = forms.SlugField(label=_("代号"), max_length=40, help_text=_("小写字母，如 parking；保存后不能修改"))
     field_order = ("code",)
+
+
+class KindForm(forms.Form):
+    """A form for a kind of problem: its names, its category, the words that suggest it, and whether it is private."""
+
+    name = PublicTextField(label=_("名称"), max_length=20, help_text=_("接在位置后面构成公开标题，如：下水道堵塞"))
+    name_en = forms.CharField(label=_("英文名称"), max_length=60, required=False)
+    category = forms.ChoiceField(label=_("类别"), choices=[], help_text=_("按分工表派单时，以此类别为准。"))
+    words = forms.CharField(
+        label=_("关键词"),
+        widget=forms.Textarea(attrs={"rows": 5}),
+        required=False,
+        max_length=1000,
+        help_text=_("用空格分隔。“/”表示任一个，“+”表示须同时出现且相距不远，如：反水 下水/地漏+堵/冒"),
+    )
+    is_private = forms.BooleanField(
+        label=_("不公开楼栋和小类"),
+        required=False,
+        help_text=_("适用于住户家中、养老帮扶、健康和纠纷。标题只写小区和“住户家中的事”。"),
+    )
+    in_use = forms.BooleanField(label=_("受理时可选"), required=False)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.fields["category"].choices = [("", _("请选择")), *category_queries.get_current_category_names().items()]  # type: ignore[attr-defined]

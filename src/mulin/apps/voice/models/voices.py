@@ -12,6 +12,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.apps.voice.rules.text_cleaning import is_media_placeholder, is_recording_placeholder
 from mulin.apps.voice.rules.tickets import hide_confidential_caller, mask_caller_identity
 from mulin.core.danger.words import Danger
+from mulin.core.dates import to_deadline_day
 from mulin.core.db.choices import CurrentChoices
 from mulin.core.people.models import Person
 from mulin.core.people.rules.phone import mask_phone
@@ -315,11 +316,15 @@ class Voice(models.Model):
 
     @property
     def reply_promised_by(self) -> datetime | None:
-        """Return the deadline that the speaker is told, which is past a holiday even if the hotline's is not."""
+        """Return the deadline that the speaker is told, which is on a working day even if the staff's is not."""
         if self.due_at is None or self.danger:  # "by tomorrow" would tell somebody in danger to wait
             return None
 
-        promised_by = get_cached_calendar().postpone_deadline(self.due_at)
+        calendar = get_cached_calendar()
+        last_day = to_deadline_day(self.due_at)
+        working_day = last_day if calendar.is_working_day(last_day) else calendar.add_working_days(last_day, 1)
+        promised_by = self.due_at + (working_day - last_day)
+
         # A hotline's deadline may have passed before the voice was recorded.
         return promised_by if promised_by > self.recorded_at else None
 

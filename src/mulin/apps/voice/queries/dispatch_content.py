@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from django.db.models import QuerySet
 
 from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.queries.home_visits import shows_door
 from mulin.apps.voice.queries.location import load_community_places
 from mulin.apps.voice.queries.matters import list_linked_voices
 from mulin.apps.voice.queries.report_place import find_place_mention
@@ -21,6 +22,7 @@ from mulin.apps.voice.queries.speaker_input import (
     drop_corrected_locations,
     list_locations_for_unit,
 )
+from mulin.apps.voice.queries.titles import name_home_building
 from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
 from mulin.core.places.naming import join_place_names
 from mulin.core.places.queries import get_community_title
@@ -33,14 +35,15 @@ MAX_PHOTOS_SHOWN = 12
 class DispatchContent:
     """What the units at work on a matter may read of its reports.
 
-    `place` is public, so a message may hold it; the rest is only for a unit's page. `spots` are the locations in the
-    speakers' own words, and may name a door that the unit is to go to.
+    `place` names no door, so a message may hold it; the rest is only for a unit's page. `spots` are the locations in
+    the speakers' own words, and may name a door that the unit is to go to.
     """
 
     text: str
     photos: Sequence[Attachment]
     place: str
     spots: Sequence[ReportedLocation]
+    lacks_door: bool = False  # the job is inside a flat that the unit is not told
 
 
 def join_dispatch_texts(voices: Iterable[Voice]) -> str:
@@ -70,8 +73,8 @@ def add_estate_to_location(matter: Matter) -> str:
 
 
 def describe_matter_place(matter: Matter) -> str:
-    """Return a matter's public location in full: 桂花新村社区 稻香园3幢二单元四楼."""
-    location = add_estate_to_location(matter)
+    """Return a matter's location for its units, in full: 桂花新村社区 稻香园3幢二单元四楼."""
+    location = name_home_building(matter) or add_estate_to_location(matter)
     community = get_community_title(matter.place_path)
     return location if location.startswith(community) else f"{community} {location}".strip()
 
@@ -84,4 +87,5 @@ def get_dispatch_content(matter: Matter) -> DispatchContent:
         photos=list(list_photos_for_unit(voices)[:MAX_PHOTOS_SHOWN]),
         place=describe_matter_place(matter),
         spots=drop_corrected_locations(matter, list_locations_for_unit(voices)),
+        lacks_door=matter.in_home and not shows_door(voices),
     )

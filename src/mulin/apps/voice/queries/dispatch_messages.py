@@ -19,6 +19,7 @@ from mulin.apps.voice.models import Dispatch, Matter
 from mulin.apps.voice.queries.dispatch_content import describe_matter_place
 from mulin.apps.voice.queries.dispatches import find_continuing_dispatch, is_matter_urgent
 from mulin.apps.voice.queries.matters import to_last_second
+from mulin.apps.voice.queries.titles import name_job
 from mulin.apps.voice.queries.unit_wording import describe_ending, list_news_sentences
 from mulin.apps.voice.rules.unit_news import News, UnitFacts, sort_news
 from mulin.core.dates import end_of_day, to_local_date
@@ -100,13 +101,13 @@ def _word_work(dispatch: Dispatch, event: str, note: str, now: datetime) -> _Wor
 
     url = build_dispatch_url(dispatch)
     closing = f"打开链接查看和反馈，无需登录：{url}" if url else f"详情和办理结果{_name_whom_to_ring(matter)}"
-    sentences = (f"{event}：{matter.title.rstrip('。')}", note, f"地点：{place}", deadline)
+    sentences = (f"{event}：{name_job(matter)}", note, f"地点：{place}", deadline)
     text = "".join(f"{sentence}。" for sentence in sentences if sentence) + closing
 
     short = ShortMessage(
         f"{event}，{deadline}。地点：{place}",
         TemplateKind.ANSWER,
-        title=matter.title,
+        title=name_job(matter),
         event=event,
         when=to_last_second(due),
         place=place,
@@ -117,13 +118,13 @@ def _word_work(dispatch: Dispatch, event: str, note: str, now: datetime) -> _Wor
 
 def _word_end(dispatch: Dispatch, facts: UnitFacts, now: datetime) -> _Wording:
     matter = dispatch.matter
-    title = matter.title.rstrip("。")
+    title = name_job(matter)
     if continuing := find_continuing_dispatch(dispatch):
         return _word_work(continuing, _EVENTS[News.MERGED], f"“{title}”是同一件事，请一起办", now)
 
     ending = describe_ending(dispatch, facts)
     text = f"{ending.headline}：{title}。{ending.reason}{ending.outlook}如有疑问，{_name_whom_to_ring(matter)}"
-    short = ShortMessage(f"{ending.headline}，{ending.reason}".removesuffix("。"), title=_cut(matter.title))
+    short = ShortMessage(f"{ending.headline}，{ending.reason}".removesuffix("。"), title=_cut(title))
     return _Wording(text, short, None)
 
 
@@ -133,8 +134,8 @@ def _word_news(dispatch: Dispatch, news: set[News], now: datetime) -> _Wording:
         return _word_end(dispatch, facts, now)
     if facts and not facts.is_working:
         sentence = "；".join(list_news_sentences(news))
-        text = f"{dispatch.matter.title.rstrip('。')}：{sentence}。如有疑问，{_name_whom_to_ring(dispatch.matter)}"
-        return _Wording(text, ShortMessage(sentence, title=_cut(dispatch.matter.title)), None)
+        text = f"{name_job(dispatch.matter)}：{sentence}。如有疑问，{_name_whom_to_ring(dispatch.matter)}"
+        return _Wording(text, ShortMessage(sentence, title=_cut(name_job(dispatch.matter))), None)
 
     first, *others = sort_news(news)
     if first not in _EVENTS:
@@ -166,7 +167,7 @@ def build_dispatch_message(dispatch: Dispatch, news: set[News], way: str, addres
 def _list_overdue_lines(dispatches: Sequence[Dispatch]) -> Iterator[str]:
     for dispatch in dispatches[:_MAX_LISTED_MATTERS]:
         deadline = format_deadline(_get_deadline(dispatch))
-        yield f"{dispatch.matter.title.rstrip('。')}，应于{deadline}前办理。{build_dispatch_url(dispatch)}"
+        yield f"{name_job(dispatch.matter)}，应于{deadline}前办理。{build_dispatch_url(dispatch)}"
     if len(dispatches) > _MAX_LISTED_MATTERS:
         yield f"另有{len(dispatches) - _MAX_LISTED_MATTERS}件，{_name_whom_to_ring(dispatches[0].matter)}"
 

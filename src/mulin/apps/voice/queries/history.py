@@ -92,6 +92,7 @@ _WORDINGS = {
     "dispatch_link_revoked": EntryWording(icon="lock"),
     "dispatch_link_renewed": EntryWording(icon="link"),
     "call_wanted": EntryWording(pgettext_lazy("history", "请社区联系反映人"), "phone"),
+    "visit_arranged": EntryWording(icon="door-open"),
     "called": EntryWording(_("已联系反映人"), "phone"),
 }
 _WORDINGS_BY_PAYLOAD_KEY = {

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from django.core.cache import cache
 
-from mulin.apps.voice.models import Matter, ProblemKind, Voice
+from mulin.apps.voice.models import Channel, Matter, ProblemKind, Voice
 from mulin.apps.voice.queries.categories import get_current_category_names
 from mulin.apps.voice.queries.urgency import propose_urgent_category
 from mulin.apps.voice.rules.kinds import rank_kinds
@@ -50,23 +52,48 @@ def tells_of_victim(voice: Voice) -> bool:
     return bool({voice.danger, voice.possible_danger} & DANGERS_OF_VICTIMS)
 
 
+def get_given_category(voice: Voice) -> str:
+    """Return the current category that a hotline or another system gave a report, or ""."""
+    came_by_open311 = voice.channel == Channel.OPEN311 and hasattr(voice, "posted")
+    category = voice.posted.service_code if came_by_open311 else voice.category
+    return category if category in get_current_category_names() else ""
+
+
 def propose_kind(voice: Voice) -> ProblemKind | None:
     """Return the kind that a report's words suggest, within the category that its danger or a hotline has decided."""
-    if tells_of_victim(voice):
+    if voice.danger in DANGERS_OF_VICTIMS:
         return None
 
-    decided_category = propose_urgent_category(voice) or voice.category
+    decided_category = propose_urgent_category(voice) or get_given_category(voice)
     fitting = (kind for kind in suggest_kinds(voice.shown_words) if decided_category in {"", kind.category})
     return next(fitting, None)
 
 
-def is_private(*, kind: ProblemKind | None, category: str, in_home: bool) -> bool:
-    """Return whether a problem concerns one household, so that the public learns only its estate."""
-    if in_home:
-        return True
-    return kind.is_private if kind else category in PERSONAL_CATEGORIES
+class Problem(NamedTuple):
+    """What a matter is about; `in_home` means that the work is inside somebody's flat."""
+
+    category: str
+    kind: ProblemKind | None = None
+    in_home: bool = False
+
+    @property
+    def kind_code(self) -> str:
+        """The kind's code, or ""."""
+        return self.kind.code if self.kind else ""
+
+    @property
+    def is_private(self) -> bool:
+        """Whether the problem concerns one household, so that the public learns only its estate."""
+        if self.in_home:
+            return True
+        return self.kind.is_private if self.kind else self.category in PERSONAL_CATEGORIES
+
+
+def get_matter_problem(matter: Matter) -> Problem:
+    """Return a matter's category and kind; it costs no query per matter."""
+    return Problem(matter.category, find_kind(matter.problem_kind), matter.in_home)
 
 
 def is_matter_private(matter: Matter) -> bool:
-    """Return whether a matter is shown without its building, kind and pictures; it costs no query per matter."""
-    return is_private(kind=find_kind(matter.problem_kind), category=matter.category, in_home=matter.in_home)
+    """Return whether a matter is shown without its building, kind and pictures."""
+    return get_matter_problem(matter).is_private

@@ -19,7 +19,7 @@ OWN_PARTIES: dict[str, Party] = {GroupKind.COMMITTEE: Party.COMMUNITY, GroupKind
 PLACE_LOOKUP = "matter__place_path"
 _RANKS: dict[str, int] = {act: rank for rank, act in enumerate(Act)}
 _ACTS_ON_OTHERS_WORK = (Act.FOLLOW_UP, Act.SUPERVISE)
-_ACTS_BESIDE_THE_WORK = (Act.TELL, Act.REVIEW, Act.TAKE)
+_ACTS_BESIDE_THE_WORK = (Act.TELL, Act.ARRANGE, Act.REVIEW, Act.TAKE)
 
 
 def list_office_grants(today: date) -> QuerySet[RoleGrant]:

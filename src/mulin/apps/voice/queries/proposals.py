@@ -1,6 +1,6 @@
-"""What the form for accepting a report proposes: category, place, title and the text for the unit.
+"""What the form for accepting a report proposes: kind, category, place and the text for the unit.
 
-The worker sees all of it before it counts. Title and text come from the report's own words, without personal details.
+The worker sees all of it before it counts. The text comes from the report's own words, without personal details.
 """
 
 from __future__ import annotations
@@ -8,40 +8,44 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import date
 from enum import StrEnum
-from typing import NamedTuple
 
-from django.utils import translation
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.models import Voice, VoiceKind
-from mulin.apps.voice.queries.categories import CategorySuggestion, get_category_name, get_current_category_names
+from mulin.apps.voice.models import ProblemKind, Voice, VoiceKind
+from mulin.apps.voice.queries.categories import CategorySuggestion, get_current_category_names
 from mulin.apps.voice.queries.conflicts_of_interest import map_voices_to_people
+from mulin.apps.voice.queries.home_visits import propose_in_home
+from mulin.apps.voice.queries.kinds import (
+    DANGERS_OF_VICTIMS,
+    Problem,
+    get_given_category,
+    list_current_kinds,
+    propose_kind,
+    suggest_kinds,
+    tells_of_victim,
+)
 from mulin.apps.voice.queries.location import load_community_places
-from mulin.apps.voice.queries.report_place import PlaceMention, find_place_mention, remove_building_mentions
-from mulin.apps.voice.queries.speaker_input import get_public_place_name
-from mulin.apps.voice.queries.unit_reading import SpokenText, clean_texts_for_unit, list_speaker_names
+from mulin.apps.voice.queries.report_place import PlaceMention, find_place_mention, find_unlisted_building
+from mulin.apps.voice.queries.sites import Site
+from mulin.apps.voice.queries.speaker_input import find_public_place
+from mulin.apps.voice.queries.titles import name_place
+from mulin.apps.voice.queries.unit_reading import SpokenText, clean_texts_for_unit
 from mulin.apps.voice.queries.urgency import propose_urgent_category
 from mulin.apps.voice.rules.text_cleaning import is_media_placeholder
-from mulin.apps.voice.rules.titles import find_problem_clause, is_letter
 from mulin.core.access.queries import list_employing_units
 from mulin.core.danger.words import Danger
 from mulin.core.groups.models import Group
-from mulin.core.parsing.personal_details import PersonalDetail
-from mulin.core.people.queries.details_in_text import find_personal_details
 from mulin.core.places.models import Kind
 
-# With a building, a public text of these would point at somebody who is ill, poor, in a quarrel or a victim.
-PERSONAL_CATEGORIES = frozenset({"care", "health", "noise", "safety", "papers", "resettlement", "school"})
-# Even without a name and a building, neighbours may recognise somebody's illness or need, so the title is general.
-_INTIMATE_CATEGORIES = frozenset({"care", "health"})
-_DANGERS_OF_VICTIMS = frozenset({Danger.ATTACK, Danger.SELF_HARM})
 # These threaten a whole house, so their place is named whatever the category.
 _DANGERS_OF_PLACES = frozenset({Danger.GAS, Danger.FIRE, Danger.ELECTRIC, Danger.FALLING})
+_CATEGORY_OF_VICTIMS = "safety"  # a personal one, so that no building is shown
+_LIKELY_KINDS = 5
 _CATEGORY_OF_FIRM_CONDUCT = "property"  # about the property firm itself: its guards, cleaners and fees
 
 
 class Reservation(StrEnum):
-    """Why a report's words are not proposed for the unit and the title."""
+    """Why a report's words are not proposed for the unit."""
 
     NO_WORDS = "no_words"  # only a recording or a photo, or erased
     PROTECTED = "protected"  # a confidential caller, or a petition
@@ -56,26 +60,19 @@ class Reservation(StrEnum):
         return self in {Reservation.NO_WORDS, Reservation.PROTECTED}
 
 
-class ProposedTexts(NamedTuple):
-    """The proposed public title and location, and the text for the unit with the details that were taken out of it."""
-
-    title: str = ""
-    where: str = ""
-    dispatch_text: str = ""
-    removed: Sequence[PersonalDetail] = ()
-
-
-def propose_category(voice: Voice, suggested: Sequence[CategorySuggestion]) -> tuple[str, str]:
-    """Return the category to preselect, or "", and a note if it comes from elsewhere than the suggestions."""
-    current_categories = get_current_category_names()
+def _propose_category(
+    voice: Voice, kind: ProblemKind | None, suggested: Sequence[CategorySuggestion]
+) -> tuple[str, str]:
     urgent_category = propose_urgent_category(voice)
-    if urgent_category in current_categories:
+    if urgent_category in get_current_category_names():
         return urgent_category, _("已按紧急情况的类型选择，请核对。")
-
-    came_by_open311 = hasattr(voice, "posted")
-    given_category = voice.posted.service_code if came_by_open311 else voice.category
-    if given_category in current_categories:
+    if voice.danger in DANGERS_OF_VICTIMS and _CATEGORY_OF_VICTIMS in get_current_category_names():
+        return _CATEGORY_OF_VICTIMS, _("已按紧急情况的类型选择，请核对。")
+    if given_category := get_given_category(voice):
         return given_category, _("该类别由热线提供，请核对。")
+    if kind:
+        agrees_with_suggestions = bool(suggested) and suggested[0].code == kind.category
+        return kind.category, "" if agrees_with_suggestions else _("不改动时，类别随小类而定。")
 
     if suggested:
         best = suggested[0]
@@ -84,12 +81,32 @@ def propose_category(voice: Voice, suggested: Sequence[CategorySuggestion]) -> t
     return "", ""
 
 
+def propose_problem(voice: Voice, suggested: Sequence[CategorySuggestion]) -> tuple[Problem, str]:
+    """Return what to preselect, whose category may be "", and a note if that comes not from the suggestions."""
+    kind = propose_kind(voice)
+    category, note = _propose_category(voice, kind, suggested)
+    return Problem(category, kind, propose_in_home(voice, category)), note
+
+
+def list_likely_kinds(voice: Voice, proposed: Problem) -> list[ProblemKind]:
+    """Return the proposed kind, the others that a report's words suggest, and then those of its category."""
+    of_category = [kind for kind in list_current_kinds() if kind.category == proposed.category]
+    kinds = [proposed.kind, *suggest_kinds(voice.shown_words), *of_category]
+    return list(dict.fromkeys(filter(None, kinds)))[:_LIKELY_KINDS]
+
+
 def find_report_place(voice: Voice) -> PlaceMention | None:
-    """Return the place that a report's location names, or else its words; never that of a confidential caller."""
+    """Return the place that a report's location names, or its words; never that of a confidential caller."""
     if voice.confidential:
         return None
+
     places = load_community_places(voice.place_path)
-    return find_place_mention(voice.where, places) or find_place_mention(voice.shown_words, places)
+    within = voice.spot.path if voice.spot else ""
+    in_location = find_place_mention(voice.where, places, within=within)
+    in_words = find_place_mention(voice.shown_words, places, within=within)
+    if in_location is None or in_words is None or in_location.detail or not in_location.path:
+        return in_location or in_words
+    return in_words if in_words.path.startswith(in_location.path) else in_location  # the words may be more exact
 
 
 def _may_concern_own_people(voice: Voice, category: str, unit: Group | None, today: date) -> bool:
@@ -115,7 +132,7 @@ def find_reservation(voice: Voice, *, category: str, unit: Group | None, today: 
         return Reservation.PROTECTED
     if not voice.words_for_unit:
         return Reservation.NOT_TOLD
-    if {voice.danger, voice.possible_danger} & _DANGERS_OF_VICTIMS:
+    if tells_of_victim(voice):
         return Reservation.VICTIM
     if _may_concern_own_people(voice, category, unit, today):
         return Reservation.OWN_PEOPLE
@@ -128,31 +145,21 @@ def propose_dispatch_text(voice: Voice) -> str:
     return text
 
 
-def _propose_location(voice: Voice, mention: PlaceMention | None, *, quotes_words: bool) -> str:
-    """Return a known place's name, and with `quotes_words` the part of it that the speaker names (二单元四楼)."""
+def propose_site(voice: Voice, mention: PlaceMention | None, *, quotes_words: bool) -> Site:
+    """Return a report's known place, and with `quotes_words` the part of it that the speaker names (二单元四楼)."""
     spot = voice.spot
     is_at_door = spot is not None and spot.kind == Kind.DOOR  # its entrance and floor would give the door away
-    if mention is None or is_at_door or (spot and mention.path != spot.path):
-        return get_public_place_name(voice)
-    return mention.name + mention.detail if quotes_words else mention.name
+    if mention is None or is_at_door or (spot and not mention.path.startswith(spot.path)):
+        place = find_public_place(voice)
+        if name := name_place(place):
+            return Site(place, name)
+        return Site(None, find_unlisted_building(voice.shown_words) if quotes_words else "")
+
+    place = mention.places[0] if mention.path else None
+    return Site(place, mention.name + mention.detail if quotes_words else mention.name)
 
 
-def propose_texts(voice: Voice, mention: PlaceMention | None, *, category: str, uses_words: bool) -> ProposedTexts:
-    """Return the texts for accepting a report whose place is `mention`; without `uses_words`, only a place's name."""
-    is_personal = category in PERSONAL_CATEGORIES and voice.danger not in _DANGERS_OF_PLACES
-    where = _propose_location(voice, None if is_personal else mention, quotes_words=uses_words)
-    if not uses_words:
-        return ProposedTexts(where=where)
-
-    details = find_personal_details(voice.shown_words, names=list_speaker_names(voice))
-    text = propose_dispatch_text(voice)
-    title = find_problem_clause(text)
-    is_intimate = is_personal and category in _INTIMATE_CATEGORIES
-    if is_intimate and is_letter(text):
-        title = ""  # a letter names many things, so its category is too unsure to stand as a public title
-    elif is_intimate:
-        with translation.override("zh-hans"):
-            title = f"{get_category_name(category)}问题"
-    elif is_personal:
-        title = remove_building_mentions(title, mention)
-    return ProposedTexts(title, where, text, details)
+def limit_site(site: Site, problem: Problem, voice: Voice) -> Site:
+    """Return as much of a report's site as may be public."""
+    threatens_house = voice.danger in _DANGERS_OF_PLACES and not problem.in_home
+    return site.without_building() if problem.is_private and not threatens_house else site

@@ -20,7 +20,6 @@ _DETAIL = re.compile(
     rf" ?的?(?P<entrance>{_NUMBER} ?单元)? ?的?(?P<floor>(?:负|地下)?{_NUMBER} ?[楼层])?"
     r"(?P<side>[东南西北前后大侧正]{1,2}门口?|[东南西北]{1,2}[侧边面头角]|[前后对]面|门[口前]|楼[下顶]|旁边?|附近)?"
 )
-_BUILDING_WITH_DETAIL = re.compile(_NUMBERED_BUILDING.pattern + _DETAIL.pattern)
 _SAYS_HOME = re.compile(r"(?:(?:我们?|本人|家)[就现居]?住在?|住在|(?:我们?|本人)是|我家在)[^，。,；！？\s]{0,8}$")
 _SAYS_ROLE = re.compile(r"(?:小区)?的?(?:一[名位个])?(?:业主|居民|住户|租户|村民)")
 _ENDS_LIKE_ESTATE = re.compile(r"(?:[园苑城府庭湾]|[^们个本]小区|新村|[一二三四五\d]期|[A-Za-z]区)[的里 ]?$")
@@ -129,12 +128,23 @@ def find_place_mention(words: str, places: CommunityPlaces, *, within: str = "")
     return None
 
 
-def remove_building_mentions(text: str, mention: PlaceMention | None) -> str:
-    """Return a text without the place that was read from it, and without any numbered building.
+def names_numbered_building(text: str) -> bool:
+    """Return whether a text has a building's number, known or not."""
+    return _NUMBERED_BUILDING.search(text) is not None
 
-    >>> remove_building_mentions("5幢二单元某户的老人没人照顾", None)
-    '老人没人照顾'
+
+def find_unlisted_building(words: str) -> str:
+    """Return the one numbered building that words name as the problem's, for a community that has not entered it.
+
+    >>> find_unlisted_building("12幢楼道里有煤气味"), find_unlisted_building("我住12幢，路灯坏了")
+    ('12幢', '')
     """
-    if mention:
-        text = text.replace(mention.wording, "")
-    return _BUILDING_WITH_DETAIL.sub("", text).lstrip("的， ").removeprefix("某户").lstrip("的， ")
+    opening = words[:_READ_CHARACTERS]
+    buildings = {
+        match[0]
+        for match in _NUMBERED_BUILDING.finditer(opening)
+        if match[0][0].isdigit()  # 一栋楼 is "a building"
+        and not _says_where_speaker_lives(opening, match.start())
+        and not _ENDS_LIKE_ESTATE.search(opening[: match.start()])
+    }
+    return buildings.pop() if len(buildings) == 1 else ""

@@ -8,6 +8,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from mulin.apps.voice.models import Matter, ProblemKind, Voice
+from mulin.apps.voice.queries.home_visits import propose_in_home
 from mulin.apps.voice.queries.kinds import DANGERS_OF_VICTIMS, is_matter_private, propose_kind
 from mulin.apps.voice.queries.location import load_community_places
 from mulin.apps.voice.queries.report_place import CommunityPlaces, find_place_mention
@@ -47,7 +48,7 @@ def _read_shared_problem(voice: Voice, places: CommunityPlaces) -> _Problem | No
         return None
 
     kind = propose_kind(voice)
-    if kind and kind.is_private:
+    if (kind and kind.is_private) or propose_in_home(voice, kind.category if kind else ""):
         return None
 
     if voice.spot:

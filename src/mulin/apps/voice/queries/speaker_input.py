@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import datetime
 from functools import cache
 from typing import Any, NamedTuple
@@ -54,6 +54,8 @@ class ReportedLocation:
     at_home: bool = False
     point: str = ""
     nearby_place: str = ""
+    thread_id: int = field(default=0, compare=False)  # of its report
+    path: str = field(default="", compare=False)  # of its known place
 
 
 @dataclass(frozen=True)
@@ -130,11 +132,18 @@ def _build_reported_locations(voices: Sequence[Voice], *, staff: bool) -> Iterat
             at_home = spot.kind == Kind.DOOR and spot.pk == voice.place_id
 
         if words or spot or point:
-            yield ReportedLocation(words=words, place=name, at_home=at_home, point=point, nearby_place=beside)
+            yield ReportedLocation(words, name, at_home, point, beside, voice.thread_id, spot.path if spot else "")
+
+
+def _was_overruled(spot: ReportedLocation, matter: Matter) -> bool:
+    """Return whether a worker put a matter elsewhere than the report from which it was opened."""
+    is_on_same_branch = spot.path.startswith(matter.place_path) or matter.place_path.startswith(spot.path)
+    return spot.thread_id == matter.thread_id and not spot.at_home and not is_on_same_branch
 
 
 def drop_corrected_locations(matter: Matter, spots: Sequence[ReportedLocation]) -> list[ReportedLocation]:
     """Leave out a location that was the matter's place until a worker corrected it, or the unit would go there."""
+    spots = [spot for spot in spots if not _was_overruled(spot, matter)]
     doubtful_words = {spot.words for spot in spots if spot.words not in matter.where and not spot.at_home}
     if not doubtful_words:
         return list(spots)
@@ -408,14 +417,14 @@ def list_voice_supplements(voice: Voice, matter: Matter | None) -> list[Suppleme
     )
 
 
-def get_public_place_name(voice: Voice) -> str:
-    """Return the name of the known place that a voice is about, at most a building; never the speaker's text."""
+def find_public_place(voice: Voice) -> Place | None:
+    """Return the known place that a voice is about, at most a building."""
     if voice.spot is not None:
-        return coarsen_place_to_building(voice.spot).title
+        return coarsen_place_to_building(voice.spot)
 
     # `voice.place` is where the speaker lives. It is the problem's place only if the typed location names that door.
     for door in find_door_numbers(voice.where):
         building = coarsen_place_to_building(voice.place)
         if voice.place.kind == Kind.DOOR and door.matches_path(f"{building.number}/{voice.place.number}/"):
-            return building.title
-    return ""
+            return building
+    return None

@@ -168,6 +168,17 @@ def _describe_speakers_entry(payload: dict[str, Any]) -> tuple[str, str]:
     return ngettext("现有 %(n)s 位反映人", "现有 %(n)s 位反映人", count) % {"n": count}, ""
 
 
+def _describe_category_entry(payload: dict[str, Any]) -> tuple[str, str]:
+    if payload["was"] == payload["category"]:  # a kind may be private, so it is not named
+        return _("已修改小类"), payload["reason"]
+
+    names = {
+        "was": categories.get_category_name(payload["was"]),
+        "now": categories.get_category_name(payload["category"]),
+    }
+    return _("已修改类别：%(was)s → %(now)s") % names, payload["reason"]
+
+
 def _describe_unlink_entry(payload: dict[str, Any]) -> tuple[str, str]:
     if "back_to" in payload:
         return _("一条反映已移回 %(number)s") % {"number": payload["back_to"]}, payload["reason"]
@@ -287,14 +298,7 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
     "linked": _describe_link_entry,
     "speakers_marked": _describe_speakers_entry,
     "unlinked": _describe_unlink_entry,
-    "recategorised": lambda payload: (
-        _("已修改类别：%(was)s → %(now)s")
-        % {
-            "was": categories.get_category_name(payload["was"]),
-            "now": categories.get_category_name(payload["category"]),
-        },
-        payload["reason"],
-    ),
+    "recategorised": _describe_category_entry,
     "split": lambda payload: (
         ngettext("%(n)s 条反映已拆分到 %(number)s", "%(n)s 条反映已拆分到 %(number)s", payload["count"])
         % {"n": payload["count"], "number": payload["into"]},
@@ -408,6 +412,7 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
         "",
     ),
     "call_wanted": lambda payload: (_("请窗口联系反映人"), ""),
+    "visit_arranged": lambda payload: (_("社区已和住户、承办单位约好上门"), ""),
     "called": lambda payload: (_("窗口已联系反映人"), ""),
 }
 

@@ -16,6 +16,7 @@ from mulin.apps.voice.queries.corrections import map_reports_to_units
 from mulin.apps.voice.queries.dispatches import list_links_to_dangers
 from mulin.apps.voice.queries.job_sheet import JobSheet
 from mulin.apps.voice.queries.speaker_input import Supplement, load_locations_and_supplements
+from mulin.apps.voice.queries.titles import name_home_building
 from mulin.apps.voice.rules.attachment_roles import REPLACED_PHOTO, RESIDENT_PHOTO_ROLES, WITHHOLDABLE_PHOTO_ROLES
 from mulin.apps.voice.rules.corrections import MATTER_CORRECTED, REPORT_EVENT_TYPES, list_steps
 from mulin.apps.voice.rules.state import DANGER_CLASS, MatterState, Outcome, Phase
@@ -129,7 +130,7 @@ def load_shared_facts(matter: Matter, state: MatterState) -> UnitFacts:
 
     return UnitFacts(
         round=state.round,
-        place=compute_public_digest(matter.where),
+        place=compute_public_digest(name_home_building(matter) or matter.where),
         text=compute_public_digest(matter.title, matter.details),
         spots=tuple(report.spot for report in reports),
         words=tuple(_name_words(matter, reports)),

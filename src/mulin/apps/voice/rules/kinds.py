@@ -7,11 +7,13 @@ report a phrase explains, the more it counts, so 加装电梯 beats 电梯.
 from __future__ import annotations
 
 import re
+import unicodedata
 from collections.abc import Mapping
 from functools import lru_cache
 from typing import NamedTuple
 
 _READ_CHARACTERS = 400  # what a long letter says later is seldom its subject
+_LONGEST_SHORT_REPORT = 100  # characters; a longer one is a letter, which names many things in passing
 _NEARNESS = 12  # characters between the parts of a phrase
 _LATIN_WORD_WEIGHT = 2  # as much as a Chinese word of two characters
 _SENTENCE_END = re.compile(r"[。！？!?\n]")
@@ -76,4 +78,17 @@ def rank_kinds(text: str, words_by_kind: Mapping[str, str]) -> list[KindMatch]:
         if found:
             weights, positions = zip(*found, strict=True)
             matches.append(KindMatch(code, max(weights), len(found), min(positions)))
+
+    if len(text) > _LONGEST_SHORT_REPORT:
+        matches = [match for match in matches if match.phrase_count > 1 and match.position < _LONGEST_SHORT_REPORT]
     return sorted(matches, key=lambda match: (-match.weight - match.phrase_count, match.position))
+
+
+def normalize_phrases(typed: str) -> str:
+    """Return a kind's words as they are stored, however the marks between them were typed.
+
+    >>> normalize_phrases("路灯、楼道／楼梯 ＋ 灯")
+    '路灯 楼道/楼梯+灯'
+    """
+    joined = re.sub(r"\s*([+/])\s*", r"\1", unicodedata.normalize("NFKC", typed))
+    return " ".join(re.split(r"[\s、,;]+", joined)).strip()

@@ -37,6 +37,7 @@ from mulin.apps.voice.rules.state import (
     JUDGING,
     LIVE,
     MEETING_LEVEL,
+    VISIT_ARRANGED,
     CommitmentState,
     EvaluationAnswers,
     MatterState,
@@ -172,12 +173,23 @@ def _apply_voice_unlinked(state: MatterState, entry: EntryData) -> MatterState:
 
 
 def _apply_recategorised(state: MatterState, entry: EntryData) -> MatterState:
-    require(entry.payload["category"] != state.category, _("类别没有变化。"))
-    return replace(state, category=entry.payload["category"])
+    payload = entry.payload
+    after = replace(
+        state,
+        category=payload["category"],
+        problem_kind=payload.get("problem_kind", ""),
+        in_home=payload.get("in_home", False),
+    )
+    require(after != state, _("类别没有变化。"))
+    return after
 
 
 def _apply_title_edited(state: MatterState, entry: EntryData) -> MatterState:
-    return replace(state, title=entry.payload["title"])
+    return replace(state, title=entry.payload["title"], has_standard_title=entry.payload.get("standard_title", False))
+
+
+def _apply_visit_arranged(state: MatterState, entry: EntryData) -> MatterState:
+    return replace(state, arranged_visit=(state.round, entry.payload["to"]))
 
 
 def _apply_unit_assigned(state: MatterState, entry: EntryData) -> MatterState:
@@ -427,6 +439,7 @@ _TRANSITIONS: dict[str, Callable[[Any, EntryData], MatterState]] = {
     "replied": _keep_state_unchanged,
     "call_wanted": _keep_state_unchanged,
     "called": _keep_state_unchanged,
+    VISIT_ARRANGED: _apply_visit_arranged,
 }
 
 

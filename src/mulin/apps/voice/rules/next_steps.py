@@ -31,6 +31,7 @@ class Act(StrEnum):
     DECIDE = "decide"  # whether to go on after the last speaker has withdrawn
     REASSIGN = "reassign"
     TELL = "tell"  # a unit that is not known to have its message
+    ARRANGE = "arrange"  # the visit of a unit that has no way to find the flat
     REVIEW = "review"  # a request for more time
     TAKE = "take"  # answer a proposed handover
     ASSIGN = "assign"
@@ -57,6 +58,7 @@ class StepTask(StrEnum):
     URGENT = "voice.dispatch_urgent"
     CALL = "voice.dispatch_call"
     FAILED = "voice.dispatch_failed"
+    ARRANGE = "voice.arrange_visit"
     REVIEW = "voice.later_day"
     HANDLE = "voice.handle"
     OFFICE_HANDLE = "voice.office_handle"
@@ -77,6 +79,7 @@ HANDLERS_TASKS: tuple[str, ...] = (
     *(StepTask.WITHDRAWN, StepTask.ASSIGN, StepTask.ESCALATED, StepTask.RETURNED),
     *(StepTask.OFFICE_HANDLE, StepTask.HANDLE, StepTask.URGENT, StepTask.FAILED, StepTask.CALL),
     *(StepTask.PROMISE_DUE, StepTask.OVERDUE, StepTask.MILESTONE, StepTask.REVIEW, StepTask.NUDGED),
+    StepTask.ARRANGE,
 )
 
 
@@ -111,6 +114,7 @@ class StepFacts:
     unproved: Sequence[UnprovedMessage] = ()
     is_urgent: bool = False
     is_holder_dissolved: bool = False
+    can_unit_find_flat: bool = True  # a speaker lets it read her door or ring her
 
     def get_party(self, unit: str) -> Party:
         """Return who does a unit's work."""
@@ -124,6 +128,7 @@ class StepFacts:
 
 
 _OWN_TASKS = {Party.COMMUNITY: StepTask.HANDLE, Party.OFFICE: StepTask.OFFICE_HANDLE}
+_UNIT_AT_WORK = frozenset({Phase.ASKED, Phase.ACCEPTED, Phase.PROMISED})
 _TIME_TO_DECIDE = timedelta(days=1)
 
 
@@ -135,7 +140,7 @@ def depends_on_entries(state: MatterState) -> bool:
     """Return whether a matter's steps depend on who wrote an entry or when, which its state does not hold."""
     is_reported_to_office = state.escalation_steps >= deadlines.OFFICE
     has_dated_step = state.latest_requested_day or state.assistants or _has_milestone_under_resolution(state)
-    return state.phase in LIVE and bool(has_dated_step or is_reported_to_office or state.was_nudged)
+    return state.phase in LIVE and bool(has_dated_step or is_reported_to_office or state.was_nudged or state.in_home)
 
 
 def _find_last_entry(facts: StepFacts, *verbs: str, **values: object) -> EntryData | None:
@@ -175,6 +180,19 @@ def _build_assignment(facts: StepFacts) -> Step:
         task = StepTask.ESCALATED if facts.overseer is Party.OFFICE else StepTask.ASSIGN
         step = Step(facts.overseer, Act.ASSIGN, task, state.due)
     return _build_urgent_step(facts, step.party, step.act) if facts.is_urgent else step
+
+
+def _iter_visit_arrangement(facts: StepFacts) -> Iterator[Step]:
+    """Yield the community's step to bring a unit and a resident together, if the unit cannot find her flat."""
+    state = facts.state
+    is_with_unit = state.phase in _UNIT_AT_WORK and facts.get_party(state.holder) is Party.UNIT
+    if not state.in_home or not is_with_unit or facts.can_unit_find_flat or state.is_visit_arranged:
+        return
+
+    # The unit can do nothing before it, so it is due on the day on which the unit got the job.
+    handing = _find_last_entry(facts, "asked", "handover_accepted", "reopened")
+    due = end_of_day(to_local_date(handing.at if handing else state.clock_start))
+    yield Step(Party.COMMUNITY, Act.ARRANGE, StepTask.ARRANGE, due, unit=state.holder)
 
 
 def _iter_reviews(facts: StepFacts) -> Iterator[Step]:
@@ -323,6 +341,7 @@ def _iter_steps(facts: StepFacts) -> Iterator[Step]:
     if state.phase in JUDGING:
         yield Step(Party.SPEAKERS, Act.EVALUATE, StepTask.NONE, state.window_ends)
     elif state.phase in LIVE:
+        yield from _iter_visit_arrangement(facts)
         yield from _iter_reviews(facts)
         yield from _iter_main_work(facts)
         yield from _iter_other_units_work(facts)

@@ -79,6 +79,7 @@ LIVE = frozenset(
     {Phase.OPEN, Phase.ASKED, Phase.ACCEPTED, Phase.RETURNED, Phase.PROMISED, Phase.PLANNED, Phase.MEETING}
 )
 UNASSIGNED = frozenset({Phase.OPEN, Phase.RETURNED, Phase.MEETING})  # the holder only looks for a unit
+VISIT_ARRANGED = "visit_arranged"
 IN_THE_PLAN = "已纳入规划："  # begins a milestone that was set under a resolution
 JUDGING = frozenset({Phase.DONE, Phase.EXPLAINED})
 ANSWERING = frozenset({Phase.ASKED, Phase.ACCEPTED, Phase.PROMISED, Phase.PLANNED, Phase.RETURNED, Phase.OPEN})
@@ -218,6 +219,7 @@ class MatterState:
     problem_kind: str = ""
     in_home: bool = False
     has_standard_title: bool = False
+    arranged_visit: tuple[int, str] | None = None  # the round and the unit for which a worker arranged one
     acceptance: UndoableAcceptance | None = None
     verdict: UndoableVerdict | None = field(default=None, compare=False, repr=False)
     last_answer: UndoableAnswer | None = field(default=None, compare=False, repr=False)
@@ -238,6 +240,11 @@ class MatterState:
     def awaits_withdrawal_decision(self) -> bool:
         """Return whether the last speaker has withdrawn, and a worker has yet to keep or end the matter."""
         return self.withdrawn_at is not None and self.phase in LIVE
+
+    @property
+    def is_visit_arranged(self) -> bool:
+        """Return whether a worker has arranged the present unit's visit to the flat, in this round."""
+        return self.arranged_visit == (self.round, self.holder)
 
     @property
     def is_held_back(self) -> bool:

@@ -1,11 +1,10 @@
-"""The title and the place that are read from a report's words."""
+"""The place that is read from a report's words."""
 
 from __future__ import annotations
 
 import pytest
 
 from mulin.apps.voice.queries.report_place import CommunityPlaces, find_place_mention
-from mulin.apps.voice.rules.titles import find_problem_clause
 from mulin.core.places.gazetteer import Gazetteer
 from mulin.core.places.models import Kind, Place
 
@@ -25,33 +24,6 @@ def build_places() -> CommunityPlaces:
 
 
 PLACES = build_places()
-
-
-@pytest.mark.parametrize(
-    ("words", "title"),
-    [
-        ("3幢二单元门口的下水道堵了，污水漫到路上。", "3幢二单元门口的下水道堵了"),
-        ("尊敬的领导：你好！我是稻香园的业主，装水表被多收了三百元，请查一查。", "装水表被多收了三百元"),
-        ("领导好，王书记，我想反映一下电梯老是停", "电梯老是停"),
-        ("你好 请问低保怎么办理？", "低保怎么办理"),
-        ("@网格员小陈 东门的井盖翘起来了", "东门的井盖翘起来了"),
-        ("今早8:45，停车场乱收费", "停车场乱收费"),
-        ("稻香园3幢，楼道灯坏了。", "稻香园3幢，楼道灯坏了"),
-        ("我住的楼没水", "我住的楼没水"),
-        ("物业费涨到2.5元,太贵", "物业费涨到2.5元，太贵"),
-        ("东街的茶楼，私自占用车位，请管一管。", "东街的茶楼，私自占用车位"),
-        ("The lamp at the north gate is out. Please come.", "The lamp at the north gate is out"),
-        (
-            "小区建于九十年代。" + "住户多是老人。" * 5 + "北门有一排车棚，雨棚破损后一直没人修。" + "请关注。" * 20,
-            "北门有一排车棚，雨棚破损后一直没人修",
-        ),
-        ("堵" * 61, "堵" * 59 + "…"),
-        ("您好！", ""),
-        ("", ""),
-    ],
-)
-def test_the_title_is_the_first_clause_that_says_the_problem(words: str, title: str) -> None:
-    assert find_problem_clause(words) == title
 
 
 @pytest.mark.parametrize(
