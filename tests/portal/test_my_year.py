@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 
 import pytest
 
 from mulin.apps.care.actions import visits
-from mulin.apps.timebank.actions import claims, helping
+from mulin.apps.timebank.actions import claims, corrections, helping
 from mulin.core.dates import ZONE
+from mulin.core.gate import SYSTEM
 from mulin.core.groups import actions as groups
 from mulin.core.meetings.models import Attendance, Meeting
+from mulin.core.people.actions import record_departure
 from mulin.core.people.guests import create_guest
 from mulin.core.people.models import Person
 from mulin.core.records.models import Thread
@@ -52,6 +54,19 @@ def test_a_year_holds_only_her_own_records_and_hours_count_once_credited(world: 
 
     assert read_year(world.li) == {"hours": ["上门看望 1 次，2 小时"], "roles": ["桂花义工队 2026年3月2日起"]}
     assert read_year(world.wang) == {}
+
+
+def test_a_correction_shows_at_once_and_a_move_changes_nothing(world: World) -> None:
+    help_session = claims.approve_help(row=create_confirmed_help(world), by=world.colleague, now=later(days=2))
+    correction = {"began": help_session.began, "ended": help_session.began + timedelta(hours=1), "now": later(days=3)}
+
+    corrected = corrections.correct_help_times(row=help_session, by=world.worker, **correction)
+    assert read_year(world.li) == {"hours": ["有 1 次服务还在核实，时长暂未计入。"]}
+
+    confirmed = helping.confirm_help(row=corrected, by=town.build_card_viewer(world.wang), now=later(days=3))
+    claims.approve_help(row=confirmed, by=world.colleague, now=later(days=3))
+    record_departure(person=world.li, on=date(2026, 3, 6), died=False, by=SYSTEM, now=later(days=4))
+    assert read_year(world.li) == {"hours": ["上门看望 1 次，1 小时"]}
 
 
 def test_a_visit_counts_as_soon_as_it_is_made_and_not_once_it_is_denied(world: World) -> None:

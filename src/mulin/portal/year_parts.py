@@ -227,7 +227,7 @@ def _build_certificates_part(person: Person, year: int) -> YearPart:
 def build_loans_part(person: Person, year: int) -> YearPart:
     """Return what a person borrowed in a year. The titles are for her eyes, and go on no paper that staff print."""
     loans = Loan.objects.filter(person=person, out_at__year=year).select_related("item").order_by("-out_at", "-pk")
-    lines = [YearLine(loan.item.title, format_full_date(loan.out_at)) for loan in loans]
+    lines = [YearLine(loan.item.title, format_full_date(loan.out_at)) for loan in loans if loan.out_at]
     note = _("借用记录在归还后不久即删除，较早的记录不再显示。") if lines else ""
     return YearPart("loans", _("我的借用记录"), lines, note)
 

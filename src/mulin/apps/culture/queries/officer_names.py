@@ -34,7 +34,9 @@ def map_officer_names(entries: Sequence[Entry]) -> dict[int, str]:
     group_ids = dict(activities.values_list("thread", Coalesce("group", "parent__group")))
     group_ids |= dict(Association.objects.filter(thread__in=thread_ids).values_list("thread", "group"))
     offices = Office.objects.filter(person__in=person_ids.values()).values_list("group", "person", "holder_name")
-    holder_names = {(group_id, person_id): name for group_id, person_id, name in offices}
+    holder_names: dict[tuple[int | None, int | None], str] = {
+        (group_id, person_id): name for group_id, person_id, name in offices
+    }
 
     names = {}
     for entry in group_entries:
