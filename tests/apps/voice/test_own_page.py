@@ -6,6 +6,7 @@ from datetime import date
 from typing import Any
 
 import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 from django.utils import timezone
 
@@ -104,6 +105,18 @@ def test_after_a_week_words_withdrawal_and_settings_ask_for_the_code(world: Worl
     page = page.press("查询", secret=secret)
     assert WORDS in page.text
     assert "撤回并删除原话" in page.text
+
+
+def test_a_photo_alone_can_be_added_and_outlasts_a_refusal(world: World) -> None:
+    client, number = report(world)
+    photo = SimpleUploadedFile("a.jpg", build_jpeg(), "image/jpeg")
+
+    refused = Page(client, f"/slip/{number}/").send("/more/", text="长" * 20_001, photos=photo)
+    assert refused.status == 422
+    page = refused.press("发给社区", text="")
+
+    assert list_steps(page)[0] == "您补充了情况"
+    assert len(page.main.xpath(".//ol/li[1]//img")) == 1
 
 
 def test_not_solved_goes_with_its_reason_and_a_refusal_keeps_it(world: World) -> None:

@@ -323,7 +323,7 @@ def test_comment_of_an_evaluation_by_slip_reaches_the_unit(world: World) -> None
     speaker_client = open_client_with_slip(number)
     page = speaker_client.get(f"/slip/{number}/").content.decode()
 
-    assert "承办单位能看到这些内容，看不到您的姓名" in page
+    assert "转给办事的单位时，会去掉话里的姓名、门牌和电话" in page
 
     answers = {"solved": "no", "heard": "yes", "satisfied": "2", "comment": REASON, "key": "j"}
     response = speaker_client.post(f"/slip/{number}/judge/", answers)

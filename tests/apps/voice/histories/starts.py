@@ -49,6 +49,7 @@ STARTS = {
             (unit.opens, she.adds_words),
             (unit.opens, staff.joins_neighbour),
             (unit.opens, clock.time_passes),
+            (clock.time_passes, she.asks_for_haste),
             (unit.completes, she.rejects),
             (unit.commits, staff.merges_away),
             (unit.commits, staff.reassigns),

@@ -27,6 +27,7 @@ from mulin.apps.voice.rules.second_thoughts import (
     VERDICT_EVENT_TYPES,
 )
 from mulin.apps.voice.rules.state import Outcome, Phase
+from mulin.apps.voice.rules.text_cleaning import PHOTO_PLACEHOLDER
 from mulin.core import gate
 from mulin.core.events import MatterVerdictUndone, publish_event
 from mulin.core.gate import Viewer
@@ -34,8 +35,6 @@ from mulin.core.notifications import retracting
 from mulin.core.records.audio import ValidatedRecording
 from mulin.core.records.models import Entry
 from mulin.core.refusals import Refusal, require
-
-PHOTO_PLACEHOLDER = "（见照片）"  # stored as the words of a supplement that is only photos
 
 
 def _get_own_evaluation(locked: MatterTransaction, voice: Voice) -> Evaluation:

@@ -8,6 +8,7 @@ from typing import Any
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
+from mulin.apps.voice.forms.capture import CaptureForm
 from mulin.apps.voice.forms.fields import (
     TELL_SPEAKER_FIRST,
     UNIT_CAN_READ_NOTICE,
@@ -71,14 +72,16 @@ class EvaluationForm(TokenForm):
             )
 
 
-class AfterEvaluationForm(TokenForm):
+class OwnEvaluationForm(CaptureForm, EvaluationForm):
+    """The evaluation on a report's own page, where a key gives the answer and 没解决 takes a reason."""
+
+    comment = WordsField(label=_("还差什么"), required=False, widget=forms.Textarea(attrs={"rows": 3}))
+
+
+class AfterEvaluationForm(CaptureForm, TokenForm):
     """A form for what a resident may add after rating: words, and the questions not yet answered."""
 
-    text = WordsField(
-        label=_("补充内容"), required=False, widget=forms.Textarea(attrs={"rows": 2}), help_text=UNIT_CAN_READ_NOTICE
-    )
-    recording = RecordingField()
-    photos = build_resident_photos_field()
+    text = WordsField(label=_("补充内容"), required=False, widget=forms.Textarea(attrs={"rows": 2}))
     heard = _build_heard_field()
     satisfied = _build_satisfaction_field()
 

@@ -8,8 +8,8 @@ from typing import Any, Self
 from django import forms
 from django.utils.translation import gettext_lazy as _
 
+from mulin.apps.voice.forms.capture import CaptureForm
 from mulin.apps.voice.forms.fields import (
-    UNIT_CAN_READ_NOTICE,
     UNIT_READS_WORDS_NOTICE,
     ContactChoiceField,
     LocationField,
@@ -21,12 +21,11 @@ from mulin.apps.voice.forms.fields import (
 )
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries.speaker_choices import has_sms_gateway, is_door_shown_to_unit
+from mulin.apps.voice.rules.text_cleaning import PHOTO_PLACEHOLDER
 from mulin.core.forms.fields import DayField, PhoneField, TokenForm
 from mulin.core.forms.public_text import PublicTextField
 from mulin.core.forms.recording_field import (
-    RecordingField,
     TextareaBesideRecording,
-    make_text_optional_with_audio,
 )
 from mulin.core.people.forms.disambiguation import LONGEST_ANSWER
 from mulin.core.people.forms.person_field import PersonField
@@ -131,18 +130,22 @@ def build_public_textarea_form(label: str, readers: str = "") -> Callable[..., W
     return lambda *form_args: PublicWordsForm(*form_args).set_text_label(label, readers)
 
 
-class SupplementForm(WordsForm):
+class SupplementForm(CaptureForm, WordsForm):
     """A form for a speaker's supplement or recurrence report; the unit gets text and photos, never the audio."""
 
     text = WordsField(label=_("补充内容"), widget=TextareaBesideRecording(attrs={"rows": 3}))
-    urgent = forms.BooleanField(label=URGENT_LABEL, required=False)
-    recording = RecordingField()
-    photos = build_resident_photos_field()
+    urgent = forms.BooleanField(label=URGENT_LABEL, required=False)  # the pages of earlier versions post it
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["text"].help_text = UNIT_CAN_READ_NOTICE
-        make_text_optional_with_audio(self, "text")
+        self.fields["text"].required = not self.has_files
+
+    def clean(self) -> dict[str, Any]:
+        """Let photos stand for words."""
+        data = super().clean() or {}
+        if data.get("photos") and not (data.get("text") or data.get("recording")):
+            data["text"] = PHOTO_PLACEHOLDER
+        return data
 
 
 class UnitVoiceForm(WordsForm):

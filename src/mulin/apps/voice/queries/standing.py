@@ -142,11 +142,16 @@ def _list_notes(matter: Matter) -> tuple[str, ...]:
     return tuple(filter(None, notes))
 
 
+def format_slot(slot: Slot, near_day: str = "") -> str:
+    """Format the time of an appointment, like 1月5日上午; `near_day` stands in place of its date."""
+    day = near_day or format_short_date(slot.day)
+    if not slot.part:
+        return day
+    return pgettext("day and its part", "%(day)s%(part)s") % {"day": day, "part": DAY_PART_LABELS[slot.part]}
+
+
 def _word_appointment(unit: str, slot: Slot, now: datetime) -> str:
-    when = _name_near_day(slot.day, now) or format_short_date(slot.day)
-    if slot.part:
-        when = pgettext("day and its part", "%(day)s%(part)s") % {"day": when, "part": DAY_PART_LABELS[slot.part]}
-    return _("%(unit)s%(when)s来处理") % {"unit": unit, "when": when}
+    return _("%(unit)s%(when)s来处理") % {"unit": unit, "when": format_slot(slot, _name_near_day(slot.day, now))}
 
 
 def _word_late_work(standing: Standing, matter: Matter, steps: Sequence[NextStep], unit: Group) -> Standing:

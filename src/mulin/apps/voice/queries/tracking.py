@@ -13,10 +13,11 @@ from django.utils.translation import ngettext
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries.kinds import is_matter_private
 from mulin.apps.voice.queries.speaker_input import Supplement
-from mulin.apps.voice.queries.standing import name_unit_briefly
+from mulin.apps.voice.queries.standing import format_slot, name_unit_briefly
 from mulin.apps.voice.queries.timeline import AUTOMATIC_ACTOR_LABELS, TICKET_EVENT_TYPES, HistoryLine
-from mulin.apps.voice.rules.appointments import is_appointment_wording
+from mulin.apps.voice.rules.appointments import find_named_slot
 from mulin.apps.voice.rules.matter import LIVE, NUDGED
+from mulin.apps.voice.rules.state import parse_entry_date
 from mulin.core.dates import to_local_date
 from mulin.core.i18n.date_formats import format_clock_time, format_short_date
 from mulin.core.records.models import Attachment
@@ -40,6 +41,7 @@ class TrackStep:
     who: str = ""
     text: str = ""
     photos: Sequence[Attachment] = ()
+    is_first_report: bool = False  # of a matter
     is_own_report: bool = False
     added: Sequence[Supplement] = ()
 
@@ -107,13 +109,14 @@ class _MatterWording:
                 text = ""  # the title, which heads the page
             case "asked" if "from" not in facts and facts["to"] == str(self.matter.holder.uuid):
                 what, text = _("交给%(unit)s办") % {"unit": name_unit_briefly(self.matter.holder)}, facts["text"]
-            case "promised" | "progress" if is_appointment_wording(text):
-                what, text = self._name_acting_unit(line) + text, ""
+            case "promised" if slot := find_named_slot(parse_entry_date(facts["due"]), [facts]):
+                names = {"unit": self._name_acting_unit(line), "when": format_slot(slot)}
+                what, text = _("%(unit)s约在%(when)s上门") % names, ""
             case "delivered":
                 what = _("%(unit)s说办完了") % {"unit": self._name_acting_unit(line)}
             case _ if self._is_own(line):
                 what = self._word_own_line(line)
-        return replace(_build_step(line, self.now), what=what, text=text)
+        return replace(_build_step(line, self.now), what=what, text=text, is_first_report=line.verb == "heard")
 
     def _is_step(self, line: HistoryLine) -> bool:
         is_own_report = line.verb == "linked" and self._is_own(line)

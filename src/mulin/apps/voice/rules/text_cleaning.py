@@ -11,6 +11,7 @@ from mulin.engines.text import normal
 
 MAX_TEXT_LENGTH = 20_000  # characters of one voice, and of one entry of a diary
 RECORDING_PLACEHOLDER = "（录音）"  # stands for the text of an addition that is only a recording
+PHOTO_PLACEHOLDER = "（见照片）"  # and of one that is only photos
 RECORDING_PREFIX = "（录音 "  # begins that of a report
 PHOTO_PREFIX = "（照片 "
 ME_TOO_PREFIX = "（我也遇到了 "

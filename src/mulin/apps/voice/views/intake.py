@@ -269,7 +269,7 @@ def submit_resident_voice(request: Request) -> HttpResponse:
 
             number = receipt.voice.thread.number
             remember_receipt_in_session(request, number, key=form.cleaned_data["key"])
-            messages.success(request, _("已收到，谢谢您。"), extra_tags=f"draft-{draft}")  # the tag clears the draft
+            messages.success(request, " ", extra_tags=f"draft-{draft}")  # unseen; its tag clears the draft
             response = redirect("voice:said", number=number)
             _remember_for_next_time(request, response, form)
             return response

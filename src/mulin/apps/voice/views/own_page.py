@@ -6,13 +6,14 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import cached_property
 
+from django.forms import HiddenInput
 from django.http import HttpResponse
 from django.shortcuts import render
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.forms import EvaluationForm, ReceiptForm, SupplementForm, prefix_form_ids
-from mulin.apps.voice.forms.evaluations import AfterEvaluationForm
+from mulin.apps.voice.forms import ReceiptForm, SupplementForm, prefix_form_ids
+from mulin.apps.voice.forms.evaluations import AfterEvaluationForm, OwnEvaluationForm
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import tracking
 from mulin.apps.voice.queries.nudges import has_nudged_today, require_matter_to_nudge
@@ -36,7 +37,7 @@ from mulin.core.web.pages import Request
 class ReportForms:
     """The forms of a report's page; a view passes in the one that it shows again with its errors."""
 
-    evaluation: EvaluationForm = field(default_factory=EvaluationForm)
+    evaluation: OwnEvaluationForm = field(default_factory=OwnEvaluationForm)
     supplement: SupplementForm = field(default_factory=SupplementForm)
     recurrence: SupplementForm = field(default_factory=SupplementForm)  # to report that the problem is back
     after_evaluation: AfterEvaluationForm = field(default_factory=AfterEvaluationForm)
@@ -189,12 +190,9 @@ class OwnPage:
 
 
 def _prepare_forms(page: OwnPage, forms: ReportForms) -> None:
-    """Give each form its own labels and HTML ids."""
+    """Give each form its own labels and HTML ids, and keep the photos of one that was refused."""
     forms.supplement.set_text_label(_("还有什么情况"))
     forms.recurrence.set_text_label(_("现在的情况"))
-    forms.evaluation.fields["comment"].label = _("还差什么")
-    if hasattr(page.voice, "petition"):  # the office answers it privately
-        forms.supplement.fields["text"].help_text = _("不公开，被反映单位也看不到。")
     if page.fresh_evaluation:
         forms.after_evaluation.fit_to_evaluation(page.fresh_evaluation.evaluation)
 
@@ -202,6 +200,14 @@ def _prepare_forms(page: OwnPage, forms: ReportForms) -> None:
     prefix_form_ids(forms.supplement, "more")
     prefix_form_ids(forms.recurrence, "again")
     prefix_form_ids(forms.after_evaluation, "after")
+    for form in (forms.evaluation, forms.supplement, forms.recurrence, forms.after_evaluation):
+        form.keep_photos()
+
+
+def _build_code_form(number: str) -> ReceiptForm:
+    form = ReceiptForm(initial={"number": number})
+    form.fields["number"].widget = HiddenInput()
+    return form
 
 
 def render_own_page(
@@ -216,8 +222,9 @@ def render_own_page(
         "page": page,
         "own": page.speaker,
         "voice": voice,
+        "number": page.number,
         "forms": forms,
-        "code_form": ReceiptForm(initial={"number": page.number}),
+        "code_form": _build_code_form(page.number),
         "back": "said" if is_new else "",
     }
     response = render(request, "voice/slip.html", context, status=status)

@@ -23,8 +23,8 @@ from mulin.apps.voice.actions import evaluations, intake, nudges, receipts, seco
 from mulin.apps.voice.actions.locking import require_active_voice
 from mulin.apps.voice.actions.photos import read_uploaded_photos
 from mulin.apps.voice.actions.speaker_actions import SpeakerAction
-from mulin.apps.voice.forms import EvaluationForm, ReceiptForm, SupplementForm
-from mulin.apps.voice.forms.evaluations import AfterEvaluationForm
+from mulin.apps.voice.forms import ReceiptForm, SupplementForm
+from mulin.apps.voice.forms.evaluations import AfterEvaluationForm, OwnEvaluationForm
 from mulin.apps.voice.models import Evaluation, Voice
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.lost_receipts import find_reentered_voice
@@ -169,7 +169,7 @@ def _get_evaluation_channel(viewer: Viewer, voice: Voice) -> str:
 def submit_own_evaluation(request: Request, number: str) -> HttpResponse:
     """Record the evaluation (请您评一评) that a speaker submits with a receipt or card."""
     viewer, voice = _get_viewer_and_own_voice(request, number)
-    form = EvaluationForm(request.POST or None, request.FILES or None)
+    form = OwnEvaluationForm(request.POST or None, request.FILES or None)
     if request.method == "POST" and form.is_valid():
         data = form.cleaned_data
         with refusal_as_form_error(form, files="photos"):
@@ -260,7 +260,7 @@ def submit_own_supplement(request: Request, number: str) -> HttpResponse:
         by=viewer,
     )
     if is_accepted:
-        messages.success(request, _("补充已提交，原内容仍会保留。"))
+        messages.success(request, _("已发给社区，谢谢您。"))
         return redirect("voice:slip", number=number)
     return render_own_page(request, voice, ReportForms(supplement=form), status=get_form_status_code(request))
 

@@ -22,6 +22,7 @@ from mulin.apps.voice.queries.matters import (
     find_matter_by_number,
     list_public_quotes,
 )
+from mulin.apps.voice.queries.public_photos import list_released_photos
 from mulin.apps.voice.queries.standing import build_matter_standing
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
 from mulin.apps.voice.rules.matter import Phase
@@ -53,6 +54,7 @@ def _render_matter_fragments(matter: Matter, now: datetime) -> dict[str, SafeStr
         steps = tracking.list_matter_steps(matter, load_lines(), now)
         context = {
             "track": tracking.fold_steps(steps, tracking.find_shown_result(matter, load_lines(), is_for_speaker=False)),
+            "report_photos": list_released_photos([matter]),
             "quotes": list_public_quotes(matter),
             "course": list_related_meetings([number], ANONYMOUS),
             "place_name": describe_public_place(matter),

@@ -3,7 +3,7 @@
 "use strict";
 (() => {
   const SIDE = 128;
-  const box = document.querySelector("[data-chosen-photos]");
+  const box = document.currentScript.parentElement.querySelector("[data-chosen-photos]"); // a page may have several
   const input = document.getElementById(box.dataset.chosenPhotos);
   try { new DataTransfer(); } catch { return; } // iPhones before 14.5 cannot fill a file input
   let chosen = [];
