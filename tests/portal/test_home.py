@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import re
 from datetime import datetime
 
 import lxml.html
@@ -150,7 +151,8 @@ def test_each_figure_leads_to_as_many_rows(world: World, monkeypatch: pytest.Mon
     # and overdue. A matter that was called not solved is reopened. So the second and the fourth are under way, and
     # after 90 days both are overdue.
     assert [int(link.findtext("b")) for link in links] == [1, 1, 1, 2, 2]
-    assert [Client().get(link.get("href")).text.count('href="/t/GH-') for link in links] == [1, 1, 1, 2, 2]
+    pages = [Client().get(link.get("href")).text for link in links]
+    assert [len(set(re.findall(r'href="/t/(GH-[\d-]+)', page))) for page in pages] == [1, 1, 1, 2, 2]
 
 
 def test_empty_parts_are_left_out(world: World) -> None:

@@ -121,7 +121,12 @@ def test_a_question_finds_the_notice_that_its_subject_finds(world: World, questi
 
 @pytest.mark.parametrize(
     ("question", "title"),
-    [("周六有义诊吗", "专家来社区"), ("有没有教用手机的课", "学用智能手机"), ("我的帮扶人", "有事找谁")],
+    [
+        ("周六有义诊吗", "专家来社区"),
+        ("有没有教用手机的课", "学用智能手机"),
+        ("我的帮扶人", "有事找谁"),
+        ("怎么查进度", "我的事"),
+    ],
 )
 def test_a_sentence_finds_what_one_of_its_words_names(world: World, question: str, title: str) -> None:
     publish_notice(world.gh, "专家来社区", "3月7日在广场义诊。")

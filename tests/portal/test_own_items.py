@@ -145,6 +145,7 @@ def test_the_old_neighbour_reads_who_comes_and_is_asked_afterwards(world: World,
     time_machine.move_to(later(days=2))
     assert read_rows(wang) == ["!李志强来过吗？ 3月3日的走访，请您确认", "李志强来看您 约的是明天 15:00"]
 
+    assert Page(wang, "/").follow("邻里帮扶").url == "/help/"
     open_first_item(wang).press("来过")
     time_machine.move_to(later(days=3))
     assert read_rows(wang) == ["!李志强来看您 约的是今天 15:00"]

@@ -17,6 +17,7 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.views.decorators.cache import never_cache
 
+from mulin.apps.care.queries.my_care import is_in_open_pair
 from mulin.apps.election.queries.public import list_elected_officers
 from mulin.apps.press.queries.branding import find_home_photo
 from mulin.apps.press.queries.notices import CurrentNotice, list_current_notices
@@ -155,6 +156,7 @@ def _render_home_page(request: Request, community: CommunitySummary | None, *, o
         "calendar": get_cached_fragment(
             f"calendar.{path}.{own_page}", lambda: render_coming_events(path, now, above=not own_page)
         ),
+        "is_paired": is_in_open_pair(request.viewer),
         "has_results": has_solved_matter(path),
         "results": get_cached_fragment(f"results.{path}", lambda: render_results(community, now)),
         "now": now,

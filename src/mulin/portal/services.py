@@ -52,6 +52,7 @@ class Service:
 
 SERVICES = {
     _("办事"): (
+        Service("mine", _("我的事"), "user-round", other_names="进度 回执 查询码 评价 登录 邻里卡"),
         Service("nearby:everyday", _("办事材料"), "file-text", "community"),
         Service("care:near", _("有事找谁"), "users-round", "community", other_names="帮扶人 网格员"),
         Service("nearby:everyday", _("食堂营业时间"), "clock", "community", need="canteen"),

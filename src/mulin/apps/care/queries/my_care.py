@@ -63,6 +63,14 @@ def list_own_helping_pairs(viewer: Viewer) -> list[Pair]:
     return list(pairs.filter(state=Pair.State.ACTIVE).select_related("person__place", "helper__person").order_by("pk"))
 
 
+def is_in_open_pair(viewer: Viewer) -> bool:
+    """Return whether the viewer helps or is helped, or has been proposed for either."""
+    if not viewer.participant:
+        return False
+    is_either_side = Q(person__uuid=viewer.participant) | Q(helper__person__uuid=viewer.participant)
+    return Pair.objects.filter(is_either_side, state__in=OPEN).exists()
+
+
 def list_helped_households(pairs: Iterable[Pair], day: date) -> list[HelpedHousehold]:
     """Return a helper's pairs with their needs, tips and visits from today on; staff enter earlier visits."""
     pairs = list(pairs)
