@@ -251,6 +251,13 @@ def test_who_may_tell_a_unit_and_set_where_it_is_reached(s: Scene) -> None:
     do(dispatches.resend_dispatch, number=number, dispatch=dispatch)
 
 
+@who_may({speaker_choices.answer_door_question: "speaker or slip"})
+def test_who_may_answer_the_door_question(s: Scene) -> None:
+    number = record_voice_with_parties(s)
+    her = Viewer(slips=frozenset({number}))
+    s.do(speaker_choices.answer_door_question, number=number, may_see=True, door="", phone="", by=her)
+
+
 @who_may({nudges.nudge_own_matter: OWN})
 def test_who_may_nudge(s: Scene) -> None:
     s.do(nudges.nudge_own_matter, number=open_matter(s), by=s.worker)

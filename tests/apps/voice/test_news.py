@@ -12,6 +12,11 @@ from datetime import date, timedelta
 
 from mulin.apps.voice.actions import unit_actions
 from mulin.apps.voice.actions.intake import Speaker
+from mulin.apps.voice.models import Matter
+from mulin.apps.voice.queries.standing import build_matter_standing
+from mulin.core.gate import SYSTEM
+from mulin.core.meetings import actions as meetings
+from mulin.core.meetings.models import Meeting
 from mulin.core.publications.news import NewsPeriod, Story
 from tests.apps.reports.briefs import PRIVATE, QUOTED, create_matter, create_two_matters, deliver_and_evaluate
 from tests.news_stories import list_stories
@@ -70,3 +75,20 @@ def test_the_longest_overdue_matter_has_a_story_and_the_others_a_list(world: Wor
     assert world.property.name in stories[f"matter:{first}"].text[0]
     assert stories["late"].title == "2件事项逾期未办好"
     assert stories["late"].text[0].count(world.property.name) == 1
+
+
+def test_a_matter_that_waits_for_an_announced_meeting_is_not_called_overdue(world: World) -> None:
+    number = create_matter(world, "灯坏了", Speaker(person=world.wang))
+    deliver_and_evaluate(world, number, voice=number, solved=False)
+    acting = {"by": SYSTEM, "now": later(days=80)}
+    meeting = meetings.create_meeting(
+        title="楼道灯议事", place=world.gh, kind=Meeting.Kind.TALK, **acting
+    ).thread.number
+    meetings.add_agenda_item(number=meeting, title="楼道灯", about=number, **acting)
+    meetings.call_meeting(number=meeting, starts_at=later(days=95), room="会议室", **acting)
+
+    assert not [story.title for story in build_stories(world, days=90).values() if "逾期" in story.title]
+
+    matter = Matter.objects.get()
+    assert build_matter_standing(matter, later(days=94)).headline == "明天开会商量"
+    assert build_matter_standing(matter, later(days=96)).is_late

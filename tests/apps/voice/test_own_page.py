@@ -156,6 +156,31 @@ def test_only_her_own_page_has_the_photos_of_a_private_matter(world: World) -> N
         assert not Page(Client(), address).main.xpath(".//img"), address
 
 
+def test_a_job_in_her_flat_asks_for_the_door_until_she_has_answered(world: World) -> None:
+    phone = Phone()
+    number = phone.report(world, "我家厨房下水反水，请派人来")
+    page = Page(phone.client, f"/said/{number}/")
+    assert page.main.xpath('.//h2[@id="visit"]')
+    assert "请填上门牌或电话" in page.send("/choice/", contact="yes").text
+
+    page = page.press("可以看", door="7幢1203")
+    assert not page.main.xpath('.//h2[@id="visit"]')
+    open_sample_matter(world, number, ask=world.property, in_home=True)
+    assert "7幢1203" in read_link()
+
+    page = page.press("可以看", door="7幢1302", phone="00000000528")
+    assert ("7幢1203" in read_link(), "7幢1302" in read_link(), "打给居民" in read_link()) == (False, True, True)
+
+    page.press("不给看")
+    assert ("1302" in read_link(), "打给居民" in read_link()) == (False, False)
+    assert not list(checks.run_integrity_checks())
+
+
+def test_the_street_is_not_her_flat(world: World) -> None:
+    client, number = report(world)
+    assert "门牌和电话给上门的人看吗" not in Page(client, f"/slip/{number}/").text
+
+
 def test_another_browser_can_print_the_receipt_for_half_an_hour(world: World, time_machine: Any) -> None:
     client, number = report(world, accepted=False)
     _other_client, other_number = report(world, accepted=False)

@@ -17,6 +17,7 @@ from mulin.apps.voice.actions.locking import (
     require_active_voice,
     require_speaker_or_worker,
 )
+from mulin.apps.voice.actions.voice_corrections import correct_voice_phone
 from mulin.apps.voice.models import Voice
 from mulin.apps.voice.queries.speaker_choices import (
     SpeakerChoice,
@@ -26,10 +27,12 @@ from mulin.apps.voice.queries.speaker_choices import (
     map_contact_details,
     map_speaker_choices,
 )
+from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.notifications.actions import readdress_pending_notifications
+from mulin.core.places.models import Kind
 from mulin.core.records import search as search_index
-from mulin.core.refusals import Refusal
+from mulin.core.refusals import Refusal, require
 
 
 def _set_sms_wish(voice: Voice, now: datetime, *, is_on: bool) -> None:
@@ -98,4 +101,30 @@ def set_speaker_choice(*, number: str, choice: SpeakerChoice, is_on: bool, by: V
 
         payload = {"choice": str(choice), "on": is_on}
         writer.add_entry(voice.thread, "choice_changed", payload, on_behalf_of=get_represented_speaker(by, voice))
+    return voice
+
+
+def answer_door_question(*, number: str, may_see: bool, door: str, phone: str, by: Viewer, now: datetime) -> Voice:
+    """Record the one choice for a job in the speaker's flat, with the door or telephone that she typed for it."""
+    with voice_transaction(number, by=by, now=now) as writer:
+        voice = lock_voice(number)
+        gate.require_permission(by, "own", voice)
+        require_active_voice(voice)
+        require(can_make_choices(voice), _("此项现在不能开启。请核对所留的电话或门牌，或联系社区。"))
+
+        if phone and not voice.telephone:
+            voice = correct_voice_phone(number=number, phone=phone, by=by, now=now)
+        if door and voice.place.kind != Kind.DOOR:
+            _set_door_consent(voice, is_on=False)  # takes a door that she typed earlier out of the location
+            voice.address = door
+
+        has_known_door = voice.place.kind == Kind.DOOR or bool(voice.address)
+        require(not may_see or has_known_door or voice.telephone, _("请填上门牌或电话，上门的人才找得到您。"))
+
+        voice.for_unit = voice.for_unit or may_see
+        voice.unit_may_call = may_see and bool(voice.telephone)
+        voice.save(update_fields=["address", "for_unit", "unit_may_call"])
+        if not (may_see and is_door_shown_to_unit(voice)):
+            _set_door_consent(voice, is_on=may_see)
+        writer.add_entry(voice.thread, "choice_changed", {"choice": str(SpeakerChoice.CONTACT), "on": may_see})
     return voice

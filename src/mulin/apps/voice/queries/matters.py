@@ -262,16 +262,6 @@ class MatterPage:
         """Return the last eight history lines, for printing."""
         return self.story[-_MAX_PRINTED_LINES:]
 
-    @property
-    def to_judge(self) -> list[HistoryLine]:
-        """Return the commitments, deliveries and explanations since the matter was last opened or reopened."""
-        reopened_seq = max((line.seq for line in self.story if line.verb == "reopened"), default=0)
-        return [
-            line
-            for line in self.story
-            if line.seq > reopened_seq and line.verb in {"promised", "delivered", "explained"}
-        ]
-
 
 WORDS_COLUMNS = ("words__text", "words__shredded_at")
 

@@ -13,11 +13,14 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.forms import ReceiptForm, SupplementForm, prefix_form_ids
+from mulin.apps.voice.forms.door_question import DoorQuestionForm
 from mulin.apps.voice.forms.evaluations import AfterEvaluationForm, OwnEvaluationForm
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import tracking
+from mulin.apps.voice.queries.home_visits import should_ask_for_door
 from mulin.apps.voice.queries.nudges import has_nudged_today, require_matter_to_nudge
 from mulin.apps.voice.queries.own_reports import FreshEvaluation, find_fresh_evaluation
+from mulin.apps.voice.queries.speaker_choices import can_make_choices
 from mulin.apps.voice.queries.standing import Standing, build_matter_standing, build_voice_standing, name_unit_briefly
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
 from mulin.apps.voice.queries.voices import SpeakerPage, build_speaker_page
@@ -29,6 +32,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import TokenForm
 from mulin.core.meetings.models import Meeting
 from mulin.core.meetings.queries import upcoming
+from mulin.core.places.models import Kind
 from mulin.core.refusals import find_refusal
 from mulin.core.web.pages import Request
 
@@ -41,6 +45,7 @@ class ReportForms:
     supplement: SupplementForm = field(default_factory=SupplementForm)
     recurrence: SupplementForm = field(default_factory=SupplementForm)  # to report that the problem is back
     after_evaluation: AfterEvaluationForm = field(default_factory=AfterEvaluationForm)
+    door: DoorQuestionForm | None = None  # its blank form depends on the report
     press: TokenForm = field(default_factory=lambda: TokenForm(auto_id=False))  # for a key that is a form by itself
 
     @property
@@ -178,6 +183,17 @@ class OwnPage:
         """Whether 有危险 is offered: nobody knows of a danger yet, and the page does not ask about one."""
         return self.may_act and not (self.standing.is_ended or self.voice.danger or self.voice.is_danger_in_question)
 
+    @cached_property
+    def asks_for_door(self) -> bool:
+        """Whether the job is in her flat, and she has yet to say if whoever comes may see her door."""
+        return self.is_unlocked and not self.voice.at_home and should_ask_for_door(self.voice, self.matter)
+
+    @property
+    def may_retype_door(self) -> bool:
+        """Whether she has answered that, and her door is not one of the register's."""
+        voice = self.voice
+        return self.is_unlocked and voice.at_home and voice.place.kind != Kind.DOOR and can_make_choices(voice)
+
     @property
     def neighbour_count(self) -> int:
         """How many others have reported the same matter."""
@@ -224,6 +240,7 @@ def render_own_page(
         "voice": voice,
         "number": page.number,
         "forms": forms,
+        "door_form": forms.door or DoorQuestionForm(voice=voice),
         "code_form": _build_code_form(page.number),
         "back": "said" if is_new else "",
     }

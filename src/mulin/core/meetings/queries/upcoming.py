@@ -34,7 +34,8 @@ def list_coming_agenda_items(today: date) -> QuerySet[AgendaItem]:
 def map_next_meeting_days(numbers: Collection[str], *, today: date) -> dict[str, date]:
     """Return the day of the next public meeting for each of these threads that is on an agenda, in one query."""
     items = list_coming_agenda_items(today).filter(about__in=numbers).order_by("-meeting__starts_at")
-    return {number: to_local_date(starts_at) for number, starts_at in items.values_list("about", "meeting__starts_at")}
+    rows = items.values_list("about", "meeting__starts_at")
+    return {number: to_local_date(starts_at) for number, starts_at in rows if starts_at}
 
 
 def list_announced_meetings(numbers: Collection[str], *, today: date) -> list[Meeting]:
