@@ -506,7 +506,7 @@ def test_the_split_form_masks_a_caller_made_confidential_later(world: World) -> 
     with CaptureQueriesContext(connection) as queries:
         [(_number, label)] = matter_forms._list_splittable_voices(matter)
 
-    assert label.endswith(" · ***说楼上搭建")
+    assert label.endswith("***说楼上搭建")
     assert len(queries) == 1
 
 

@@ -17,6 +17,7 @@ from mulin.apps.voice.forms.fields import UNIT_CAN_READ_NOTICE, UNIT_READS_WORDS
 from mulin.apps.voice.models import Commitment, Matter, Sheet, Voice
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
 from mulin.apps.voice.queries.dispatch_content import describe_matter_place, join_dispatch_texts
+from mulin.apps.voice.queries.home_visits import is_way_to_flat_missing
 from mulin.apps.voice.queries.matters import MatterPage, list_linked_voices
 from mulin.apps.voice.queries.paper_forms import format_receipt_address, get_receipt_subject_lines
 from mulin.apps.voice.queries.speaker_input import SpeakerInput
@@ -243,9 +244,11 @@ def render_work_order_pdf(
 ) -> HttpResponse:
     """Render the PDF for whoever goes on site: location, task, commitments and the speakers' supplements."""
     place = list_communities(ended=True).filter(path=get_community_path(matter.place_path)).first()
-    locations = [describe_matter_place(matter) if matter.where else ""]
+    locations = [describe_matter_place(matter) if matter.where or matter.in_home else ""]
     for spot in speaker_input.spots:
         locations += [spot.words, spot.place, spot.nearby_place, spot.point]
+    if is_way_to_flat_missing(matter):
+        locations.append(_("在住户家里。由社区和住户约时间，再告诉您；着急请打给社区。"))
     location_lines = [line for line in dict.fromkeys(locations) if line]
     if not location_lines:
         location_lines = [_("未填写位置，可请窗口向反映人核实。")]

@@ -27,6 +27,7 @@ from mulin.apps.voice.forms.problem_fields import (
     build_place_field,
     build_title_field,
     group_kind_choices,
+    offer_places,
     read_problem,
     read_site,
 )
@@ -212,7 +213,7 @@ class OpenMatterForm(TokenForm, DependentFieldsForm):
     ) -> None:
         super().__init__(*args, **kwargs)
         self.proposal = proposal
-        cast("PlacePickerField", self.fields["place"]).set_community(proposal.community_path)
+        offer_places(self, proposal.community_path)
         cast("KindField", self.fields["problem_kind"]).offer_kinds(likely_kinds)
         if public_words:
             self.fields["public_words"] = public_words
@@ -356,7 +357,7 @@ class EditMatterForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.matter = matter
         self.community_path = get_community_path(matter.place_path)
-        cast("PlacePickerField", self.fields["place"]).set_community(self.community_path)
+        offer_places(self, self.community_path)
 
     def clean(self) -> dict[str, Any]:
         """Put the place and the public location as they are after the edit in `place` and `where`."""
@@ -513,8 +514,9 @@ class RecategoriseForm(forms.Form):
     reason = PublicTextField(label=_("原因（公开）"), max_length=200)
 
     def __init__(self, *args: Any, matter: Matter, **kwargs: Any) -> None:
-        initial = {"category": matter.category, "problem_kind": matter.problem_kind, "in_home": matter.in_home}
-        super().__init__(*args, initial=initial, **kwargs)
+        super().__init__(*args, **kwargs)
+        self.initial = {"category": matter.category, "problem_kind": matter.problem_kind, "in_home": matter.in_home}
+
         kinds = dict.fromkeys(filter(None, [*list_current_kinds(), find_kind(matter.problem_kind)]))
         self.fields["problem_kind"].choices = [("", _("不选小类")), *group_kind_choices(list(kinds))]  # type: ignore[attr-defined]
         self.fields["category"].choices = [*get_current_category_names().items()]  # type: ignore[attr-defined]

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Any
+from typing import Any, cast
 
 from django import forms
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.forms.place_picker import PlacePickerField
+from mulin.apps.voice.forms.place_picker import PlacePicker, PlacePickerField
 from mulin.apps.voice.models import ProblemKind
 from mulin.apps.voice.queries.categories import get_category_name
 from mulin.apps.voice.queries.kinds import Problem, find_kind, list_current_kinds
@@ -33,6 +33,14 @@ def build_in_home_field() -> forms.BooleanField:
 def build_place_field() -> PlacePickerField:
     """Build the picker for a matter's estate and building."""
     return PlacePickerField(label=_("小区和楼栋"))
+
+
+def offer_places(form: forms.Form, community_path: str) -> None:
+    """Fill a form's picker `place`, or remove it where it would only repeat the field for the location."""
+    picker = cast("PlacePickerField", form.fields["place"])
+    picker.set_community(community_path)
+    if not cast("PlacePicker", picker.widget).areas:
+        del form.fields["place"]
 
 
 def group_kind_choices(kinds: Sequence[ProblemKind]) -> list[tuple[str, list[tuple[str, str]]]]:
@@ -75,8 +83,11 @@ class KindField(forms.ChoiceField):
 
 def _is_changed(form: forms.Form, name: str) -> bool:
     """Return whether a field was sent with another value than it was shown with; an older page may lack it."""
+    if name not in form.cleaned_data:
+        return False
+
     is_sent = not form.fields[name].widget.value_omitted_from_data(form.data, form.files, name)
-    return is_sent and name in form.cleaned_data and name in form.changed_data
+    return is_sent and name in form.changed_data
 
 
 def read_problem(form: forms.Form) -> Problem:
