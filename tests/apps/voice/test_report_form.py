@@ -203,5 +203,14 @@ def test_counter_asks_the_same_choice(world: World) -> None:
     ]
 
 
+def test_worker_hides_a_typed_door_at_her_request(world: World) -> None:
+    answers = HOME | {"place_door": "1单元801"}
+    open_form().press("选好了", **answers).press(SEND, words="漏水", phone=MOBILE, contact="yes")
+
+    url = f"/desk/voice/{get_last_voice().thread.number}/?do=locate"
+    Page(signed_in("gh-worker", "worker", world.gh), url).press("保存", contact="no")
+    assert Voice.objects.values_list("where", "spot__path", "unit_may_call").get() == ("", f"{NORTH}5/", False)
+
+
 def test_nothing_at_all_is_refused() -> None:
     assert "请写一句话，或者录音、拍照" in open_form().send().text

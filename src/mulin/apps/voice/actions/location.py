@@ -156,12 +156,19 @@ def set_voice_location(
         home = voice.place
         if home.kind != Kind.DOOR:  # the voice has no door, but the speaker's record may
             home = get_speaker_home(voice, by)
+        # The form offers the location as it stands, which begins with her typed door while the unit may see that.
+        words = text.strip()
+        if voice.at_home and voice.address:
+            words = words.removeprefix(voice.address).strip()
+
         if at_home:
             location = locate_problem_at_home(
-                text.strip(), home=home, door=voice.address, near=voice.spot, shows_door=shows_door
+                words, home=home, door=voice.address, near=voice.spot, shows_door=shows_door
             )
+        elif words == voice.where and voice.spot and not voice.at_home:
+            location = ProblemLocation(words, voice.spot, for_unit=True)  # the picked place stays
         else:
-            location = parse_problem_location(text.strip(), home=home)
+            location = parse_problem_location(words, home=home)
         if not location.words and location.place is None:
             raise Refusal(_("请填写位置。"))
 

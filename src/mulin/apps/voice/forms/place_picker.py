@@ -76,7 +76,7 @@ class PlacePicker(forms.Widget):
 class PlacePickerField(forms.Field):
     """An optional field whose initial and cleaned values are a `PickedPlace`; call `set_community` first."""
 
-    widget = PlacePicker
+    widget: Any = PlacePicker
 
     def __init__(self, *, home_label: str | Promise = "", **kwargs: Any) -> None:
         kwargs.setdefault("label", _("在哪里"))

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any, cast
 
 from django import forms
+from django.db.models import QuerySet
 from django.http import QueryDict
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
@@ -95,7 +95,7 @@ class ResidentVoiceForm(TokenForm, CaptureForm, EarlierFieldsForm):
         data: QueryDict | None,
         files: Any,
         *,
-        communities: Sequence[Place],
+        communities: QuerySet[Place],
         person: Person | None = None,
         last_phone: str = "",
         own_estate: Place | None = None,
@@ -117,7 +117,7 @@ class ResidentVoiceForm(TokenForm, CaptureForm, EarlierFieldsForm):
             del self.fields["place"], self.fields["contact"]
         self.initial["wants_sms"] = self.promises_messages
 
-    def _offer_communities(self, communities: Sequence[Place]) -> Place | None:
+    def _offer_communities(self, communities: QuerySet[Place]) -> Place | None:
         """Return the community whose places are offered: hers, the chosen one, or the one that the page knew."""
         if self.person:
             del self.fields["community"]
