@@ -172,6 +172,7 @@ NO_POLICY = {
     "diary.DiaryVoice": "reached only from its entry of a diary, which has a policy",
     "diary.DiaryHandOver": "read by the policy of diaries; listed only to the writer and to whom she named",
     "voice.Correction": "reached only from its voice, which has a policy",
+    "voice.Transcript": "read only through its voice, like the recording",
 }
 
 

@@ -20,6 +20,7 @@ CLIENTS = {
 PLUGS = {
     "core/notifications/gateways/provider.py": "loaded only if the operator names an SMS or WeChat provider",
     "core/notifications/gateways/smtp.py": "loaded only if the operator names a mail server",
+    "core/notifications/gateways/speech.py": "connects only if the operator names a transcription server",
     "core/tls.py": "chooses the root certificates for the others, and opens nothing",
     "core/storage/s3.py": "loaded only if the operator names an object store",
     "bench/pages/streaming_load.py": "a bench, which asks the servers it started on the loopback address",

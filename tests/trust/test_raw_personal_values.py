@@ -26,12 +26,12 @@ RAW_WORDS = {
     "a query selects them, and masks them in Python": (
         "apps/voice/attention_tasks.py",
         "apps/voice/deadline_tasks.py",
+        "apps/voice/desk/voice_list.py",
         "apps/voice/queries/similarity_index.py",
         "apps/voice/queries/speaker_input.py",
         "apps/voice/search.py",
     ),
     "a query only loads, sorts or compares the column": (
-        "apps/voice/desk/voice_list.py",
         "apps/voice/imports/deduplication.py",
         "apps/voice/queries/matters.py",
         "apps/voice/queries/voices.py",

@@ -130,7 +130,8 @@ def redact_secrets(text: str, arguments: Iterable[str] = ()) -> str:
 def _collect_secrets(arguments: Iterable[str]) -> set[str]:
     """Return the secret settings, and the passwords in the arguments and database URLs, as written and unquoted."""
     sources = " ".join([*arguments, os.environ.get("DATABASE_URL", ""), os.environ.get("MULIN_MIGRATE_URL", "")])
-    secrets = {os.environ.get(name, "") for name in ("MULIN_SECRET_KEY", "MULIN_S3_SECRET_KEY", "MULIN_ROBOT_URL")}
+    names = ("MULIN_SECRET_KEY", "MULIN_S3_SECRET_KEY", "MULIN_ROBOT_URL", "MULIN_SPEECH_SECRET")
+    secrets = {os.environ.get(name, "") for name in names}
     for pattern in PASSWORDS:
         for _lead_in, password in pattern.findall(sources):
             secrets |= {password, unquote(password)}

@@ -8,7 +8,7 @@ from mulin.apps.culture.actions import lessons, recording_uploads
 from mulin.apps.diary.actions import recordings as diary_recordings
 from mulin.apps.press.actions import redaction
 from mulin.apps.reporting import alerts
-from mulin.apps.voice.actions import alarms, danger_question, help_calls, recordings
+from mulin.apps.voice.actions import alarms, danger_question, help_calls, recordings, transcripts
 from mulin.apps.voice.wechat import media
 from mulin.core.access.actions.roles import renew_last_administrator
 from mulin.core.jobs import date_doubt, queueing
@@ -35,6 +35,7 @@ def exempt_urgent_jobs() -> None:
         alerts.JOB,
         media.JOB,
         recordings.CONVERSION_JOB,
+        transcripts.JOB,
         diary_recordings.CONVERT,
         recording_uploads.CONVERT,
         lessons.OFFER,

@@ -37,7 +37,7 @@ MULIN_WECHAT = os.environ.get("MULIN_WECHAT", "")
 MULIN_GATEWAYS = {
     name: text.strip()
     for name, text in os.environ.items()
-    if name.startswith(("MULIN_SMS_", "MULIN_WECHAT_", "MULIN_EMAIL_", "MULIN_ROBOT_"))
+    if name.startswith(("MULIN_SMS_", "MULIN_WECHAT_", "MULIN_EMAIL_", "MULIN_ROBOT_", "MULIN_SPEECH_"))
 }
 
 # For outside apps and gateways that use Django's `send_mail`.

@@ -22,6 +22,7 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import date, timedelta
 from functools import partial
+from unittest.mock import patch
 from uuid import uuid4
 
 from mulin.apps.voice import personal_data
@@ -68,6 +69,7 @@ from mulin.apps.voice.actions import (
     speaker_corrections,
     speakers,
     tickets,
+    transcripts,
     unit_actions,
     unit_contacts,
     voice_corrections,
@@ -85,6 +87,7 @@ from mulin.apps.voice.queries.speaker_choices import SpeakerChoice
 from mulin.apps.voice.rules import petition
 from mulin.core.gate import Viewer
 from mulin.core.groups.actions import appoint_to_office
+from mulin.core.notifications.gateways import speech
 from mulin.core.people.actions import grant_erasure_request
 from mulin.core.people.models import Person
 from mulin.core.people.named_people import require_named_people_present
@@ -278,6 +281,8 @@ def test_who_may_answer_a_danger(s: Scene) -> None:
         attention.record_later_words_handled: OPENER,
         attention.record_recordings_heard: OPENER,
         attention.record_recording_played: OPENER,
+        transcripts.confirm_transcripts: OPENER,
+        transcripts.retry_transcriptions: OPENER,
         danger_question.confirm_danger: OWN,
         danger_question.deny_danger: OWN,
         speaker_choices.set_speaker_choice: OWN,
@@ -297,6 +302,9 @@ def test_who_may_set_urgency_and_handle_later_words(s: Scene) -> None:
     do(danger_question.confirm_danger, number=number)
     do(speaker_choices.set_speaker_choice, number=number, choice=SpeakerChoice.SMS, is_on=False)
     do(attention.record_recording_played, number=number, recording=Attachment())
+    do(transcripts.confirm_transcripts, number=number, texts={})
+    with patch.object(speech, "is_transcription_on", return_value=True):
+        do(transcripts.retry_transcriptions, number=number)
 
     intake.answer_voice_directly(number=number, text="请找物业", by=s.worker, now=s.now)
     do(reopening.disagree_with_answer, number=number)

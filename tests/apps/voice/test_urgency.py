@@ -16,7 +16,7 @@ import pytest
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import alarms, evaluations, finishing, intake, linking, location, matters
+from mulin.apps.voice.actions import alarms, danger_question, evaluations, finishing, intake, linking, location, matters
 from mulin.apps.voice.actions.dispatch_proofs import record_dispatch_opened
 from mulin.apps.voice.actions.routes import add_assignment_route
 from mulin.apps.voice.models import Dispatch, EmergencyPhones, Voice
@@ -281,7 +281,7 @@ def test_ended_ticket_and_old_report_wake_nobody(world: World) -> None:
 
 
 def test_recording_is_unheard_until_a_worker_plays_it(world: World, worker: Client) -> None:
-    number = record_voice(world, "", recording=sounds.build_wav())
+    number = record_voice(world, LAMP, recording=sounds.build_wav())
     response = worker.post("/desk/voices/", {"do": "answer", "n": number, "text": "知道了", "key": uuid4().hex})
     assert "有未收听的录音" in response.text
 
@@ -289,6 +289,33 @@ def test_recording_is_unheard_until_a_worker_plays_it(world: World, worker: Clie
     assert list_tasks(world.worker) == ["voice.unheard"]
     worker.get(f"/say/recording/{Voice.objects.get().find_recording()}/")
     assert list_tasks(world.worker) == []
+
+
+@pytest.mark.parametrize("step", ["accept", "answer", "link"])
+def test_deciding_on_a_report_that_is_only_a_recording_ends_its_urgent_tasks(world: World, step: str) -> None:
+    running_number = record_voice(world, LAMP)
+    accept_voice(world, running_number)
+    number = record_voice(world, "", recording=sounds.build_wav())
+    danger_question.request_calls_after_silence(now=timezone.now() + timedelta(minutes=3))
+    assert list_tasks(world.worker) == ["voice.possible_danger"]
+
+    if step == "accept":
+        accept_voice(world, number)
+    elif step == "answer":
+        intake.answer_voice_directly(number=number, text="请找物业", by=world.worker, now=timezone.now())
+    else:
+        linking.link_voice_to_matter(voice=number, matter=running_number, by=world.worker, now=timezone.now())
+
+    assert list_tasks(world.worker) == []
+
+
+def test_a_later_recording_stays_unheard_when_the_first_is_accepted(world: World) -> None:
+    number = record_voice(world, "", recording=sounds.build_wav(), now=timezone.now() - timedelta(minutes=1))
+    add_words(number, "", recording=sounds.build_wav(seconds=2))
+
+    accept_voice(world, number)
+
+    assert list_tasks(world.worker) == ["voice.unheard"]
 
 
 @pytest.mark.parametrize("state", ["waiting", "answered", "referred", "running", "closed"])

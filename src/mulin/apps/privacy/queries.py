@@ -19,6 +19,8 @@ from mulin.core.access.capabilities import ROLES
 from mulin.core.access.models import Look, RoleGrant
 from mulin.core.dates import to_local_date
 from mulin.core.groups.models import Group, GroupKind
+from mulin.core.notifications.channel_settings import get_gateway_setting
+from mulin.core.notifications.gateways import speech
 from mulin.core.people import personal_data
 from mulin.core.people.actions.data_requests import ANSWER_DAYS
 from mulin.core.people.models import Consent, Person, Purpose
@@ -74,6 +76,20 @@ def _build_sensitive_data_notice_section() -> DocumentSection:
     return DocumentSection("marks", _("我们登记的特殊情况"), [introduction], facts)
 
 
+def _describe_transcription() -> list[str]:
+    """Return the notice's paragraph on the server that hears recordings; none while that channel is off."""
+    if not speech.is_transcription_on():
+        return []
+
+    paragraph = _(
+        "您反映、补充或评价时的录音，会交给语音转写服务转成文字，不附带您登记的姓名、门牌和电话。"
+        "文字经社工核对后，才按您的原话处理；删除录音时一并删除。不想被转写的，可以打字或到窗口反映。"
+    )
+    if provider := get_gateway_setting(speech.PROVIDER):
+        return [paragraph, _("语音转写服务由%(provider)s运行。") % {"provider": provider}]
+    return [paragraph]
+
+
 def build_privacy_notice(today: date) -> list[DocumentSection]:
     """Build the privacy notice: controller, readers, rights, children, purposes and retention periods."""
     controller = get_data_controller()
@@ -89,6 +105,7 @@ def build_privacy_notice(today: date) -> list[DocumentSection]:
             "事先告知过您的，承办单位能看到您反映的内容、位置和照片，其中的姓名、门牌和电话会先去掉。"
             "经您同意，上门人员才能查看您的门牌或电话；否则由窗口转达。"
         ),
+        *_describe_transcription(),
         _("公开台账只记录办理情况，不含您的原话，只保留原话的校验值。"),
         _("本网站不使用任何第三方资源，不跟踪您，也没有广告。"),
     ]

@@ -106,6 +106,7 @@ def _register_jobs() -> None:
         help_calls,
         overdue_notices,
         recordings,
+        transcripts,
     )
     from mulin.apps.voice.wechat import media
 
@@ -116,3 +117,4 @@ def _register_jobs() -> None:
     media.register_media_job()
     overdue_notices.register_overdue_reminder_job()
     recordings.register_audio_conversion_job()
+    transcripts.register_transcription_job()

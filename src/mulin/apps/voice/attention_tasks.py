@@ -16,6 +16,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Correction, Voice
+from mulin.apps.voice.queries.transcripts import select_words_or_transcript
 from mulin.apps.voice.queries.urgency import list_voices_to_attend
 from mulin.apps.voice.queries.voices import PROBLEM_PLACE_PATH
 from mulin.apps.voice.task_quotes import mask_task_quote, select_quote
@@ -63,10 +64,10 @@ def _list_later_words(viewer: Viewer, _now: datetime) -> QuerySet[Voice]:
     return _list_voices_without_danger(viewer).filter(added_since__isnull=False, unheard_since=None)
 
 
-def _select_words_since(column: str) -> Coalesce:
+def _select_words_since(column: str) -> Case:
     """Select the first words added since a moment, or else the report's own."""
     added = Correction.objects.filter(voice=OuterRef("pk"), at__gte=OuterRef(column)).order_by("pk")
-    return Coalesce(Subquery(added.values("words__text")[:1]), "words__text")
+    return select_words_or_transcript(Coalesce(Subquery(added.values("words__text")[:1]), "words__text"))
 
 
 def _select_danger_words_since(column: str) -> Case:

@@ -154,7 +154,7 @@ def _describe_evaluation(evaluation: Evaluation) -> str:
 
 
 def _list_attachment_rows(voice: Voice, number: str) -> Iterator[PersonalDataRow]:
-    """Yield a row for each photo and recording sent with a voice, and for its Open311 data."""
+    """Yield a row for each photo, recording and transcript of a voice, and for its Open311 data."""
     attachments = sorted(voice.thread.attachments.all(), key=lambda attachment: attachment.pk)
     for attachment in attachments:
         if attachment.role in {*RESIDENT_PHOTO_ROLES, REPLACED_PHOTO}:
@@ -163,6 +163,10 @@ def _list_attachment_rows(voice: Voice, number: str) -> Iterator[PersonalDataRow
     for attachment in attachments:
         if attachment.role in RECORDING_ROLES:
             yield PersonalDataRow(attachment.at, _("录音"), _("凭回执或邻里卡打开该记录，即可收听或下载"), number)
+
+    for transcript in voice.transcripts.all():
+        if text := transcript.confirmed_text or transcript.draft:
+            yield PersonalDataRow(transcript.confirmed_at or transcript.asked_at, transcript.standing, text, number)
 
     posted: Posted | None = getattr(voice, "posted", None)
     if posted is not None:
@@ -241,7 +245,14 @@ class VoiceData(PersonalModel[Voice]):
         Link("spoken_by", "it says who brought the words"),
     )
     # A matter is included for what a unit typed beyond the public text.
-    includes = ("voice.Posted", "voice.Petition", "voice.Correction", "voice.Matter", "records.Sealed")
+    includes = (
+        "voice.Posted",
+        "voice.Petition",
+        "voice.Correction",
+        "voice.Transcript",
+        "voice.Matter",
+        "records.Sealed",
+    )
     about = ("speaker",)
     holds_record_when = Q(words__shredded_at=None)
     retention = (
@@ -270,7 +281,7 @@ class VoiceData(PersonalModel[Voice]):
         return list_person_voices(person)
 
     def describe(self, rows: QuerySet[Voice], person: Person) -> Iterator[PersonalDataRow]:
-        voices = list(rows.prefetch_related("thread__attachments"))
+        voices = list(rows.prefetch_related("thread__attachments", "transcripts"))
         labels = _get_text_type_labels()
         texts = group_sealed_texts_by_voice(voices)
 

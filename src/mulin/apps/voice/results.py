@@ -48,6 +48,7 @@ _UNTOLD_VERBS = (
     "lost_slip_linked",
     "lost_slip_unlinked",
     "dispatch_text_saved",
+    "transcript_checked",
     "late_told",
     "nudged",
 )

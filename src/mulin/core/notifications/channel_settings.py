@@ -23,6 +23,7 @@ from mulin.core.practices.state import FeatureSwitches, get_feature_switches
 
 ROBOT = "robot"
 ALERTS = "alerts"  # who is told of faults
+SPEECH = "speech"  # the server that transcribes recordings
 ROBOT_URL = "MULIN_ROBOT_URL"
 ROBOT_SECRET = "MULIN_ROBOT_SECRET"  # noqa: S105 - a name
 # The setting that turns each channel on.
@@ -32,6 +33,7 @@ MAIN_SETTINGS = {
     Channel.WECHAT.value: "MULIN_WECHAT",
     ROBOT: ROBOT_URL,
     ALERTS: "MULIN_ALERT_TO",
+    SPEECH: "MULIN_SPEECH_URL",
 }
 _RETRY_SECONDS = 10  # each attempt to reach a database that is down may take long
 

@@ -31,6 +31,14 @@ class Failure(models.TextChoices):
     NOT_DELIVERED = "not_delivered", _("对方未收到，可能已关机、停机或拦截了短信")
     CONTENT = "content", _("服务商不接受这条消息的内容")
     TOO_OFTEN = "too_often", _("向对方发送过于频繁")
+    # Of the server that transcribes recordings.
+    TOO_SLOW = "too_slow", _("转写服务未在限定时间内答复")
+    SERVER_FAULT = "server_fault", _("转写服务繁忙或出错")
+    WRONG_SERVICE = "wrong_service", _("该地址没有所需的转写服务")
+    MODEL_OR_FORMAT = "model_or_format", _("转写服务不接受该模型名称或录音格式")
+    UNREADABLE_ANSWER = "unreadable_answer", _("转写服务返回的内容无法使用")
+    NOT_ENCRYPTED = "not_encrypted", _("转写服务不在内网，且连接未加密")
+    NO_SPEECH = "no_speech", _("没有识别出文字")
 
     @property
     def is_permanent(self) -> bool:
@@ -49,7 +57,15 @@ class Failure(models.TextChoices):
         return gettext("%(cause)s（错误码 %(code)s）") % {"cause": self.label, "code": code}
 
 
-_PASSING = {Failure.NO_ANSWER, Failure.CERTIFICATE, Failure.CLOCK, Failure.REFUSED, Failure.TOO_OFTEN}
+_PASSING = {
+    Failure.NO_ANSWER,
+    Failure.CERTIFICATE,
+    Failure.CLOCK,
+    Failure.REFUSED,
+    Failure.TOO_OFTEN,
+    Failure.TOO_SLOW,
+    Failure.SERVER_FAULT,
+}
 _OF_ONE_MESSAGE = {
     Failure.NOT_MOBILE,
     Failure.BAD_ADDRESS,
@@ -57,4 +73,5 @@ _OF_ONE_MESSAGE = {
     Failure.NOT_DELIVERED,
     Failure.CONTENT,
     Failure.TOO_OFTEN,
+    Failure.NO_SPEECH,
 }

@@ -23,6 +23,7 @@ CHANNEL_LABELS = {
     Channel.EMAIL.value: Channel.EMAIL.label,
     Channel.WECHAT.value: Channel.WECHAT.label,
     ROBOT: _("群机器人"),
+    channel_settings.SPEECH: _("语音转写"),
 }
 log = logging.getLogger(__name__)
 

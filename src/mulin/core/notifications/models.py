@@ -113,7 +113,7 @@ DELIVERED_OUTCOMES = (Notification.Outcome.TOLD, Notification.Outcome.SENT, Noti
 class ChannelHealth(models.Model):
     """How an outgoing channel last fared. It holds no address, secret or text of a message.
 
-    `channel` is a gateway's `Channel`, "robot", or "robot:" and the uuid of the unit whose own robot it is.
+    `channel` is a gateway's `Channel`, "speech", "robot", or "robot:" and the uuid of the unit whose own robot it is.
     """
 
     channel = models.CharField(max_length=50, unique=True)

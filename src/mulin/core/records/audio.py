@@ -1,4 +1,4 @@
-"""Audio recordings: validating an upload, converting it to AAC, and serving it to a player."""
+"""Audio recordings: validating an upload, converting it to AAC or WAV, and serving it to a player."""
 
 from __future__ import annotations
 
@@ -23,6 +23,7 @@ MAX_SECONDS = 60
 GRACE = 0.9  # seconds: a recorder that is stopped at the minute writes a little more
 SILENCE_THRESHOLD = 100  # of 32,768, or -50 dB: silent is what is never louder for a fiftieth of a second
 RATE = 8000  # samples a second, enough to tell speech from silence
+SPEECH_RATE = 16_000  # samples a second, as speech recognisers take them
 FFMPEG_TIMEOUT_SECONDS = 20  # seconds that ffmpeg may take while somebody waits for the page
 CONVERTED = "audio/mp4"
 SUFFIXES = {
@@ -71,14 +72,18 @@ def _is_audio_silent(samples: bytes, per_second: int) -> bool:
     return not is_window_loud.any()
 
 
+def _decode_samples(data: bytes, rate: int) -> bytes:
+    """Return a recording's first audio stream as raw 16-bit mono samples, up to just past the time limit."""
+    with _write_temporary_file(data) as source:
+        return ffmpeg.run_ffmpeg_tool(
+            "ffmpeg", *ffmpeg.SAFE_INPUT_ARGS, "-i", source, "-map", "0:a:0", "-t", str(MAX_SECONDS + 2), "-ac", "1",
+            "-ar", str(rate), "-f", "s16le", "-", patience=FFMPEG_TIMEOUT_SECONDS,
+        )  # fmt: skip
+
+
 def _measure_audio_with_ffmpeg(data: bytes) -> tuple[float, bool]:
     """Return a recording's seconds, counted only just past the limit, and whether it is silent."""
-    with _write_temporary_file(data) as source:
-        # The first audio stream, as raw 16-bit mono samples on standard output
-        samples = ffmpeg.run_ffmpeg_tool(
-            "ffmpeg", *ffmpeg.SAFE_INPUT_ARGS, "-i", source, "-map", "0:a:0", "-t", str(MAX_SECONDS + 2), "-ac", "1",
-            "-ar", str(RATE), "-f", "s16le", "-", patience=FFMPEG_TIMEOUT_SECONDS,
-        )  # fmt: skip
+    samples = _decode_samples(data, RATE)
     sample_count = len(samples) / 2  # of 16 bits each
     return sample_count / RATE, _is_audio_silent(samples, RATE)
 
@@ -151,6 +156,28 @@ def convert_to_aac(data: bytes) -> ValidatedRecording | None:
         except formats.Broken:
             return None
         return ValidatedRecording(target.read_bytes(), CONVERTED)
+
+
+def build_speech_wav(samples: bytes) -> ValidatedRecording:
+    """Return 16-bit mono samples at `SPEECH_RATE` as a WAV file."""
+    buffer = io.BytesIO()
+    with wave.open(buffer, "wb") as file:
+        file.setnchannels(1)
+        file.setsampwidth(2)
+        file.setframerate(SPEECH_RATE)
+        file.writeframes(samples)
+    return ValidatedRecording(buffer.getvalue(), "audio/wav")
+
+
+def convert_to_wav(recording: ValidatedRecording) -> ValidatedRecording | None:
+    """Convert a recording to the one format that every speech recogniser reads; None if ffmpeg is absent or fails."""
+    if not ffmpeg.is_ffmpeg_installed():
+        return None
+
+    try:
+        return build_speech_wav(_decode_samples(recording.data, SPEECH_RATE))
+    except formats.Broken:
+        return None
 
 
 def serve_audio_recording(request: HttpRequest, data: bytes, content_type: str) -> HttpResponse:

@@ -56,6 +56,8 @@ class TimelineItem:
     tone: str = ""
     photos: tuple[tuple[str, Text], ...] = ()  # address and description
     recording: str = ""  # its address
+    recording_text: str = ""
+    recording_note: Text = ""  # who wrote that text, or why there is none
 
 
 @dataclass(frozen=True)

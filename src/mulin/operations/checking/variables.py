@@ -87,6 +87,13 @@ MEANINGS_BY_SUBJECT = {
         "MULIN_EMAIL_SECURITY": "`ssl` (default), `starttls` or `none`",
         "MULIN_EMAIL_PORT": "default: 465, 587 or 25, in the order above",
     },
+    "Transcription": {
+        "MULIN_SPEECH_URL": "[the server](transcription.md) that transcribes residents' recordings; default: none",
+        "MULIN_SPEECH_MODEL": "the model's name on that server, such as `sensevoice`",
+        "MULIN_SPEECH_SECRET": "its API key, if it asks for one",
+        "MULIN_SPEECH_LANGUAGE": "such as `zh`; default: the server detects it",
+        "MULIN_SPEECH_PROVIDER": "who runs the server, for the privacy notice",
+    },
     "Development": {
         "MULIN_TRACEBACK": "`1` lets a command that fails print its traceback",
         "MULIN_KERNEL": "`0` turns off the compiled loops of [site selection](engines/siting.md)",

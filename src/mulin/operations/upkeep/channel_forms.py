@@ -11,8 +11,8 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.core.forms.fields import MobileField, refusal_as_validation_error
-from mulin.core.notifications.channel_settings import ALERTS, ROBOT, Values
-from mulin.core.notifications.gateways import smtp
+from mulin.core.notifications.channel_settings import ALERTS, ROBOT, SPEECH, Values
+from mulin.core.notifications.gateways import smtp, speech
 from mulin.core.notifications.gateways.group_robot import clean_robot_url
 from mulin.core.notifications.gateways.provider import parse_template_variables
 from mulin.core.notifications.message import VARIABLES
@@ -328,10 +328,41 @@ class AlertsForm(ChannelForm):
         return ",".join(addresses)
 
 
+class SpeechForm(ChannelForm):
+    """The server that transcribes recordings."""
+
+    speech_url = _CopiedField(
+        label=gettext_lazy("服务地址"),
+        help_text=gettext_lazy("内网服务可用 http://，其他须用 https://；填到端口或 /v1 即可"),
+    )
+    speech_model = _CopiedField(label=gettext_lazy("模型名称"), help_text=gettext_lazy("如 FunASR 的 sensevoice"))
+    speech_provider = forms.CharField(
+        label=gettext_lazy("运行该服务的单位"),
+        help_text=gettext_lazy("将写入隐私说明；自行部署的，填本单位名称"),
+        max_length=80,
+    )
+    speech_secret = _SecretField(label="API Key", help_text=gettext_lazy("服务不要求的，可以不填"), required=False)
+    speech_language = _CopiedField(
+        label=gettext_lazy("录音的语言"), help_text=gettext_lazy("如 zh；不填则由服务自动识别"), required=False
+    )
+
+    def clean_speech_url(self) -> str:
+        """Refuse an address to which nothing can be posted."""
+        address: str = self.cleaned_data["speech_url"]
+        with refusal_as_validation_error("speech"):
+            speech.build_transcription_url(address)
+        return address
+
+    def keeps_secret(self, _field_name: str, /) -> bool:
+        """Give the stored key to no other server."""
+        return self.cleaned_data["speech_url"] == self.get_stored("speech_url")
+
+
 CHANNEL_FORMS: dict[str, type[ChannelForm]] = {
     Channel.SMS.value: SmsForm,
     Channel.WECHAT.value: WeChatForm,
     Channel.EMAIL.value: MailForm,
     ROBOT: RobotForm,
     ALERTS: AlertsForm,
+    SPEECH: SpeechForm,
 }

@@ -17,7 +17,7 @@ from django.utils.translation import gettext as _
 from mulin.core.forms.fields import MobileField
 from mulin.core.gate import Viewer
 from mulin.core.notifications import backends, sending
-from mulin.core.notifications.channel_settings import ALERTS, ROBOT, Values, read_file_settings
+from mulin.core.notifications.channel_settings import ALERTS, ROBOT, SPEECH, Values, read_file_settings
 from mulin.core.notifications.models import Channel, Wish
 from mulin.core.notifications.template_fields import TemplateKind
 from mulin.core.refusals import Refusal
@@ -29,6 +29,7 @@ from mulin.operations.upkeep import channels
 from mulin.operations.upkeep.channel_actions import may_set_channels, set_channel
 from mulin.operations.upkeep.channel_forms import CHANNEL_FORMS, TEMPLATE_LABELS, ChannelForm
 from mulin.operations.upkeep.channels import ChannelStatus
+from mulin.operations.upkeep.speech_trial import build_speech_trial_action
 
 
 class ChannelTestForm(forms.Form):
@@ -61,8 +62,10 @@ def list_channels(request: Request) -> HttpResponse:
     """Show every channel and every unit's robot: whether it is set, where, and how it last fared."""
     unit_robots = channels.list_unit_robots(request.viewer)
     alert_ways = {way for way, _address in channels.list_alert_recipients()}
+    statuses = {status.way: status for status in channels.load_channel_statuses(list(CHANNEL_FORMS))}
     context = {
-        "channels": channels.load_channel_statuses(list(CHANNEL_FORMS)),
+        "speech": statuses.pop(SPEECH),
+        "channels": list(statuses.values()),
         "unit_robots": [robot for robot in unit_robots if robot.is_saved],
         "units_without_robot": [robot.unit for robot in unit_robots if not robot.is_saved],
         "has_unreached_recipient": not all(backends.find_channel_backend(way) for way in alert_ways),
@@ -75,7 +78,11 @@ def list_channels(request: Request) -> HttpResponse:
 def edit_channel(request: Request, channel: str) -> HttpResponse:
     """Serve one action on a channel, by default its test; `?unit=` names a unit for its own robot."""
     status = _get_status_or_404(request, channel)
-    actions = {} if channel == ALERTS else {"test": _build_test_action(request, status)}
+    actions = {}
+    if channel == SPEECH:
+        actions["test"] = build_speech_trial_action(request)
+    elif channel != ALERTS:
+        actions["test"] = _build_test_action(request, status)
     if may_set_channels(request.viewer):
         actions |= _build_setting_actions(status, request.viewer)
 
@@ -113,6 +120,10 @@ def _build_setting_actions(status: ChannelStatus, by: Viewer) -> dict[str, Actio
         replace_settings(form.build_settings())
         return "" if status.way == ALERTS else status.urls["test"]
 
+    removal_note = _("停用后不再通过该渠道收发消息。在本页保存的内容将被删除，再次开通须重新填写。")
+    if status.way == SPEECH:
+        removal_note = _("停用后不再转写录音，已有的文字保留。在本页保存的内容将被删除，再次开通须重新填写。")
+
     words = {"channel": status.label}
     actions = {
         "set": Action(
@@ -122,12 +133,12 @@ def _build_setting_actions(status: ChannelStatus, by: Viewer) -> dict[str, Actio
             button=_("保存"),
             success=_("已保存，立即生效。"),
             fields="upkeep/channel_fields.html",
-            edits=status.way != Channel.EMAIL,  # a merge could join her password with a colleague's server
+            edits=status.way not in {Channel.EMAIL, SPEECH},  # a merge could send her secret to a colleague's server
         ),
         "remove": Action(
             _("停用%(channel)s") % words,
             lambda _form: replace_settings({}),
-            note=_("停用后不再通过该渠道收发消息。在本页保存的内容将被删除，再次开通须重新填写。"),
+            note=removal_note,
             success=_("已停用。"),
         ),
     }

@@ -16,7 +16,7 @@ from mulin.core.groups.models import Group, GroupKind
 from mulin.core.jobs.policies import RUN
 from mulin.core.notifications import backends, channel_settings, health
 from mulin.core.notifications.channel_changes import describe_channel
-from mulin.core.notifications.channel_settings import ALERTS, MAIN_SETTINGS, Values
+from mulin.core.notifications.channel_settings import ALERTS, MAIN_SETTINGS, SPEECH, Values
 from mulin.core.notifications.failures import Failure
 from mulin.core.notifications.models import Channel, ChannelHealth
 from mulin.core.notifications.sending import SendResult, get_unit_robot, send_message
@@ -39,6 +39,15 @@ _REMEDIES: dict[str, str | Promise] = {
     Failure.CONTENT: gettext_lazy("如使用模板，请核对模板变量的名称和类型。"),
     Failure.BAD_ADDRESS: gettext_lazy("请核对接收方的号码或地址。"),
     Failure.BLOCKED: gettext_lazy("请对方先关注公众号，并允许接收消息。"),
+    Failure.TOO_SLOW: gettext_lazy("首次使用时服务可能正在加载模型，请稍后再试；如一直如此，请换用较小的模型。"),
+    Failure.SERVER_FAULT: gettext_lazy(
+        "请稍后再试；如仍失败，请核对模型名称，确认本机已安装 ffmpeg，并查看服务的日志。"
+    ),
+    Failure.WRONG_SERVICE: gettext_lazy("请核对服务地址和模型名称。"),
+    Failure.MODEL_OR_FORMAT: gettext_lazy("请核对模型名称和语言，并确认本机已安装 ffmpeg。"),
+    Failure.UNREADABLE_ANSWER: gettext_lazy("请确认该地址是语音转写服务，或换用其他模型。"),
+    Failure.NOT_ENCRYPTED: gettext_lazy("请改用以 https:// 开头的地址。"),
+    Failure.NO_SPEECH: gettext_lazy("请换一段说话清楚的录音再试。"),
     Failure.DEMO: "",
 }
 _ASK_PROVIDER = gettext_lazy("请稍后再试；如仍失败，请联系服务商。")
@@ -101,7 +110,7 @@ class ChannelStatus:
     @property
     def receives_only(self) -> bool:
         """Return whether it is an official account that sends nothing."""
-        return bool(getattr(backends.load_backend(self.way), "receives_only", False))
+        return self.way != SPEECH and bool(getattr(backends.load_backend(self.way), "receives_only", False))
 
     @property
     def origin(self) -> str:
@@ -122,9 +131,17 @@ class ChannelStatus:
         }
 
     @property
+    def failure_label(self) -> str:
+        """Return the tag of a failing channel."""
+        return _("转写失败") if self.way == SPEECH else _("发送失败")
+
+    @property
     def problem(self) -> str:
         """Return the fault of a failing channel in one sentence."""
-        return _("%(channel)s无法发送：%(reason)s。") % {"channel": self.label, "reason": self.record.reason}
+        sentence = (
+            _("%(channel)s无法使用：%(reason)s。") if self.way == SPEECH else _("%(channel)s无法发送：%(reason)s。")
+        )
+        return sentence % {"channel": self.label, "reason": self.record.reason}
 
     @property
     def remedy(self) -> str:
@@ -145,7 +162,7 @@ def list_own_channels(now: datetime) -> list[ChannelStatus]:
     """List the sending channels that the settings turn on, with those that have not been used or cannot be loaded."""
     statuses = []
     for status in load_channel_statuses(health.list_configured_channels()):
-        lacks_backend = status.way != health.ROBOT and backends.load_backend(status.way) is None
+        lacks_backend = status.way in Channel.values and backends.load_backend(status.way) is None
         if lacks_backend or status.is_unreadable:  # no message is ever tried, so nothing is recorded
             record = ChannelHealth(channel=status.way, failure=Failure.NOT_SET_UP, failing_since=now)
             statuses.append(ChannelStatus(record))

@@ -32,7 +32,7 @@ _ACTOR = re.compile(r"(?:login|unit|link|key):[0-9a-f-]{36}")
 _SEALED_REFERENCE = re.compile(r'"sealed":"([0-9a-f-]{36})"')
 _CALLER_COLUMNS = (
     "speaker_name", "speaker_phone", "address", "where", "spot", "lat_e7", "lon_e7", "email", "media_url",
-    "attributes", "same_as", "payload",
+    "attributes", "same_as", "payload", "draft", "confirmed_text",
 )  # fmt: skip
 _THREAD = "thread_pk"
 _TEXTS = "texts"

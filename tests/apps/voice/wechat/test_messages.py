@@ -29,7 +29,9 @@ from mulin.core.records.models import Attachment
 from mulin.core.refusals import Refusal
 from tests.apps.voice.wechat.fake_wechat import Phone
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.sounds import build_amr
+from tests.speech_server import speech_server  # noqa: F401 - a fixture
 from tests.world import NOON, build_jpeg
 
 pytestmark = pytest.mark.usefixtures("world")
@@ -279,6 +281,21 @@ def test_a_voice_message_becomes_a_recording_that_the_worker_hears(world, api):
     assert Client().get(address).status_code == 404
     assert Attachment.objects.count() == 1
     assert list(checks.run_integrity_checks()) == []
+
+
+def test_a_voice_message_is_transcribed_and_proposed_for_the_unit(world, api, speech_server):  # noqa: F811
+    phone = Phone()
+    phone.write("桂花新村社区")
+    api.media["one"] = build_amr(seconds=3)
+    phone.send("voice", "one")
+    run_jobs()
+
+    worker = signed_in("gh-worker", "worker", world.gh)
+    Page(worker, f"/desk/voice/{Voice.objects.get().thread.number}/?do=open").submit()
+
+    voice = Voice.objects.get()
+    assert voice.dispatch_text.text == "楼道灯坏了"
+    assert not voice.needs_attention
 
 
 def test_a_voice_message_that_cannot_be_played_is_told_to_the_worker(world, api):

@@ -22,7 +22,7 @@ from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
 from mulin.apps.voice.rules.deadlines import FIRST_RESPONSE_TIME
 from mulin.apps.voice.rules.text_cleaning import is_photo_placeholder, is_recording_placeholder
 from mulin.core import gate
-from mulin.core.danger.reading import DangerSign, read_danger
+from mulin.core.danger.reading import DangerSign, detect_danger, read_danger
 from mulin.core.danger.words import Danger
 from mulin.core.gate import Viewer
 from mulin.core.records.models import Attachment, Thread
@@ -163,6 +163,30 @@ def note_danger_in_words(voice: Voice, text: str, now: datetime) -> None:
         _raise_or_request_call(voice, sign, now)
 
 
+def note_transcribed_words(voice: Voice, recording: Attachment, text: str, now: datetime) -> None:
+    """Read a machine's draft of a recording for danger; it may raise a locked report, and never lowers one."""
+    sign = read_danger(text)
+    is_unheard = voice.unheard_since is not None and recording.at >= voice.unheard_since
+    is_dealt_with = bool(voice.danger) and not is_unheard
+    if sign is None or is_dealt_with:
+        return
+
+    is_recent = now - recording.at <= MAX_AGE_FOR_ALARM
+    if sign.is_sure:
+        _raise_danger(voice, sign.kind, now, with_alarm=is_recent)
+    elif voice.is_danger_in_question:
+        ask_about_danger(voice, sign.kind, now)
+    elif is_unheard and is_recent and not voice.danger_question:  # her own "no" counts for more than a doubtful word
+        _request_call_at_once(voice, sign.kind, now)
+
+
+def note_corrected_transcript(voice: Voice, former_text: str, text: str, now: datetime) -> None:
+    """Raise a locked report if a worker's correction shows a sure danger that the machine had not heard."""
+    kind = detect_danger(text)
+    if kind and kind != detect_danger(former_text) and kind != voice.danger:
+        _raise_danger(voice, kind, now)
+
+
 def note_unit_warning(voice: Voice, text: str, sign: DangerSign, now: datetime) -> None:
     """Raise a locked report, or have a worker check it, for a unit's words; its task and its page quote them."""
     _update_voice(voice, unit_warning=text.strip(), unit_warned_at=now)
@@ -192,8 +216,20 @@ def _end_question_on_triage(voice: Voice) -> None:
         _update_voice(voice, **NO_QUESTION)
 
 
+def note_spoken_report_known(voice: Voice) -> None:
+    """Count a report that is only a recording as heard, as whoever decides on it must know what it says.
+
+    A recording beside typed words stays unheard, and so does a later one: she may have decided without them.
+    """
+    if voice.unheard_since and voice.only_aloud:
+        first_recording = voice.thread.attachments.filter(role__in=RECORDING_ROLES).order_by("pk").first()
+        if first_recording:  # WeChat may not have handed it over yet
+            note_recording_heard(voice, first_recording)
+
+
 def end_tasks_on_triage(voice: Voice) -> None:
-    """End the tasks that accepting, answering or referring this one report settles; a recording stays unheard."""
+    """End the tasks that accepting, answering or referring this one report settles."""
+    note_spoken_report_known(voice)
     if voice.danger_since or voice.added_since:
         _update_voice(voice, added_since=None, **NO_OPEN_DANGER)
     _end_question_on_triage(voice)
@@ -224,7 +260,8 @@ def require_nothing_added_since(voice: Voice, seen: int | None) -> None:
         raise Refusal(_("反映人刚补充了内容，请查看后再办理。"))
 
 
-def _lock_voice_for_worker(number: str, by: Viewer) -> Voice:
+def lock_voice_for_worker(number: str, by: Viewer) -> Voice:
+    """Lock a report that still stands, for a worker who may accept it."""
     voice = lock_voice(number)
     gate.require_permission(by, "matter.open", voice)
     require_active_voice(voice)
@@ -243,7 +280,7 @@ def _detect_latest_danger(voice: Voice) -> Danger:
 def raise_voice_urgency(*, number: str, by: Viewer, now: datetime) -> Voice:
     """Mark a report as urgent, also one that was lowered by mistake; an urgent one stays as it is."""
     with voice_transaction(number, by=by, now=now) as writer:
-        voice = _lock_voice_for_worker(number, by)
+        voice = lock_voice_for_worker(number, by)
         if not voice.danger:
             open_danger(voice, _detect_latest_danger(voice), now, with_alarm=True)
             writer.add_entry(voice.thread, "urgency_raised", {})
@@ -253,7 +290,7 @@ def raise_voice_urgency(*, number: str, by: Viewer, now: datetime) -> Voice:
 def lower_voice_urgency(*, number: str, by: Viewer, now: datetime, seen: int | None = None) -> Voice:
     """Mark a report as not urgent; only new words or a worker raise it again."""
     with voice_transaction(number, by=by, now=now) as writer:
-        voice = _lock_voice_for_worker(number, by)
+        voice = lock_voice_for_worker(number, by)
         require_nothing_added_since(voice, seen)
         if voice.danger:
             _update_voice(voice, danger="", **NO_OPEN_DANGER)
@@ -264,7 +301,7 @@ def lower_voice_urgency(*, number: str, by: Viewer, now: datetime, seen: int | N
 def record_danger_attended(*, number: str, by: Viewer, now: datetime, seen: int | None = None) -> Voice:
     """Record that a worker has acted on a report's danger; the report stays urgent, and its task ends."""
     with write_to_register(by=by, now=now) as writer:
-        voice = _lock_voice_for_worker(number, by)
+        voice = lock_voice_for_worker(number, by)
         require_nothing_added_since(voice, seen)
         if voice.danger_since:
             _update_voice(voice, added_since=None, **NO_OPEN_DANGER)
@@ -275,7 +312,7 @@ def record_danger_attended(*, number: str, by: Viewer, now: datetime, seen: int 
 def record_later_words_handled(*, number: str, by: Viewer, now: datetime, seen: int | None = None) -> Voice:
     """Record that a worker has dealt with what a speaker added."""
     with write_to_register(by=by, now=now) as writer:
-        voice = _lock_voice_for_worker(number, by)
+        voice = lock_voice_for_worker(number, by)
         require_nothing_added_since(voice, seen)
         if voice.added_since:
             _update_voice(voice, added_since=None)
@@ -290,27 +327,35 @@ def _mark_recordings_heard(voice: Voice) -> None:
         _update_voice(voice, **NO_QUESTION)
 
 
+def note_recording_heard(voice: Voice, recording: Attachment) -> bool:
+    """Count a recording of a locked report as heard if it is the oldest unheard one, and return whether it was."""
+    if voice.unheard_since is None:
+        return False
+
+    unheard = voice.thread.attachments.filter(role__in=RECORDING_ROLES, at__gte=voice.unheard_since)
+    if unheard.order_by("pk").first() != recording:
+        return False
+
+    following = unheard.filter(at__gt=recording.at).order_by("pk").first()
+    if following:
+        _update_voice(voice, unheard_since=following.at)
+    else:
+        _mark_recordings_heard(voice)
+    return True
+
+
 def record_recording_played(*, number: str, recording: Attachment, by: Viewer, now: datetime) -> None:
     """Count the oldest unheard recording of a report as heard when a worker plays it; a later one stays unheard."""
     with write_to_register(by=by, now=now) as writer:
-        voice = _lock_voice_for_worker(number, by)
-        if voice.unheard_since is None:
-            return
-
-        unheard = voice.thread.attachments.filter(role__in=RECORDING_ROLES, at__gte=voice.unheard_since)
-        if unheard.order_by("pk").first() == recording:
-            following = unheard.filter(at__gt=recording.at).order_by("pk").first()
-            if following:
-                _update_voice(voice, unheard_since=following.at)
-            else:
-                _mark_recordings_heard(voice)
+        voice = lock_voice_for_worker(number, by)
+        if note_recording_heard(voice, recording):
             writer.add_entry(voice.thread, "recording_heard", {})
 
 
 def record_recordings_heard(*, number: str, by: Viewer, now: datetime, seen: int | None = None) -> Voice:
     """Record that a worker has heard a report's recordings, or has learnt from the speaker what they say."""
     with write_to_register(by=by, now=now) as writer:
-        voice = _lock_voice_for_worker(number, by)
+        voice = lock_voice_for_worker(number, by)
         require_nothing_added_since(voice, seen)
         if voice.unheard_since:
             _mark_recordings_heard(voice)

@@ -161,6 +161,7 @@ def link_voice_to_matter(
 
         if dispatch_text:
             store_dispatch_text(writer, locked_voice, ReleasedContent(dispatch_text, locked_voice.photos_withheld))
+        attention.note_spoken_report_known(locked_voice)
         identical_voices = lock_voices_to_link_together(locked_voice, by=by, same=same)
         return attach_voices_to_matter(writer, locked, [locked_voice, *identical_voices], reason)
 

@@ -14,6 +14,7 @@ from datetime import datetime
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.voice.actions.locking import lock_voice
+from mulin.apps.voice.actions.transcripts import request_transcription
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
 from mulin.core import jobs, storage
 from mulin.core.gate import SYSTEM
@@ -54,7 +55,10 @@ def store_audio_recording(thread: Thread, recording: ValidatedRecording | None, 
 
     name = uuid.uuid4()
     file_fields = _store_recording_file(name, recording, audio.SUFFIXES[recording.content_type])
-    Attachment.objects.create(uuid=name, thread=thread, role=role, audience=Attachment.WORDS, at=now, **file_fields)
+    attachment = Attachment.objects.create(
+        uuid=name, thread=thread, role=role, audience=Attachment.WORDS, at=now, **file_fields
+    )
+    request_transcription(attachment, now)  # first, so that the server hears the original
     jobs.enqueue_job(CONVERSION_JOB, by=SYSTEM, now=now, facts={"recording": str(name)})
 
 

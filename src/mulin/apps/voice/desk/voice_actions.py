@@ -25,6 +25,12 @@ from mulin.apps.voice.desk.joined_words import add_dispatch_text_field, build_re
 from mulin.apps.voice.desk.matter_forms import MAX_LISTED_MATTERS, group_matter_choices
 from mulin.apps.voice.desk.saved_phrases import with_saved_replies
 from mulin.apps.voice.desk.tickets import build_ticket_actions
+from mulin.apps.voice.desk.transcripts import (
+    TranscriptsForm,
+    build_drafts_form,
+    confirm_shown_drafts,
+    follow_corrected_drafts,
+)
 from mulin.apps.voice.forms import LocateForm, OpenMatterForm, TransferVoiceForm, build_single_textarea_form
 from mulin.apps.voice.forms.intake import build_public_textarea_form, prefill_home_visit
 from mulin.apps.voice.forms.matter_handling import ChooseMatterForm
@@ -36,6 +42,7 @@ from mulin.apps.voice.queries.matters import find_matter_by_number
 from mulin.apps.voice.queries.same_problem import list_nearby_matters, list_nearby_reports
 from mulin.apps.voice.queries.similar import SimilarItem, build_matter_item, find_similar_items
 from mulin.apps.voice.queries.similarity_index import UNCLOSED_PHASES
+from mulin.apps.voice.queries.transcripts import build_worded_voice
 from mulin.apps.voice.rules.rounds import RECURRENCE_DAYS
 from mulin.apps.voice.rules.state import Outcome
 from mulin.core import gate
@@ -44,6 +51,7 @@ from mulin.core.groups.queries import get_community_committee
 from mulin.core.places.models import Kind as PlaceKind
 from mulin.core.places.queries import get_community_path, is_community_alone, list_communities
 from mulin.core.records.numbering import parse_register_number
+from mulin.core.records.writing import write_to_register
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
@@ -82,6 +90,16 @@ class VoiceActions:
         self.offers_suggestions = self.is_waiting and self.may_open and voice.words.shredded_at is None
 
     @cached_property
+    def worded_voice(self) -> Voice:
+        """Return the voice with what its recordings say as its words, with the drafts that the page shows."""
+        return build_worded_voice(self.voice, with_drafts=not self.drafts_form.unseen_names)
+
+    @cached_property
+    def drafts_form(self) -> TranscriptsForm:
+        """Return the drafts that accepting the voice confirms."""
+        return build_drafts_form(self.request, self.voice)
+
+    @cached_property
     def ticked_voices(self) -> list[Voice]:
         """Return the other voices that were ticked to become one matter with this voice."""
         if not self.offers_suggestions or "together" not in self.request.GET:
@@ -99,11 +117,11 @@ class VoiceActions:
         if not self.offers_suggestions or self.ticked_voices:
             return []
 
-        text = self.voice.shown_words
+        text = self.worded_voice.shown_words
         matches = find_similar_items(
             text, viewer=self.viewer, path=self.voice.place_path, now=self.now, without=self.number
         )
-        nearby = [build_matter_item(matter) for matter in list_nearby_matters(self.voice, self.viewer)]
+        nearby = [build_matter_item(matter) for matter in list_nearby_matters(self.worded_voice, self.viewer)]
         listed_rows = [*(item.row for item in nearby), *self.identical_voices]
         return [*nearby, *(match for match in matches if match.row not in listed_rows)]
 
@@ -120,9 +138,9 @@ class VoiceActions:
     @cached_property
     def category_suggestions(self) -> Sequence[CategorySuggestion]:
         """Return the categories suggested by the voice's words; a recording or a photo alone has none."""
-        if not self.offers_suggestions or self.voice.has_no_words:
+        if not self.offers_suggestions or self.worded_voice.has_no_words:
             return []
-        return categories.suggest_categories(self.voice.shown_words)
+        return categories.suggest_categories(self.worded_voice.shown_words)
 
     @cached_property
     def next_voice_number(self) -> str:
@@ -178,14 +196,14 @@ class VoiceActions:
     @cached_property
     def acceptance(self) -> Acceptance:
         """Return what the form for accepting the voice proposes."""
-        return Acceptance(self.voice, self.category_suggestions, self.words_choice, to_local_date(self.now))
+        return Acceptance(self.worded_voice, self.category_suggestions, self.words_choice, to_local_date(self.now))
 
     def _map_voices_to_accept_together(self) -> dict[Voice, bool]:
         """Return the voices that may join the new matter, each with whether its box starts ticked."""
         if self.ticked_voices or not self.offers_suggestions:
             return dict.fromkeys(self.ticked_voices, True)
 
-        nearby = list_nearby_reports(self.voice, self.viewer)
+        nearby = list_nearby_reports(self.worded_voice, self.viewer)
         candidates = {other: is_same for other, is_same in nearby if other not in self.identical_voices}
         for match in self.similar:
             if isinstance(match.row, Voice):
@@ -243,7 +261,13 @@ class VoiceActions:
         if kind := self.acceptance.problem.kind:
             best_category = kind.category
 
-        matter = matters.open_matter(number=self.number, by=self.viewer, now=self.now, suggested=best_category, **data)
+        with write_to_register(by=self.viewer, now=self.now):
+            confirm_shown_drafts(self.drafts_form, self.voice, self.viewer, self.now)
+            data["dispatch_text"] = follow_corrected_drafts(data, self.worded_voice, self.voice, self.now)
+            matter = matters.open_matter(
+                number=self.number, by=self.viewer, now=self.now, suggested=best_category, **data
+            )
+
         message = _("已受理，编号仍为 %(number)s。") % {"number": self.number}
         if matter.has_standard_title:
             message += _("标题：%(title)s。") % {"title": matter.title}

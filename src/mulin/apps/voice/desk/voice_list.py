@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import datetime
 from typing import Any
 
-from django.db.models import Q, QuerySet
+from django.db.models import F, Q, QuerySet
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
@@ -26,6 +26,7 @@ from mulin.apps.voice.forms.bulk import BulkLinkForm
 from mulin.apps.voice.models import Channel, Voice
 from mulin.apps.voice.queries import voices
 from mulin.apps.voice.queries.disclosures import build_speaker_disclosure
+from mulin.apps.voice.queries.transcripts import select_words_or_transcript
 from mulin.apps.voice.table import iter_waiting_voice_rows
 from mulin.core import gate
 from mulin.core.forms.fields import TokenForm
@@ -79,7 +80,7 @@ def _build_voice_text_cell(voice: Any) -> Cell:
     if voice.confidential:
         tags.append((_("保密"), "plum"))
 
-    text = Truncator(voice.shown_words).chars(_LISTED_TEXT_LENGTH) or _("原话已删除")
+    text = Truncator(voice.hide_caller_details(voice.listed_words)).chars(_LISTED_TEXT_LENGTH) or _("原话已删除")
     return Cell(text, href=reverse("voice:voice_desk", args=[number]), note=number, tags=tuple(tags))
 
 
@@ -246,7 +247,7 @@ def _build_waiting_listing(
         gate.filter_visible(voices.list_unhandled_voices(viewer), viewer, "list")
         .defer(None)  # load all columns, not only those that `list_unhandled_voices` picks
         .select_related("spot")
-        .annotate(ground_path=voices.PROBLEM_PLACE_PATH)
+        .annotate(ground_path=voices.PROBLEM_PLACE_PATH, listed_words=select_words_or_transcript(F("words__text")))
     )
     late = Q(due_at__lte=now)
     in_turn_link = _build_in_turn_link(waiting, viewer)

@@ -19,6 +19,7 @@ from mulin.apps.voice.desk.deadlines import build_deadline_cell
 from mulin.apps.voice.desk.legacy_urls import set_requested_action
 from mulin.apps.voice.desk.lost_receipts import LINK_RECEIPT, UNLINK_RECEIPT, build_lost_receipt_actions
 from mulin.apps.voice.desk.public_texts import REVIEW_WORDS, build_words_review_action
+from mulin.apps.voice.desk.transcripts import CHECK_TRANSCRIPTS, RETRY_TRANSCRIPTS, build_transcript_actions
 from mulin.apps.voice.desk.voice_actions import BACK_TO_NEXT, VoiceActions
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import history
@@ -39,6 +40,8 @@ from mulin.core.workbench.day_pages import CORRECT
 _ACCEPT = "open"  # the name of the action that accepts a voice (受理) by opening a matter for it
 NON_TRIAGE_ACTIONS = (
     CORRECT,
+    CHECK_TRANSCRIPTS,
+    RETRY_TRANSCRIPTS,
     "locate",
     LINK_RECEIPT,
     UNLINK_RECEIPT,
@@ -172,6 +175,7 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
         actions |= build_lost_receipt_actions(viewer, voice, now)
     if voice_actions.may_open:
         actions[REVIEW_WORDS] = build_words_review_action(request, voice, now)
+        actions |= build_transcript_actions(voice, viewer, now)
     # For an action that is not permitted, a GET just shows the page. A POST keeps the name and so gets a 404.
     if what and (what in actions or request.method == "POST"):
         set_requested_action(request, what)

@@ -8,6 +8,7 @@ from mulin.apps.voice.models.next_steps import NextStep
 from mulin.apps.voice.models.past import Escalation, FormerPlace
 from mulin.apps.voice.models.petitions import Petition, PetitionRule
 from mulin.apps.voice.models.rules import RateRule, ResponseClass, Route
+from mulin.apps.voice.models.transcripts import Transcript
 from mulin.apps.voice.models.voices import Channel, Correction, Posted, Sheet, Voice, VoiceKind
 from mulin.apps.voice.models.wechat import WeChatLink, WeChatMessage
 
@@ -36,6 +37,7 @@ __all__ = [
     "Round",
     "Route",
     "Sheet",
+    "Transcript",
     "UnitContact",
     "Voice",
     "VoiceKind",

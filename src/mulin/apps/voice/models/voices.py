@@ -270,6 +270,10 @@ class Voice(models.Model):
         """Return the uuid of the recording sent with the original voice, or None."""
         return self.thread.attachments.filter(role="said_aloud").values_list("uuid", flat=True).first()
 
+    def find_transcript(self) -> object:
+        """Return the `Transcript` of the recording sent with the original voice, or None."""
+        return self.transcripts.filter(recording__role="said_aloud").first()
+
     @property
     def danger_label(self) -> str:
         """Return the kind of the report's danger in a word or two, for staff; empty if it is not urgent."""

@@ -192,6 +192,8 @@ def build_supplement_timeline(added: Iterable[Supplement], *, linked: bool) -> I
             tone="warm" if supplement.is_unsolved_reason else "",
             photos=tuple((url, _("反映人提供的照片")) for url in photo_urls),
             recording=reverse("voice:recording", args=[supplement.recording]) if supplement.recording else "",
+            recording_text=supplement.transcript.shown_text if supplement.transcript else "",
+            recording_note=supplement.transcript.standing if supplement.transcript else "",
         )
 
         for url in document_urls:

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from functools import cache
 from typing import Any, NamedTuple
@@ -19,7 +19,7 @@ from django.db.models import CharField, IntegerField, Q, QuerySet, UUIDField, Va
 from django.db.models.functions import Cast
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice
+from mulin.apps.voice.models import Correction, Evaluation, Matter, Transcript, Voice
 from mulin.apps.voice.queries.location import describe_nearest_building
 from mulin.apps.voice.queries.unit_reading import SpokenText, clean_texts_for_unit
 from mulin.apps.voice.rules.attachment_roles import (
@@ -69,6 +69,7 @@ class Supplement:
     photos: Sequence[_SupplementRow] = ()
     is_unsolved_reason: bool = False  # why it is not solved is read before everything else
     recording: UUID | None = None
+    transcript: Transcript | None = None  # of the recording; a unit never gets the row
 
 
 @dataclass(frozen=True)
@@ -362,6 +363,26 @@ def _build_lone_photo_supplements(unclaimed: _UnclaimedFiles, voices: dict[int, 
         yield Supplement(at=at, what=_("反映时提供的照片"), text="", number=number, photos=sent_photos)
 
 
+def _map_transcripts(rows: list[_SupplementRow], voices: dict[int, Voice]) -> dict[UUID | None, Transcript]:
+    """Return the transcripts of the recordings among the rows, by the recording's uuid."""
+    recording_uuids = [row.uuid for row in rows if row.kind == "aloud"]
+    transcripts = list(Transcript.objects.filter(recording__uuid__in=recording_uuids).select_related("recording"))
+    for transcript in transcripts:
+        transcript.voice = voices[transcript.voice_id]  # saves a query for each
+    return {transcript.recording.uuid: transcript for transcript in transcripts}
+
+
+def _list_confirmed_text_rows(rows: list[_SupplementRow], transcripts: Iterable[Transcript]) -> list[_SupplementRow]:
+    """Return the additions and evaluations that came with a recording once more, with its confirmed text as theirs."""
+    texts = {
+        (transcript.voice_id, transcript.recording.at): transcript.confirmed_text
+        for transcript in transcripts
+        if transcript.confirmed_text and transcript.recording.role != REPORT_RECORDING
+    }
+    spoken_rows = [row for row in rows if row.kind in {"added", "judged"} and (row.voice, row.at) in texts]
+    return [row._replace(text=texts[row.voice, row.at]) for row in spoken_rows]
+
+
 def _build_voice_supplements(
     voices: dict[int, Voice], matter: Matter | None, *, staff: bool, includes_report: bool = True
 ) -> Iterator[Supplement]:
@@ -374,12 +395,18 @@ def _build_voice_supplements(
         return
 
     rows = _load_supplement_rows(shown_ids, matter.pk if matter else None, staff=staff)
+    transcripts = _map_transcripts(rows, voices)
+    if not staff:
+        rows += _list_confirmed_text_rows(rows, transcripts.values())
+
     # A recording identifies its speaker, so a unit never gets it.
     recordings = [row for row in rows if row.kind == "aloud" and staff]
     unclaimed = _UnclaimedFiles(rows, recordings)
 
-    yield from _build_text_supplements(rows, unclaimed, voices, matter, staff=staff)
-    yield from _build_lone_recording_supplements(recordings, unclaimed, voices, includes_report=includes_report)
+    supplements = _build_text_supplements(rows, unclaimed, voices, matter, staff=staff)
+    supplements += _build_lone_recording_supplements(recordings, unclaimed, voices, includes_report=includes_report)
+    for supplement in supplements:
+        yield replace(supplement, transcript=transcripts.get(supplement.recording))
     yield from _build_lone_photo_supplements(unclaimed, voices)
 
 

@@ -175,11 +175,12 @@ class FittingGateway(TemplateGateway):
             self.send_template(self._build_alarm_message(to, piece, piece_key, now))
 
 
-def _build_opener(url: str) -> OpenerDirector:
+def build_provider_opener(url: str, *, uses_proxy: bool = True) -> OpenerDirector:
     """Return an opener that follows no redirect, and returns an answer of any status."""
     opener = OpenerDirector()
-    transport = HTTPSHandler(context=build_tls_context()) if url.startswith("https:") else HTTPHandler()
-    for handler in (ProxyHandler(), transport, UnknownHandler()):
+    transport = HTTPSHandler(context=build_tls_context()) if url.lower().startswith("https:") else HTTPHandler()
+    proxy = ProxyHandler() if uses_proxy else ProxyHandler({})
+    for handler in (proxy, transport, UnknownHandler()):
         opener.add_handler(handler)
     return opener
 
@@ -190,7 +191,7 @@ def request_provider_json(
     """Return a provider's JSON response whatever its status, or raise OSError; POST if there is a body."""
     try:
         request = Request(url, body, dict(headers or {}))  # noqa: S310 - fixed hosts
-        with _build_opener(url).open(request, timeout=TIMEOUT) as response:
+        with build_provider_opener(url).open(request, timeout=TIMEOUT) as response:
             return dict(json.load(response))
     except (HTTPException, ValueError, TypeError) as error:
         raise OSError("the provider's answer cannot be read") from error
