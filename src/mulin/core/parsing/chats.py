@@ -53,6 +53,8 @@ _SYSTEM_NOTICE = re.compile(
     r"(?:你|[\"“].{1,40}[\"”] ?|\S{1,20} ?)(?:撤回了一条消息(?: ?重新编辑)?|拍了拍 ?(?:我|自己|[\"“]).*|修改群名为.*)"
     r"|(?:你|[\"“]).{1,200}(?:加入了?群聊|移出了群聊|都不是朋友关系.*)|以[上下]是?(?:历史|新)消息"
 )
+# All that a chat program copies of a voice message, such as [语音] 12".
+_VOICE_MESSAGE = re.compile(r"\[(?:语音|語音|Voice|Audio)(?:消息| Message)?\][\d\s\"'′″”秒s]*")
 
 
 @dataclass
@@ -67,6 +69,16 @@ class ChatMessage:
     def words(self) -> str:
         """Return the message's text as it was written."""
         return "\n".join(self.lines)
+
+    @property
+    def typed_lines(self) -> list[str]:
+        """Return the lines other than the marks of voice messages."""
+        return [line for line in self.lines if not _VOICE_MESSAGE.fullmatch(normalize_input(line))]
+
+    @property
+    def has_voice_message(self) -> bool:
+        """Return whether something was spoken, which a paste does not bring."""
+        return self.typed_lines != self.lines
 
 
 def _parse_chat_date(match: re.Match[str], today: date) -> date | None:

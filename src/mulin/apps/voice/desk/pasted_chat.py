@@ -8,6 +8,7 @@ from datetime import datetime
 from functools import cached_property
 from itertools import groupby
 from typing import Any
+from uuid import uuid4
 
 from django import forms
 from django.contrib import messages
@@ -25,6 +26,7 @@ from mulin.apps.voice.desk.intake import list_communities_allowed_for_intake
 from mulin.apps.voice.forms.fields import PhotosField
 from mulin.apps.voice.group_replies import PASTED_KEY_PREFIX
 from mulin.apps.voice.models import Channel, Voice
+from mulin.apps.voice.rules.text_cleaning import MAX_TEXT_LENGTH
 from mulin.core import gate
 from mulin.core.danger.advice import DangerAdvice, choose_danger_advice
 from mulin.core.danger.reading import DangerSign, read_danger
@@ -75,7 +77,11 @@ class ChatMessageRow:
 
 
 def _build_chat_message_dedup_key(message: ChatMessage) -> str:
-    digest = salted_hmac("chat message", f"{message.name}\n{message.words}", algorithm="sha256").hexdigest()
+    text = f"{message.name}\n{message.words}"
+    if message.has_voice_message:  # all of one sender's look alike, so only the time tells them apart
+        text += f"\n{message.at.isoformat() if message.at else uuid4()}"
+
+    digest = salted_hmac("chat message", text, algorithm="sha256").hexdigest()
     return PASTED_KEY_PREFIX + digest[:_DIGEST_LENGTH]
 
 
@@ -150,6 +156,18 @@ class ChatForm(PasteForm):
     def _build_fields(row: ChatMessageRow, above: ChatMessageRow | None) -> Iterator[tuple[str, forms.Field]]:
         message = row.message
         yield "take", forms.BooleanField(label=_("登记为诉求"), required=False, initial=row.advice is not None)
+        if message.has_voice_message:
+            help_text = _("语音无法随消息复制。请在微信里收听，或长按语音点“转文字”，把内容填在这里。")
+            yield (
+                "spoken",
+                forms.CharField(
+                    label=_("语音内容"),
+                    help_text=help_text,
+                    required=False,
+                    max_length=MAX_TEXT_LENGTH,
+                    widget=forms.Textarea({"rows": 2}),
+                ),
+            )
         if above and above.message.name == message.name:
             yield "join", forms.BooleanField(label=_("与上一条合并"), required=False)
         yield "name", forms.CharField(label=_("群昵称"), initial=message.name, max_length=120, required=False)
@@ -179,9 +197,24 @@ class ChatForm(PasteForm):
                 groups.append([row])
         return [rows for rows in groups if any(self.get_value(row, "take") for row in rows)]
 
+    def get_words(self, rows: list[ChatMessageRow]) -> str:
+        """Return the words of one report's messages, with what the worker typed for a voice message."""
+        lines = [line for row in rows for line in (*row.message.typed_lines, self.get_value(row, "spoken"))]
+        return "\n".join(filter(None, lines))
+
+    def clean(self) -> None:
+        """Ask what a ticked voice message says, as its mark alone would be a report of nothing."""
+        super().clean()
+        if self.errors or not self.is_previewed:
+            return
+
+        for rows in self.list_reports():
+            if not self.get_words(rows):
+                self.add_error(rows[0].fields["spoken"].name, _("请填写这条语音的内容，或取消勾选。"))
+
     def get_value(self, row: ChatMessageRow, name: str) -> Any:
         """Return what was entered in one field of a message."""
-        return self.cleaned_data[row.fields[name].name] if name in row.fields else None
+        return self.cleaned_data.get(row.fields[name].name) if name in row.fields else None
 
 
 def _record_ticked_messages(form: ChatForm, by: Viewer, now: datetime) -> list[str]:
@@ -202,7 +235,7 @@ def _record_ticked_messages(form: ChatForm, by: Viewer, now: datetime) -> list[s
             receipt = intake.record_voice(
                 by=by,
                 now=now,
-                words="\n".join(row.message.words for row in rows),
+                words=form.get_words(rows),
                 channel=Channel.GROUP,
                 place=person.place if person else data["community"],
                 speaker=Speaker(person=person, name=form.get_value(first, "name")),
