@@ -170,6 +170,7 @@ def test_her_year_carries_her_name_until_she_hands_over(
 
     site.move_to(time_machine, "2027-01-10T09:00")
     club = open_with_card("贺敏", f"{choir.url}?year=2026").follow("公示年度账目").submit()
+    assert club.open("/mine/").follow("管理社团 桂花合唱队").url == choir.url
     assert "到场人次 10" in site.open(choir.url.removesuffix("keep/"), PASSER_BY).text
 
     for name in ("段建军", "马兰"):
@@ -184,3 +185,17 @@ def test_her_year_carries_her_name_until_she_hands_over(
     former_leader = open_with_card("贺敏", choir.url)
     assert former_leader.status == 404
     assert "桂花合唱队 负责人 至2027年1月10日" in former_leader.open("/me/year/?year=2027").text
+
+
+def test_her_own_page_asks_for_the_account_while_it_is_owed(
+    site: Installation, choir: Page, time_machine: TimeMachineFixture
+) -> None:
+    add_members_at_counter(site, choir, *RESIDENTS)
+    form = site.open(choir.url, OFFICE).follow("审核备案")
+    form.press("备案通过", **form.choose("备案申请表", "章程", "负责人的身份证明", "成员名单", "居（村）委会的意见"))
+    site.move_to(time_machine, "2028-01-10T09:00")
+
+    own_page = open_with_card("贺敏", "/mine/")
+    own_page.follow("请公示上年度账目 桂花合唱队").follow_main_button().submit()
+
+    assert "请公示" not in own_page.open("/mine/").text

@@ -111,7 +111,7 @@ def test_a_helper_who_lives_elsewhere_has_her_year_its_paper_and_her_certificate
     help_session = helping.confirm_help(row=help_session, by=town.build_card_viewer(world.wang), now=ended)
     claims.approve_help(row=help_session, by=world.colleague, now=later(days=2))
 
-    year = Page(town.sign_in_by_card(guest), "/me/year/?year=2026")
+    year = Page(town.sign_in_by_card(guest), "/mine/").follow("我的这一年").open("?year=2026")
 
     assert "上门看望 1 次，2 小时" in year.text
     assert year.follow("打印大字版").content.startswith(b"%PDF")

@@ -22,7 +22,7 @@ EXEMPTIONS = (
         (
             "checklist:routes category_green",
             "collective:contract rent through",
-            "culture:keep dates skips_holidays",
+            "culture:(keep dates|new) skips_holidays",
             "culture:sign_ups give_back only",
             "election:many voters (chosen|everybody)",
             "press:cut spot",
@@ -55,7 +55,7 @@ EXEMPTIONS = (
     Exemption(
         "it chooses the page or the paper that follows",
         {Promise.STORED},
-        ("reports:brief_choose add more", r"surveys:forms \w+ paper"),
+        ("culture:new then_post", "reports:brief_choose add more", r"surveys:forms \w+ paper"),
     ),
     Exemption(
         "it counts only with another value: a comment, a multiple choice, or the order to move a line",

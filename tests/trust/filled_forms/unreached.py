@@ -39,7 +39,6 @@ UNREACHED = {
     "the samples' rows refuse every value that is tried": (
         "care:wrong_person deliberation:count deliberation:wrong_seat imports:contracts imports:facilities"
         " imports:pairs meetings:invitations nearby:study_agenda sharing:line sharing:loans voice:sheets"
-        " culture:new"
     ),
     "no sample is in the state in which its form is offered": (
         "archives-class deliberation:opinions practice-request surveys:doors timebank:clearings"
