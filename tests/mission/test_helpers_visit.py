@@ -102,6 +102,19 @@ def test_an_alarm_sent_by_mistake_is_taken_back_and_the_worker_is_told(site: Ins
     assert "帮扶人撤回了紧急反映" in todo
 
 
+def test_her_own_reports_do_not_push_the_neighbour_off_her_home_page(site: Installation) -> None:
+    enter_pair(site, RESIDENT_HELPER)
+    home = sign_in_by_card(site, RESIDENT_HELPER)
+    for words in ("楼道灯坏了", "垃圾没人清", "门禁打不开"):
+        home.follow("有事找社区").press("发给社区", words=words)
+
+    home = home.open("/")
+
+    assert "全部4件" in home.text
+    assert len(home.main.xpath(".//section[@aria-labelledby='mine']//li")) == 3
+    assert "社工今天会去了解" in report(home, "未联系上").text
+
+
 def test_an_imported_pair_that_nobody_visits_is_noticed(site: Installation, time_machine: TimeMachineFixture) -> None:
     enter_pair(site, RESIDENT_HELPER)
     question = site.open("/desk/import/pairs/", WORKER).submit(file=build_csv("帮扶人,帮扶对象", "贺敏,孙国平"))

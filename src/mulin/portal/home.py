@@ -21,7 +21,7 @@ from mulin.apps.care.queries.my_care import is_in_open_pair
 from mulin.apps.election.queries.public import list_elected_officers
 from mulin.apps.press.queries.branding import find_home_photo
 from mulin.apps.press.queries.notices import CurrentNotice, list_current_notices
-from mulin.core.access.own_items import Stage, list_own_items
+from mulin.core.access.own_items import OwnItem, Stage, list_own_items
 from mulin.core.access.phone_memory import ESTATES, find_own_community, find_own_estate, remember_place
 from mulin.core.dates import to_local_date
 from mulin.core.places.models import Place
@@ -90,13 +90,26 @@ def _build_place_chooser(
     return PlaceChooser(_("您住哪个小区？"), estates, other_communities, label, is_asked)
 
 
+def _choose_shown_items(items: list[OwnItem]) -> list[OwnItem]:
+    """Return the first items and those that stay on the home page, which displace any but one that waits for her."""
+    free_rows = MAX_ROWS - sum(item.stays_on_home for item in items)
+    chosen_items = []
+    for position, item in enumerate(items):
+        if item.stays_on_home:
+            chosen_items.append(item)
+        elif free_rows > 0 or (item.stage == Stage.WAITING and position < MAX_ROWS):
+            chosen_items.append(item)
+            free_rows -= 1
+    return chosen_items
+
+
 def _build_own_context(request: Request, now: datetime) -> dict[str, Any]:
     """Return her first open items, filled up with what has just ended, and the latest of the earlier ones."""
     all_items = list_own_items(request, now)
     fresh_since = to_local_date(now - FRESH_ENDING_TIME)
     current_items = [item for item in all_items if item.stage != Stage.PAST or (item.day and item.day > fresh_since)]
-    shown_items = current_items[:MAX_ROWS]
-    past_items = [item for item in all_items[len(shown_items) :] if item.stage == Stage.PAST]
+    shown_items = _choose_shown_items(current_items)
+    past_items = [item for item in all_items if item.stage == Stage.PAST and item not in shown_items]
     return {"items": shown_items, "item_count": len(all_items), "past_items": past_items[:MAX_ROWS]}
 
 

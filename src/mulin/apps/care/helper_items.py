@@ -61,7 +61,8 @@ def list_helper_items(request: Request, now: datetime) -> Iterator[OwnItem]:
     for household in list_helped_households(pairs, today):
         stage, detail, day = _describe_next_visit(household, today)
         title = _("走访%(name)s，记下情况") % {"name": household.pair.person.name}
-        yield OwnItem(stage, title, detail, reverse("care:report", args=[household.pair.uuid]), ICON, day)
+        url = reverse("care:report", args=[household.pair.uuid])
+        yield OwnItem(stage, title, detail, url, ICON, day, stays_on_home=not household.paused)
 
     if list_pairs_awaiting_helper(viewer):
         yield OwnItem(Stage.WAITING, _("想请您帮一位邻居"), _("请告诉社区您愿不愿意"), reverse("care:mine"), ICON)

@@ -38,6 +38,7 @@ class OwnItem:
     url: str
     icon: str = ""
     day: date | None = None
+    stays_on_home: bool = False  # she may need it at once on any day, so the home page shows it whatever else is open
 
     @property
     def is_waiting(self) -> bool:
