@@ -121,6 +121,7 @@ def test_her_photo_is_public_only_with_her_consent_and_once_a_worker_has_seen_it
 
     open_sample_matter(world, number, now=now)
     assert find_public_photos() == ([address], 200)
+    assert address in Client().get(f"/t/{number}/").text
 
     speaker.post(f"/slip/{number}/choice/", {"off": "photo"})
     assert find_public_photos() == ([], 404)

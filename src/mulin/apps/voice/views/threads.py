@@ -56,6 +56,7 @@ def _render_matter_fragments(matter: Matter, now: datetime) -> dict[str, SafeStr
             "track": tracking.fold_steps(steps, tracking.find_shown_result(matter, load_lines(), is_for_speaker=False)),
             "report_photos": list_released_photos([matter]),
             "quotes": list_public_quotes(matter),
+            "released_photos": list_released_photos([matter]),
             "course": list_related_meetings([number], ANONYMOUS),
             "place_name": describe_public_place(matter),
             "category": "" if is_matter_private(matter) else categories.get_category_name(matter.category),
