@@ -87,18 +87,19 @@ def test_other_places_kinds_and_homes_are_not_ticked(world: World, worker: Clien
     report(world, "下水道堵了", f"{SOUTH}3/")
     report(world, "下水道堵了", f"{NORTH}5/")
     report(world, "下水道堵了", at_home=True)
+    seemingly_a_door = report(world, "单元门口全是脏水，走不了路")
     report(world, "楼上半夜唱歌太吵")
 
     form = open_acceptance(worker, first)
     boxes = read_boxes(form)
 
     assert [number for number, is_ticked in boxes.items() if is_ticked] == [same]
-    assert boxes[somewhere_in_estate] is False
+    assert (boxes[somewhere_in_estate], boxes[seemingly_a_door]) == (False, False)
     assert "唱歌" not in form.text
 
     form.press("受理")
     assert Matter.objects.get().voice_count == 2
-    assert len(Page(worker, "/desk/voices/").main.xpath(".//tbody/tr")) == 5, "equal words elsewhere are no heap"
+    assert len(Page(worker, "/desk/voices/").main.xpath(".//tbody/tr")) == 6, "equal words elsewhere are no heap"
 
 
 def test_an_unticked_report_keeps_waiting_and_a_withdrawn_one_is_named(world: World, worker: Client) -> None:
@@ -123,6 +124,10 @@ def test_each_later_report_is_offered_the_open_matter(world: World, worker: Clie
         open_acceptance(worker, report(world, words)).press("合并到此事项")
 
     assert Matter.objects.get().voice_count == 10
+
+    lamp = open_acceptance(worker, report(world, "楼道灯不亮"))
+    assert "合并到此事项" in lamp.text
+    assert "可能已有相同事项" not in lamp.text
 
 
 def test_a_promised_matter_is_merged_without_typing_a_number(world: World, worker: Client) -> None:

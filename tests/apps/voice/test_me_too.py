@@ -115,6 +115,9 @@ def test_ten_neighbours_make_no_task_no_call_and_no_text_to_the_unit(world: Worl
     unit_actions.make_commitment(number=number, what="疏通", due=due, by=world.unit, now=timezone.now())
 
     assert "10人反映" in Phone().open("/matters/").text
+    staff_page = Phone(signed_in("gh-worker", "worker", world.gh)).open(f"/desk/matter/{number}/")
+    assert "10 人反映" in staff_page.text
+    assert "（我也遇到了" not in staff_page.text
     assert Matter.objects.count() == 1
     assert Dispatch.objects.values_list(*dispatch_columns).get() == dispatch_before
     assert len(list_tasks_starting_with("", world.worker, now=timezone.now())) == tasks_before
@@ -211,7 +214,7 @@ def test_the_form_offers_two_open_matters_of_the_picked_place(world: World) -> N
 
     def list_offers(path: str) -> list[str]:
         offers = Client().post("/say/alike/", {"place": path}).context["offers"]
-        return [matter.title for matter, _count, _own_number in offers]
+        return [matter.title for matter, _own_number in offers]
 
     assert list_offers(f"{NORTH}3/") == ["北院3幢 下水道堵塞", "院子里 路灯不亮"]
     assert list_offers(f"{NORTH}5/") == list_offers(NORTH) == ["院子里 路灯不亮"]

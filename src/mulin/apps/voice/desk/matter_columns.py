@@ -54,8 +54,8 @@ def list_matter_tags(matter: Matter, *, is_urgent: bool) -> Iterator[tuple[str, 
         yield _("改派中"), "gold"
     if matter.paused_until:
         yield _("已挂起"), ""
-    if matter.speaker_count > 1:
-        yield _("%(n)s 人反映") % {"n": matter.speaker_count}, ""
+    if matter.reporter_count > 1:
+        yield _("%(n)s 人反映") % {"n": matter.reporter_count}, ""
 
 
 def build_status_cell(matter: Matter) -> Cell:

@@ -121,9 +121,14 @@ class VoiceActions:
         matches = find_similar_items(
             text, viewer=self.viewer, path=self.voice.place_path, now=self.now, without=self.number
         )
-        nearby = [build_matter_item(matter) for matter in list_nearby_matters(self.worded_voice, self.viewer)]
-        listed_rows = [*(item.row for item in nearby), *self.identical_voices]
-        return [*nearby, *(match for match in matches if match.row not in listed_rows)]
+        nearby = list_nearby_matters(self.worded_voice, self.viewer)
+        same_kind = [build_matter_item(matter, is_likely=True) for matter, is_same_kind in nearby if is_same_kind]
+        same_place = [build_matter_item(matter, is_likely=False) for matter, _is_same_kind in nearby]
+
+        items: dict[Matter | Voice, SimilarItem] = {}
+        for item in (*same_kind, *matches, *same_place):
+            items.setdefault(item.row, item)
+        return [item for row, item in items.items() if row not in self.identical_voices]
 
     @cached_property
     def identical_voices(self) -> Sequence[Voice]:

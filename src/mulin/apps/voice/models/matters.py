@@ -99,6 +99,11 @@ class Matter(models.Model):
         return f"{self.thread.number} {self.title}"
 
     @property
+    def reporter_count(self) -> int:
+        """Return how many reported the matter or joined it, whether or not they may rate it."""
+        return self.speaker_count + self.follower_count
+
+    @property
     def is_due_by_hotline(self) -> bool:
         """Return whether the deadline is the hotline's, which binds staff and is no promise to the speaker."""
         return self.due_at is not None and self.due_at == self.ticket_due_at

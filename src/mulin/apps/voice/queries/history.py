@@ -203,7 +203,7 @@ def build_supplement_timeline(added: Iterable[Supplement], *, linked: bool) -> I
 def build_original_words_timeline(voices: Iterable[Voice], *, staff: bool) -> Iterator[TimelineItem]:
     """Yield a timeline item for each voice's original words; a unit gets only public ones, without names."""
     for voice in voices:
-        if voice.words.shredded_at:
+        if voice.words.shredded_at or voice.is_me_too:
             continue
         if not staff and not voice.shows_words:
             continue

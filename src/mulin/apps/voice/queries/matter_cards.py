@@ -14,7 +14,7 @@ from django.utils.translation import ngettext
 
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.kinds import is_matter_private
-from mulin.apps.voice.queries.me_too import can_be_joined, count_reporters
+from mulin.apps.voice.queries.me_too import can_be_joined
 from mulin.apps.voice.queries.past_places import select_place_at
 from mulin.apps.voice.queries.public_photos import list_released_photos
 from mulin.apps.voice.queries.standing import Standing, map_matter_standings, name_unit_briefly
@@ -58,10 +58,6 @@ class MatterCard:
     @property
     def is_joinable(self) -> bool:
         return can_be_joined(self.matter)
-
-    @property
-    def reporter_count(self) -> int:
-        return count_reporters(self.matter)
 
     @property
     def photo(self) -> CardPhoto | None:

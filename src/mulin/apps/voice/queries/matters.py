@@ -3,22 +3,20 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import date, datetime, timedelta
+from datetime import datetime, timedelta
 from functools import cache
-from typing import Any, NamedTuple, cast
 
-from django.core.paginator import Page
 from django.db.models import Count, F, Q, QuerySet
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.voice import search
 from mulin.apps.voice.models import Commitment, Matter, Voice
-from mulin.apps.voice.queries import reminders, status_labels
+from mulin.apps.voice.queries import reminders
 from mulin.apps.voice.queries.cached_counts import count_closed_matters_by_outcome
 from mulin.apps.voice.queries.next_steps import OWN_PARTIES
-from mulin.apps.voice.queries.past_places import get_shown_path, select_place_at
+from mulin.apps.voice.queries.past_places import get_shown_path
 from mulin.apps.voice.queries.public_steps import PublicStep, build_public_progress_steps
 from mulin.apps.voice.queries.speaker_input import MAX_VOICES_SHOWN
 from mulin.apps.voice.queries.timeline import HistoryLine, build_thread_history
@@ -29,8 +27,6 @@ from mulin.apps.voice.rules.rounds import RECURRENCE_DAYS
 from mulin.core import gate
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import ANONYMOUS, Viewer
-from mulin.core.i18n.language import choose_localized_name
-from mulin.core.places.paths import get_community_path
 from mulin.core.places.queries import get_community_title
 from mulin.core.records import search as search_index
 from mulin.core.records.models import Thread
@@ -130,99 +126,9 @@ def compute_deadline_nearness(matter: Matter, *, now: datetime) -> DeadlineNearn
     return deadlines.classify_deadline(matter.due_at, start=matter.clock_start, now=now)
 
 
-class MatterRow(NamedTuple):
-    """A matter as lists show it; `due` is the last second before its deadline, so midnight ends the day before."""
-
-    number: str
-    title: str
-    phase: str
-    outcome: str
-    round: int
-    proposal: date | None
-    opened_at: datetime
-    window_ends: datetime | None
-    holder: str
-    nearness: DeadlineNearness
-    due: datetime | None
-    step: status_labels.Step
-    place_path: str
-    opening_path: str = ""
-
-    @property
-    def former_community(self) -> str:
-        """Return the name of the community that accepted the matter, or "" unless the matter has left it."""
-        has_left = self.opening_path and get_community_path(self.opening_path) != get_community_path(self.place_path)
-        return get_community_title(self.opening_path) if has_left else ""
-
-    @property
-    def community(self) -> str:
-        """Return the name of the matter's community."""
-        return get_community_title(self.place_path)
-
-    @property
-    def end(self) -> datetime | None:
-        """Return the matter's deadline, one second after `due`."""
-        return self.due + timedelta(seconds=1) if self.due else None
-
-
-ROW_FIELDS = (
-    "thread__number",
-    "title",
-    "phase",
-    "outcome",
-    "round",
-    "proposal",
-    "opened_at",
-    "window_ends",
-    "clock_start",
-    "due_at",
-    "holder__name",
-    "holder__name_en",
-    "holder__kind",
-    "place_path",
-)
-
-
 def to_last_second(end: datetime | None) -> datetime | None:
     """Return the last second before a deadline, or None."""
     return end - timedelta(seconds=1) if end else None
-
-
-def build_matter_rows(rows: Iterable[tuple[Any, ...]], *, now: datetime) -> list[MatterRow]:
-    """Build list rows from tuples of the `ROW_FIELDS` fields."""
-    matter_rows = []
-    for row in rows:
-        number, title, phase, outcome, round_number, proposal, opened_at, window_ends, *other_fields = row
-        clock_start, due_at, holder_name, holder_name_en, holder_kind, place_path = other_fields
-        matter_rows.append(
-            MatterRow(
-                number=number,
-                title=title,
-                phase=phase,
-                outcome=outcome,
-                round=round_number,
-                proposal=proposal,
-                opened_at=opened_at,
-                window_ends=window_ends,
-                holder=choose_localized_name(holder_name, holder_name_en),
-                nearness=deadlines.classify_deadline(due_at, start=clock_start, now=now),
-                due=to_last_second(due_at),
-                step=status_labels.get_public_status(phase, outcome, holder_kind),
-                place_path=place_path,
-            )
-        )
-    return matter_rows
-
-
-def load_matter_rows(matters: QuerySet[Matter] | Page[Matter], *, now: datetime) -> list[MatterRow]:
-    """Return a queryset or page of matters as list rows, reading only the fields that lists show."""
-    queryset = cast("QuerySet[Matter]", matters.object_list) if isinstance(matters, Page) else matters
-    records = list(queryset.values_list(*ROW_FIELDS, select_place_at("closed_at"), select_place_at("opened_at")))
-    rows = build_matter_rows((record[: len(ROW_FIELDS)] for record in records), now=now)
-    return [
-        row._replace(place_path=shown_path, opening_path=opening_path)
-        for row, (*_fields, shown_path, opening_path) in zip(rows, records, strict=True)
-    ]
 
 
 @cache
@@ -275,7 +181,9 @@ def list_linked_voices(matter: Matter) -> list[Voice]:
     voices = Voice.objects.filter(links__matter=matter, links__undone_at__isnull=True)
     voices = voices.annotate(judges=F("links__judges"), same_as=F("links__same_as"))
     related = ("thread", "words", "speaker", "speaker_group", "spoken_by", "place", "spot", "dispatch_text")
-    return list(voices.select_related(*related, "shortened_words").order_by("pk")[:MAX_VOICES_SHOWN])
+    is_me_too = Q(source_key__startswith=Voice.ME_TOO_SOURCE)  # last, so that a crowd hides nobody's words
+    voices = voices.alias(is_wordless=is_me_too).order_by("is_wordless", "pk")
+    return list(voices.select_related(*related, "shortened_words")[:MAX_VOICES_SHOWN])
 
 
 def list_merged_threads(matter: Matter, voices: Sequence[Voice]) -> list[Thread]:

@@ -15,11 +15,6 @@ from mulin.core.places.paths import get_community_path
 MAX_OFFERS = 2
 
 
-def count_reporters(matter: Matter) -> int:
-    """Count who reported a matter or joined it, whether or not they may rate it."""
-    return matter.speaker_count + matter.follower_count
-
-
 def can_be_joined(matter: Matter) -> bool:
     """Return whether a matter offers 我也遇到了: not a household's own, and none only to rate its result."""
     return matter.phase in LIVE and not is_matter_private(matter)

@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from mulin.apps.voice.models import Matter, ProblemKind, Voice
 from mulin.apps.voice.queries.home_visits import propose_in_home
-from mulin.apps.voice.queries.kinds import DANGERS_OF_VICTIMS, is_matter_private, propose_kind
+from mulin.apps.voice.queries.kinds import DANGERS_OF_VICTIMS, find_kind, is_matter_private, propose_kind
 from mulin.apps.voice.queries.location import load_community_places
 from mulin.apps.voice.queries.report_place import CommunityPlaces, find_place_mention
 from mulin.apps.voice.rules.state import LIVE
@@ -19,7 +19,8 @@ from mulin.core.places.models import Kind
 from mulin.core.places.paths import get_community_path, get_parent_path
 
 _MAX_COMPARED = 200  # of a community's waiting reports, the latest
-_MAX_MATTERS = 2
+_MAX_DOUBTFUL = 10
+_MAX_MATTERS = 3
 
 
 class NearbyReport(NamedTuple):
@@ -29,16 +30,30 @@ class NearbyReport(NamedTuple):
     is_same: bool
 
 
+class NearbyMatter(NamedTuple):
+    """An open matter near a report; `is_same_kind` if the report's words suggest its kind."""
+
+    matter: Matter
+    is_same_kind: bool
+
+
 class _Problem(NamedTuple):
     """The building or estate and the kind of a report's problem."""
 
     path: str
     kind: ProblemKind | None
 
-    def is_near(self, path: str) -> bool:
-        """Return whether a place is this one, or one of the two is the other's estate."""
+    def may_be(self, path: str, kind: ProblemKind | None) -> bool:
+        """Return whether another problem is worth the worker's look.
+
+        That is all at the same place, since words may suggest the wrong kind, and the same kind where one of the two
+        names only the estate.
+        """
+        if path == self.path:
+            return True
+
         is_within_estate = self.path == get_parent_path(path) or path == get_parent_path(self.path)
-        return path == self.path or (is_within_estate and path != get_community_path(path))
+        return is_within_estate and path != get_community_path(path) and kind is not None and kind == self.kind
 
 
 def _read_shared_problem(voice: Voice, places: CommunityPlaces) -> _Problem | None:
@@ -59,15 +74,6 @@ def _read_shared_problem(voice: Voice, places: CommunityPlaces) -> _Problem | No
     return _Problem(path, kind) if path and path != get_community_path(path) else None
 
 
-def _may_be_same(problem: _Problem, path: str, kind_code: str, category: str) -> bool:
-    """Return whether something of a kind at a place is worth the worker's look; words may name the wrong kind."""
-    if problem.kind and problem.kind.code == kind_code:
-        return problem.is_near(path)
-
-    is_kind_in_doubt = problem.kind is None or category in {"", problem.kind.category}
-    return path == problem.path and is_kind_in_doubt
-
-
 def list_nearby_reports(voice: Voice, viewer: Viewer) -> list[NearbyReport]:
     """List the other waiting reports that may be about a report's problem, those of its place and kind first."""
     places = load_community_places(voice.place_path)
@@ -86,18 +92,16 @@ def list_nearby_reports(voice: Voice, viewer: Viewer) -> list[NearbyReport]:
     reports = []
     for other in reversed(latest):
         other_problem = _read_shared_problem(other, places)
-        if other_problem is None:
-            continue
-
-        path, kind = other_problem
-        if _may_be_same(problem, path, kind.code if kind else "", kind.category if kind else ""):
+        if other_problem and problem.may_be(other_problem.path, other_problem.kind):
             has_own_deadline = bool(other.danger) and not voice.danger  # a danger must not become ordinary unseen
-            is_same = kind is not None and other_problem == problem and not has_own_deadline
+            is_same = problem.kind is not None and other_problem == problem and not has_own_deadline
             reports.append(NearbyReport(other, is_same))
-    return sorted(reports, key=lambda report: not report.is_same)
+
+    doubtful = [report for report in reports if not report.is_same]
+    return [report for report in reports if report.is_same] + doubtful[-_MAX_DOUBTFUL:]
 
 
-def list_nearby_matters(voice: Voice, viewer: Viewer) -> list[Matter]:
+def list_nearby_matters(voice: Voice, viewer: Viewer) -> list[NearbyMatter]:
     """List the few open matters that a waiting report may belong to, those of its place and kind first."""
     problem = _read_shared_problem(voice, load_community_places(voice.place_path))
     if problem is None:
@@ -105,13 +109,12 @@ def list_nearby_matters(voice: Voice, viewer: Viewer) -> list[Matter]:
 
     open_matters = Matter.objects.filter(place_path__below=get_community_path(problem.path), phase__in=[*LIVE])
     latest = gate.filter_visible(open_matters, viewer, "list").select_related("thread", "holder").order_by("-pk")
-    matters = [
-        matter
-        for matter in latest
-        if _may_be_same(problem, matter.place_path, matter.problem_kind, matter.category)
-        and not is_matter_private(matter)
-    ]
 
-    kind_code = problem.kind.code if problem.kind else ""
-    matters.sort(key=lambda matter: (matter.problem_kind != kind_code, matter.place_path != problem.path))
+    matters = []
+    for matter in latest:
+        kind = find_kind(matter.problem_kind)
+        if problem.may_be(matter.place_path, kind) and not is_matter_private(matter):
+            matters.append(NearbyMatter(matter, is_same_kind=kind is not None and kind == problem.kind))
+
+    matters.sort(key=lambda nearby: (not nearby.is_same_kind, nearby.matter.place_path != problem.path))
     return matters[:_MAX_MATTERS]

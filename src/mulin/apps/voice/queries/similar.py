@@ -68,10 +68,16 @@ class SimilarItem:
             return self.row.place.title
         return " · ".join(part for part in (get_community_title(self.row.place_path), self.row.where) if part)
 
+    @property
+    def is_likely(self) -> bool:
+        """Return whether more speaks for the item than its place."""
+        return self.score >= MIN_SIMILARITY
 
-def build_matter_item(matter: Matter) -> SimilarItem:
-    """Build the item for a matter that was found by other means than its text."""
-    return SimilarItem("matter", matter, (ExcerptPart(matter.title, shared=False),), MIN_SIMILARITY)
+
+def build_matter_item(matter: Matter, *, is_likely: bool) -> SimilarItem:
+    """Build the item for a matter that was found by its place and not by its text."""
+    title = ExcerptPart(matter.title, shared=False)
+    return SimilarItem("matter", matter, (title,), MIN_SIMILARITY if is_likely else 0)
 
 
 def split_excerpt_for_highlighting(text: str, spans: Sequence[tuple[int, int]]) -> tuple[ExcerptPart, ...]:

@@ -19,13 +19,13 @@ from mulin.apps.voice.actions.me_too import find_joining_resident, join_matter, 
 from mulin.apps.voice.forms.me_too import MeTooForm
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.matters import find_matter_by_number
-from mulin.apps.voice.queries.me_too import count_reporters, list_offered_matters, map_matters_to_own_voices
+from mulin.apps.voice.queries.me_too import list_offered_matters, map_matters_to_own_voices
 from mulin.apps.voice.queries.speaker_choices import has_sms_gateway
 from mulin.apps.voice.queries.standing import build_matter_standing
 from mulin.apps.voice.views.rate_limit import reject_over_daily_limit
 from mulin.apps.voice.views.receipt_session import build_phone_viewer, remember_receipt_in_session
 from mulin.core import gate
-from mulin.core.access.phone_memory import get_remembered_telephone, remember_telephone
+from mulin.core.access.phone_memory import find_own_estate, get_remembered_telephone, remember_place, remember_telephone
 from mulin.core.places.models import Place
 from mulin.core.records.numbering import parse_register_number
 from mulin.core.refusals import Refusal, find_refusal
@@ -64,9 +64,10 @@ def show_me_too_form(request: Request, number: str) -> HttpResponse:
             own_number = receipt.voice.thread.number
             if receipt.secret:
                 remember_receipt_in_session(request, own_number, key=key)
-            messages.success(request, _("已算上您一个。"))
             response = redirect("voice:said", number=own_number)
             remember_telephone(request, response, form.get_phone())
+            if not viewer.person and find_own_estate(request) is None:
+                remember_place(request, response, matter.place)
             return response
 
     if own_number := map_matters_to_own_voices(viewer).get(matter_number, ""):
@@ -87,10 +88,10 @@ def show_offered_matters(request: Request) -> HttpResponse:
 
 
 def build_offer_context(request: Request, place: Place | None) -> dict[str, object]:
-    """Return the matters that the form offers for a place, each with its reporters' count and the visitor's report."""
+    """Return the matters that the form offers for a place, each with the number of the visitor's report in it."""
     matters = list_offered_matters(place) if place else []
     own_numbers = map_matters_to_own_voices(build_phone_viewer(request)) if matters else {}
-    offers = [(matter, count_reporters(matter), own_numbers.get(matter.thread.number)) for matter in matters]
+    offers = [(matter, own_numbers.get(matter.thread.number)) for matter in matters]
     return {"offers": offers}
 
 
