@@ -9,6 +9,8 @@ from typing import Any
 import pytest
 from django.utils import timezone
 
+from mulin.apps.care.actions.existing_pairs import ExistingPair, record_existing_pair
+from mulin.apps.care.actions.visit_reports import ReportInput, report_visit
 from mulin.apps.diary.actions.entries import DiaryInput, save_diary_entry
 from mulin.apps.mediation.actions import open_mediation_case
 from mulin.apps.reporting.actions import create_mandatory_report
@@ -29,6 +31,7 @@ from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.models import ContactRecord, Person
 from mulin.core.places.actions import add_place
 from mulin.core.records.attachments import create_attachment
+from mulin.core.records.audio import validate_audio_upload
 from mulin.core.records.models import Entry, Sealed
 from mulin.core.worklog.files import delete_expired_temporary_files
 from mulin.portal.full_export import archive as archive_module
@@ -37,6 +40,7 @@ from mulin.project import cli
 from tests.new_street import NOW, NewStreet, list_verify_findings
 from tests.portal.full_export.archives import ROLL, Archive, export_all, finish_export, run_jobs, start_export
 from tests.roll_pages import read_csv
+from tests.sounds import build_wav
 from tests.world import build_jpeg
 
 NUMBER = "110105195003041234"
@@ -315,3 +319,19 @@ def test_a_list_offers_the_screen_and_everything(street: NewStreet) -> None:
     assert [link.text_content().strip() for link in menu] == ["Excel / WPS", "CSV", "社区全部数据"]
     headings, first_row, *_rows = read_csv(page.follow("CSV"))
     assert first_row[headings.index("年龄")] == "76"
+
+
+def test_a_helpers_words_and_recording_are_exported(street: NewStreet) -> None:
+    helper, neighbour = (Person.objects.get(name=name) for name in ("高立群", "钱美芳"))
+    pair = record_existing_pair(
+        pair=ExistingPair(helper=helper, person=neighbour, consent_wording="同意"), **SYSTEM_NOW
+    )
+    need = ReportInput(outcome="thing", words="厨房的灯坏了", recording=validate_audio_upload(build_wav()))
+    sent = report_visit(pair=pair, said=need, by=Viewer(ref="login:helper", person=str(helper.uuid)), now=NOW)
+
+    archive = export_all(street)
+
+    (sheet_name,) = (name for name in archive.zip.namelist() if name.endswith("帮扶人反映.xlsx"))
+    assert "厨房的灯坏了" in [cell.value for row in archive.open_sheet(sheet_name) for cell in row]
+    (recording_name,) = (name for name in archive.zip.namelist() if name.startswith("附件/帮扶人的录音/"))
+    assert archive.zip.read(recording_name) == bytes(sent.visit.reports.get().sound)
