@@ -279,6 +279,7 @@ def test_who_may_answer_a_danger(s: Scene) -> None:
         attention.lower_voice_urgency: OPENER,
         attention.record_danger_attended: OPENER,
         attention.record_later_words_handled: OPENER,
+        attention.send_held_photos: OPENER,
         attention.record_recordings_heard: OPENER,
         attention.record_recording_played: OPENER,
         transcripts.confirm_transcripts: OPENER,
@@ -297,6 +298,7 @@ def test_who_may_set_urgency_and_handle_later_words(s: Scene) -> None:
     do(attention.record_danger_attended, number=number)
     do(attention.lower_voice_urgency, number=number)
     do(attention.record_later_words_handled, number=number)
+    do(attention.send_held_photos, number=number, uuids=[])
     do(attention.record_recordings_heard, number=number)
     do(danger_question.deny_danger, number=number)
     do(danger_question.confirm_danger, number=number)

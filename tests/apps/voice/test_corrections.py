@@ -18,6 +18,7 @@ from django.test import Client
 
 from mulin.apps.voice.actions import (
     assistance,
+    attention,
     deadlines,
     evaluations,
     finishing,
@@ -389,8 +390,10 @@ def test_replaced_photo_is_hidden_from_the_unit_until_it_is_erased(world: World)
         number=number, remove=[str(wrong_photo.uuid)], photos=[Photo(build_jpeg("red"))], by=slip, now=later(hours=1)
     )
 
-    supplements = load_locations_and_supplements(Matter.objects.get(), staff=False).added
     new_photo = Attachment.objects.latest("pk")
+    attention.send_held_photos(number=number, uuids=[str(new_photo.uuid)], by=world.worker, now=later(hours=1))
+
+    supplements = load_locations_and_supplements(Matter.objects.get(), staff=False).added
     shown_uuids = [photo.uuid for supplement in supplements for photo in supplement.photos]
     assert shown_uuids == [new_photo.uuid]
     assert Voice.objects.get().state == "linked"

@@ -16,7 +16,7 @@ from django.http import HttpResponse
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.voice.actions import evaluations, intake, location, matters, unit_actions
+from mulin.apps.voice.actions import attention, evaluations, intake, location, matters, unit_actions
 from mulin.apps.voice.actions.location import ProblemLocation
 from mulin.apps.voice.actions.photos import Photo
 from mulin.apps.voice.models import Commitment, Correction, Evaluation, Matter, Voice
@@ -83,7 +83,12 @@ def test_speakers_reason_comes_first_on_the_units_page_and_is_answered(world: Wo
     assert "王桂芳" not in page
     assert "3 幢 201" not in page
 
-    # The three photos are open to this unit and to no outsider.
+    # The two photos of her rating wait for a worker. Then all three are open to this unit and to no outsider.
+    assert page.count('src="/say/photo/') == 1
+    uuids = [str(photo.uuid) for photo in Attachment.objects.all()]
+    attention.send_held_photos(number=number, uuids=uuids, by=world.worker, now=later(hours=6))
+
+    page = read_unit_page(world, number)
     unit = signed_in("unit-gh-property", None, world.gh)
     photo_urls = re.findall(r'src="(/say/photo/[^"]+)"', page)
     assert len(photo_urls) == 3

@@ -284,6 +284,26 @@ def test_each_kind_of_change_is_sent_and_shown(
     assert shown in read_changes(firm.open())
 
 
+def test_a_photo_that_she_adds_reaches_the_unit_only_when_a_worker_has_seen_it(
+    world: World, firm: Firm, number: str, worker: Client, time_machine: Any
+) -> None:
+    photos = [Photo(build_jpeg())]
+    intake.add_voice_supplement(number=number, words="请看照片", photos=photos, for_unit=True, **as_speaker(number))
+    firm.read()
+    assert firm.open().press("知道了").main.xpath(".//img") == []
+
+    time_machine.move_to(later(minutes=10), tick=False)
+    page = Page(worker, f"/desk/voice/{number}/")
+    voice_corrections.correct_voice_photos(
+        number=number, photos=[Photo(build_jpeg(size=(50, 40)))], **as_speaker(number)
+    )
+    page = page.press("照片发给承办单位")
+
+    assert [text.partition("：")[0] for text in firm.read()] == ["有补充"]
+    assert len({image.get("src") for image in firm.open().main.xpath(".//img")}) == 1
+    assert "承办单位还看不到以下照片" in page.text  # the one that came while the page was open
+
+
 def test_a_neighbours_worse_news_goes_with_the_workers_release(
     world: World, firm: Firm, number: str, worker: Client
 ) -> None:

@@ -168,6 +168,8 @@ class Attachment(models.Model):
     PUBLIC = "public"
     STAFF = "staff"
     WORDS = "words"  # somebody's own words or signatures, which only the app that stored them hands out
+    HELD = "held"  # like those, until a worker has looked at it and passed it on
+    KEPT_BY_APP = (WORDS, HELD)
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     thread = models.ForeignKey(Thread, on_delete=models.PROTECT, related_name="attachments")

@@ -41,7 +41,7 @@ class AttachmentPolicy:
         """Filter attachments to those the viewer may read, never including residents' own words."""
         in_keepers_places = viewer.build_scope_filter("collective.keep", "thread__place_path")
         # A resident's own words are handed out only by the thread's app.
-        return rows.exclude(audience=Attachment.WORDS).filter(
+        return rows.exclude(audience__in=Attachment.KEPT_BY_APP).filter(
             Q(audience=Attachment.PUBLIC, thread__public=True)
             | viewer.build_scope_filter("voice.read", "thread__place_path")
             | Q(thread__holder_ref__in=viewer.groups)
@@ -50,7 +50,7 @@ class AttachmentPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: Attachment) -> bool:
         """Allow only reading a visible attachment; files are added by actions."""
-        if verb != "read" or row.audience == Attachment.WORDS:
+        if verb != "read" or row.audience in Attachment.KEPT_BY_APP:
             return False
         is_public = row.audience == Attachment.PUBLIC and row.thread.public
         is_holder = row.thread.holder_ref in viewer.groups

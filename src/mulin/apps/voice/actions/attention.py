@@ -6,7 +6,7 @@ unheard recording, and later words. Only a person removes one. The register reco
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from datetime import datetime, timedelta
 
 from django.utils.translation import gettext as _
@@ -16,6 +16,7 @@ from mulin.apps.voice.actions.alarms import queue_call_request, queue_danger_ala
 from mulin.apps.voice.actions.consequences import voice_transaction
 from mulin.apps.voice.actions.locking import lock_voice, require_active_voice
 from mulin.apps.voice.models import Channel, Voice
+from mulin.apps.voice.queries.dispatch_content import list_held_photos
 from mulin.apps.voice.queries.emergency_phones import DUTY
 from mulin.apps.voice.queries.urgency import TIME_TO_TAKE
 from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES
@@ -317,6 +318,17 @@ def record_later_words_handled(*, number: str, by: Viewer, now: datetime, seen: 
         if voice.added_since:
             _update_voice(voice, added_since=None)
             writer.add_entry(voice.thread, "addition_handled", {})
+    return voice
+
+
+def send_held_photos(*, number: str, uuids: Collection[str], by: Viewer, now: datetime) -> Voice:
+    """Let the units see the held photos of a report that a worker has looked at; `uuids` are those on her page."""
+    with voice_transaction(number, by=by, now=now) as writer:
+        voice = lock_voice_for_worker(number, by)
+        photos = [photo for photo in list_held_photos(voice) if str(photo.uuid) in uuids]
+        if photos:
+            Attachment.objects.filter(pk__in=[photo.pk for photo in photos]).update(audience=Attachment.STAFF)
+            writer.add_entry(voice.thread, "photos_passed_on", {"count": len(photos)})
     return voice
 
 

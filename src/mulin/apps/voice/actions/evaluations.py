@@ -17,7 +17,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.voice import search
 from mulin.apps.voice.actions import attention, evaluation_checks, notifying, recordings, speaker_marks, verdicts
 from mulin.apps.voice.actions.locking import get_represented_speaker, lock_voice, require_active_voice
-from mulin.apps.voice.actions.photos import Photo, store_resident_photos
+from mulin.apps.voice.actions.photos import Photo, store_later_photos
 from mulin.apps.voice.actions.transition import MatterTransaction, lock_matter
 from mulin.apps.voice.models import Correction, Evaluation, Matter, Voice
 from mulin.apps.voice.queries.assessment_deadlines import (
@@ -185,7 +185,7 @@ def record_evaluation(
                 "how": how,
                 "comment": comment_ref,
                 **late_payload,
-                **store_resident_photos(locked_voice.thread, photos, role="judged", now=locked.acted_at),
+                **store_later_photos(locked_voice, photos, role="judged", by=by, now=locked.acted_at),
                 **recordings.build_recording_payload(checked_recording),
             },
             on_behalf_of=on_behalf_of,
@@ -308,7 +308,7 @@ def reopen_closed_matter(
 
         sealed, text_ref = store_sealed_text(clean_text)
         files = {
-            **store_resident_photos(locked_voice.thread, photos, role="added", now=now),
+            **store_later_photos(locked_voice, photos, role="added", by=by, now=now),
             **recordings.build_recording_payload(checked_recording),
         }
         payload = {"voice": voice, "text": text_ref, **files, **act_times.build_act_payload(locked.done_at)}

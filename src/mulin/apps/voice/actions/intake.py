@@ -28,6 +28,7 @@ from mulin.apps.voice.actions.locking import (
 from mulin.apps.voice.actions.photos import (
     Photo,
     delete_resident_attachments,
+    store_later_photos,
     store_resident_photos,
     withhold_new_photos,
 )
@@ -431,7 +432,7 @@ def add_voice_supplement(
         sealed, words_ref = store_sealed_text(text)
         payload: dict[str, object] = {
             "words": words_ref,
-            **store_resident_photos(voice.thread, photos, role="added", now=now),
+            **store_later_photos(voice, photos, role="added", by=by, now=now),
         }
         payload |= recordings.build_recording_payload(checked_recording)
         payload |= act_times.build_act_payload(_date_speakers_step(voice, on, writer))
@@ -439,7 +440,6 @@ def add_voice_supplement(
         idempotency.store_form_token_result(key, number)
 
         supplement = Correction.objects.create(voice=voice, words=sealed, at=now, by=by.ref, for_unit=for_unit)
-        withhold_new_photos(voice, photos)
         has_recording = checked_recording is not None
         attention.note_later_words(voice, text, recording=has_recording, urgent=urgent, was_asked=was_asked, now=now)
         search_index.refresh_search_index(search.VOICE, [voice.pk])

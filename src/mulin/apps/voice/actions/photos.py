@@ -10,7 +10,12 @@ from typing import Any
 from django.utils.translation import ngettext
 
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.rules.attachment_roles import RECORDING_ROLES, REPLACED_PHOTO, RESIDENT_PHOTO_ROLES
+from mulin.apps.voice.rules.attachment_roles import (
+    RECORDING_ROLES,
+    REPLACED_PHOTO,
+    RESIDENT_PHOTO_ROLES,
+    WITHHOLDABLE_PHOTO_ROLES,
+)
 from mulin.core.gate import Viewer
 from mulin.core.records import attachments
 from mulin.core.records.models import Attachment, Thread
@@ -37,7 +42,9 @@ def read_uploaded_photos(data: Mapping[str, Any]) -> list[Photo]:
     return [Photo(upload.read()) for upload in data.get("photos", ())]
 
 
-def store_resident_photos(thread: Thread, photos: Sequence[Photo], *, role: str, now: datetime) -> dict[str, list[str]]:
+def store_resident_photos(
+    thread: Thread, photos: Sequence[Photo], *, role: str, now: datetime, audience: str = Attachment.STAFF
+) -> dict[str, list[str]]:
     """Attach a resident's photos to a voice's thread and return their hashes for the entry; empty if none.
 
     Raises
@@ -51,8 +58,8 @@ def store_resident_photos(thread: Thread, photos: Sequence[Photo], *, role: str,
 
     stored = []
     for photo in photos:
-        audience = Attachment.WORDS if photo.is_chat_screenshot else Attachment.STAFF
-        stored.append(attachments.create_attachment(thread, photo.data, role=role, audience=audience, now=now))
+        own_audience = Attachment.WORDS if photo.is_chat_screenshot else audience
+        stored.append(attachments.create_attachment(thread, photo.data, role=role, audience=own_audience, now=now))
     return {"photos": [attachment.sha256 for attachment in stored]} if stored else {}
 
 
@@ -61,6 +68,21 @@ def withhold_new_photos(voice: Voice, photos: Sequence[Photo]) -> None:
     if voice.state == Voice.State.WAITING and any(not photo.is_chat_screenshot for photo in photos):
         voice.photos_withheld = True
         voice.save(update_fields=["photos_withheld"])
+
+
+def store_later_photos(
+    voice: Voice, photos: Sequence[Photo], *, role: str, by: Viewer, now: datetime
+) -> dict[str, list[str]]:
+    """Attach more photos to a locked report; those that no worker has seen are held, and make a task."""
+    withhold_new_photos(voice, photos)
+    waits_with_the_others = voice.photos_withheld and role in WITHHOLDABLE_PHOTO_ROLES
+    if not photos or waits_with_the_others or by.can("voice.record", voice.place_path):
+        return store_resident_photos(voice.thread, photos, role=role, now=now)
+
+    if voice.added_since is None:
+        voice.added_since = now
+        voice.save(update_fields=["added_since"])
+    return store_resident_photos(voice.thread, photos, role=role, now=now, audience=Attachment.HELD)
 
 
 def delete_resident_attachments(voice: Voice, *, by: Viewer, now: datetime) -> None:

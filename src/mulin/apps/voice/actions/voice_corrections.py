@@ -24,7 +24,7 @@ from mulin.apps.voice.actions.locking import (
     require_active_voice,
     require_speaker_or_worker,
 )
-from mulin.apps.voice.actions.photos import Photo, store_resident_photos, withhold_new_photos
+from mulin.apps.voice.actions.photos import Photo, store_later_photos
 from mulin.apps.voice.actions.reopening import return_voice_to_waiting
 from mulin.apps.voice.actions.transition import MatterTransaction
 from mulin.apps.voice.models import Voice
@@ -278,7 +278,6 @@ def correct_voice_photos(
 
         payload = correcting.build_correction_payload(Corrected.PHOTOS, reason)
         payload["removed"] = [photo.sha256 for photo in wrong_photos]
-        payload |= store_resident_photos(voice.thread, photos, role="said", now=now)
-        withhold_new_photos(voice, photos)
+        payload |= store_later_photos(voice, photos, role="said", by=by, now=now)
         writer.add_entry(voice.thread, VOICE_CORRECTED, payload, on_behalf_of=get_represented_speaker(by, voice))
     return voice

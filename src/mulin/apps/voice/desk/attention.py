@@ -92,6 +92,11 @@ def _build_attention_buttons(request: Request, number: str) -> dict[str, Action]
             lambda _form: attention.record_later_words_handled(seen=seen, **arguments),
             success=_("已保存，反映人可凭回执查看。"),
         ),
+        "photos": Action(
+            _("照片发给承办单位"),
+            lambda _form: attention.send_held_photos(uuids=request.POST.getlist("photo"), **arguments),
+            success=_("已保存，承办单位可以查看这些照片。"),
+        ),
         "raise": Action(
             _("标为紧急"), lambda _form: attention.raise_voice_urgency(**arguments), success=_("已标为紧急。")
         ),

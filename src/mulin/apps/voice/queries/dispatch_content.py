@@ -23,7 +23,7 @@ from mulin.apps.voice.queries.speaker_input import (
     list_locations_for_unit,
 )
 from mulin.apps.voice.queries.titles import name_home_building
-from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES
+from mulin.apps.voice.rules.attachment_roles import RESIDENT_PHOTO_ROLES, WITHHOLDABLE_PHOTO_ROLES
 from mulin.core.places.naming import join_place_names
 from mulin.core.places.queries import get_community_title
 from mulin.core.records.models import Attachment
@@ -57,6 +57,17 @@ def list_photos_for_unit(voices: Iterable[Voice]) -> QuerySet[Attachment]:
     threads = [voice.thread_id for voice in voices if voice.state not in Voice.GONE and not voice.confidential]
     photos = Attachment.objects.filter(thread__in=threads, role__in=RESIDENT_PHOTO_ROLES)
     return photos.exclude(HIDDEN_FROM_UNIT).order_by("pk")
+
+
+def list_held_photos(voice: Voice) -> list[Attachment]:
+    """Return the photos that a speaker sent after the acceptance, and that a worker may still pass on to the units."""
+    if voice.state != Voice.State.LINKED or voice.confidential:
+        return []
+
+    photos = voice.thread.attachments.filter(audience=Attachment.HELD)
+    if voice.photos_withheld:
+        photos = photos.exclude(role__in=WITHHOLDABLE_PHOTO_ROLES)
+    return list(photos.order_by("pk"))
 
 
 def add_estate_to_location(matter: Matter) -> str:

@@ -42,7 +42,7 @@ MAX_SUPPLEMENTS_SHOWN = 100  # of the latest things that were added to a matter
 FILE_COLUMNS: dict[str, Any] = {"uuid": UUIDField(), "width": IntegerField(), "height": IntegerField()}
 _WITHHELD_PHOTOS = Q(role__in=WITHHOLDABLE_PHOTO_ROLES, thread__voice__photos_withheld=True)
 # The files that no unit sees: screenshots of a group chat, and a report's photos until a worker sends them.
-HIDDEN_FROM_UNIT = Q(audience=Attachment.WORDS) | _WITHHELD_PHOTOS
+HIDDEN_FROM_UNIT = Q(audience__in=Attachment.KEPT_BY_APP) | _WITHHELD_PHOTOS
 
 
 @dataclass(frozen=True)

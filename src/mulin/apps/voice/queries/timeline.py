@@ -262,6 +262,7 @@ _DESCRIBERS: dict[str, EntryDescriber] = {
     ),
     "danger_denied": lambda _payload: (_("已确认没有人身危险"), ""),
     "danger_attended": lambda _payload: (_("社区已接手紧急情况"), ""),
+    "photos_passed_on": lambda _payload: (_("社区已将补充的照片发给承办单位"), ""),
     "addition_handled": lambda _payload: (_("社区已处理补充内容"), ""),
     "transcript_checked": lambda _payload: (_("社区已核对录音文字"), ""),
     "recording_heard": lambda _payload: (_("社区已收听录音"), ""),
@@ -431,7 +432,7 @@ TICKET_EVENT_TYPES = frozenset({"ticket_noted", "ticket_reply_saved", "ticket_re
 PRIVATE = TICKET_EVENT_TYPES | {"slip_issued", "consented", "consent_withdrawn", "corrected", "confirmed", "located"}
 PRIVATE |= {"urgency_raised", "urgency_lowered", "danger_attended", "addition_handled", "recording_heard"}
 PRIVATE |= {"choice_changed", "danger_denied", "words_reviewed", corrections.VOICE_CORRECTED}
-PRIVATE |= {"lost_slip_linked", "lost_slip_unlinked", "transcript_checked"}
+PRIVATE |= {"lost_slip_linked", "lost_slip_unlinked", "transcript_checked", "photos_passed_on"}
 # A matter shares the thread of its first voice. These are the entries that the voice's own page shows; the others
 # belong to the matter. "corrected" (the speaker added something) is left out, as that page lists the additions itself.
 VOICE_EVENT_TYPES = (PRIVATE - {"corrected"}) | {

@@ -101,7 +101,7 @@ def _name_photos(reports: Sequence[_Report]) -> Iterator[str]:
             continue
         if role == REPLACED_PHOTO:
             yield f"photo:{pk}:replaced"
-        elif audience != Attachment.WORDS:
+        elif audience not in Attachment.KEPT_BY_APP:
             yield f"photo:{pk}"
 
 

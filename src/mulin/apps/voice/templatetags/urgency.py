@@ -1,4 +1,4 @@
-"""Template filters that let the notices about danger be included with nothing but a report."""
+"""Template filters that let the notices about danger and held photos be included with nothing but a report."""
 
 from __future__ import annotations
 
@@ -7,11 +7,13 @@ from django.utils import timezone
 
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import emergency_phones
+from mulin.apps.voice.queries.dispatch_content import list_held_photos
 from mulin.apps.voice.queries.emergency_phones import ADVICE_LASTS
 from mulin.apps.voice.queries.urgency import list_just_typed_voices
 from mulin.apps.voice.rules.mandatory_report import may_need_mandatory_report
 from mulin.core.danger.advice import Call, DangerAdvice
 from mulin.core.gate import Viewer
+from mulin.core.records.models import Attachment
 
 register = template.Library()
 
@@ -20,6 +22,12 @@ register = template.Library()
 def danger_advice(voice: Voice) -> DangerAdvice | None:
     """Return whom to ring about a report, while its danger is current."""
     return emergency_phones.find_current_danger_advice(voice, timezone.now())
+
+
+@register.filter
+def held_photos(voice: Voice) -> list[Attachment]:
+    """Return the photos of a report that wait for a worker to pass them on."""
+    return list_held_photos(voice)
 
 
 @register.filter
