@@ -111,7 +111,11 @@ def _find_missing_next_steps() -> Iterator[str]:
             yield f"item {item.pk} did not come back"
 
     for visit in rows("care.Visit", Q(state="denied") | ~Q(outcome__in=["", "well"])):
-        if not rows("care.FollowUp", visit=visit, owner__isnull=False).exists():
+        follows_visit = Q(visit=visit)
+        if visit.outcome == "nobody":  # a search that is under way serves a second shut door too
+            is_unfinished = Q(done_at=None) | Q(done_at__gte=visit.ended_at)
+            follows_visit |= Q(is_unfinished, pair=visit.pair_id, kind__in=["nobody", "missing"])
+        if not rows("care.FollowUp", follows_visit, owner__isnull=False).exists():
             yield f"nobody follows visit {visit.pk} up"
 
     for pair in rows("care.Pair", state="active", next_due=None):
