@@ -222,3 +222,14 @@ def test_the_form_offers_two_open_matters_of_the_picked_place(world: World) -> N
 
     open_matter_at(world, title="北院3幢 楼道灯不亮")
     assert list_offers(f"{NORTH}3/") == ["北院3幢 楼道灯不亮", "北院3幢 下水道堵塞"]
+
+
+def test_an_offer_does_not_give_away_the_building_in_which_a_reporter_lives(world: World) -> None:
+    door = Place.objects.get(path=f"{NORTH}5/2-302/")
+    for title in ("公交站没有座椅", "桂花北院5幢楼道灯不亮"):
+        open_sample_matter(world, record_sample_voice(world, title, place=door).voice.thread.number, title=title)
+
+    offers = Client().post("/say/alike/", {"place": f"{NORTH}5/"}).text
+
+    assert "楼道灯不亮" in offers
+    assert "公交站" not in offers

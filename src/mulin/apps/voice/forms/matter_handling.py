@@ -177,6 +177,7 @@ class OpenMatterForm(TokenForm, DependentFieldsForm):
 
     field_order = (
         "key",
+        "together",
         "dispatch_text",
         "sends_photos",
         "place",

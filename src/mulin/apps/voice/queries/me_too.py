@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+from itertools import islice
+
 from django.db.models import Case, Q, When
 
 from mulin.apps.voice.models import Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.kinds import is_matter_private
+from mulin.apps.voice.queries.location import find_place_in_location
 from mulin.apps.voice.rules.state import LIVE
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS, Viewer
@@ -18,6 +21,13 @@ MAX_OFFERS = 2
 def can_be_joined(matter: Matter) -> bool:
     """Return whether a matter offers 我也遇到了: not a household's own, and none only to rate its result."""
     return matter.phase in LIVE and not is_matter_private(matter)
+
+
+def _is_place_known(matter: Matter) -> bool:
+    """Return whether a matter's place is the problem's; one that named none lies in its reporter's building."""
+    if matter.place.kind != Kind.BUILDING or matter.thread.voice.spot_id:
+        return True
+    return any(find_place_in_location(matter.place_path, text) == matter.place for text in (matter.where, matter.title))
 
 
 def list_offered_matters(place: Place) -> list[Matter]:
@@ -35,8 +45,9 @@ def list_offered_matters(place: Place) -> list[Matter]:
 
     is_elsewhere = Case(When(place_path=place.path, then=0), default=1)
     matters = gate.filter_visible(Matter.objects.filter(place_path__in=paths, phase__in=[*LIVE]), ANONYMOUS, "list")
-    ranked = matters.select_related("thread").order_by(is_elsewhere, "-opened_at", "-pk")
-    return [matter for matter in ranked if can_be_joined(matter)][:MAX_OFFERS]
+    ranked = matters.select_related("thread__voice", "place").order_by(is_elsewhere, "-opened_at", "-pk")
+    offered = (matter for matter in ranked if can_be_joined(matter) and _is_place_known(matter))
+    return list(islice(offered, MAX_OFFERS))
 
 
 def map_matters_to_own_voices(viewer: Viewer) -> dict[str, str]:

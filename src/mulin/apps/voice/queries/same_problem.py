@@ -9,7 +9,7 @@ from typing import NamedTuple
 
 from mulin.apps.voice.models import Matter, ProblemKind, Voice
 from mulin.apps.voice.queries.home_visits import propose_in_home
-from mulin.apps.voice.queries.kinds import DANGERS_OF_VICTIMS, find_kind, is_matter_private, propose_kind
+from mulin.apps.voice.queries.kinds import DANGERS_OF_VICTIMS, find_kind, is_matter_private, propose_kind, suggest_kinds
 from mulin.apps.voice.queries.location import load_community_places
 from mulin.apps.voice.queries.report_place import CommunityPlaces, find_place_mention
 from mulin.apps.voice.rules.state import LIVE
@@ -94,7 +94,8 @@ def list_nearby_reports(voice: Voice, viewer: Viewer) -> list[NearbyReport]:
         other_problem = _read_shared_problem(other, places)
         if other_problem and problem.may_be(other_problem.path, other_problem.kind):
             has_own_deadline = bool(other.danger) and not voice.danger  # a danger must not become ordinary unseen
-            is_same = problem.kind is not None and other_problem == problem and not has_own_deadline
+            names_kind = other_problem.kind is not None and problem.kind in suggest_kinds(other.shown_words)
+            is_same = names_kind and other_problem.path == problem.path and not has_own_deadline
             reports.append(NearbyReport(other, is_same))
 
     doubtful = [report for report in reports if not report.is_same]
