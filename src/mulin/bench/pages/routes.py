@@ -115,7 +115,7 @@ def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
         _build_page_benchmark(
             "matter_list_deep",
             resident,
-            f"{reverse('voice:matters')}?page={deep_page}",
+            f"{reverse('voice:matters')}?state=ended&page={deep_page}",
             baseline_views.show_baseline_matter_list,
         ),
         _build_page_benchmark(
