@@ -10,7 +10,7 @@ from mulin.apps.voice.rules.door_numbers import list_written_doors
 _CATEGORIES_OF_REPAIRS = frozenset({"", utilities.CATEGORY, "shared", "property", "other"})
 _ROOM = re.compile("厨房|卫生间|洗手间|浴室|卧室|客厅|马桶|地漏|热水器|灶台")
 _HOME = re.compile("我家|家里|家中|屋里")
-_OUTSIDE = re.compile("楼下|门口|楼道|楼梯|电梯|路[上边口灯]|外面|附近|小区|[整全这]个?[栋幢楼]|单元都|公厕|活动室")
+_OUTSIDE = re.compile("楼下|门口|楼道|楼梯|电梯|路[上边口灯]|外面|附近|小区|[整全这][栋幢楼]|整个|单元都|公厕|活动室")
 
 
 def reads_as_job_in_flat(words: str, category: str) -> bool:
