@@ -144,6 +144,12 @@ def test_a_picked_and_a_typed_place_that_disagree_are_refused(world: World) -> N
     assert not Matter.objects.exists()
 
 
+def test_elsewhere_takes_its_words_only_from_the_checked_field(world: World) -> None:
+    number = accept(world, "路灯不亮", NORTH, place_area="elsewhere", place_words="王桂芳家门口", where="菜场东门")
+
+    assert read_outcome(number) == ("菜场东门 路灯不亮", "菜场东门", "桂花新村居委会")
+
+
 def test_the_unit_does_not_read_the_place_that_the_worker_overruled(world: World) -> None:
     number = accept(world, "电梯坏了", NORTH_THREE, place_area=SOUTH, place_building=SOUTH_THREE)
 

@@ -27,6 +27,7 @@ EXEMPTIONS = (
             "election:many voters (chosen|everybody)",
             "press:cut spot",
             "voice:job when day",
+            r"voice:\w+ split category",
             "press:(act|write) publish on",
             "sharing:(boxes new fill|edit copy state)",
         ),
@@ -41,6 +42,8 @@ EXEMPTIONS = (
         {Promise.STORED},
         ("timebank:desk sheet (door|began|ended|hours)-N",),
     ),
+    Exemption("a job in a flat publishes only its estate", {Promise.STORED}, ("voice:voice_desk open where",)),
+    Exemption("a kind's words are shown on its own form", {Promise.SHOWN}, ("voice:new_kind words",)),
     Exemption("only a stand-in's refusal differs by its side", {Promise.STORED}, ("care:pair no side",)),
     Exemption(
         "it only fills in the form that follows", {Promise.STORED}, ("sharing:add code", "group add_members file")
@@ -65,7 +68,7 @@ EXEMPTIONS = (
     Exemption(
         "it is shown in the typeset newspaper, or on English pages",
         {Promise.SHOWN},
-        ("press:issue_(new motto|slot caption)", "voice:(rule set|new_category) name_en"),
+        ("press:issue_(new motto|slot caption)", "voice:(rule set|new_category|new_kind) name_en"),
     ),
     Exemption(
         "a script hides it until its type of column, list or event is chosen",

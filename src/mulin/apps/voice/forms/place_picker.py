@@ -37,6 +37,7 @@ class PlacePicker(forms.Widget):
     template_name = "voice/place_picker.html"
     use_fieldset = True
     community_path = ""
+    asks_words = True  # after 别处; a form with its own field for the location does not
     first_area = ""  # the path of the area that is open while nothing is picked
     home_label: str | Promise = ""
     door_placeholder: str | Promise = _("如：2单元302")
@@ -67,6 +68,7 @@ class PlacePicker(forms.Widget):
             "areas": self.areas,
             "answers": answers,
             "elsewhere": ELSEWHERE,
+            "asks_words": self.asks_words,
             "home_label": self.home_label,
             "door_placeholder": self.door_placeholder,
         }

@@ -9,7 +9,7 @@ from django import forms
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.voice.forms.place_picker import PlacePicker, PlacePickerField
+from mulin.apps.voice.forms.place_picker import ELSEWHERE, PlacePicker, PlacePickerField
 from mulin.apps.voice.models import ProblemKind
 from mulin.apps.voice.queries.categories import get_category_name
 from mulin.apps.voice.queries.kinds import Problem, find_kind, list_current_kinds
@@ -39,7 +39,10 @@ def offer_places(form: forms.Form, community_path: str) -> None:
     """Fill a form's picker `place`, or remove it where it would only repeat the field for the location."""
     picker = cast("PlacePickerField", form.fields["place"])
     picker.set_community(community_path)
-    if not cast("PlacePicker", picker.widget).areas:
+
+    widget = cast("PlacePicker", picker.widget)
+    widget.asks_words = False  # only the field for the location is checked for personal details
+    if not widget.areas:
         del form.fields["place"]
 
 
@@ -110,7 +113,8 @@ def read_problem(form: forms.Form) -> Problem:
 def read_site(form: forms.Form, before: Site, community_path: str) -> Site:
     """Return where a form's `place` and `where` put a matter; a contradiction becomes the form's error."""
     data = form.cleaned_data
-    picked = data["place"] if _is_changed(form, "place") else None
+    is_elsewhere = "place" in data and form.data.get("place_area") == ELSEWHERE
+    picked = data["place"] if is_elsewhere or _is_changed(form, "place") else None
     typed = data["where"] if _is_changed(form, "where") else None
     try:
         return settle_site(before, community_path, picked=picked, typed=typed)

@@ -23,8 +23,10 @@ class Site(NamedTuple):
 
     def without_building(self) -> Site:
         """Return the site of a private matter, whose public location ends at the estate."""
-        is_in_building = self.place is not None and self.place.kind == Kind.BUILDING
-        if is_in_building or names_numbered_building(self.where):
+        names_own_building = (
+            self.place is not None and self.place.kind == Kind.BUILDING and self.place.name in self.where
+        )
+        if names_own_building or names_numbered_building(self.where):
             return Site(self.place, name_estate(self.place))
         return self
 
@@ -39,7 +41,7 @@ def _read_place(where: str, community_path: str, near: Place | None) -> PlaceMen
 def _move_to_picked_place(picked: PickedPlace, where: str, community_path: str, *, is_typed: bool) -> Site:
     """Return the site at a newly picked place, with as much of the location's text as fits there."""
     if picked.place is None:
-        return Site(None, where if is_typed and where else picked.words)
+        return Site(Place.objects.get(path=community_path), where if is_typed else "")
 
     mention = _read_place(where, community_path, picked.place)
     named = mention.places[0] if mention and mention.path else None
