@@ -199,6 +199,19 @@ def test_a_confirmed_addition_is_news_for_the_unit_if_she_knew_that_it_reads(wor
     assert ("三楼也不亮" in read_as_outsiders(world, number)) == for_unit
 
 
+def test_merging_proposes_only_a_confirmed_text_for_the_unit(world, worker, speech_server):
+    number = speak(world)
+    run_jobs()
+
+    def read_proposal():
+        form = Page(worker, f"/desk/voice/{number}/?do=link")
+        return form.main.xpath("string(.//textarea[@name='dispatch_text'])").strip()
+
+    assert read_proposal() == ""
+    Page(worker, f"/desk/voice/{number}/?do=transcript").submit()
+    assert read_proposal() == "楼道灯坏了"
+
+
 def test_a_colleagues_correction_survives_a_page_that_was_left_open(world, worker, speech_server):
     number = speak(world)
     run_jobs()
@@ -248,6 +261,16 @@ def test_a_spoken_addition_to_a_running_matter_raises_the_alarm(world, speech_se
     run_jobs()
 
     assert list_tasks(world.worker)[0] == "voice.danger"
+
+
+def test_a_draft_beside_typed_words_brings_the_reminder_of_the_duty_to_report(world, worker, speech_server):
+    speech_server.answers = ["隔壁孩子经常被打，身上有伤"]
+    number = speak(world, "楼道灯坏了")
+    assert "登记强制报告" not in open_acceptance(worker, number).text
+
+    run_jobs()
+
+    assert "登记强制报告" in open_acceptance(worker, number).text
 
 
 def test_the_workers_lists_quote_the_draft_as_such(world, worker, speech_server):

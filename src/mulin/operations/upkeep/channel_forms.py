@@ -355,7 +355,7 @@ class SpeechForm(ChannelForm):
 
     def keeps_secret(self, _field_name: str, /) -> bool:
         """Give the stored key to no other server."""
-        return self.cleaned_data["speech_url"] == self.get_stored("speech_url")
+        return self.get_value("speech_url") == self.get_stored("speech_url")
 
 
 CHANNEL_FORMS: dict[str, type[ChannelForm]] = {

@@ -28,7 +28,7 @@ class SpeechTrialForm(forms.Form):
 
     recording = RecordingField(
         label=gettext_lazy("测试录音"),
-        help_text=gettext_lazy("请说一两句话，或上传录音。不提供录音，则只检查能否连通。"),
+        help_text=gettext_lazy("说一两句话即可。不提供录音，则只检查能否连通。"),
         send_label=gettext_lazy("转写这段录音"),
     )
 

@@ -189,5 +189,5 @@ class Acceptance:
     def _explain_fields(self, form: OpenMatterForm) -> None:
         fields = form.fields
         if self.removed_details:
-            fields["dispatch_text"].help_text = _("只给承办单位看。划掉的姓名、门牌和电话已去除，可直接修改。")
+            fields["dispatch_text"].help_text = _("只给承办单位看。原话中的姓名、门牌和电话已去除，可直接修改。")
         fields["where"].help_text = self._describe_namesakes() or fields["where"].help_text

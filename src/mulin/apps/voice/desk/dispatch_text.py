@@ -15,7 +15,7 @@ from mulin.apps.voice.forms.matter_handling import build_dispatch_text_field, bu
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import proposals
 from mulin.apps.voice.queries.matters import list_linked_voices
-from mulin.apps.voice.queries.transcripts import build_worded_voice
+from mulin.apps.voice.queries.transcripts import load_confirmed_voice
 from mulin.apps.voice.queries.unit_reading import list_speaker_names
 from mulin.apps.voice.rules.attachment_roles import WITHHOLDABLE_PHOTO_ROLES
 from mulin.apps.voice.rules.matter import LIVE
@@ -44,7 +44,7 @@ class DispatchTextsForm(forms.Form):
                 text_field = build_dispatch_text_field()
                 text_field.names = speaker_names
                 self._add_field(f"text-{number}", text_field, number)
-                self._fill_in_text(f"text-{number}", build_worded_voice(voice), matter)
+                self._fill_in_text(f"text-{number}", voice, matter)
             if voice.thread_id in threads_with_photos:
                 self._add_field(f"photos-{number}", build_sends_photos_field(), number)
                 self.initial[f"photos-{number}"] = not voice.photos_withheld
@@ -59,6 +59,7 @@ class DispatchTextsForm(forms.Form):
             self.initial[name] = voice.dispatch_text.text
             return
 
+        voice = load_confirmed_voice(voice)
         today = timezone.localdate()
         if proposals.find_reservation(voice, category=matter.category, unit=matter.holder, today=today) is None:
             self.initial[name] = proposals.propose_dispatch_text(voice)

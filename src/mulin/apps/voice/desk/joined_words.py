@@ -14,7 +14,7 @@ from mulin.apps.voice.actions.dispatch_texts import ReleasedContent
 from mulin.apps.voice.forms.matter_handling import build_dispatch_text_field
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import proposals
-from mulin.apps.voice.queries.transcripts import build_worded_voice
+from mulin.apps.voice.queries.transcripts import load_confirmed_voice
 from mulin.apps.voice.queries.unit_reading import list_speaker_names
 from mulin.apps.voice.rules.state import LIVE
 from mulin.core.dates import to_local_date
@@ -31,7 +31,7 @@ def _find_reservation(voice: Voice, matter: Matter | None, now: datetime) -> pro
 
 def add_dispatch_text_field(form: forms.Form, voice: Voice, matter: Matter | None, now: datetime) -> None:
     """Add the text for the units, filled in where the form for accepting the report would do so."""
-    voice = build_worded_voice(voice)
+    voice = load_confirmed_voice(voice)
     field = build_dispatch_text_field()
     field.names = list_speaker_names(voice)
     if _find_reservation(voice, matter, now) is None:
@@ -42,7 +42,7 @@ def add_dispatch_text_field(form: forms.Form, voice: Voice, matter: Matter | Non
 
 def is_text_held_back(voice: Voice, text: str, matter: Matter | None, now: datetime) -> bool:
     """Return whether a text is only the proposal, which would not have been made for the matter chosen since."""
-    voice = build_worded_voice(voice)
+    voice = load_confirmed_voice(voice)
     if not text or _find_reservation(voice, None, now) or not _find_reservation(voice, matter, now):
         return False
     return text.split() == proposals.propose_dispatch_text(voice).split()

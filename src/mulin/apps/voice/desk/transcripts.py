@@ -16,7 +16,7 @@ from mulin.apps.voice.actions import transcripts
 from mulin.apps.voice.actions.locking import require_active_voice
 from mulin.apps.voice.models import Transcript, Voice
 from mulin.apps.voice.queries import proposals
-from mulin.apps.voice.queries.transcripts import build_worded_voice, list_voice_transcripts
+from mulin.apps.voice.queries.transcripts import load_confirmed_voice
 from mulin.apps.voice.rules.attachment_roles import ADDITION_RECORDING, EVALUATION_RECORDING, REPORT_RECORDING
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
@@ -74,9 +74,9 @@ class TranscriptsForm(forms.Form):
         }
 
 
-def build_drafts_form(request: HttpRequest, voice: Voice) -> TranscriptsForm:
+def build_drafts_form(request: HttpRequest, rows: Sequence[Transcript]) -> TranscriptsForm:
     """Build the form of a report's drafts, which stands inside the form that accepts the report."""
-    drafts = [transcript for transcript in list_voice_transcripts(voice) if transcript.draft]
+    drafts = [transcript for transcript in rows if transcript.draft]
     return TranscriptsForm(request.POST if request.method == "POST" else None, rows=drafts)
 
 
@@ -93,7 +93,7 @@ def follow_corrected_drafts(acceptance: Mapping[str, Any], drafted_voice: Voice,
     if drafted_voice is voice or dispatch_text.split() != proposals.propose_dispatch_text(drafted_voice).split():
         return dispatch_text
 
-    confirmed_voice = build_worded_voice(voice)
+    confirmed_voice = load_confirmed_voice(voice)
     if confirmed_voice.shown_words == drafted_voice.shown_words:
         return dispatch_text
 
@@ -105,9 +105,8 @@ def follow_corrected_drafts(acceptance: Mapping[str, Any], drafted_voice: Voice,
     return "" if is_newly_reserved else proposals.propose_dispatch_text(confirmed_voice)
 
 
-def build_transcript_actions(voice: Voice, by: Viewer, now: datetime) -> dict[str, Action]:
+def build_transcript_actions(voice: Voice, rows: Sequence[Transcript], by: Viewer, now: datetime) -> dict[str, Action]:
     """Return the actions on the texts of a report's recordings; none if it has no such text."""
-    rows = list_voice_transcripts(voice)
     if not rows:
         return {}
 

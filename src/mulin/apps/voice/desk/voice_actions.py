@@ -35,14 +35,14 @@ from mulin.apps.voice.forms import LocateForm, OpenMatterForm, TransferVoiceForm
 from mulin.apps.voice.forms.intake import build_public_textarea_form, prefill_home_visit
 from mulin.apps.voice.forms.matter_handling import ChooseMatterForm
 from mulin.apps.voice.group_replies import is_pasted_from_group
-from mulin.apps.voice.models import Matter, Voice
+from mulin.apps.voice.models import Matter, Transcript, Voice
 from mulin.apps.voice.queries import categories, voices
 from mulin.apps.voice.queries.categories import CategorySuggestion
 from mulin.apps.voice.queries.matters import find_matter_by_number
 from mulin.apps.voice.queries.same_problem import list_nearby_matters, list_nearby_reports
 from mulin.apps.voice.queries.similar import SimilarItem, build_matter_item, find_similar_items
 from mulin.apps.voice.queries.similarity_index import UNCLOSED_PHASES
-from mulin.apps.voice.queries.transcripts import build_worded_voice
+from mulin.apps.voice.queries.transcripts import build_worded_voice, list_voice_transcripts
 from mulin.apps.voice.rules.rounds import RECURRENCE_DAYS
 from mulin.apps.voice.rules.state import Outcome
 from mulin.core import gate
@@ -90,14 +90,19 @@ class VoiceActions:
         self.offers_suggestions = self.is_waiting and self.may_open and voice.words.shredded_at is None
 
     @cached_property
+    def transcripts(self) -> list[Transcript]:
+        """Return the transcripts of the voice's recordings."""
+        return list_voice_transcripts(self.voice)
+
+    @cached_property
     def worded_voice(self) -> Voice:
         """Return the voice with what its recordings say as its words, with the drafts that the page shows."""
-        return build_worded_voice(self.voice, with_drafts=not self.drafts_form.unseen_names)
+        return build_worded_voice(self.voice, self.transcripts, with_drafts=not self.drafts_form.unseen_names)
 
     @cached_property
     def drafts_form(self) -> TranscriptsForm:
         """Return the drafts that accepting the voice confirms."""
-        return build_drafts_form(self.request, self.voice)
+        return build_drafts_form(self.request, self.transcripts)
 
     @cached_property
     def ticked_voices(self) -> list[Voice]:

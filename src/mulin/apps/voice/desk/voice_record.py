@@ -175,7 +175,7 @@ def show_voice(request: Request, number: str, what: str = "") -> HttpResponse:
         actions |= build_lost_receipt_actions(viewer, voice, now)
     if voice_actions.may_open:
         actions[REVIEW_WORDS] = build_words_review_action(request, voice, now)
-        actions |= build_transcript_actions(voice, viewer, now)
+        actions |= build_transcript_actions(voice, voice_actions.transcripts, viewer, now)
     # For an action that is not permitted, a GET just shows the page. A POST keeps the name and so gets a 404.
     if what and (what in actions or request.method == "POST"):
         set_requested_action(request, what)

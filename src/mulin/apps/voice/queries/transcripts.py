@@ -43,13 +43,13 @@ def _select_report_transcripts(voice: Voice, transcripts: Sequence[Transcript]) 
     return [transcript for transcript in transcripts if transcript.recording.role == ADDITION_RECORDING]
 
 
-def build_worded_voice(voice: Voice, *, with_drafts: bool = False) -> Voice:
+def build_worded_voice(voice: Voice, transcripts: Sequence[Transcript], *, with_drafts: bool) -> Voice:
     """Return a report as if its speaker had typed what she recorded, from which to propose texts; it cannot be saved.
 
     Only a form that shows the drafts, and confirms them when it is sent, may ask for `with_drafts`.
     """
-    transcripts = _select_report_transcripts(voice, list_voice_transcripts(voice))
-    texts = [transcript.shown_text for transcript in transcripts if with_drafts or transcript.confirmed_at]
+    report_transcripts = _select_report_transcripts(voice, transcripts)
+    texts = [transcript.shown_text for transcript in report_transcripts if with_drafts or transcript.confirmed_at]
     if not any(texts):
         return voice
 
@@ -57,3 +57,8 @@ def build_worded_voice(voice: Voice, *, with_drafts: bool = False) -> Voice:
     worded_voice = copy(voice)
     worded_voice.words = Sealed(text="\n".join(filter(None, [typed_words, *texts])))
     return worded_voice
+
+
+def load_confirmed_voice(voice: Voice) -> Voice:
+    """Return a report with the confirmed texts of its recordings as its words; see `build_worded_voice`."""
+    return build_worded_voice(voice, list_voice_transcripts(voice), with_drafts=False)

@@ -60,8 +60,9 @@ def typed_danger_questions(viewer: Viewer) -> list[Voice]:
 def has_reportable_words(voice: Voice) -> bool:
     """Return whether the duty to report may apply to a report or to what was added to it."""
     additions = voice.corrections.values_list("words__text", flat=True)
+    spoken_texts = [transcript.shown_text for transcript in voice.transcripts.all()]
     return may_need_mandatory_report(
-        "\n".join([voice.unmasked_words, *additions]), voice.danger or voice.possible_danger
+        "\n".join([voice.unmasked_words, *additions, *spoken_texts]), voice.danger or voice.possible_danger
     )
 
 
