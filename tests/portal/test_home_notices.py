@@ -109,6 +109,13 @@ def test_a_notice_leaves_the_home_page_when_it_is_over(
     assert read_notices(phone) == []
 
 
+def test_the_day_under_a_notice_is_not_the_day_of_the_outage(world: World, time_machine) -> None:
+    publish_notice(world.gh, "周五停水", "物业，2026年3月2日")
+    time_machine.move_to(later(days=4))
+
+    assert read_notices(choose_estate(NORTH)) == ["周五停水 物业，2026年3月2日"]
+
+
 @pytest.mark.parametrize(
     "question", ["停水", "明天停水吗", "后天会不会停水", "我们小区什么时候停水", "听说三幢要停水是真的吗"]
 )

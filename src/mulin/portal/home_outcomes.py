@@ -86,7 +86,8 @@ def list_solved_examples(is_local: Q, *, now: datetime) -> list[Matter]:
     )
     ranked_matters = ranked_matters.order_by("-quoted", "-paired", "-closed_at", "-pk")
     candidates = ranked_matters.select_related("thread", "holder")[:MAX_STORIES_TRIED]
-    return [matter for matter in candidates if not is_matter_private(matter)][:STORIES]
+    examples: list[Matter] = [matter for matter in candidates if not is_matter_private(matter)]
+    return examples[:STORIES]
 
 
 def list_success_stories(is_local: Q, *, now: datetime) -> list[SuccessStory]:

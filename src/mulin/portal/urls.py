@@ -19,7 +19,7 @@ from mulin.portal import (
     navigation,
     offices,
     preferences,
-    services,
+    service_list,
     sitemaps,
     takedowns,
 )
@@ -32,7 +32,7 @@ from mulin.portal.practices.views import show_feature_switches, submit_feature_r
 urlpatterns = [
     path("community/<slug:code>/", home.show_community_home, name="community"),
     path("mine/", my_page.show_my_page, name="mine"),
-    path("services/", services.list_services, name="services"),
+    path("services/", service_list.list_services, name="services"),
     path("place/<uuid:uuid>/", home.set_own_place, name="set-place"),
     path("calendar/", calendar.show_month_calendar, name="calendar"),
     path("calendar.ics", calendar.serve_calendar_feed, name="calendar-feed"),

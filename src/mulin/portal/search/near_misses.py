@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from mulin.core.places.queries import CommunitySummary
 from mulin.engines.text.tokens import normal
 from mulin.portal.search.hits import Search, SearchHit, SectionResults
-from mulin.portal.services import Service, list_offered_services
+from mulin.portal.service_list import Service, list_offered_services
 
 # What residents can attend, borrow or read up on. The title of a matter or a meeting shares a word too easily.
 OFFERING_SECTIONS = ("articles", "activities", "lessons", "items", "clubs")

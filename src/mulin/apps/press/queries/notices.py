@@ -26,6 +26,8 @@ _HALF_YEAR = timedelta(days=183)
 _OUTAGE = re.compile(r"[停断][水电气暖]|停[梯运]|(?:暂停|停止)供[水电气暖热]")
 _DAYS_AHEAD = {"今天": 0, "今日": 0, "今晚": 0, "明天": 1, "明日": 1, "明早": 1, "明晚": 1, "后天": 2}
 _NAMED_DAY = re.compile(r"(?P<month>\d{1,2})\s*月\s*(?P<day>\d{1,2})\s*[日号]|" + "|".join(_DAYS_AHEAD))
+# A notice is usually signed with the day on which it was written, which says nothing of the event.
+_SIGNING_DAY = re.compile(r"\d{1,2}\s*月\s*\d{1,2}\s*[日号]\s*\Z")
 
 
 @dataclass(frozen=True)
@@ -40,16 +42,16 @@ class CurrentNotice:
 
 
 def _list_named_days(text: str, published_on: date) -> Iterator[date]:
-    """Yield the days that a text names; 明天 counts from the day of publication, and a date lies within half a year."""
-    for match in _NAMED_DAY.finditer(text):
+    """Yield the days that a text names in the half year from its publication, from which 明天 counts too."""
+    for match in _NAMED_DAY.finditer(_SIGNING_DAY.sub("", text)):
         if not match["month"]:
             yield published_on + timedelta(days=_DAYS_AHEAD[match[0]])
             continue
 
-        for year in (published_on.year - 1, published_on.year, published_on.year + 1):
+        for year in (published_on.year, published_on.year + 1):
             with suppress(ValueError):  # there is no such day
                 day = date(year, int(match["month"]), int(match["day"]))
-                if abs(day - published_on) < _HALF_YEAR:
+                if published_on <= day < published_on + _HALF_YEAR:
                     yield day
 
 
