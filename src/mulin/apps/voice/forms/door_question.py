@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any
-
 from django import forms
+from django.http import QueryDict
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.forms.fields import ContactChoiceField
@@ -20,8 +19,8 @@ class DoorQuestionForm(forms.Form):
     phone = PhoneField(label=_("您的电话"), autocomplete="tel")
     contact = ContactChoiceField()
 
-    def __init__(self, *args: Any, voice: Voice) -> None:
-        super().__init__(*args, initial={"door": voice.address}, auto_id="visit_%s")
+    def __init__(self, data: QueryDict | None = None, *, voice: Voice) -> None:
+        super().__init__(data, initial={"door": voice.address}, auto_id="visit_%s")
         self.fields["contact"].required = True
         self.fields["door"].widget.attrs["placeholder"] = _("如：3幢402")
         if voice.place.kind == Kind.DOOR:
