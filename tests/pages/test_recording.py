@@ -67,7 +67,7 @@ def test_from_a_recording_to_a_solved_matter(phones: Phones) -> None:
     resident = phone.page()
     resident.goto(f"{phone.url}/say/")
     resident.get_by_label("您住在哪个社区").select_option(label=world.gh.name)
-    resident.get_by_label("您的电话").fill("139")  # too short, so the form comes back
+    resident.get_by_label("您的电话").fill("13")  # too short, so the form comes back
 
     start_recording(resident)
     resident.get_by_role("button", name="说完了").click()
