@@ -42,7 +42,7 @@ UNREACHED = {
     ),
     "no sample is in the state in which its form is offered": (
         "archives-class deliberation:opinions practice-request surveys:doors timebank:clearings"
-        " voice:danger voice:disagree voice:go_back voice:known voice:own_danger voice:recognise voice:unjudge"
+        " voice:danger voice:disagree voice:go_back voice:known voice:recognise voice:unjudge"
     ),
 }
 

@@ -119,10 +119,11 @@ def answer_door_question(*, number: str, may_see: bool, door: str, phone: str, b
             voice.address = door
 
         has_known_door = voice.place.kind == Kind.DOOR or bool(voice.address)
-        require(not may_see or has_known_door or voice.telephone, _("请填上门牌或电话，上门的人才找得到您。"))
+        has_phone = bool(voice.telephone)
+        require(not may_see or has_known_door or has_phone, _("请填上门牌或电话，上门的人才找得到您。"))
 
         voice.for_unit = voice.for_unit or may_see
-        voice.unit_may_call = may_see and bool(voice.telephone)
+        voice.unit_may_call = may_see and has_phone
         voice.save(update_fields=["address", "for_unit", "unit_may_call"])
         if not (may_see and is_door_shown_to_unit(voice)):
             _set_door_consent(voice, is_on=may_see)
