@@ -16,7 +16,7 @@ from django.test.utils import CaptureQueriesContext
 
 from mulin.apps.reports.queries.month import get_month_figures
 from mulin.apps.voice.actions import intake, unit_actions
-from mulin.apps.voice.models import Commitment, Voice
+from mulin.apps.voice.models import Commitment, Matter, Voice
 from mulin.apps.voice.rules.month import Month
 from mulin.core.places.models import Place
 from mulin.core.publications import news, results, work_summary
@@ -108,6 +108,17 @@ def test_a_matter_in_the_reporters_home_is_counted_but_not_named(world: World) -
     assert not list_solved_examples(Q(), now=later(days=8))
     assert "楼道灯" not in "".join(list_lines("", *MARCH))
     assert list_lines("late", *MARCH) == ["截至3月31日，1件事项逾期未办结。"]
+    assert [story.key for story in list_stories("", news.NewsPeriod("BG/", NOON, later(days=29)))] == ["late"]
+
+
+@pytest.mark.parametrize("privacy", [{"in_home": True}, {"problem_kind": "neighbour-leak"}], ids=["flat", "quarrel"])
+def test_a_private_matter_is_in_no_paper(world: World, privacy: dict[str, object]) -> None:
+    create_two_matters(world)
+    assert "楼道灯" in "".join(list_lines("matter", *MARCH))
+
+    Matter.objects.update(**privacy)
+
+    assert list_lines("matter", *MARCH) == []
     assert [story.key for story in list_stories("", news.NewsPeriod("BG/", NOON, later(days=29)))] == ["late"]
 
 

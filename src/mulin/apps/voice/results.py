@@ -13,6 +13,7 @@ from django.urls import reverse
 
 from mulin.apps.voice.models import Commitment, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.act_days import match_done_after, match_done_before, select_given_day
+from mulin.apps.voice.queries.kinds import get_all_kinds
 from mulin.apps.voice.queries.past_places import annotate_step_place
 from mulin.apps.voice.queries.standing import can_wait_for_meeting
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
@@ -77,7 +78,7 @@ class _Decision(NamedTuple):
 
 
 def select_tellable_matters(scope: ResultScope) -> QuerySet[Matter]:
-    """Return the matters that a paper may name: with a report that is neither withdrawn nor about the reporter's home.
+    """Return the matters that a paper may name: with a report that stands, and not about somebody's home or life.
 
     A worker's own are those that she recorded.
     """
@@ -87,6 +88,9 @@ def select_tellable_matters(scope: ResultScope) -> QuerySet[Matter]:
         links = links.filter(voice__recorded_by=scope.viewer.ref)
 
     matters = Matter.objects.filter(pk__in=links.values("matter"), thread__public=True, opened_at__lt=scope.end)
+    private_kinds = [code for code, kind in get_all_kinds().items() if kind.is_private]
+    matters = matters.exclude(in_home=True).exclude(problem_kind__in=private_kinds)
+
     agenda_items = list_coming_agenda_items(to_local_date(scope.now)).filter(about=OuterRef("thread__number"))
     matters = matters.annotate(is_on_agenda=Exists(agenda_items))
     return matters.exclude(phase=Phase.MERGED).select_related("thread", "holder")
