@@ -61,7 +61,8 @@ def test_downloads_are_made_only_by_the_function_that_takes_a_declaration(source
     download_modules = {
         name for name, text in sources.items() if "Content-Disposition" in text or "as_attachment" in text
     }
-    assert download_modules == {"core/exports/disclosure.py", "core/access/export_log.py"}
+    upload_module = "core/notifications/gateways/speech.py"  # the header names the parts of a request there
+    assert download_modules == {"core/exports/disclosure.py", "core/access/export_log.py", upload_module}
 
 
 def test_pages_to_print_are_rendered_only_with_a_declaration(sources: dict[str, str]) -> None:

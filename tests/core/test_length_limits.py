@@ -12,6 +12,7 @@ from django.urls import get_resolver
 
 import mulin
 from mulin.apps.collective.rules import measures
+from mulin.apps.voice.forms.place_picker import PickerAnswers, PlacePickerField
 from mulin.core import parsing, spreadsheet
 from mulin.core.parsing import amounts
 from mulin.core.people.rules import phone
@@ -52,8 +53,9 @@ def has_limit(field: forms.Field) -> bool:
         return True
 
     for character in "长1":
+        text = character * (LONGEST_TEXT + 1)
         try:
-            field.clean(character * (LONGEST_TEXT + 1))
+            field.clean(PickerAnswers(words=text) if isinstance(field, PlacePickerField) else text)
         except forms.ValidationError:
             continue
         return False

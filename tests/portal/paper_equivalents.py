@@ -59,6 +59,7 @@ OFFLINE_EQUIVALENTS = {
     "culture:join": OfflineEquivalent("culture:sign_ups", print_view="culture:paper"),
     "culture:join_shift": OfflineEquivalent("culture:occasion", print_view="culture:paper"),
     "culture:receipt": OfflineEquivalent("culture:sign_ups", print_view="culture:paper"),
+    "culture:lesson_finished": OfflineEquivalent("culture:lesson_note", "say"),
     "culture:new": OfflineEquivalent("culture:new", "say"),
     "culture:keep": OfflineEquivalent("culture:keep", "say"),
     "culture:sign_ups": OfflineEquivalent("culture:sign_ups", "say"),

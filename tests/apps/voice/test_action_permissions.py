@@ -112,6 +112,7 @@ UNCHECKED = {
     categories.record_category_decision: Step(matters.open_matter),
     matter_creation.create_voice_links: Step(linking.link_voice_to_matter),
     photos.delete_resident_attachments: Step(intake.withdraw_voice),
+    photos.store_later_photos: Step(intake.add_voice_supplement),
     personal_data.erase_voice: Step(grant_erasure_request, through=personal_data),
     personal_data.shred_texts: Step(grant_erasure_request, through=personal_data),
 }

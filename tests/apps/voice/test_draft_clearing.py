@@ -176,7 +176,7 @@ def type_article_correction(world: World) -> Typing:
 # Keyed by the draft's name as it stands in the source, with its placeholders.
 CASES: dict[str, Callable[[World], Typing]] = {
     "{{ say_draft }}": type_voice,
-    "judge-{{ page.number }}": type_evaluation,
+    "judge-{{ number }}": type_evaluation,
     "hers-{number}": type_addition_for_speaker,
     "{{ line_draft }}": lambda world: type_as_worker(world, "/desk/say/", words="石阶松了"),
     "open-{self.number}{self.words_choice}": type_new_matter,

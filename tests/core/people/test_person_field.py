@@ -37,6 +37,7 @@ DAY_BEFORE = date(2026, 3, 9)
 # Text fields that speak of a card or of a name and door, and are no person fields.
 OTHER_FIELDS = {
     "CardSignInForm.number": "a resident's own card",
+    "EditMatterForm.title": "it warns against names",
     "MeetingSignInForm.who": "it also finds lines of the meeting's roll, and offices",
     "NoteForm.door": "it also takes a door or a spot, offline too",
     "OpenMatterForm.title": "it warns against names",

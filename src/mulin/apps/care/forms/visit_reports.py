@@ -35,13 +35,20 @@ class VisitReportForm(forms.Form):
         widget=forms.RadioSelect,
         error_messages={"required": _("请选择走访结果。")},
     )
-    words = forms.CharField(label=_("情况"), required=False, widget=forms.Textarea({"rows": 2}))
+    words = forms.CharField(
+        label=_("情况"),
+        required=False,
+        max_length=MAX_WORDS,
+        widget=forms.Textarea({"rows": 2}),
+        error_messages={"max_length": _("最多 %(limit_value)s 个字，当前 %(show_value)s 个字，请分条填写。")},
+    )
     recording = RecordingField(label=_("录音"), help_text="", widget=CompactRecordingInput)
     minutes = forms.TypedChoiceField(label=_("待了多久"), required=False, coerce=int, empty_value=None)
     on = ActDayField(label=_("日期"), initial=None)  # a phone keeps the page for days
 
     def __init__(self, *args: Any, visit: Visit | None = None, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
+        del self.fields["words"].widget.attrs["maxlength"]  # a browser would cut a pasted text without a word
         self.fields["outcome"].widget.choices = [
             (code, format_html("{} <small>{}</small>", answer, meaning)) for code, (answer, meaning) in _ANSWERS.items()
         ]
@@ -58,11 +65,3 @@ class VisitReportForm(forms.Form):
 
     def clean_minutes(self) -> int:
         return self.cleaned_data["minutes"] or 0
-
-    def clean_words(self) -> str:
-        """Refuse a long text here, as with `max_length` a browser would cut it without a word."""
-        words: str = self.cleaned_data["words"]
-        if len(words) > MAX_WORDS:
-            message = _("最多 %(most)s 个字，当前 %(now)s 个字，请分条填写。")
-            raise forms.ValidationError(message % {"most": MAX_WORDS, "now": len(words)})
-        return words
