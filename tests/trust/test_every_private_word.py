@@ -61,6 +61,7 @@ THROUGH = {  # whoever may read the row in this field may read a row of the mode
     "diary.DiaryThing": "entry",
     "voice.Evaluation": "voice",
     "voice.Posted": "voice",
+    "voice.Transcript": "voice",
     "worklog.Note": "writeup",
 }
 # The visitors who open each page first, one of each kind. The sample rows concern this worker, unit and resident,

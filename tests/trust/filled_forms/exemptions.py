@@ -43,6 +43,7 @@ EXEMPTIONS = (
         ("timebank:desk sheet (door|began|ended|hours)-N",),
     ),
     Exemption("a job in a flat publishes only its estate", {Promise.STORED}, ("voice:voice_desk open where",)),
+    Exemption("it is shown on the new matter's page", {Promise.SHOWN}, ("voice:matter_desk split description",)),
     Exemption("a kind's words are shown on its own form", {Promise.SHOWN}, ("voice:new_kind words",)),
     Exemption("only a stand-in's refusal differs by its side", {Promise.STORED}, ("care:pair no side",)),
     Exemption(

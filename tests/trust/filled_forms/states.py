@@ -14,6 +14,7 @@ from mulin.apps.care.models import Ask
 from mulin.apps.election.actions import counting
 from mulin.apps.sharing.models import Copy
 from mulin.apps.timebank.models import Proof
+from mulin.apps.voice.actions.intake import withdraw_voice
 from mulin.checklist.models import Setup
 from mulin.core.access.actions import create_staff_login, issue_neighbour_card
 from mulin.core.access.models import Card, Login
@@ -137,6 +138,12 @@ def return_book(town: Town) -> Visits:
 def open_finished_and_running_matters(town: Town) -> Visits:
     yield Visit(CALLER, _locate("voice:judge_desk", **samples_voice.done()))
     yield Visit(_sign_in_by_card(town, RESIDENTS[0]), _locate("voice:thread", **samples_voice.running()))
+
+
+@state("voice")
+def withdraw_running_report(town: Town) -> Visits:
+    withdraw_voice(**samples_voice.running(), by=SYSTEM, now=timezone.now())
+    yield Visit(_sign_in_by_card(town, RESIDENTS[0]), _locate("voice:slip", **samples_voice.running()))
 
 
 @state("access")

@@ -20,7 +20,7 @@ STORE_NOTHING = {
 UNREACHED = {
     "a released address, to which no page posts any more": (
         "care:asks deliberation:keep_minutes deliberation:keep_minutes_do people:called"
-        " people:mark_kinds people:past_call"
+        " people:mark_kinds people:past_call voice:me_too"
     ),
     "only a script or another program posts to it": (
         "culture:lesson_piece diary:note_send diary:send district:offers rounds:send voice:open311_requests"

@@ -60,6 +60,11 @@ def build_editing_actions(request: Request, matter: Matter, kwargs: dict[str, An
         except Http404 as missing:  # no matter has the number, or none that this worker may handle
             raise FieldRefusal("number", _("未找到该事项，请核对编号。")) from missing
 
+    def split_off_voices(form: Any) -> None:
+        new_matter = matter_merging.split_matter(**kwargs, **form.cleaned_data)
+        names = {"number": new_matter.thread.number, "title": new_matter.title}
+        messages.info(request, _("新事项的编号为 %(number)s，标题为“%(title)s”。") % names)
+
     def unlink_voice(form: Any) -> None:
         voice = parse_register_number(form.cleaned_data["number"])
         reason = form.cleaned_data["reason"]
@@ -105,7 +110,7 @@ def build_editing_actions(request: Request, matter: Matter, kwargs: dict[str, An
         ),
         "split": edit_action(
             _("拆分"),
-            run_with_all_fields(matter_merging.split_matter),
+            split_off_voices,
             partial(matter_forms.build_matter_split_form, matter),
             guard=partial(require_several_voices, matter.voice_count),
             offered=not is_merged,
