@@ -18,6 +18,7 @@ from mulin.apps.voice.actions.intake import withdraw_voice
 from mulin.checklist.models import Setup
 from mulin.core.access.actions import create_staff_login, issue_neighbour_card
 from mulin.core.access.models import Card, Login
+from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings.models import Invitation
 from mulin.core.people.models import Person
@@ -142,8 +143,9 @@ def open_finished_and_running_matters(town: Town) -> Visits:
 
 @state("voice")
 def withdraw_running_report(town: Town) -> Visits:
-    withdraw_voice(**samples_voice.running(), by=SYSTEM, now=timezone.now())
-    yield Visit(_sign_in_by_card(town, RESIDENTS[0]), _locate("voice:slip", **samples_voice.running()))
+    worker = build_login_viewer(Login.objects.get(username=WORKER), today=timezone.localdate())
+    withdraw_voice(**samples_voice.running(), by=worker, now=timezone.now())
+    yield Visit(_sign_in_by_card(town, "王桂芳"), _locate("voice:slip", **samples_voice.running()))
 
 
 @state("access")
