@@ -156,7 +156,7 @@ def test_an_outage_is_todays_task_and_its_receipt_gives_telephones_for_the_holid
         return [str(task.due) for task in tasks]
 
     receipt = small_site.open(reverse("voice:say"), PASSER_BY).submit(words="1幢停水了")
-    assert "社区最迟2月14日答复您" in receipt.text
+    assert "最迟2月14日 10:00（周日）答复" in receipt.text
     assert "请直接打电话： 安和物业 0571-88005678 社区值班 0571-88001234" in receipt.text
 
     report = small_site.open(reverse("voice:voice_desk", args=[Voice.objects.get().thread.number]), WORKER)

@@ -56,10 +56,10 @@ FOLLOW_UP = {"procedure": "council", "title": "停车议事会"}
             {"text": ["此项仅用于“补充情况、问题又出现了”。请改选“代办项目”，或清空此项。"]},
         ),
         (
-            partial(MergeForm, near=[("GH-1", "路灯")]),
+            partial(MergeForm, matters=[("GH-1", "路灯")]),
             {"into": "GH-1", "reason": "同一盏灯"},
             {"number": "GH-2"},
-            {"number": ["“编号”和“合并到”只能填写一项。"]},
+            {"number": ["“其他事项编号”和“合并到”只能填写一项。"]},
         ),
         (
             partial(QuestionForm, earlier_questions=[]),
@@ -84,7 +84,7 @@ def test_a_field_that_would_be_dropped_is_refused(
 
 def test_a_field_whose_condition_holds_or_was_removed_is_accepted() -> None:
     assert SpeakerActionForm({"what": "more", "text": "又坏了"}).errors == {}
-    assert MergeForm({"number": "GH-2", "reason": "同一盏灯"}, near=[]).errors == {}
+    assert MergeForm({"number": "GH-2", "reason": "同一盏灯"}, matters=[]).errors == {}
 
 
 def test_a_robots_secret_needs_a_robot() -> None:

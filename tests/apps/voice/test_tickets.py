@@ -517,5 +517,5 @@ def test_the_form_for_a_new_matter_masks_a_caller_made_confidential_later(world:
 
     page = worker.get(reverse("voice:voice_desk", args=[first_number], query={"do": "open", "together": number})).text
 
-    assert " · ***说楼上搭建" in page
+    assert "***说楼上搭建 · " in page
     assert "王桂芳" not in page

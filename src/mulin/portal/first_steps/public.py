@@ -112,6 +112,7 @@ STEPS = (
         "sharing:line",
         verbs=("things.lend",),
     ),
+    FirstStep(("my-year",), _("您的走访、志愿服务、会议和学习，都会记在这里。"), _("活动课程"), "culture:activities"),
     FirstStep(("sharing:mine",), _("这里可以查看您借用的物品和归还日期。"), _("借书借物"), "sharing:catalogue"),
     FirstStep(
         ("surveys:list", "surveys:list_desk"),
