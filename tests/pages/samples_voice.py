@@ -266,7 +266,6 @@ page("voice:thread", running)
 page("voice:thread", done)
 page("voice:large", done)
 page("voice:slip_door")
-page("voice:slip_door", prepare=her_slip)
 page("voice:judge_more", done, prepare=her_slip)
 not_a_page("voice:slip_link", "the link in a message; it leads on to her list")
 for name in ("judge_undo", "slip_clear"):

@@ -131,6 +131,8 @@ def _may_read_indirectly(row: Any, viewer: Viewer) -> bool:  # noqa: PLR0911 - o
         case "places.Place":  # a door is read with whoever lives or spoke there
             voices = gate.filter_visible(Voice.objects.filter(place=row), viewer, "read")
             return voices.exists() or any(may_read(person, viewer) for person in Person.objects.filter(place=row))
+        case "care.VisitReport":  # the copy of her data has what a helper said of her
+            return viewer.person == str(row.visit.pair.person.uuid)
         case "voice.CallRequest":
             voices = Voice.objects.filter(links__matter=row.matter)
             return str(row.unit.uuid) in viewer.groups or gate.filter_visible(voices, viewer, "read").exists()

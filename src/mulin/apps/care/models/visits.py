@@ -103,7 +103,7 @@ class Visit(models.Model):
 class VisitReport(models.Model):
     """What a helper herself sent about a visit. She may send more about the same visit, and take each back.
 
-    The visit's outcome is the gravest of the reports that stand. The resident's pages never show the words.
+    The visit's outcome is the gravest of the reports that stand. The resident reads the words only in her data copy.
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
