@@ -10,7 +10,7 @@ from django.test import Client
 from django.utils import timezone
 
 from mulin.apps.rounds.desk.starting import build_initial_terms
-from mulin.apps.rounds.models import Stop
+from mulin.apps.rounds.models import Row
 from mulin.apps.rounds.rules.kinds import TEMPLATES
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.dates import to_local_date
@@ -58,14 +58,14 @@ def open_to_residents(table: Page) -> Page:
     return table.open(table.url).follow("请居民自填").press("向居民开放勾选的列")
 
 
-def get_stop(name: str, kind: str = "") -> Stop:
+def get_row(name: str, kind: str = "") -> Row:
     """Return a resident's latest stop, on a round of this kind if one is named."""
-    return Stop.objects.filter(person__name=name, round__kind__startswith=kind).latest("pk")
+    return Row.objects.filter(person__name=name, table__kind__startswith=kind).latest("pk")
 
 
-def open_stop_door(street: NewStreet, name: str, role: str = "worker", kind: str = "") -> Page:
+def open_row_door(street: NewStreet, name: str, role: str = "worker", kind: str = "") -> Page:
     """Open the door at which a resident has a stop."""
-    return street.open(f"/desk/rounds/doors/{get_stop(name, kind).uuid}/", role)
+    return street.open(f"/desk/rounds/doors/{get_row(name, kind).uuid}/", role)
 
 
 def pick_answers(page: Page, answers: dict[str, str]) -> dict[str, str]:
@@ -91,15 +91,15 @@ def answer_door(door: Page, answers: dict[str, str], **more: Any) -> Page:
 
 def type_cell(table: Page, name: str, column: str, value: str, was: str = "", *, token: str = "") -> dict[str, str]:
     """Send one cell of a round's table as its script does, and return the result."""
-    round_uuid = table.url.split("/")[3]  # /desk/rounds/<uuid>/
-    stop = Stop.objects.get(person__name=name, round__uuid=round_uuid)
-    data = {"do": "cells", "changes": json.dumps([[str(stop.uuid), column, value, was, token]])}
+    table_uuid = table.url.split("/")[3]  # /desk/rounds/<uuid>/
+    row = Row.objects.get(person__name=name, table__uuid=table_uuid)
+    data = {"do": "cells", "changes": json.dumps([[str(row.uuid), column, value, was, token]])}
     response = table.client.post(table.url, data, headers={"Accept": "application/json"})
     return response.json()["results"][0]
 
 
 def press_table_action(table: Page, label: str, *ticked: str) -> Page:
-    """Tick the rows that have these texts, and press one of the four actions above the table."""
+    """Tick the rows that have these texts, and press one of the three actions above the table."""
     (button,) = table.main.xpath('.//button[@form="ticked"][normalize-space()=$label]', label=label)
     (form,) = table.main.find_class("ticked")
     values = [*form.form_values(), (button.get("name"), button.get("value"))]

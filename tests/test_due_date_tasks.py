@@ -12,6 +12,7 @@ from mulin.core.records import tasks
 DUE_FIELD_NAME = re.compile(r"due|until|deadline|expir|ends|closes|next_|follow_on|_by$")
 UNWATCHED = {
     "copies of a day that is watched": {
+        "collective.Contract.first_due_on",
         "election.Pledge.due_on",
         "records.Thread.due",
         "voice.Round.answer_due",
@@ -28,7 +29,7 @@ UNWATCHED = {
         "care.Helper.away_until",
         "care.Visit.ends_at",
         "sharing.Loan.confirm_by",
-        "rounds.Round.keep_until",
+        "rounds.Table.keep_until",
         "sheets.Fill.kept_until",
     },
     "it runs out and nobody owes anything": {

@@ -45,7 +45,7 @@ REPEATS_BY_PAGE = {"desk_secretary": 4, "desk_office": 4}
 @pytest.fixture
 def town(requests_inside: None, monkeypatch: pytest.MonkeyPatch, time_machine: Any) -> None:
     time_machine.move_to(END.timestamp())
-    monkeypatch.setattr("mulin.bench.pages.rounds.STOP_COUNT", 60)
+    monkeypatch.setattr("mulin.bench.pages.rounds.ROUND_ROWS", 60)
     monkeypatch.setattr("mulin.bench.pages.rounds.TABLE_ROWS", 8)
     monkeypatch.setattr("mulin.bench.pages.rounds.SMALL_TABLE_ROWS", 2)
     build.seed_database(build.DemoOptions(seed=SEED, residents=TINY.residents, communities=("GH",)))

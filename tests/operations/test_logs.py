@@ -13,7 +13,7 @@ from django.test import Client, RequestFactory
 from django.utils.functional import SimpleLazyObject
 from gunicorn.config import Config
 
-from mulin.apps.rounds.models import Round
+from mulin.apps.rounds.models import Table
 from mulin.operations.log_format import JsonFormatter
 from mulin.operations.logs import classify_visitor
 from mulin.operations.serving.gunicorn_server import GunicornLogger
@@ -174,7 +174,7 @@ def test_the_kind_of_visitor_is_told_and_not_who_it_is(lines: Lines, name: str, 
 def test_the_code_of_a_link_is_never_logged(street: NewStreet, lines: Lines) -> None:
     code = "k7m2q9x4"
     create_table(selection="")
-    Round.objects.update(link_code=code)
+    Table.objects.update(link_code=code)
 
     for path in (f"/rounds/link/{code}/", f"/rounds/link/{code}", f"/help/at/{code}/"):
         Client().get(path)

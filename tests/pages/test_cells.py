@@ -11,8 +11,8 @@ from playwright.sync_api import Locator, Page, expect
 from pytest_django.live_server_helper import LiveServer
 
 from mulin.apps.rounds.actions.imports import import_table
-from mulin.apps.rounds.actions.rounds import RoundTerms
-from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.actions.tables import TableTerms
+from mulin.apps.rounds.rules.columns import Column
 from mulin.apps.surveys.models import SurveyAnswer
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions.marks import set_resident_column
@@ -217,8 +217,8 @@ def test_conflicting_edit_stays_in_its_cell_until_the_worker_confirms_it(table: 
 
 
 def test_a_block_adds_free_rows_to_an_empty_table_and_past_the_last_row(table: Page, town: LiveServer) -> None:
-    questions = [RoundQuestion("day", "date", "日期"), RoundQuestion("thing", "text", "物品")]
-    terms = RoundTerms(title="借用登记", purpose="日常服务", questions=questions)
+    columns = [Column("day", "date", "日期"), Column("thing", "text", "物品")]
+    terms = TableTerms(title="借用登记", purpose="日常服务", columns=columns)
     path = Place.objects.get(code="GH").path
     log = import_table(community_path=path, target_kind="free", terms=terms, rows=[], by=SYSTEM, now=timezone.now())
     table.goto(f"{town.url}/desk/rounds/{log.uuid}/")
@@ -245,6 +245,41 @@ def test_a_block_adds_free_rows_to_an_empty_table_and_past_the_last_row(table: P
     press(table, "ArrowDown")
     paste(table, "推车")
     expect(things).to_have_text(["梯子", "轮椅", "推车"])
+
+    # She types two more rows without waiting for the first.
+    press(table, "ArrowLeft", "ArrowDown")
+    table.keyboard.type("2026-12-04")
+    press(table, "Tab")
+    type_values(table, "电钻")
+    table.keyboard.type("2026-12-05")
+    press(table, "Tab")
+    type_values(table, "插座")
+    expect(things).to_have_text(["梯子", "轮椅", "推车", "电钻", "插座"])
+    expect(find_cell(table, 5, "day")).to_contain_text("2026-12-05")
+
+
+def test_names_that_are_typed_below_the_last_row_add_their_residents(table: Page, town: LiveServer) -> None:
+    terms = TableTerms(title="一日捐", purpose="日常服务", columns=[Column("gift", "number", "捐款")])
+    path = Place.objects.get(code="GH").path
+    gifts = import_table(community_path=path, target_kind="people", terms=terms, rows=[], by=SYSTEM, now=timezone.now())
+    for row, name in enumerate(("甄大海", "禹春兰"), start=1):
+        Person.objects.filter(name=f"亓{row:03}").update(name=name, name_key=name)
+    table.goto(f"{town.url}/desk/rounds/{gifts.uuid}/")
+    amounts = table.locator('td[data-column="gift"] span:first-child')
+    with table.expect_navigation():
+        paste(table, "王桂芳\t\t10")
+
+    find_cell(table, 1, "gift").click()
+    press(table, "Tab")
+    type_values(table, "甄大海", "20", "禹春兰", "30", key="Tab")
+    expect(amounts).to_have_text(["10", "20", "30"], timeout=60_000)
+
+    type_values(table, "查无此", "40", key="Tab")
+    wait_for_status(table, "未找到“查无此”")
+
+    press(table, "Control+z", "Control+z")
+    expect(amounts).to_have_text(["10", "20"], timeout=60_000)
+    assert list(gifts.rows.order_by("pk").values_list("person__name", flat=True)) == ["王桂芳", "甄大海"]
 
 
 def test_thirty_questionnaires_are_typed_like_a_list_and_survive_a_reload(

@@ -13,8 +13,9 @@ from django.utils import timezone
 from playwright.sync_api import Page, Playwright
 from pytest_django.live_server_helper import LiveServer
 
-from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds
-from mulin.apps.rounds.models import Answer, Attempt, Stop
+from mulin.apps.rounds.actions.hand_outs import HandOutTerms
+from mulin.apps.rounds.actions.tables import TableTerms, create_tables
+from mulin.apps.rounds.models import Answer, Attempt, Row
 from mulin.apps.rounds.queries.targets import TargetList, list_person_targets
 from mulin.apps.rounds.rules.kinds import TEMPLATES
 from mulin.core.dates import to_local_date
@@ -57,10 +58,11 @@ def start_round(kind: str) -> None:
         door = get_or_create_door(community=community, text=f"3-{number}", by=SYSTEM, now=now)
         people.add_person(name=name, place=door, birth_year=1940, phone="13700137000", by=SYSTEM, now=now)
 
-    questions = TEMPLATES[kind].questions
-    terms = RoundTerms(title="低保老人", purpose="冬季关爱", due_on=to_local_date(now), questions=questions)
+    template = TEMPLATES[kind]
+    hand_out = HandOutTerms("visit", to_local_date(now), checks_safety=template.checks_safety)
+    terms = TableTerms(title="低保老人", purpose="冬季关爱", columns=template.columns, hand_out=hand_out)
     targets = TargetList("people", list_person_targets(Person.objects.filter(name__in=DOORS)))
-    create_rounds(kind=kind, terms=terms, targets=targets, by=SYSTEM, now=now)
+    create_tables(kind=kind, terms=terms, targets=targets, by=SYSTEM, now=now)
 
 
 def open_walk(phone: Phone) -> Page:
@@ -140,7 +142,7 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
         wait_for_arrivals(open_walk(phone), count=3)
         open_walk(phone)  # opening the page again must send nothing twice
 
-    assert sorted(Attempt.objects.values_list("stop__person__name", "outcome")) == [
+    assert sorted(Attempt.objects.values_list("row__person__name", "outcome")) == [
         ("周德明", "reached"),  # 701, first phone
         ("沈桂英", "reached"),  # 702, first phone
         ("沈桂英", "reached"),  # 702, second phone
@@ -151,7 +153,7 @@ def test_two_phones_return_in_either_order_after_a_death_and_a_merge(
     assert Answer.objects.count() == 10  # two for each of the five doors that opened
     assert list(ContactRecord.objects.values_list("channel", flat=True)) == ["visit"] * 6
     # A stop is one resident on the round. The merge joins those of 703 and 704, and 701 stays despite the death.
-    assert Stop.objects.filter(outcome="reached").count() == 3
+    assert Row.objects.filter(outcome="reached").count() == 3
     # The answer 不舒服 (unwell) at 702 counts as a need for help.
     assert list(ContactRecord.objects.filter(finding="help").values_list("person__name", flat=True)) == ["沈桂英"]
 

@@ -24,6 +24,13 @@ from mulin.apps.deliberation import actions as deliberation
 from mulin.apps.deliberation.models import Duty
 from mulin.apps.press.actions import article_review, permits
 from mulin.apps.press.models import Article, Permit
+from mulin.apps.rounds.actions.answers import AnswerInput
+from mulin.apps.rounds.actions.cells import TypedCell, set_answers
+from mulin.apps.rounds.actions.columns import ColumnChange, add_column
+from mulin.apps.rounds.actions.reminders import ReminderTerms, set_reminder
+from mulin.apps.rounds.rules.columns import Column
+from mulin.apps.sharing.actions import cataloguing, reservations
+from mulin.apps.sharing.actions.cataloguing import ItemDetails
 from mulin.apps.timebank.models import RuleSet
 from mulin.apps.voice.actions import (
     alarms,
@@ -69,6 +76,7 @@ from tests.apps.collective.test_action_permissions import open_books
 from tests.apps.deliberation.test_action_permissions import open_session, put_to_the_vote
 from tests.apps.governance.meeting_setup import Sitting, appoint_member, appoint_supervisor
 from tests.apps.rounds.test_action_permissions import start_round
+from tests.apps.sharing.test_action_permissions import open_station
 from tests.apps.voice.test_action_permissions import open_matter
 from tests.core.records.test_archive_disposal import DUE, create_answered_voice
 from tests.grids import add_grid
@@ -337,17 +345,24 @@ def plan_round(kind: str, scene: Scene) -> None:
     start_round(scene, kind)
 
 
-def keep_table_without_contacts(scene: Scene) -> None:
-    table = start_round(scene, "visit")
-    table.way = "none"
-    table.save()
+def hand_out_empty_table(scene: Scene) -> None:
+    start_round(scene, "visit").rows.all().delete()
+
+
+def let_date_remind(scene: Scene) -> None:
+    table = start_round(scene, "table")
+    column = Column("until", "date", "有效期至")
+    act = {"by": scene.worker, "now": scene.now}
+    add_column(table=table, change=ColumnChange(column), **act)
+    set_answers(cells=[TypedCell(table.rows.get(), column, AnswerInput(scene.today.isoformat()))], **act)
+    set_reminder(table=table, key=column.key, terms=ReminderTerms(7, scene.worker.ref), **act)
 
 
 def let_table_run_for_a_year(scene: Scene) -> None:
-    round_ = start_round(scene, "table")
-    round_.due_on = None
-    round_.review_due_on = scene.today
-    round_.save()
+    table = start_round(scene, "table")
+    table.hand_outs.all().delete()
+    table.review_due_on = scene.today
+    table.save()
 
 
 def let_hour_rules_expire(scene: Scene) -> None:
@@ -388,3 +403,13 @@ def hand_over_disposal_list(scene: Scene) -> None:
 
 def give_duty_to_office(_scene: Scene) -> None:
     Duty.objects.update(owner=get_subdistrict_office())
+
+
+def borrow_in_the_committees_name(s: Scene) -> None:
+    details = ItemDetails("折叠桌", kind="tool")
+    table = cataloguing.add_catalogue_item(facts=details, station=open_station(s), count=3, **s.system)
+    wish = reservations.RequestedPeriod(s.today, s.today)
+    (loan,) = reservations.reserve_item(
+        item=table.item, person=None, group=s.world.committee, quantity=2, wish=wish, **s.system
+    )
+    reservations.approve_reservation(loan=loan, **s.system)

@@ -14,9 +14,9 @@ from django.utils import timezone
 
 from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.press.models import Article
-from mulin.apps.rounds.models import Round, Stop
+from mulin.apps.rounds.models import Row, Table
+from mulin.apps.rounds.rules.columns import Column, dump_columns
 from mulin.apps.rounds.rules.kinds import TEMPLATES
-from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions
 from mulin.core.access import actions as access
 from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
@@ -36,7 +36,7 @@ from tests.browsing import Page
 from tests.new_street import NewStreet
 
 BOX = {"X-Search-Box": "1"}
-CAR = RoundQuestion("car", "text", "车辆")
+CAR = Column("car", "text", "车辆")
 NOTHING = "没有找到相关的居民、记录或功能"
 
 
@@ -57,8 +57,8 @@ def street(db: None) -> NewStreet:
     Person.objects.filter(pk=owner.pk).update(guest=True)
     Dwelling.objects.create(door=door, use="let", owner=owner)
 
-    table = create_table(title="车位登记", questions=[CAR], due_on=None, way="none")
-    set_answer(stop=table.stops.get(), question=CAR, value="江A3K528", **act)
+    table = create_table(title="车位登记", columns=[CAR], due_on=None, way="none")
+    set_answer(row=table.rows.get(), column=CAR, value="江A3K528", **act)
 
     elsewhere = add_place(parent=street.street, kind="community", code="YX", name="银杏社区", **act)
     for name, role, place in (("stranger", "worker", elsewhere), ("accountant", "accountant", street.community)):
@@ -186,11 +186,11 @@ def test_nobody_finds_what_she_may_not_see(street: NewStreet) -> None:
 def test_hidden_columns_deleted_rows_and_the_columns_of_the_dead_are_not_found(street: NewStreet) -> None:
     record_only = ["葛秀兰 3幢905 备注 车牌江A·3K528"]
     for column in (replace(CAR, hidden=True), replace(CAR, label="民族")):
-        Round.objects.update(stored_questions=dump_questions([column]))
+        Table.objects.update(stored_columns=dump_columns([column]))
         assert find_lines(street, "3k528") == record_only
 
-    Round.objects.update(stored_questions=dump_questions([CAR]))
-    Stop.objects.update(deleted_at=timezone.now())
+    Table.objects.update(stored_columns=dump_columns([CAR]))
+    Row.objects.update(deleted_at=timezone.now())
     assert find_lines(street, "3k528") == record_only
 
     record_departure(person=street.people["葛秀兰"], died=True, by=SYSTEM, now=timezone.now())
@@ -234,7 +234,7 @@ def test_a_table_starts_from_the_search_and_is_then_found_with_its_rows(street: 
     assert blank_form.main.xpath(".//input[@name='title']/@value") == ["旧衣回收"]
 
     open_first_line(search(street, "排班")).submit()
-    row_url = reverse("rounds:row", args=[Round.objects.get(title="值班表").uuid])
+    row_url = reverse("rounds:row", args=[Table.objects.get(title="值班表").uuid])
     for name in ("唐磊", "唐磊明"):
         form = street.open(row_url, "worker")
         form.submit(**{form.find_field("日期"): timezone.localdate().isoformat(), form.find_field("值班人"): name})

@@ -25,6 +25,7 @@ import pytest
 from lxml import etree
 
 from mulin.core.labels import model_of, stored_label
+from mulin.core.db.labels import ABSORBED
 from mulin.operations.moving import schemas
 from mulin.project.backup import keys_file, opening, restoring
 from tests.cluster import binaries, empty_database
@@ -254,7 +255,8 @@ def test_an_old_set_opens_and_its_keys_name_models_of_today(commit: str, tmp_pat
         assert backup.damaged == []
 
     assert keys.living.keys() >= {"voice.SurveyAnswer", "voice.DiaryEntry"}
-    assert keys.living.keys() - DELETED_MODELS <= {stored_label(model) for model in keys_file.rolled()}
+    known_labels = {stored_label(model) for model in keys_file.rolled()} | set(ABSORBED.values())
+    assert keys.living.keys() - DELETED_MODELS <= known_labels
     for label, _dot, name in (field.rpartition(".") for field in keys.emptied):
         assert hasattr(model_of(label), name)
 

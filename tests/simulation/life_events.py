@@ -91,8 +91,8 @@ def _list_places_of_text(column: str, text: str) -> list[str]:
     if column == "voice_voice.speaker_name" and not named_in_the_open.exists():
         return ["the name of a confidential caller"]
 
-    named_rows = tables.filter_rows("rounds.Stop", typed_name__contains=text)
-    if column == "care_stop.typed_name" and not named_rows.exclude(round__place_path__contains="/HT/").exists():
+    named_rows = tables.filter_rows("rounds.Row", typed_name__contains=text)
+    if column == "care_stop.typed_name" and not named_rows.exclude(table__place_path__contains="/HT/").exists():
         return ["a name in another community's table"]
     return [column]
 

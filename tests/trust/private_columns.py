@@ -34,11 +34,11 @@ PRIVATE = {
     "records.Attachment": ["caption"],
     "records.Sealed": ["text"],
     "rounds.Answer": ["value", "note", "problem"],
-    "rounds.Stop": ["typed_name", "typed_door"],
+    "rounds.Row": ["typed_name", "typed_door"],
     "rounds.Reply": ["name", "door"],
     "sharing.Loan": ["words", "answer", "look_out", "look_back"],
     "timebank.Application": ["words", "why"],
-    "timebank.Help": ["words", "why", "objection_words", "answer", "insurance", "late_why"],
+    "timebank.Help": ["work", "words", "why", "objection_words", "answer", "insurance", "late_why"],
     "voice.CallRequest": ["text", "outcome"],
     "diary.DiaryAddition": ["text"],
     "diary.DiaryEntry": ["text", "door"],
@@ -176,13 +176,14 @@ OPEN = {
     "rounds.Answer.report_number": "a reference number",
     "people.ContactRecord.source": "the name of an app",
     "sheets.Listed.written": "keyed digests",
-    "rounds.Stop.prefilled": "keys of questions",
+    "rounds.Row.prefilled": "keys of columns",
     "election.Seat.device": "a MAC",
     "reports.Topic.place": "the name of a community",
 }
 # columns of marks, references and register numbers, whatever the table
 MARKS = re.compile(
-    r"(.*_)?(path|mac|key|by|ref|data|code|type)|about|actor|age|app|audience|author|field|hash|key|language|need|number"
-    r"|on_behalf_of|password|pin|previous|procedure|purposes|question|role|salt|sha256|stratum|subject|verb|viewer|voice"
+    r"(.*_)?(path|mac|key|by|ref|data|code|type)|about|actor|age|app|audience|author|column|field|hash|key|language|need"
+    r"|number|on_behalf_of|password|pin|previous|procedure|purposes|question|role|salt|sha256|stratum|subject|verb"
+    r"|viewer|voice"
 )
 PHONES = {"access.SecondFactor", "otp_totp.TOTPDevice"}  # secrets that only the set-up of a phone shows

@@ -69,7 +69,7 @@ IGNORED_TABLES = {
 TOLD_APART_BY = {
     "notifications_notification": ["number"],  # one sentence goes to several people
     "election_voter": ["person_id"],  # namesakes stand on one voters' list
-    "care_stop": ["person_id"],  # the stops of a round differ only in the person
+    "care_stop": ["person_id"],  # the rows of a table differ only in the person
     "people_change": ["person_id"],
     "people_dwellingchange": ["dwelling_id"],
 }

@@ -56,6 +56,8 @@ pytestmark = pytest.mark.django_db
 
 THROUGH = {  # whoever may read the row in this field may read a row of the model
     "meetings.Invitation": "meeting",
+    "rounds.Answer": "attempt",
+    "rounds.Attempt": "row",
     "voice.Correction": "voice",
     "diary.DiaryAddition": "entry",
     "diary.DiaryThing": "entry",

@@ -28,6 +28,11 @@ REVIEWED: dict[str, str] = {
     "people/0020_delete_former_values.py: DeleteModel FormerValue": "its rows are moved into the journal first",
     "people/0024_erased_counts.py: DeleteModel ContactCount": "its rows are copied to `ErasedCount` first",
     "rounds/0016_delete_doubt.py: DeleteModel Doubt": "the words stay; an open review goes to the secretary first",
+    "rounds/0020_templates_become_tables.py: DeleteModel SavedTemplate": "each becomes an empty table first",
+    **{
+        f"rounds/0023_plain_tables.py: RemoveField {name}": "hand-outs and rows get it first, and give it back"
+        for name in ("way", "handler", "due_on", "checks_safety", "number", "previous")
+    },
     "rounds/0017_open_columns.py: RemoveField counts_after_leaving": "every row with entries now counts after leaving",
     **{
         f"voice/0023_surveys_move_out.py: DeleteModel {name}": "in Django's state only; `surveys` takes the table"
@@ -44,6 +49,17 @@ REVIEWED: dict[str, str] = {
     **{
         f"care/0016_rounds_move_out.py: DeleteModel {name}": "in Django's state only; `rounds` takes the table"
         for name in ("Round", "Stop")
+    },
+    **{
+        f"rounds/0018_table_row_column.py: {operation}": "in Django's state only; tables and columns keep their names"
+        for operation in (
+            "RenameModel Round",
+            "RenameModel Stop",
+            "RenameField round",
+            "RenameField stop",
+            "RenameField question",
+            "RenameField stored_questions",
+        )
     },
 }
 TAKES_AWAY = {"RemoveField", "DeleteModel", "RenameField", "RenameModel", "AlterModelTable", "RunSQL"}

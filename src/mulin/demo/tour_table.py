@@ -8,7 +8,7 @@ from django.http import HttpResponse
 from django.shortcuts import redirect, render
 from django.utils import timezone
 
-from mulin.apps.rounds.models import ROUND_PERMISSION
+from mulin.apps.rounds.models import TABLE_PERMISSION
 from mulin.apps.rounds.queries.import_sources import ImportSource
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -57,7 +57,7 @@ def _build_meal_rows(community: Place, viewer: Viewer, now: datetime) -> list[tu
 def show_demo_spreadsheet(request: Request) -> HttpResponse:
     """Show a worker's list of meals, with a button that hands the file to the ordinary import of tables."""
     get_built_demo_or_404()
-    community = list_permitted_communities(request.viewer, ROUND_PERMISSION).first()
+    community = list_permitted_communities(request.viewer, TABLE_PERMISSION).first()
     if community is None:  # the tour's button signs in as a worker
         return redirect("tour")
 

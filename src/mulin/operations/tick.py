@@ -12,6 +12,8 @@ from mulin.apps.culture.actions import lottery, participants, recording_uploads
 from mulin.apps.deliberation.actions import adopted_drafts, notifying, working_days
 from mulin.apps.press.actions import article_review
 from mulin.apps.rounds.actions import following
+from mulin.apps.rounds.actions.periods import open_due_periods
+from mulin.apps.rounds.secret_cells import reseal_cells
 from mulin.apps.sharing.actions import request_expiry
 from mulin.apps.surveys.actions import lifecycle as surveys
 from mulin.apps.timebank.actions import anchoring, claims
@@ -102,6 +104,7 @@ def _apply_time_triggered_changes(now: datetime) -> None:
     rate_limits.delete_expired_rate_limits(now=now)
     reencrypt_identity_numbers()
     reencrypt_saved_channels()
+    reseal_cells()
     unit_contacts.encrypt_former_unit_robots()
     _delete_expired_files(now)
     queueing.delete_old_jobs(now=now)
@@ -113,6 +116,7 @@ def _apply_time_triggered_changes(now: datetime) -> None:
     record_missing_daily_checksums(to_local_date(now), now=now)
     lottery.advance_due_lotteries(now=now)  # after the seal: a draw needs the code of the day before
     arrangement_checks.check_arrangements(now=now)
+    open_due_periods(now=now)
     nightly.queue_due_nightly_jobs(now)
     for run_task in _added_tasks.values():
         run_task(now)

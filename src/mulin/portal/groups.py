@@ -29,6 +29,7 @@ from mulin.apps.voice.queries.matters import MatterFilters, list_visible_matters
 from mulin.core import gate
 from mulin.core.access.models import Login
 from mulin.core.dates import to_local_date
+from mulin.core.db.natural_order import NaturalOrder
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.forms.act_day import ActDayForm
 from mulin.core.forms.fields import PhoneField
@@ -253,7 +254,7 @@ def _build_organisation_page_context(
         "late": open_matters.filter(due_at__lte=now).count(),
         "officers": queries.list_office_holders(organisation, today)[:MAX_ACCOUNTS_SHOWN],
         "may_manage": viewer.can("access.manage", organisation.place_path),
-        "sign_ins": logins.order_by("-is_active", "display_name")[:MAX_ACCOUNTS_SHOWN],
+        "sign_ins": logins.order_by("-is_active", NaturalOrder("display_name"))[:MAX_ACCOUNTS_SHOWN],
     }
 
 

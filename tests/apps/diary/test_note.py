@@ -249,7 +249,7 @@ def test_a_tables_column_is_saved_with_the_note_once(street: NewStreet) -> None:
     for uuid in [uuid4()] * 2:
         send_from_phone(street, NOTE, uuid=uuid, door="高立群", how="call", result="seen", **heating)
 
-    assert list(Answer.objects.values_list("question", "value")) == [("heating", "正常")]
+    assert list(Answer.objects.values_list("column", "value")) == [("heating", "正常")]
     assert list_contacts() == [("高立群", "call", "reached")]
 
 

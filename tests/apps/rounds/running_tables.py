@@ -9,18 +9,19 @@ from django.utils import timezone
 
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.cells import TypedCell, set_answers
-from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds
-from mulin.apps.rounds.models import Round, Stop
+from mulin.apps.rounds.actions.hand_outs import HandOutTerms
+from mulin.apps.rounds.actions.tables import TableTerms, create_tables
+from mulin.apps.rounds.models import Row, Table
 from mulin.apps.rounds.policies import RESULTS
-from mulin.apps.rounds.queries.stops import RELATED, select_stops
+from mulin.apps.rounds.queries.rows import RELATED, select_rows
 from mulin.apps.rounds.queries.targets import find_targets
-from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.rules.columns import Column
 from mulin.core.access.capabilities import ROLES
 from mulin.core.gate import Grant, Viewer
 from mulin.core.questions import ONE
 
 KEEPER = Viewer(ref="login:keeper", grants=tuple(Grant(verb, "BG/GH/") for verb in ROLES["secretary"].verbs))
-PAID = RoundQuestion("paid", ONE, "缴费情况", options=("已缴费", "未缴费"), unfinished=("未缴费",))
+PAID = Column("paid", ONE, "缴费情况", options=("已缴费", "未缴费"))
 
 
 def act_now() -> dict[str, Any]:
@@ -28,31 +29,29 @@ def act_now() -> dict[str, Any]:
     return {"by": KEEPER, "now": timezone.now()}
 
 
-def create_table(target: str = "people", selection: str = "mark=alone", **changed_terms: Any) -> Round:
-    """Create the table 医保催缴 under a rule; it is to be walked by 31 December."""
-    terms = {
-        "title": "医保催缴",
-        "purpose": "提醒缴费",
-        "due_on": date(2026, 12, 31),
-        "questions": [PAID],
-        "way": "visit",
-    }
+def create_table(target: str = "people", selection: str = "mark=alone", **changed_terms: Any) -> Table:
+    """Create the table 医保催缴 under a rule; it is to be walked by 31 December, or with `way="none"` plain."""
+    terms = {"title": "医保催缴", "purpose": "提醒缴费", "columns": [PAID], **changed_terms}
+    work = {"way": "visit", "due_on": date(2026, 12, 31), "handler": "", "checks_safety": False}
+    work = {name: terms.pop(name, value) for name, value in work.items()}
+    hand_out = None if work["way"] == "none" else HandOutTerms(**work)
+
     targets = find_targets(target, selection, (), KEEPER, timezone.now())
-    (table,) = create_rounds(kind="table", terms=RoundTerms(**terms | changed_terms), targets=targets, **act_now())
+    (table,) = create_tables(kind="table", terms=TableTerms(**terms, hand_out=hand_out), targets=targets, **act_now())
     return table
 
 
-def set_answer(*, stop: Stop, question: RoundQuestion, value: str, **act: Any) -> None:
+def set_answer(*, row: Row, column: Column, value: str, **act: Any) -> None:
     """Fill one cell."""
-    set_answers(cells=[TypedCell(stop, question, AnswerInput(value))], **act)
+    set_answers(cells=[TypedCell(row, column, AnswerInput(value))], **act)
 
 
-def type_payment(stop: Stop, value: str) -> None:
+def type_payment(row: Row, value: str) -> None:
     """Fill a row's cell 缴费情况."""
-    set_answer(stop=stop, question=PAID, value=value, **act_now())
+    set_answer(row=row, column=PAID, value=value, **act_now())
 
 
-def list_counted_rows(table: Round) -> list[str]:
+def list_counted_rows(table: Table) -> list[str]:
     """Return the name or door of each row that counts."""
-    stops = select_stops(KEEPER, RESULTS).filter(round=table).select_related(*RELATED)
-    return [stop.title for stop in stops.order_by("pk")]
+    rows = select_rows(KEEPER, RESULTS).filter(table=table).select_related(*RELATED)
+    return [row.title for row in rows.order_by("pk")]

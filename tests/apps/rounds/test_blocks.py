@@ -9,10 +9,10 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
-from mulin.apps.rounds.models import Answer, Stop
+from mulin.apps.rounds.models import Answer, Row
 from mulin.apps.rounds.queries.import_plan import RowChange
 from mulin.apps.rounds.queries.targets import list_person_targets
-from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.rules.columns import Column
 from mulin.core.gate import SYSTEM
 from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.models import Mark, Person
@@ -24,9 +24,9 @@ from tests.new_street import NewStreet, street
 __all__ = ["street"]
 
 COLUMNS = [
-    RoundQuestion("day", "date", "日期"),
-    RoundQuestion("who", "person", "经手人"),
-    RoundQuestion("state", "one", "状况", ("完好", "损坏"), reported=("损坏",)),
+    Column("day", "date", "日期"),
+    Column("who", "person", "经手人"),
+    Column("state", "one", "状况", ("完好", "损坏"), reported=("损坏",)),
     REMARK,
 ]
 Lines = list[list[str]]
@@ -56,7 +56,7 @@ def build_new_rows(row_count: int, **values: str) -> Lines:
 
 
 def list_cells() -> list[str]:
-    return list(Answer.objects.exclude(shown_in=None).order_by("shown_in", "question").values_list("value", flat=True))
+    return list(Answer.objects.exclude(shown_in=None).order_by("shown_in", "column").values_list("value", flat=True))
 
 
 @pytest.mark.both_databases
@@ -74,7 +74,7 @@ def test_a_thousand_cells_add_their_rows_and_are_undone_in_few_queries(log: Page
     with CaptureQueriesContext(connection) as queries:
         undo(log, lines, results)
     assert len(queries) < 150
-    assert (Stop.objects.count(), list_cells()) == (1, ["同事改的"])
+    assert (Row.objects.count(), list_cells()) == (1, ["同事改的"])
 
 
 def test_a_refused_block_adds_no_row(log: Page) -> None:
@@ -83,7 +83,7 @@ def test_a_refused_block_adds_no_row(log: Page) -> None:
 
     results = send(log, build_new_rows(51, state="损坏"))
     assert results[0] == {"error": "其中 51 格会生成诉求或紧急提醒，一次最多 50 格，请分批操作。"}
-    assert not Stop.objects.exists()
+    assert not Row.objects.exists()
 
 
 def test_an_undo_brings_back_no_erased_name_and_skips_no_review(log: Page) -> None:
@@ -111,7 +111,7 @@ def residents(street: NewStreet) -> Page:
 
 @pytest.mark.both_databases
 def test_filling_emptying_and_undoing_take_no_query_per_resident(residents: Page) -> None:
-    keys = [str(stop.uuid) for stop in Stop.objects.all()]
+    keys = [str(row.uuid) for row in Row.objects.all()]
 
     def count_queries(row_keys: list[str]) -> int:
         statements = []
@@ -126,7 +126,7 @@ def test_filling_emptying_and_undoing_take_no_query_per_resident(residents: Page
 
 
 def test_facts_have_a_limit_and_their_undo_has_none(residents: Page, monkeypatch: pytest.MonkeyPatch) -> None:
-    lines = [[str(stop.uuid), "alone", "yes", ""] for stop in Stop.objects.all()[:3]]
+    lines = [[str(row.uuid), "alone", "yes", ""] for row in Row.objects.all()[:3]]
     marks = Mark.objects.filter(kind="alone")
 
     assert send(residents, lines * 67)[0] == {"error": "其中 201 格要写入居民档案，一次最多 200 格，请分批操作。"}
@@ -145,20 +145,20 @@ def test_facts_have_a_limit_and_their_undo_has_none(residents: Page, monkeypatch
 @pytest.mark.postgresql
 def test_a_cell_locks_its_resident_before_its_row_as_a_visit_does(residents: Page) -> None:
     with CaptureQueriesContext(connection) as queries:
-        send(residents, [[str(Stop.objects.earliest("pk").uuid), "remark", "在家", ""]])
+        send(residents, [[str(Row.objects.earliest("pk").uuid), "remark", "在家", ""]])
 
     first_lock = next(query["sql"] for query in queries if query["sql"].endswith(" UPDATE"))
     assert first_lock.startswith('SELECT "people_person"')
 
 
 def test_a_fact_sees_what_the_cell_before_it_has_changed(street: NewStreet) -> None:
-    columns = [RoundQuestion(key, "text", key, fact=key) for key in ("id_number", "sex")]
+    columns = [Column(key, "text", key, fact=key) for key in ("id_number", "sex")]
     Person.objects.update(birth_year=None, birth_date=None, sex="")
     rows = [RowChange(target, []) for target in list_person_targets(Person.objects.filter(name="贺敏"))]
     table = street.open(create_table(street, "核对", "people", columns, rows))
-    key = str(Stop.objects.get().uuid)
+    key = str(Row.objects.get().uuid)
 
     send(table, [[key, "id_number", "990101195003050120", ""], [key, "sex", Sex.FEMALE, ""]])
 
     assert Person.objects.get(name="贺敏").sex == Sex.FEMALE
-    assert Answer.objects.get().question == "id_number"
+    assert Answer.objects.get().column == "id_number"

@@ -9,13 +9,13 @@ import pytest
 from mulin.apps.rounds.rules.answer_parsing import find_yearless_day, parse_answer
 from mulin.apps.rounds.rules.column_changes import convert_value
 from mulin.apps.rounds.rules.column_types import compute_number
-from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.rules.columns import Column
 from mulin.core.refusals import Refusal
 
 
-def build_column(kind_and_options: str) -> RoundQuestion:
+def build_column(kind_and_options: str) -> Column:
     kind, *options = kind_and_options.split()
-    return RoundQuestion("key", kind, "列", tuple(options))
+    return Column("key", kind, "列", tuple(options))
 
 
 @pytest.mark.parametrize(
@@ -63,10 +63,10 @@ def test_a_value_is_refused_with_its_cause(column: str, typed: str, reason: str)
 
 
 def test_only_ticks_decide_what_an_option_causes() -> None:
-    column = RoundQuestion("key", "many", "列", ("需要帮助", "米", "米、油"), urgent=("米",), unfinished=("米",))
+    column = Column("key", "many", "列", ("需要帮助", "米", "米、油"), urgent=("米",))
 
     assert column.list_consequences("需要帮助、米、油") == set()
-    assert column.list_consequences("需要帮助、米") == {"help", "unfinished"}
+    assert column.list_consequences("需要帮助、米") == {"help"}
 
 
 @pytest.mark.parametrize(
@@ -74,6 +74,8 @@ def test_only_ticks_decide_what_an_option_causes() -> None:
     [
         ("text", "money", "380元", "380.00"),
         ("text", "number", "很多", None),
+        ("text", "number", "1950.10", "1950.10"),
+        ("text", "money", "007", "007"),
         ("number", "one 米 油", "2", None),
         ("many 米 油", "one 米 油", "米、油", None),
         ("many 米 油", "many 油 米", "米、油", "油、米"),
@@ -97,4 +99,4 @@ def test_a_value_follows_its_column(old: str, new: str, value: str, converted: s
     ],
 )
 def test_a_day_without_a_year_is_the_nearest_but_no_birth(label: str, typed: str, day: date | None) -> None:
-    assert find_yearless_day(RoundQuestion("key", "date", label), typed, date(2026, 12, 16)) == day
+    assert find_yearless_day(Column("key", "date", label), typed, date(2026, 12, 16)) == day

@@ -1,6 +1,6 @@
 """Only a stated contact with the resident herself ends her alarm or counts as her visit.
 
-In `street`, 钱美芳 is the only resident of door 302. The fixture `welfare` is a cold-wave round on which she has not
+In `street`, 钱美芳 is the only resident of door 302. The fixture `welfare` is a cold-wave table on which she has not
 opened her door.
 """
 
@@ -19,7 +19,7 @@ from tests.new_street import NewStreet, street
 from tests.roll_pages import get_person, open_record
 from tests.round_pages import (
     answer_door,
-    open_stop_door,
+    open_row_door,
     open_to_residents,
     pick_answers,
     press_row_button,
@@ -39,7 +39,7 @@ REACHED_WITHOUT_VISIT: tuple[list[str], str] = ([], "无走访记录")
 def welfare(street: NewStreet) -> Page:
     mark_as_alone(HER)
     table = start_round(street, "welfare", HER)
-    open_stop_door(street, HER).press("未联系上")
+    open_row_door(street, HER).press("未联系上")
     return table
 
 
@@ -108,7 +108,7 @@ def test_a_hand_out_at_the_door_is_a_contact_only_if_that_is_ticked(
     street: NewStreet, choice: str, state: tuple[list[str], str]
 ) -> None:
     start_round(street, "handout", HER)
-    door = open_stop_door(street, HER)  # it has the cold wave's questions too, which stay unanswered
+    door = open_row_door(street, HER)  # it has the cold wave's columns too, which stay unanswered
 
     answer_door(door, {"领到": "已领取"}, **(tick(door, choice, "物资发放") if choice else {}))
 
@@ -121,7 +121,7 @@ def test_a_door_asks_once_for_each_person_who_answered(
     street: NewStreet, choice: str, state: tuple[list[str], str]
 ) -> None:
     start_round(street, "handout", HER)
-    door = open_stop_door(street, HER)
+    door = open_row_door(street, HER)
     assert door.text.count("联系情况") == 1
 
     answer_door(door, ALL_WELL | {"领到": "已领取"}, **(tick(door, choice, "物资发放") if choice else {}))
@@ -132,7 +132,7 @@ def test_a_door_asks_once_for_each_person_who_answered(
 @pytest.mark.usefixtures("welfare")
 def test_the_tick_that_was_there_beforehand_gives_way_to_a_choice_about_her_flat(street: NewStreet) -> None:
     start_round(street, "inspection", targets="doors")
-    door = open_stop_door(street, HER)
+    door = open_row_door(street, HER)
 
     answer_door(door, ALL_WELL | NO_FAULT, **tick(door, "他人代答或代领", "安全检查"))
 
@@ -141,25 +141,25 @@ def test_the_tick_that_was_there_beforehand_gives_way_to_a_choice_about_her_flat
 
 @pytest.mark.usefixtures("welfare")
 def test_her_own_answers_end_the_alarm_until_they_are_taken_back(street: NewStreet) -> None:
-    door = open_stop_door(street, HER)
+    door = open_row_door(street, HER)
     answer_door(door, ALL_WELL, **tick(door, "他人代答或代领", "寒潮"))
     assert read_state(street) == MISSING
 
-    door = open_stop_door(street, HER)
+    door = open_row_door(street, HER)
     door.press("未联系上", **pick_answers(door, {"取暖": "正常"}))
     assert read_state(street) == MISSING
 
-    answer_door(open_stop_door(street, HER), ALL_WELL)
+    answer_door(open_row_door(street, HER), ALL_WELL)
     assert read_state(street) == VISITED
 
-    press_correction(open_stop_door(street, HER), "撤回")
+    press_correction(open_row_door(street, HER), "撤回")
     assert read_state(street) == MISSING
 
 
 def test_she_is_missed_although_somebody_else_takes_her_quilt_at_the_same_knock(street: NewStreet) -> None:
     start_round(street, "handout", HER)
     start_round(street, "welfare", HER)
-    door = open_stop_door(street, HER)
+    door = open_row_door(street, HER)
 
     door.press("未联系上", **pick_answers(door, {"领到": "已领取"}))
 
@@ -192,7 +192,7 @@ def test_a_visit_to_her_own_flat_is_hers_if_she_is_said_to_have_been_met(street:
 def test_one_press_does_not_say_that_two_people_were_met(street: NewStreet) -> None:
     add_resident(street, "钱小明", "302", birth_year=1980)
     start_round(street, "visit", HER, "钱小明")
-    door = open_stop_door(street, HER)
+    door = open_row_door(street, HER)
     assert "联系上本人，下一户" not in door.text
 
     answer_door(door, {}, **tick(door, "联系上本人", "钱小明"))

@@ -1,4 +1,4 @@
-"""What is typed on a round is read for a danger, and a call for help reaches the duty mobile."""
+"""What is typed in a table is read for a danger, and a call for help reaches the duty mobile."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ import pytest
 from django.utils import timezone
 
 from mulin.apps.rounds.actions.answers import AnswerInput
-from mulin.apps.rounds.actions.attempts import DoorVisit, StopInput, VisitTime, record_door_visit
-from mulin.apps.rounds.models import ROUND_PERMISSION, Reply
+from mulin.apps.rounds.actions.attempts import DoorVisit, RowInput, VisitTime, record_door_visit
+from mulin.apps.rounds.models import TABLE_PERMISSION, Reply
 from mulin.apps.voice.models import EmergencyPhones, Voice
 from mulin.core.gate import Viewer
 from mulin.core.jobs.running import run_next_job
@@ -22,7 +22,7 @@ from tests.apps.rounds.test_replies import ALL_WELL, open_link
 from tests.browsing import Page
 from tests.new_street import NewStreet, street
 from tests.roll_pages import get_person
-from tests.round_pages import answer_door, get_stop, open_stop_door, pick_answers, start_round
+from tests.round_pages import answer_door, get_row, open_row_door, pick_answers, start_round
 
 __all__ = ["street"]
 HELP_MESSAGE = "有居民需要帮助：请立即打开待办处置。"
@@ -45,23 +45,23 @@ def send_messages(outbox: Path) -> list[str]:
 
 def record_queued_visit(answers: dict[str, AnswerInput], days_ago: int = 0) -> list[str]:
     """Record a visit to 高立群 as one that waited on a phone, and return its remarks."""
-    stop = get_stop("高立群")
-    worker = Viewer(ref="login:1").with_grant(ROUND_PERMISSION, stop.round.place_path)
+    row = get_row("高立群")
+    worker = Viewer(ref="login:1").with_grant(TABLE_PERMISSION, row.table.place_path)
     heard_at = timezone.now() - timedelta(days=days_ago)
-    visit = DoorVisit(time=VisitTime(heard_at, heard_at), stops=[StopInput(stop.uuid, answers=answers)])
+    visit = DoorVisit(time=VisitTime(heard_at, heard_at), rows=[RowInput(row.uuid, answers=answers)])
     return record_door_visit(visit=visit, by=worker, now=timezone.now(), strict=False)
 
 
-def find_note_field(page: Page, question: str) -> str:
-    return str(page.main.xpath(".//*[contains(@name, $end)]/@name", end=f"{question}-note")[0])
+def find_note_field(page: Page, column: str) -> str:
+    return str(page.main.xpath(".//*[contains(@name, $end)]/@name", end=f"{column}-note")[0])
 
 
 def test_two_calls_for_help_at_one_door_send_one_message(street: NewStreet, outbox: Path) -> None:
     start_round(street, "welfare", "高立群", "贺敏")
-    answer_door(open_stop_door(street, "贺敏"), ALL_WELL)
+    answer_door(open_row_door(street, "贺敏"), ALL_WELL)
     assert send_messages(outbox) == []
 
-    answer_door(open_stop_door(street, "高立群"), {"身体还好": "不舒服", "取暖": "需要帮助"})
+    answer_door(open_row_door(street, "高立群"), {"身体还好": "不舒服", "取暖": "需要帮助"})
 
     (message,) = send_messages(outbox)
     assert message.endswith(HELP_MESSAGE)
@@ -78,7 +78,7 @@ def test_an_old_call_for_help_that_is_typed_in_wakes_nobody(street: NewStreet, o
 
 def test_gas_in_a_note_becomes_an_urgent_report(street: NewStreet, outbox: Path) -> None:
     start_round(street, "welfare", "高立群")
-    door = open_stop_door(street, "高立群")
+    door = open_row_door(street, "高立群")
 
     page = answer_door(door, ALL_WELL | {"取暖": "需要帮助"}, **{find_note_field(door, "heating"): "屋里煤气味很重"})
 

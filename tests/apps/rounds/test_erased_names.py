@@ -1,4 +1,4 @@
-"""An erased name leaves a table's own words too: its title, its options, its templates and its saved views."""
+"""An erased name leaves a table's own words too: its title, its options and its saved views."""
 
 from __future__ import annotations
 
@@ -8,19 +8,18 @@ import pytest
 from django.utils import timezone
 
 from mulin.apps.rounds.actions.columns import ColumnChange, add_column
-from mulin.apps.rounds.actions.saved_templates import save_template
-from mulin.apps.rounds.models import Answer, Round, SavedTemplate
-from mulin.apps.rounds.rules.questions import RoundQuestion, load_questions
+from mulin.apps.rounds.models import Answer, Table
+from mulin.apps.rounds.rules.columns import Column
 from mulin.core.access.models import SavedView
 from mulin.core.people.actions import create_data_request
 from mulin.core.questions import ONE
 from tests.apps.rounds.running_tables import KEEPER, PAID, act_now, create_table, set_answer
 from tests.new_street import NewStreet, list_verify_findings, street
 from tests.roll_pages import get_person
-from tests.round_pages import get_stop
+from tests.round_pages import get_row
 
 __all__ = ["street"]
-HELPER = RoundQuestion("helper", ONE, "由谁送去", options=("高立群", "贺敏", "自取"))
+HELPER = Column("helper", ONE, "由谁送去", options=("高立群", "贺敏", "自取"))
 
 
 def erase_with_every_mention(street: NewStreet, name: str) -> None:
@@ -32,9 +31,8 @@ def erase_with_every_mention(street: NewStreet, name: str) -> None:
 
 @pytest.mark.both_databases
 def test_two_erased_names_leave_a_table_that_still_works(street: NewStreet) -> None:
-    table = create_table(selection="", title="高立群捐的米", questions=[HELPER])
-    set_answer(stop=get_stop("段建军"), question=HELPER, value="高立群", **act_now())
-    save_template(round_=table, title="高立群送米", is_shared=False, by=KEEPER)
+    table = create_table(selection="", title="高立群捐的米", columns=[HELPER])
+    set_answer(row=get_row("段建军"), column=HELPER, value="高立群", **act_now())
     path = f"/desk/rounds/{table.uuid}/"
     for name in ("高立群", "贺敏"):
         query = urlencode({"q": name})
@@ -43,15 +41,12 @@ def test_two_erased_names_leave_a_table_that_still_works(street: NewStreet) -> N
     for name in ("高立群", "贺敏"):
         erase_with_every_mention(street, name)
 
-    table = Round.objects.get()
-    template = SavedTemplate.objects.get()
+    table = Table.objects.get()
     view = SavedView.objects.get()
-    assert (table.title, table.questions[0].options) == ("（已删除）捐的米", ("（已删除）", "自取"))
+    assert (table.title, table.columns[0].options) == ("（已删除）捐的米", ("（已删除）", "自取"))
     assert Answer.objects.get().value == "（已删除）"
-    assert template.title == "（已删除）送米"
-    assert load_questions(template.stored_questions)[0].options == ("（已删除）", "自取")
     assert (view.name, parse_qsl(view.query)) == ("（已删除）送的", [("q", "（已删除）")])
 
-    add_column(round_=table, change=ColumnChange(PAID), **act_now())
+    add_column(table=table, change=ColumnChange(PAID), **act_now())
     assert "缴费情况" in street.open(path, "worker").text
     assert list_verify_findings() == []

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from django.utils import timezone
 
-from mulin.apps.rounds.models import Stop
+from mulin.apps.rounds.models import Row
 from mulin.apps.rounds.queries.form_columns import list_table_columns
-from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.rules.columns import Column
 from mulin.apps.sheets.rules.setup import FormSetup, SlotAssignment
 from mulin.core.access.actions import create_staff_login, grant_role
 from mulin.core.access.models import Look
@@ -19,15 +19,15 @@ from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows
 from tests.contact_pages import mark_as_alone
 from tests.new_street import NOW, NewStreet, street
 from tests.roll_pages import get_person
-from tests.round_pages import get_stop, open_stop_door, read_table, start_round
+from tests.round_pages import get_row, open_row_door, read_table, start_round
 
 __all__ = ["street"]
 
 
-def fill_row(street: NewStreet, stop: Stop, *values: str) -> None:
+def fill_row(street: NewStreet, row: Row, *values: str) -> None:
     worker = build_login_viewer(street.logins["worker"], today=NOW.date())
-    for question, value in zip(stop.round.questions, values, strict=False):
-        set_answer(stop=stop, question=question, value=value, day=None, by=worker, now=timezone.now())
+    for column, value in zip(row.table.columns, values, strict=False):
+        set_answer(row=row, column=column, value=value, day=None, by=worker, now=timezone.now())
 
 
 def choose_sources(street: NewStreet, sheet: bytes, **labels: str) -> Desk:
@@ -40,11 +40,11 @@ def choose_sources(street: NewStreet, sheet: bytes, **labels: str) -> Desk:
 def test_a_form_takes_columns_from_tables_of_residents_flats_and_households(street: NewStreet) -> None:
     for kind, title in (("pension", "认证"), ("lift", "电梯"), ("inspection", "检查")):
         start_round(street, kind, title=title)
-    fill_row(street, get_stop("高立群"), "是", "2026-12-20")
-    fill_row(street, get_stop("贺敏"), "不愿回答")
-    home_stops = Stop.objects.filter(place=get_person("贺敏").place)
-    fill_row(street, home_stops.get(round__title="电梯"), "同意", "88.5")
-    fill_row(street, home_stops.get(round__title="检查"), "正常")
+    fill_row(street, get_row("高立群"), "是", "2026-12-20")
+    fill_row(street, get_row("贺敏"), "不愿回答")
+    home_rows = Row.objects.filter(place=get_person("贺敏").place)
+    fill_row(street, home_rows.get(table__title="电梯"), "同意", "88.5")
+    fill_row(street, home_rows.get(table__title="检查"), "正常")
 
     desk = choose_sources(
         street,
@@ -65,7 +65,7 @@ def test_a_form_takes_columns_from_tables_of_residents_flats_and_households(stre
 
 def test_a_table_reaches_neither_a_public_list_nor_another_community(street: NewStreet) -> None:
     start_round(street, "pension", "高立群", title="认证")
-    fill_row(street, get_stop("高立群"), "是")
+    fill_row(street, get_row("高立群"), "是")
 
     sheet = build_sheet("60周岁以上老年人公示名单", "姓名 性别 认证情况")
     desk = choose_sources(street, sheet, source_2="是否已认证（登记表“认证”，2026）")
@@ -90,14 +90,14 @@ def test_a_table_shows_an_age_from_the_birth_year_alone(street: NewStreet) -> No
 
 def test_a_form_and_a_door_log_whom_their_cells_name(street: NewStreet) -> None:
     mark_as_alone("高立群")
-    stop = create_table(questions=[RoundQuestion("payer", "person", "代缴人")]).stops.get()
+    row = create_table(columns=[Column("payer", "person", "代缴人")]).rows.get()
     payer = add_person(name="方晓梅", place=get_person("贺敏").place, birth_year=1990, **act_now())
-    fill_row(street, stop, "方晓梅")
+    fill_row(street, row, "方晓梅")
     looks = Look.objects.filter(subject=payer.uuid, field="dealings")
 
     sheet = build_sheet("60周岁以上老年人花名册", "姓名 性别 代缴")
     choose_sources(street, sheet, source_2="代缴人（登记表“医保催缴”，2026）").download()
     look_count = looks.count()
-    open_stop_door(street, "高立群", "colleague")
+    open_row_door(street, "高立群", "colleague")
 
     assert 0 < look_count < looks.count()

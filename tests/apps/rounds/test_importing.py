@@ -13,9 +13,9 @@ from django.urls import reverse
 from django.utils import timezone
 from openpyxl import Workbook, load_workbook
 
-from mulin.apps.rounds.models import Answer, Round, Stop
+from mulin.apps.rounds.models import Answer, Row, Table
 from mulin.apps.rounds.rules.column_types import YES_NO
-from mulin.apps.rounds.rules.questions import dump_questions
+from mulin.apps.rounds.rules.columns import dump_columns
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.people.models import ContactRecord, Edit, Person
 from tests.apps.rounds.running_tables import set_answer
@@ -35,7 +35,7 @@ MEALS = """老年助餐登记
 """
 
 
-def upload(street: NewStreet, content: str | Workbook, table: Round | None = None) -> Page:
+def upload(street: NewStreet, content: str | Workbook, table: Table | None = None) -> Page:
     buffer = io.BytesIO()
     if isinstance(content, str):
         buffer.write(content.encode("gb18030"))
@@ -61,10 +61,10 @@ def export(table: Page) -> Workbook:
 def read_rows() -> list[str]:
     """Return each stored row as its target, marked ? if it is unmatched, and its cells."""
     rows = []
-    for stop in Stop.objects.order_by("pk"):
-        values = dict(stop.cells.values_list("question", "value"))
-        label = f"?{stop.typed_name}{stop.typed_door}" if stop.is_unmatched else f"{stop.person or ''}{stop.home}"
-        rows.append("|".join([label, *(values.get(question.key, "") for question in stop.round.questions)]))
+    for row in Row.objects.order_by("pk"):
+        values = dict(row.cells.values_list("column", "value"))
+        label = f"?{row.typed_name}{row.typed_door}" if row.is_unmatched else f"{row.person or ''}{row.home}"
+        rows.append("|".join([label, *(values.get(column.key, "") for column in row.table.columns)]))
     return rows
 
 
@@ -75,8 +75,6 @@ def test_her_file_becomes_a_table_once_and_changes_no_record(street: NewStreet) 
 
     preview = upload(street, MEALS)
     for words in (
-        "堂食 3 行",
-        "自取 1 行",
         "1 格与类型不符 “国庆后”",
         "第 4 行 不导入。登记表不得记录",
         "第 5 行“王建国”",
@@ -84,26 +82,28 @@ def test_her_file_becomes_a_table_once_and_changes_no_record(street: NewStreet) 
     ):
         assert words in preview.text
     assert b"19350308" not in preview.content
-    assert not Round.objects.exists()
+    assert not Table.objects.exists()
 
     namesake = {"who-2": str(street.people["王建国"].uuid)}
     create(preview, **namesake)
     assert "未重复导入" in create(preview, **namesake).text
 
-    assert [f"{question.label} {question.fact or question.kind}" for question in Round.objects.get().questions] == [
+    assert [f"{column.label} {column.fact or column.kind}" for column in Table.objects.get().columns] == [
+        "身份证号码 text",
         "联系电话 phone",
         "联系电话（原表） text",
-        "就餐方式 one",
+        "就餐方式 text",
         "每餐补贴 money",
         "开始时间 date",
+        "银行卡号 text",
         "负责社工 person",
         "备注 text",
     ]
     assert read_rows() == [
-        "段建军3幢103|||堂食|3.00|2026-03-05|王芳|=少盐",
-        "贺敏3幢102||138****0002|堂食|5.00|国庆后|李娜|",
-        "王建国3幢402|||自取|3.00|2026-04-01|王芳|",
-        "?邱凤仙住女儿家|||堂食|3.00|2026-04-02|王芳|儿子 990101********012X",
+        "段建军3幢103|尾号 0124|||堂食|3.00|2026-03-05|尾号 0001|王芳|=少盐",
+        "贺敏3幢102|||13800000002|堂食|5.00|国庆后||李娜|",
+        "王建国3幢402||||自取|3.00|2026-04-01||王芳|",
+        "?邱凤仙住女儿家||||堂食|3.00|2026-04-02||王芳|儿子 990101********012X",
     ]
     assert [Answer.objects.get(value=value).number for value in ("5.00", "国庆后")] == [50_000, None]
     assert (Edit.objects.count(), ContactRecord.objects.count()) == (edit_count, 0)
@@ -112,7 +112,7 @@ def test_her_file_becomes_a_table_once_and_changes_no_record(street: NewStreet) 
     Person.objects.filter(name="贺敏").update(left_on=date(2026, 12, 27))
     door = street.people["孙国平"].place
     Person.objects.filter(name="段建军").update(place=door, place_path=door.path)
-    assert "将修改 0 格，新增 0 行" in upload(street, MEALS, Round.objects.get()).text
+    assert "将修改 0 格，新增 0 行" in upload(street, MEALS, Table.objects.get()).text
 
 
 @pytest.mark.parametrize(
@@ -122,6 +122,7 @@ def test_her_file_becomes_a_table_once_and_changes_no_record(street: NewStreet) 
         ("贺敏\t已缴\n段建军\t未缴", "people", ["贺敏3幢102|已缴", "段建军3幢103|未缴"]),
         ("楼栋\t房号\t意见\n3\t101\t同意\n9\t101\t反对", "doors", ["3幢101|同意", "?9-101|反对"]),
         ("户主\t门牌\n贺敏\t\n\t3-103", "households", ["3幢102|贺敏", "3幢103|"]),
+        ("姓名\t门牌\n贺敏、小贺\t3-102\n段建军\t3-103", "households", ["3幢102|贺敏、小贺", "3幢103|段建军"]),
         ("物品\t数量\n大米\t20\n大米\t-3", "free", ["桂花社区|大米|20", "桂花社区|大米|-3"]),
     ],
 )
@@ -129,7 +130,7 @@ def test_pasted_text_loses_no_line_and_its_export_is_recognised(
     street: NewStreet, text: str, target: str, rows: list[str]
 ) -> None:
     page = create(paste(street, text))
-    table = Round.objects.get()
+    table = Table.objects.get()
     assert (table.target, read_rows()) == (target, rows)
     assert "将修改 0 格，新增 0 行" in upload(street, export(page), table).text
 
@@ -147,7 +148,7 @@ def test_a_person_who_occurs_twice_loses_no_row(street: NewStreet) -> None:
 def test_columns_and_values_are_explained_once(street: NewStreet) -> None:
     text = "姓名\t岁数\t已领\n贺敏\t1\t是\n段建军\t2\t领了"
     preview = paste(street, text)
-    assert "请确认 2 项" in preview.text
+    assert "请确认" not in preview.text
 
     preview = preview.press("更新预览", **{"column-1": "fact:age", "column-2": YES_NO})
     assert "文件中的内容不导入" in preview.text
@@ -158,21 +159,21 @@ def test_columns_and_values_are_explained_once(street: NewStreet) -> None:
     assert "请确认" not in second_preview.text
     create(second_preview)
     assert read_rows() == ["贺敏3幢102||是", "段建军3幢103||是"] * 2
-    assert [table.questions[0].fact for table in Round.objects.all()] == ["age", "age"]
+    assert [table.columns[0].fact for table in Table.objects.all()] == ["age", "age"]
     assert "请确认 1 项" in paste(street, text.replace("领了", "代领")).text
 
 
 def test_a_log_names_residents_and_is_corrected_or_continued(street: NewStreet) -> None:
     heading = "姓名,日期,时长\n"
     create(upload(street, heading + "贺敏,2026-10-01,1\n贺敏,2026-11-01,2"))
-    table = Round.objects.get()
+    table = Table.objects.get()
     upload(street, heading + "贺敏,2026/11/1,3\n贺敏,2026/10/1,1", table).press("确认更新")
     upload(street, heading + "贺敏,2026-11-01,4", table).press("确认更新")
 
     assert read_rows() == ["桂花社区|贺敏|2026-10-01|1", "桂花社区|贺敏|2026-11-01|3", "桂花社区|贺敏|2026-11-01|4"]
     assert Answer.objects.filter(person=street.people["贺敏"]).count() == 3
 
-    table.stops.all().delete()
+    table.rows.all().delete()
     assert "请至少指定一列" in upload(street, "物品,数量\n大米,2", table).send(do="store").text
     assert read_rows() == []
 
@@ -211,27 +212,29 @@ def test_past_a_limit_nothing_is_saved(street: NewStreet) -> None:
     assert "最多 40 列" in refused.text
     assert "“第0项”第 2 行超过 200 个字" in refused.text
     assert "预览已失效" in preview.send(source="AAAA").text
-    assert not Round.objects.exists()
+    assert not Table.objects.exists()
 
 
 @pytest.mark.both_databases
 def test_an_update_is_shown_first_and_sets_off_nothing(street: NewStreet) -> None:
     create(upload(street, "姓名,取暖,备注\n贺敏,是,怕冷\n段建军,是,\n高立群,是,\n孙国平,是,"))
-    table = Round.objects.get()
-    heating, note = table.questions
-    Round.objects.update(stored_questions=dump_questions([replace(heating, urgent=("否",), reported=("否",)), note]))
-    Stop.objects.filter(person__name="孙国平").update(deleted_at=timezone.now())
+    table = Table.objects.get()
+    heating, note = table.columns
+    Table.objects.update(stored_columns=dump_columns([replace(heating, urgent=("否",), reported=("否",)), note]))
+    Row.objects.filter(person__name="孙国平").update(deleted_at=timezone.now())
 
     preview = upload(street, "姓名,取暖,备注,棉被\n贺敏,否,,2\n段建军,是,,\n陆文华,否,,\n孙国平,否,,", table)
     for words in ("将修改 1 格，新增 1 行、0 列", "“贺敏” 取暖 是 否", "本表有 1 行不在文件中", "第 5 行 已从本表删除"):
         assert words in preview.text
 
-    upload(street, "姓名,取暖\n段建军,否", table).press("确认更新")  # by a colleague, meanwhile
+    upload(street, "姓名,取暖\n贺敏,否\n段建军,否", table).press("确认更新")  # by a colleague, meanwhile
     second_preview = preview.send(do="store")
     assert "预览内容有变化" in second_preview.text
-    assert "“段建军” 取暖 否 是" in second_preview.text
+    assert "取暖：本表为“否”，改为“是”" in second_preview.text
 
-    last_preview = second_preview.press("更新预览", clears="on", **{"column-3": "新增列：数字"})
+    last_preview = second_preview.press(
+        "更新预览", clears="on", **{"take-3-1-c2": "on"}, **{"column-3": "新增列：数字"}
+    )
     last_preview.press("确认更新")
     last_preview.press("确认更新")
     assert read_rows() == [
@@ -248,16 +251,16 @@ def test_an_update_is_shown_first_and_sets_off_nothing(street: NewStreet) -> Non
 @pytest.mark.both_databases
 def test_an_update_is_undone_once_and_later_entries_stay(street: NewStreet) -> None:
     create(upload(street, "姓名,份数\n贺敏,1\n段建军,2\n高立群,"))
-    table = Round.objects.get()
+    table = Table.objects.get()
     upload(street, "姓名,份数\n贺敏,3", table).press("确认更新")
     page = upload(street, "姓名,份数\n贺敏,7\n段建军,7\n高立群,7\n陆文华,7\n孙国平,7", table).press("确认更新")
-    assert not Stop.objects.filter(outcome=Stop.Outcome.REACHED).exists()
+    assert not Row.objects.filter(turn_outcome=Row.Outcome.REACHED).exists()
     assert Answer.objects.exclude(shown_in=None).count() == 5
 
     worker = build_login_viewer(street.logins["worker"], today=timezone.localdate())
-    for stop in Stop.objects.filter(person__name__in=["段建军", "孙国平"]):
-        set_answer(stop=stop, question=table.questions[0], value="9", by=worker, now=timezone.now())
-    assert Stop.objects.filter(outcome=Stop.Outcome.REACHED).count() == 2
+    for row in Row.objects.filter(person__name__in=["段建军", "孙国平"]):
+        set_answer(row=row, column=table.columns[0], value="9", by=worker, now=timezone.now())
+    assert Answer.objects.filter(value="9").exclude(shown_in=None).count() == 2
 
     undo = page.follow("用 Excel 更新本表").follow("撤销上次更新")
     other_tab = undo.open(undo.url)
@@ -273,19 +276,18 @@ def test_an_edited_export_updates_matched_and_unmatched_rows(street: NewStreet) 
             if cell.value == 3:
                 cell.value = 4.5
 
-    preview = upload(street, workbook, Round.objects.get())
+    preview = upload(street, workbook, Table.objects.get())
     assert "将修改 3 格，新增 0 行" in preview.text
     preview.press("确认更新")
-    assert [row.split("|")[4] for row in read_rows()] == ["4.50", "5.00", "4.50", "4.50"]
+    assert [row.split("|")[5] for row in read_rows()] == ["4.50", "5.00", "4.50", "4.50"]
 
 
 def test_a_row_is_matched_later_and_mistakes_are_taken_back(street: NewStreet) -> None:
     table = create(paste(street, "姓名\t份数\n贺敏\t1\n王建国\t2"))
-    questions = table.open("?do=match")
-    questions.submit(**questions.choose("王建国 · 3幢401"))
+    table.follow("未匹配 1").open(f"?do=match&id={Row.objects.latest('pk').uuid}").submit(target="王建国 3-401")
     assert read_rows() == ["贺敏3幢102|1", "王建国3幢401|2"]
 
-    row_url = reverse("rounds:row", args=[Round.objects.get().uuid], query={"row": Stop.objects.latest("pk").uuid})
+    row_url = reverse("rounds:row", args=[Table.objects.get().uuid], query={"row": Row.objects.latest("pk").uuid})
     correction = table.open(f"{row_url}&do=match")
     assert "已有一行" in correction.send(target="贺敏").text
     correction.submit(target="王建国 3-402")
@@ -299,7 +301,7 @@ def test_an_identity_number_decides_among_namesakes(street: NewStreet) -> None:
     import_list(street, "姓名,门牌,身份证号\n王建国,3-401,990101195003080119")
     preview = paste(street, "姓名\t身份证号\n王建国\t990101195003080119\n贺敏\t990101193503080124")
     assert "1 行仅姓名一致" in preview.text
-    create(preview, trusts_names="on")
+    create(preview, trusts_names="on", **{"only-matches-1": "on"})
     assert read_rows() == ["王建国3幢401", "贺敏3幢102"]
 
 
@@ -308,14 +310,14 @@ def test_sentences_on_a_forbidden_topic_are_imported_whole_and_become_no_options
     create(preview)
 
     assert [row.partition("|")[2] for row in read_rows()] == ["有糖尿病，少糖"] * 3
-    assert [(column.kind, column.options) for column in Round.objects.get().questions] == [("text", ())]
+    assert [(column.kind, column.options) for column in Table.objects.get().columns] == [("text", ())]
 
 
 def test_only_a_list_of_residents_loses_a_column_on_a_forbidden_topic(street: NewStreet) -> None:
     assert "登记表不得询问宗教信仰" in paste(street, "姓名\t宗教活动\n贺敏\t每周\n段建军\t每月").text
 
     create(paste(street, "宗教场所\t灭火器\n东街礼堂\t4\n西街小庙\t2"))
-    assert [column.label for column in Round.objects.get().questions] == ["宗教场所", "灭火器"]
+    assert [column.label for column in Table.objects.get().columns] == ["宗教场所", "灭火器"]
 
 
 def test_a_sheet_for_each_building_becomes_one_table_in_the_year_she_chooses(street: NewStreet) -> None:

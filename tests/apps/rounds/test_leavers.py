@@ -9,8 +9,8 @@ import pytest
 from django.utils import timezone
 
 from mulin.apps.rounds.actions.following import follow_roll
-from mulin.apps.rounds.models import Round
-from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.models import Table
+from mulin.apps.rounds.rules.columns import Column
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person
 from mulin.core.people.actions.moves import move_person, record_departure, undo_departure
@@ -25,16 +25,16 @@ from tests.round_pages import list_walk, type_cell
 
 __all__ = ["street"]
 
-AMOUNT = RoundQuestion("amount", "money", "金额", optional=True)
+AMOUNT = Column("amount", "money", "金额", has_total=True)
 GIFTS = "姓名\t住址\t金额（元）\n高立群\t3-101\t500\n贺敏\t3-102\t250\n段建军\t3-103\t120"
 
 
 def collect_money(street: NewStreet, target: str) -> Page:
     """Start a table to be walked, in which the three have paid a part each, and return its page."""
     mark_as_alone("高立群", "贺敏", "段建军")
-    table = create_table(target, questions=[PAID, AMOUNT])
-    for stop, amount in zip(table.stops.order_by("pk"), ("500", "250", "120"), strict=True):
-        set_answer(stop=stop, question=AMOUNT, value=amount, **act_now())
+    table = create_table(target, columns=[PAID, AMOUNT])
+    for row, amount in zip(table.rows.order_by("pk"), ("500", "250", "120"), strict=True):
+        set_answer(row=row, column=AMOUNT, value=amount, **act_now())
     return street.open(f"/desk/rounds/{table.uuid}/", "worker")
 
 
@@ -63,11 +63,11 @@ def test_the_money_of_residents_who_have_gone_stays_on_page_paper_and_file(stree
     paper = table.open("?do=print").text
     assert "贺敏（已去世） 3幢102" in paper
     assert "段建军（已迁出） 3幢103" in paper
-    assert "合计 870" in paper
+    assert "） 870.00" in paper
     assert read_file(table) == [
-        ("高立群", "3幢101", 500, "还缺 1 项"),
-        ("贺敏", "3幢102", 250, "还缺 1 项（已去世）"),
-        ("段建军", "3幢103", 120, "还缺 1 项（已迁出）"),
+        ("高立群", "3幢101", 500, "待办"),
+        ("贺敏", "3幢102", 250, "已去世"),
+        ("段建军", "3幢103", 120, "已迁出"),
     ]
 
 
@@ -79,20 +79,20 @@ def test_a_household_keeps_its_money_and_its_names_when_the_next_family_comes(st
     let_two_go(street)
     add_person(name="方晓梅", place=flat, **act_now())
 
-    assert "合计 870" in table.open("?do=print").text
+    assert "） 870.00" in table.open("?do=print").text
     assert read_file(table) == [
-        ("3幢101", "高立群", 500, "还缺 1 项"),
-        ("3幢102", "贺敏", 250, "还缺 1 项（已去世）"),
-        ("3幢103", "段建军", 120, "还缺 1 项（已迁出）"),
+        ("3幢101", "高立群", 500, "待办"),
+        ("3幢102", "贺敏", 250, "已去世"),
+        ("3幢103", "段建军", 120, "已迁出"),
     ]
-    assert "合计 250" in table.open("?do=print&q=贺敏").text
+    assert "） 250.00" in table.open("?do=print&q=贺敏").text
     assert "250" not in table.open("?q=方晓梅").text
 
 
 @pytest.mark.parametrize("target", ["people", "households"])
 def test_nobody_is_sent_to_them_and_the_progress_stays(street: NewStreet, target: str) -> None:
     table = collect_money(street, target)
-    type_payment(Round.objects.get().stops.latest("pk"), "已缴费")
+    type_payment(Table.objects.get().rows.latest("pk"), "已缴费")
 
     let_two_go(street)
 
@@ -100,12 +100,12 @@ def test_nobody_is_sent_to_them_and_the_progress_stays(street: NewStreet, target
     door_sheet = table.open("?print=1").text
     assert "3幢101" in door_sheet
     assert "3幢102" not in door_sheet
-    assert "1 / 3" in street.open("/desk/rounds/", "worker").text
+    assert "1 / 2" in street.open("/desk/rounds/", "worker").text
 
 
 def test_a_leavers_incomplete_row_keeps_no_table_running(street: NewStreet) -> None:
     table = collect_money(street, "people")
-    type_payment(Round.objects.get().stops.earliest("pk"), "已缴费")
+    type_payment(Table.objects.get().rows.earliest("pk"), "已缴费")
     links = f'.//a[@href="{table.url}"]'
     assert table.open("/desk/rounds/?state=running").main.xpath(links)
 
@@ -122,7 +122,7 @@ def test_a_leavers_amount_can_be_put_right_and_a_mistaken_death_taken_back(stree
     undo_departure(person=get_person("贺敏"), **act_now())
 
     paper = table.open("?do=print").text
-    assert "合计 770" in paper
+    assert "） 770.00" in paper
     assert "已去世" not in paper
     assert list_walk(street) == ["101", "102"]
 
@@ -133,25 +133,25 @@ def test_a_leavers_amount_can_be_put_right_and_a_mistaken_death_taken_back(stree
 def test_who_left_under_an_earlier_version_counts_again(street: NewStreet, change: str, *, is_ended: bool) -> None:
     table = collect_money(street, "people")
     Person.objects.filter(name="贺敏").update(left_on=NOW.date())
-    Round.objects.get().stops.filter(person__name="贺敏").update(change=change)
-    Round.objects.update(closed_at=NOW if is_ended else None)
+    Table.objects.get().rows.filter(person__name="贺敏").update(change=change)
+    Table.objects.update(closed_at=NOW if is_ended else None)
 
     paper = table.open("?do=print").text
 
-    assert "合计 870" in paper
+    assert "） 870.00" in paper
     assert "贺敏（已迁出" in paper
     assert "102" not in list_walk(street)
 
 
 def test_a_household_that_leaves_after_the_end_keeps_its_names(street: NewStreet) -> None:
     table = collect_money(street, "households")
-    Round.objects.update(closed_at=NOW)
+    Table.objects.update(closed_at=NOW)
 
     let_two_go(street)
 
     assert [row[1::2] for row in read_file(table)[1:]] == [
-        ("贺敏", "还缺 1 项（已去世）"),
-        ("段建军", "还缺 1 项（已迁出）"),
+        ("贺敏", "已去世"),
+        ("段建军", "已迁出"),
     ]
 
 
@@ -159,10 +159,10 @@ def test_an_imported_list_keeps_its_total_and_its_file_comes_back_unchanged(stre
     table = create(paste(street, GIFTS))
     let_two_go(street)
 
-    preview = upload(street, export(table), Round.objects.get())
+    preview = upload(street, export(table), Table.objects.get())
 
-    assert "合计 870" in table.open("?do=print").text
-    assert list_counted_rows(Round.objects.get()) == ["高立群", "贺敏", "段建军"]
+    assert "） 870.00" in table.open("?do=print").text
+    assert list_counted_rows(Table.objects.get()) == ["高立群", "贺敏", "段建军"]
     assert "将修改 0 格，新增 0 行、0 列" in preview.text
 
 
@@ -172,9 +172,9 @@ def test_the_file_of_a_household_table_does_not_give_the_next_family_the_money(s
     let_two_go(street)
     add_person(name="方晓梅", place=flat, **act_now())
     mark_as_alone("方晓梅")
-    follow_roll(Round.objects.get(), timezone.now())
-    assert Round.objects.get().stops.filter(place=flat).count() == 2
+    follow_roll(Table.objects.get(), timezone.now())
+    assert Table.objects.get().rows.filter(place=flat).count() == 2
 
-    preview = upload(street, export(table), Round.objects.get())
+    preview = upload(street, export(table), Table.objects.get())
 
     assert "将修改 0 格，新增 0 行、0 列" in preview.text

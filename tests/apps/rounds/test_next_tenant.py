@@ -11,9 +11,9 @@ import pytest
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
-from mulin.apps.rounds.actions.rounds import set_round_closed
-from mulin.apps.rounds.models import Round, Stop
-from mulin.apps.rounds.queries.own import list_own_stops
+from mulin.apps.rounds.actions.tables import set_table_closed
+from mulin.apps.rounds.models import Row, Table
+from mulin.apps.rounds.queries.own import list_own_rows
 from mulin.apps.surveys.queries.sampling_frame import build_sampling_frame
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.actions.households import move_household_members
@@ -37,10 +37,10 @@ APART = [("H1", {"缪斑竹": "head", "缪青檀": "son"}), ("", {TENANT: ""})]
 
 
 @pytest.fixture(autouse=True)
-def table(street: NewStreet, time_machine: TimeMachineFixture) -> Round:
+def table(street: NewStreet, time_machine: TimeMachineFixture) -> Table:
     import_list(street, "户号,姓名,门牌,与户主关系\nH1,缪斑竹,3-501,户主\nH1,缪青檀,3-501,子\n")
     table = create_table("households", "", due_on=date(2027, 1, 31))
-    type_payment(table.stops.get(place__code="501"), "已缴费")
+    type_payment(table.rows.get(place__code="501"), "已缴费")
 
     time_machine.move_to(NOW + timedelta(days=2), tick=True)
     street.sign_everybody_out()
@@ -76,8 +76,8 @@ def read_copy(name: str) -> str:
 
 
 def reads_payment(name: str) -> bool:
-    own_stops = list_own_stops(Viewer(ref="login:resident", person=get_person(name).uuid))
-    return any("已缴费" in answers for own_stop in own_stops for _attempt, answers in own_stop.attempts)
+    own_rows = list_own_rows(Viewer(ref="login:resident", person=get_person(name).uuid))
+    return any("已缴费" in answers for own_row in own_rows for _attempt, answers in own_row.attempts)
 
 
 def assert_strangers(tenant: str) -> None:
@@ -98,8 +98,8 @@ def test_a_tenant_follows_a_family_that_left(street: NewStreet, way: str, *, is_
         record_family_departure()
 
     assert_strangers(tenant)
-    assert Stop.objects.get(outcome="reached").change == "left"
-    assert Stop.objects.get(household=get_person(tenant).household).outcome == ""
+    assert Row.objects.get(outcome="reached").change == "left"
+    assert Row.objects.get(household=get_person(tenant).household).outcome == ""
 
     for name in FAMILY:
         undo_change(change=Change.objects.get(person__name=name, field="departure"), **act_now())
@@ -136,9 +136,9 @@ def test_one_list_moves_the_family_and_brings_the_tenant(street: NewStreet) -> N
     assert reads_payment("缪青檀")
 
 
-def test_an_ended_table_stays_with_a_family_that_is_typed_out_late(street: NewStreet, table: Round) -> None:
+def test_an_ended_table_stays_with_a_family_that_is_typed_out_late(street: NewStreet, table: Table) -> None:
     let_in(street, "form")
-    set_round_closed(round_=table, closed=True, **act_now())
+    set_table_closed(table=table, closed=True, **act_now())
 
     record_family_departure()
 
@@ -149,7 +149,7 @@ def test_a_household_that_an_earlier_version_gave_to_the_tenant_is_parted(street
     record_family_departure()
     let_in(street, "form")
     shared_household = get_person("缪斑竹").household
-    Stop.objects.filter(household=get_person(TENANT).household).update(household=shared_household)
+    Row.objects.filter(household=get_person(TENANT).household).update(household=shared_household)
     Person.objects.filter(name=TENANT).update(household=shared_household)
     Household.objects.update(number="")
 
@@ -159,7 +159,7 @@ def test_a_household_that_an_earlier_version_gave_to_the_tenant_is_parted(street
 
     assert_strangers(TENANT)
     assert reads_payment("缪青檀")
-    assert Stop.objects.get(household=get_person(TENANT).household).change == "joined"
+    assert Row.objects.get(household=get_person(TENANT).household).change == "joined"
 
 
 @pytest.mark.parametrize(
@@ -174,15 +174,15 @@ def test_who_is_kin_or_lived_with_the_family_stays_in_its_household(street: NewS
     assert reads_payment("缪小竹")
 
 
-def test_the_row_of_an_erased_family_does_not_become_the_flats(street: NewStreet, table: Round) -> None:
-    set_round_closed(round_=table, closed=True, **act_now())
+def test_the_row_of_an_erased_family_does_not_become_the_flats(street: NewStreet, table: Table) -> None:
+    set_table_closed(table=table, closed=True, **act_now())
     record_family_departure()
     for name in FAMILY:
         erase_person(person=get_person(name), by=SYSTEM, now=timezone.now())
 
     let_in(street, "form")
 
-    assert Stop.objects.get(outcome="reached").household_id not in {None, get_person(TENANT).household_id}
+    assert Row.objects.get(outcome="reached").household_id not in {None, get_person(TENANT).household_id}
     assert read_households("501") == [("", {TENANT: ""})]
 
 

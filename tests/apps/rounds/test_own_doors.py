@@ -24,7 +24,7 @@ from tests.apps.rounds.test_doors import ALL_WELL
 from tests.contact_pages import read_last_visit
 from tests.grids import add_grid
 from tests.new_street import NOW, NewStreet, street
-from tests.round_pages import answer_door, list_walk, open_stop_door, start_round
+from tests.round_pages import answer_door, list_walk, open_row_door, start_round
 
 __all__ = ["street"]
 
@@ -70,7 +70,7 @@ def test_a_stand_in_has_the_doors_of_both_until_the_leave_ends(
     assert list_own_doors(street, "colleague") == ["101", "102", "103"]
     assert list_walk(street, "worker", "?grid=mine") == []
 
-    answer_door(open_stop_door(street, "高立群", "colleague"), ALL_WELL)
+    answer_door(open_row_door(street, "高立群", "colleague"), ALL_WELL)
     assert list_walk(street, "colleague", "?state=done") == ["101"]
 
     time_machine.move_to(NOW + timedelta(days=2))
@@ -79,7 +79,7 @@ def test_a_stand_in_has_the_doors_of_both_until_the_leave_ends(
     assert list_own_doors(street, "worker") == ["102"]
 
 
-def test_the_list_of_rounds_names_the_stand_in(street: NewStreet) -> None:
+def test_the_list_of_tables_names_the_stand_in(street: NewStreet) -> None:
     start_round(street, "call", "段建军", title="电话问候", handler=get_ref(street, "worker"))
     row = "string(.//tbody/tr[contains(., '电话问候')])"
     assert "王芳" in street.open("/desk/rounds/", "secretary").main.xpath(row)
@@ -113,8 +113,9 @@ def test_an_assigned_door_changes_walks(street: NewStreet, name: str, kept: str,
 
 
 def test_the_visits_of_a_colleague_who_has_left_go_to_the_grids_worker(street: NewStreet) -> None:
+    answer_door(open_row_door(street, "段建军", kind="welfare"), ALL_WELL)
     start_round(street, "visit", "段建军", handler=get_ref(street, "worker"))
-    answer_door(open_stop_door(street, "段建军", kind="welfare"), ALL_WELL | {"结果": "未联系上"})
+    open_row_door(street, "段建军", kind="visit").send(do="missed")
     assert list_walk(street, "colleague", "?grid=mine") == []
 
     Login.objects.filter(pk=street.logins["worker"].pk).update(is_active=False)
@@ -127,8 +128,8 @@ def test_a_stand_ins_answers_from_her_phone_are_taken_after_the_leave(
 ) -> None:
     send_worker_on_leave(street)
     pack = download_pack(street, "colleague")
-    stop = pack["doors"][0]["sections"][0]["stop"]
-    fields = {"stop": stop, f"{stop}-well": "还好", f"{stop}-heating": "正常", f"{stop}-answered-by": "met"}
+    row = pack["doors"][0]["sections"][0]["stop"]
+    fields = {"stop": row, f"{row}-well": "还好", f"{row}-heating": "正常", f"{row}-answered-by": "met"}
     time_machine.move_to(NOW + timedelta(days=2))
     street.sign_everybody_out()
 
@@ -140,11 +141,11 @@ def test_a_stand_ins_answers_from_her_phone_are_taken_after_the_leave(
     assert read_last_visit(street, "高立群") == "2 天前"
 
 
-def test_a_phone_whose_clock_was_reset_dates_no_visit_before_its_round(street: NewStreet) -> None:
+def test_a_phone_whose_clock_was_reset_dates_no_visit_before_its_table(street: NewStreet) -> None:
     send_worker_on_leave(street)
     pack = download_pack(street, "colleague")
-    stop = pack["doors"][0]["sections"][0]["stop"]
-    fields = {"stop": stop, f"{stop}-well": "还好", f"{stop}-heating": "正常", f"{stop}-answered-by": "met"}
+    row = pack["doors"][0]["sections"][0]["stop"]
+    fields = {"stop": row, f"{row}-well": "还好", f"{row}-heating": "正常", f"{row}-answered-by": "met"}
 
     # The phone believed it to be 1970 at the door, and has learnt the time since.
     envelope = {"owner": pack["owner"], "uuid": uuid4(), "heard_at": 0, "sent_at": int(NOW.timestamp()) * 1000}

@@ -1,8 +1,8 @@
-"""A round on paper: the printed sheet, and typing it into the table later.
+"""A table on paper: the printed sheet, and typing it into the table later.
 
 `street` starts at `NOW`, 28 December 2026. 高立群 lives at door 101, 贺敏 at 102, 段建军 at 103, 程嘉敏 at 201,
-陆文华 at 202 and 钱美芳 at 302. A "welfare" round asks two questions, "well" (身体还好) and "heating" (取暖). A "check"
-round asks for the phone number, whether the resident lives alone (独居), and an emergency contact.
+陆文华 at 202 and 钱美芳 at 302. A "welfare" table asks two columns, "well" (身体还好) and "heating" (取暖). A "check"
+table asks for the phone number, whether the resident lives alone (独居), and an emergency contact.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from tests.roll_pages import read_columns
 from tests.round_pages import (
     answer_door,
     list_walk,
-    open_stop_door,
+    open_row_door,
     press_row_button,
     read_table,
     start_round,
@@ -33,7 +33,7 @@ __all__ = ["street"]
 
 
 @pytest.mark.both_databases
-def test_the_sheet_is_in_walking_order_and_reveals_neither_a_rounds_title_nor_who_is_tagged(street: NewStreet) -> None:
+def test_the_sheet_is_in_walking_order_and_reveals_neither_a_tables_title_nor_who_is_tagged(street: NewStreet) -> None:
     mark_as_alone("钱美芳")
     start_round(street, "check", "钱美芳", "贺敏", title="低保户核对")
     type_cell(start_round(street, "welfare", "钱美芳", "高立群"), "高立群", "well", "还好")
@@ -41,26 +41,26 @@ def test_the_sheet_is_in_walking_order_and_reveals_neither_a_rounds_title_nor_wh
     sheet = street.open("/desk/rounds/doors/", "worker").follow("打印")
     lines = [" ".join(row.text_content().split()) for row in sheet.main.xpath(".//tbody/tr")]
 
-    names = [name for _door, name, *_questions in map(str.split, lines)]
+    names = [name for _door, name, *_columns in map(str.split, lines)]
     assert names == ["高立群", "贺敏", "钱美芳"]
 
     welfare_line, *check_lines = lines
-    # Only the question that 高立群 has not answered yet is printed.
+    # Only the column that 高立群 has not answered yet is printed.
     assert welfare_line == "3幢101 高立群 取暖、用水正常吗？ □ 正常 □ 需要帮助 □ 不愿回答 □ 联系上本人 □ 未联系上"
-    # The question is blank for 钱美芳, who is tagged as living alone, just as for 贺敏, who is not.
+    # The column is blank for 钱美芳, who is tagged as living alone, just as for 贺敏, who is not.
     for line in check_lines:
         assert "独居 □ 是 □ 否 □ 不愿回答" in line
-    assert "低保" not in sheet.text  # from the first round's title
+    assert "低保" not in sheet.text  # from the first table's title
 
 
-def test_cells_finish_a_stop_and_can_be_emptied_again(street: NewStreet) -> None:
+def test_cells_stand_for_no_contact_and_can_be_emptied_again(street: NewStreet) -> None:
     table = start_round(street, "welfare", "高立群")
 
     type_cell(table, "高立群", "well", "还好")
-    assert "还缺 1 项" in read_table(table)["高立群"]
+    assert "待办" in read_table(table)["高立群"]
 
     type_cell(table, "高立群", "heating", "需要帮助")
-    assert list_walk(street) == []
+    assert list_walk(street) == ["101"]
     assert len(list_urgent_tasks(street)) == 1
 
     type_cell(table, "高立群", "heating", "", was="需要帮助")
@@ -73,7 +73,7 @@ def test_cells_finish_a_stop_and_can_be_emptied_again(street: NewStreet) -> None
 
 def test_a_cell_that_a_colleague_has_filled_is_not_overwritten(street: NewStreet) -> None:
     table = start_round(street, "welfare", "高立群")
-    answer_door(open_stop_door(street, "高立群", "colleague"), {"身体还好": "不舒服"})
+    answer_door(open_row_door(street, "高立群", "colleague"), {"身体还好": "不舒服"})
 
     result = type_cell(table, "高立群", "well", "还好")
 
@@ -100,7 +100,7 @@ def test_an_old_sheet_gets_its_day_and_does_not_undo_a_newer_correction(
     url = start_round(street, "check", "高立群", "贺敏").url
     time_machine.move_to(NOW + timedelta(days=2))
     street.sign_everybody_out()
-    answer_door(open_stop_door(street, "贺敏", "colleague"), {"紧急联系人": "贺军"})
+    answer_door(open_row_door(street, "贺敏", "colleague"), {"紧急联系人": "贺军"})
     table = street.open(f"{url}?day=2026-12-28", "worker")
 
     type_cell(table, "高立群", "contact", "高小明")
@@ -119,13 +119,14 @@ def test_the_table_counts_each_grid_and_each_state(street: NewStreet) -> None:
     doors = Place.objects.filter(code__in=("101", "102"))
     add_grid(street.community, "第1网格", *doors, worker=f"login:{street.logins['colleague'].uuid}")
     table = start_round(street, "check", "高立群", "贺敏", "段建军", "程嘉敏", "陆文华")
-    open_stop_door(street, "高立群").press("无变化")
+    open_row_door(street, "高立群").press("无变化")
     for name in ("段建军", "程嘉敏"):
-        open_stop_door(street, name).press("未联系上")
+        open_row_door(street, name).press("未联系上")
 
     text = table.follow("网格").text
 
     # The grid of the colleague, 李娜, has 高立群, who is done, and 贺敏. The other three are in no grid.
     assert "第1网格 · 李娜 1 / 2 未划入网格 0 / 3" in text
-    # The two who were not reached (未联系上) are among the four still to do (未完成).
-    assert "共 5 人 20% 已完成 1 未完成 4 待联系 4 未联系上 2" in text
+    # The two who were not reached (未联系上) are among the four that are left.
+    assert "完成 1 / 5 还剩 4 人" in text
+    assert "未联系上 2" in text

@@ -1,6 +1,6 @@
-"""Who sees rounds, their stops and residents' replies.
+"""Who sees tables, their rows and residents' replies.
 
-`access_table` turns a function that returns named rows into a test of the table above it. A heading asks questions:
+`access_table` turns a function that returns named rows into a test of the table above it. A heading asks columns:
 `visible` whether a row is shown for each of these purposes, and `may` whether each of these verbs is allowed on it.
 Each line below a heading names a returned row, or "any" for all of them, and then the roles that get a yes. Every
 other role of `tests.access.town` must get a no.
@@ -9,24 +9,24 @@ STAFF are the community's worker and secretary, and the sub-district office. "re
 "housemate" lives in her household.
 """
 
-from mulin.apps.rounds.models import Reply, Round, SavedTemplate, Stop
+from mulin.apps.rounds.models import Reply, Row, Table
 from tests.access.tables import access_table
 
 
 @access_table(
-    (Round, Reply),
+    (Table, Reply),
     """
     visible: list read | may: read care.work
         any     STAFF
     """,
 )
-def test_round_and_reply(town):
-    round_ = town.make(Round)
-    return {"round": round_, "reply": town.make(Reply, round=round_)}
+def test_table_and_reply(town):
+    table = town.make(Table)
+    return {"table": table, "reply": town.make(Reply, table=table)}
 
 
 @access_table(
-    Stop,
+    Row,
     """
     visible: list read results paper deleted | may: read
         any             STAFF
@@ -35,22 +35,8 @@ def test_round_and_reply(town):
         of her door     resident housemate
     """,
 )
-def test_stop(town):
+def test_row(town):
     return {
-        "of a resident": town.make(Stop, person=town.resident),
-        "of her door": town.make(Stop, place=town.resident.place),
+        "of a resident": town.make(Row, person=town.resident),
+        "of her door": town.make(Row, place=town.resident.place),
     }
-
-
-@access_table(
-    SavedTemplate,
-    """
-    visible: list read | may: read
-        own     STAFF
-        shared  STAFF other_worker other_secretary
-    may: care.work
-        any     STAFF
-    """,
-)
-def test_saved_template(town):
-    return {"own": town.make(SavedTemplate), "shared": town.make(SavedTemplate, is_shared=True)}

@@ -20,7 +20,7 @@ from tests.roll_pages import get_person, read_columns
 from tests.round_pages import (
     answer_door,
     list_walk,
-    open_stop_door,
+    open_row_door,
     open_to_residents,
     pick_answers,
     read_table,
@@ -33,7 +33,7 @@ ALL_WELL = {"身体还好": "还好", "取暖": "正常"}
 
 
 def open_link(street: NewStreet, table: Page) -> Page:
-    """Create the round's link, and open it as somebody who is not signed in."""
+    """Create the table's link, and open it as somebody who is not signed in."""
     link_page = open_to_residents(table).press("生成链接")
     link = re.findall(r"/rounds/link/\S+", link_page.text)[0]
     return street.open(link, "")
@@ -57,15 +57,15 @@ def test_an_answer_by_card_counts_once_a_worker_has_confirmed_it(street: NewStre
 
 def test_resident_reads_their_own_answers_and_nobody_elses(street: NewStreet) -> None:
     start_round(street, "welfare", "高立群", "贺敏")
-    answer_door(open_stop_door(street, "高立群"), ALL_WELL)
-    answer_door(open_stop_door(street, "贺敏"), ALL_WELL | {"身体还好": "不舒服"})
+    answer_door(open_row_door(street, "高立群"), ALL_WELL)
+    answer_door(open_row_door(street, "贺敏"), ALL_WELL | {"身体还好": "不舒服"})
 
     own_page = Page(sign_in_by_card(get_person("高立群")), "/rounds/")
 
     assert "寒潮关爱 身体还好吗：还好；取暖、用水正常吗：正常" in own_page.text
     assert "不舒服" not in own_page.text
 
-    neighbours_url = open_stop_door(street, "贺敏").url.replace("/desk/rounds/doors/", "/rounds/")
+    neighbours_url = open_row_door(street, "贺敏").url.replace("/desk/rounds/doors/", "/rounds/")
     assert own_page.open(neighbours_url).status == 404
 
 
@@ -81,12 +81,12 @@ def test_the_link_shows_nothing_stored_and_answers_a_stranger_alike(street: NewS
     assert residents_thanks.text == strangers_thanks.text
 
     residents_reply, strangers_reply = Reply.objects.order_by("pk")
-    assert residents_reply.stop is not None
-    assert strangers_reply.stop is None
+    assert residents_reply.row is not None
+    assert strangers_reply.row is None
     assert read_columns("周德明") == {}
 
 
-def test_a_reply_of_somebody_not_on_the_round_is_assigned_or_discarded(street: NewStreet) -> None:
+def test_a_reply_of_somebody_not_on_the_table_is_assigned_or_discarded(street: NewStreet) -> None:
     table = start_round(street, "welfare", "高立群")
     form = open_link(street, table)
     for name, token in (("贺敏", "a" * 22), ("路人", "b" * 22)):
@@ -98,7 +98,9 @@ def test_a_reply_of_somebody_not_on_the_round_is_assigned_or_discarded(street: N
     next_reply = assigned_reply.press("确认")
     next_reply.follow("不采用").submit()
 
-    assert "还好 正常 已完成" in read_table(table)["贺敏"]
+    assert (
+        "还好 正常 王芳 待办" in read_table(table)["贺敏"]
+    )  # anybody can write under her name, so she is still to be met
     assert Reply.objects.count() == 0
     assert Attempt.objects.count() == 1
 
@@ -112,7 +114,7 @@ def test_a_call_for_help_is_urgent_before_it_is_confirmed(street: NewStreet) -> 
     assert "处理居民求助" in row.text_content()
 
 
-def test_the_link_ends_with_the_round_or_when_it_is_switched_off(street: NewStreet) -> None:
+def test_the_link_ends_with_the_table_or_when_it_is_switched_off(street: NewStreet) -> None:
     table = start_round(street, "welfare", "高立群")
     form = open_link(street, table)
 

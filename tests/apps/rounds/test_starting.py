@@ -6,14 +6,14 @@ from datetime import date, datetime, timedelta
 
 import pytest
 
-from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds, set_round_closed
-from mulin.apps.rounds.models import Round, SavedTemplate
-from mulin.apps.rounds.queries.stops import select_stops
+from mulin.apps.rounds.actions.tables import TableTerms, create_tables, set_table_closed
+from mulin.apps.rounds.models import Table
+from mulin.apps.rounds.queries.rows import select_rows
 from mulin.apps.rounds.queries.targets import Target, TargetList, find_targets
-from mulin.apps.rounds.retention import select_expired_rounds
+from mulin.apps.rounds.retention import select_expired_tables
+from mulin.apps.rounds.rules.columns import Column
 from mulin.apps.rounds.rules.conditions import parse_condition, split_condition
 from mulin.apps.rounds.rules.kinds import TEMPLATES
-from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Condition
@@ -24,7 +24,6 @@ from tests.browsing import Page
 from tests.contact_pages import mark_as_alone
 from tests.new_street import NOW, NewStreet, street
 from tests.roll_pages import add_neighbouring_community
-from tests.round_pages import start_round
 
 __all__ = ["street"]
 
@@ -39,11 +38,11 @@ def worker(street: NewStreet) -> Viewer:
 
 def list_rows(worker: Viewer) -> list[str]:
     """Return the rows that count in the latest table."""
-    return [stop.title for stop in select_stops(worker).filter(round=Round.objects.latest("pk")).order_by("pk")]
+    return [row.title for row in select_rows(worker).filter(table=Table.objects.latest("pk")).order_by("pk")]
 
 
 def is_expired(year: int, month: int, day: int) -> bool:
-    return select_expired_rounds(datetime(year, month, day, 3, tzinfo=NOW.tzinfo), days=1).exists()
+    return select_expired_tables(datetime(year, month, day, 3, tzinfo=NOW.tzinfo), days=1).exists()
 
 
 @pytest.mark.parametrize(
@@ -67,11 +66,11 @@ def test_every_ready_made_table_can_be_started_without_a_review(street: NewStree
         if template.selection is not None:
             find_targets(template.target, template.selection, [path], worker, NOW)
 
-        questions = (*template.questions, *template.spare_questions)
-        terms = RoundTerms(title=str(template.name) or "空白", purpose=template.purpose or "试用", questions=questions)
+        columns = (*template.columns, *template.spare_columns)
+        terms = TableTerms(title=str(template.name) or "空白", purpose=template.purpose or "试用", columns=columns)
         targets = TargetList(template.target, [], communities=[path])
-        (round_,) = create_rounds(kind="table", terms=terms, targets=targets, by=worker, now=NOW)
-        assert round_.questions == list(questions), template.name
+        (table,) = create_tables(kind="table", terms=terms, targets=targets, by=worker, now=NOW)
+        assert table.columns == list(columns), template.name
 
 
 def test_a_rule_is_put_together_counted_and_changed_later(street: NewStreet, worker: Viewer) -> None:
@@ -101,49 +100,44 @@ def test_a_rule_is_put_together_counted_and_changed_later(street: NewStreet, wor
 def test_a_blank_table_gets_the_ticks_of_a_ready_made_one(street: NewStreet) -> None:
     form = street.open(BLANK, "worker").press("确定此列", label_new1="空调", options_new1="正常 / 坏了", **TERMS)
 
-    reworded = form.press("确定此列", urgent_new1="坏了", options_new1="正常 / 不制冷", way="call", checks_safety="on")
+    reworded = form.press("确定此列", urgent_new1="坏了", options_new1="正常 / 不制冷")
     assert "选项“坏了”已修改" in reworded.text
-    reworded.submit(urgent_new1="不制冷", label_new2="电话", kind_new2="fact", label_new4="备注", required_new4="")
+    reworded.submit(urgent_new1="不制冷", label_new2="电话", kind_new2="fact", label_new4="备注")
 
-    round_ = Round.objects.get()
-    assert (round_.way, round_.checks_safety, round_.due_on) == ("call", True, None)
-    assert [(column.label, column.urgent, column.fact, column.optional) for column in round_.questions] == [
-        ("空调", ("不制冷",), "", False),
-        ("电话", (), "phone", False),
-        ("备注", (), "", True),
+    table = Table.objects.get()
+    assert not table.running_hand_outs
+    assert [(column.label, column.urgent, column.fact) for column in table.columns] == [
+        ("空调", ("不制冷",), ""),
+        ("电话", (), "phone"),
+        ("备注", (), ""),
     ]
 
 
 def test_a_pasted_list_keeps_its_strangers_and_is_copied_without_answers(street: NewStreet, worker: Viewer) -> None:
     form = street.open("/desk/rounds/new/insurance/", "worker")
     assert "未选择“粘贴名单”" in form.send(pasted="高立群", source="rule").text
-    table = form.submit(pasted="高立群\n欧阳远 9-901")
-    round_ = Round.objects.get()
-    stop = round_.stops.get(person__name="高立群")
-    set_answer(stop=stop, question=round_.questions[0], value="未缴费", by=worker, now=NOW + timedelta(minutes=5))
-    assert "0 / 2 未缴费 1" in table.open("/desk/rounds/").text
+    page = form.submit(pasted="高立群\n欧阳远 9-901")
+    table = Table.objects.get()
+    row = table.rows.get(person__name="高立群")
+    set_answer(row=row, column=table.columns[0], value="未缴费", by=worker, now=NOW + timedelta(minutes=5))
+    assert "1 / 2 未缴费 1" in page.open("/desk/rounds/").text
 
-    table.follow("复制为新表").submit()
+    page.follow("复制为新表").submit()
 
-    copy = Round.objects.latest("pk")
+    copy = Table.objects.latest("pk")
     assert list_rows(worker) == ["高立群", "欧阳远"]
-    assert (copy.title, copy.way, copy.due_on) == ("12月28日医保催缴（副本）", "call", date(2027, 1, 27))
-    assert copy.questions[0].unfinished == ("承诺缴费", "未缴费")
-    assert not copy.stops.exclude(outcome="").exists()
+    calls = copy.hand_outs.get()
+    assert (copy.title, calls.way, calls.due_on) == ("12月28日医保催缴（副本）", "call", date(2027, 1, 27))
+    assert calls.asked_keys == "paid amount remarks"
+    assert not copy.rows.exclude(outcome="").exists()
 
 
-def test_a_saved_template_is_shared_and_given_to_all_communities(street: NewStreet) -> None:
+def test_a_table_is_given_to_all_communities(street: NewStreet) -> None:
     add_neighbouring_community(street)
-    start_round(street, "seal").open("?do=template").submit(title="桂花用印")
-    url = f"{BLANK}?template={SavedTemplate.objects.get().uuid}"
-    assert street.open(url, "neighbour").status == 404
 
-    assert "桂花用印 桂花社区" in street.open(f"{url}&do=edit", "worker").submit(is_shared="on").text
-    assert "用印事由" in street.open(url, "neighbour").text
-    assert street.open(f"{url}&do=remove", "neighbour").status == 404
-
-    assert "各社区汇总，仅含各表共有的列" in street.open(url, "office").submit(due_on="2026-12-31").text
-    first, second = Round.objects.filter(title="桂花用印").order_by("place_path")
+    form = street.open("/desk/rounds/new/seal/", "office")
+    assert "各社区汇总，仅含各表共有的列" in form.submit(title="桂花用印", due_on="2026-12-31").text
+    first, second = Table.objects.filter(title="桂花用印").order_by("place_path")
     assert (first.place_path, second.place_path, second.target) == ("BG/GH/", "BG/YX/", "free")
     assert first.series == second.series is not None
     assert "认领 ：完成登记表" in street.open("/desk/?view=all").text
@@ -156,26 +150,26 @@ def test_the_form_of_the_earlier_release_still_starts_a_table(street: NewStreet,
 
     Page(street.get_client("worker"), "/desk/rounds/new/welfare/", values)
 
-    round_ = Round.objects.get()
+    table = Table.objects.get()
     assert list_rows(worker) == ["钱美芳"]
-    assert round_.checks_safety
-    assert [(column.urgent, column.fact) for column in round_.questions] == [(("不舒服",), ""), ((), "phone")]
+    assert table.hand_outs.get().checks_safety
+    assert [(column.urgent, column.fact) for column in table.columns] == [(("不舒服",), ""), ((), "phone")]
 
 
 def test_a_table_without_a_deadline_is_kept_only_while_it_is_wanted(street: NewStreet, worker: Viewer) -> None:
-    question = RoundQuestion("plate", "text", "车牌号")
-    terms = RoundTerms(title="车辆", purpose="挪车", keep_months=3, questions=[question])
+    column = Column("plate", "text", "车牌号")
+    terms = TableTerms(title="车辆", purpose="挪车", keep_months=3, columns=[column])
     targets = TargetList("free", [Target(street.community.path)])
-    (round_,) = create_rounds(kind="table", terms=terms, targets=targets, by=worker, now=NOW)
-    assert round_.review_due_on == date(2027, 12, 28)
+    (table,) = create_tables(kind="table", terms=terms, targets=targets, by=worker, now=NOW)
+    assert table.review_due_on == date(2027, 12, 28)
     assert (is_expired(2028, 3, 28), is_expired(2028, 3, 29)) == (False, True)
 
     a_year_later = NOW.replace(year=2027)
-    set_answer(stop=round_.stops.get(), question=question, value="苏E12345", by=worker, now=a_year_later)
+    set_answer(row=table.rows.get(), column=column, value="苏E12345", by=worker, now=a_year_later)
     assert (is_expired(2028, 12, 28), is_expired(2028, 12, 29)) == (False, True)
 
-    set_round_closed(round_=round_, closed=False, by=worker, now=a_year_later)
+    set_table_closed(table=table, closed=False, by=worker, now=a_year_later)
     assert (is_expired(2029, 3, 28), is_expired(2029, 3, 29)) == (False, True)
 
-    set_round_closed(round_=round_, closed=True, by=worker, now=a_year_later + timedelta(days=10))
+    set_table_closed(table=table, closed=True, by=worker, now=a_year_later + timedelta(days=10))
     assert (is_expired(2028, 4, 7), is_expired(2028, 4, 8)) == (False, True)

@@ -1,7 +1,7 @@
 """A superior's form is completed at the doors, and its own file comes out.
 
 A row of a sheet is written as one string, with blanks between its cells and "_" for an empty cell. An answer is keyed
-by the first words of its question. `list_walk` returns the doors that a worker has still to go to.
+by the first words of its column. `list_walk` returns the doors that a worker has still to go to.
 """
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ import pytest
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
+from mulin.apps.rounds.models import Table
 from mulin.apps.sheets.models import Fill
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
@@ -24,7 +25,7 @@ from tests.browsing import Page
 from tests.grids import add_grid
 from tests.new_street import NOW, NewStreet, street
 from tests.roll_pages import get_person, import_list, read_columns
-from tests.round_pages import answer_door, get_stop, list_walk, open_stop_door, start_round, type_cell
+from tests.round_pages import answer_door, get_row, list_walk, open_row_door, start_round, type_cell
 
 __all__ = ["street"]
 
@@ -78,7 +79,7 @@ def test_four_grid_workers_complete_the_offices_own_file(
     assert "共 4 人、12 列：7 列无需询问，5 列有缺项" in start_page.text
 
     url = start_page.submit().url
-    # A second round at the same door adds two questions. They are answered at the same knock, and stay out of the file.
+    # A second table at the same door adds two columns. They are answered at the same knock, and stay out of the file.
     start_round(street, "welfare", "周德明", handler="")  # without a named handler, it goes to the grid's worker
 
     time_machine.move_to(NOW + timedelta(days=3))
@@ -86,15 +87,15 @@ def test_four_grid_workers_complete_the_offices_own_file(
     for role in ROLE_BY_BUILDING.values():
         assert list_walk(street, role) == ["101"], role
 
-    # The second round asks 取暖、用水正常吗. The mark after 取暖 tells that question from the form's own 取暖方式.
-    welfare_answers = {"身体还好": "还好", "取暖、": "正常"}
-    answer_door(open_stop_door(street, "周德明"), ANSWERS | welfare_answers)
+    # The second table asks 取暖、用水正常吗. The mark after 取暖 tells that column from the form's own 取暖方式.
+    welfare_answers = {"身体还好": "还好", "取暖、": "正常", "联系情况": "联系上本人"}
+    answer_door(open_row_door(street, "周德明"), ANSWERS | welfare_answers)
     answer_door(
-        open_stop_door(street, "沈桂英", "colleague"),
+        open_row_door(street, "沈桂英", "colleague"),
         {"紧急联系人": "没有", "是否安装": "否", "取暖方式": "无", "助餐需求": "不愿回答"},
     )
-    answer_door(open_stop_door(street, "蒋宝林", "secretary"), ANSWERS | {"紧急联系人": "蒋丽", "电话": "13700137003"})
-    # The office types its resident's answers into the table. The five questions are c1 to c5, and c1 is the phone.
+    answer_door(open_row_door(street, "蒋宝林", "secretary"), ANSWERS | {"紧急联系人": "蒋丽", "电话": "13700137003"})
+    # The office types its resident's answers into the table. The five columns are c1 to c5, and c1 is the phone.
     for column, value in (("c2", "顾伟"), ("c3", "是"), ("c4", "电暖器"), ("c5", "=1+1")):
         type_cell(street.open(url, "office"), "顾秀珍", column, value)
 
@@ -111,10 +112,11 @@ def test_four_grid_workers_complete_the_offices_own_file(
 def test_the_main_button_leads_to_the_doors_until_all_are_done_and_then_to_the_file(street: NewStreet) -> None:
     import_roll(street)
     table = upload_form(street, "序号 姓名 住址 助餐需求").follow("上门补齐").submit()
-    assert [button.text_content().strip() for button in table.main.find_class("button--primary")] == ["上门"]
+    (main_button,) = table.main.find_class("button--primary")
+    assert main_button.get("href") == f"/desk/rounds/doors/?round={Table.objects.get().uuid}"
 
     for name in ("周德明", "沈桂英", "蒋宝林", "顾秀珍"):
-        answer_door(open_stop_door(street, name), {"助餐需求": "午餐"})
+        answer_door(open_row_door(street, name), {"助餐需求": "午餐"})
 
     table = table.open(table.url)
     assert table.follow_main_button().url == table.follow("导出上级表格").url
@@ -140,7 +142,7 @@ def test_the_same_form_next_month_has_the_answers_and_asks_only_the_rest(
     street: NewStreet, form: Page, time_machine: TimeMachineFixture
 ) -> None:
     table = form.follow("上门补齐").submit()
-    answer_door(open_stop_door(street, "周德明"), ANSWERS)
+    answer_door(open_row_door(street, "周德明"), ANSWERS)
     table.follow("结束本表").submit()
     time_machine.move_to(NOW + timedelta(days=31))
     street.sign_everybody_out()
@@ -159,9 +161,9 @@ def test_a_refused_subject_on_the_form_is_not_asked(street: NewStreet) -> None:
 
     assert "不得询问" in start_page.text
 
-    door = open_stop_door(street, "周德明")
-    questions = door.main.xpath('.//fieldset[contains(@class, "question")]/legend/label/text()')
-    assert questions == ["助餐需求"]
+    door = open_row_door(street, "周德明")
+    columns = door.main.xpath('.//fieldset[contains(@class, "question")]/legend/label/text()')
+    assert columns == ["助餐需求"]
 
 
 def test_a_kept_file_is_encrypted_and_goes_when_somebody_in_it_is_erased(street: NewStreet) -> None:
@@ -185,7 +187,7 @@ def test_the_file_is_kept_for_31_days_after_an_extended_deadline(
 ) -> None:
     today = to_local_date(NOW)
     table = form.follow("上门补齐").submit(due_on=str(today + timedelta(days=5)))
-    table.follow("本表设置").submit(due_on=str(today + timedelta(days=60)))
+    table.follow("修改分派").submit(due_on=str(today + timedelta(days=60)))
 
     time_machine.move_to(NOW + timedelta(days=59))
     street.sign_everybody_out()
@@ -194,7 +196,7 @@ def test_the_file_is_kept_for_31_days_after_an_extended_deadline(
     assert len(download_form(street, table.url, "colleague")) == 4
 
 
-def test_an_earlier_deadline_does_not_take_the_file_from_another_round(street: NewStreet, form: Page) -> None:
+def test_an_earlier_deadline_does_not_take_the_file_from_another_table(street: NewStreet, form: Page) -> None:
     today = to_local_date(NOW)
     second_start_page = form.follow("上门补齐")
     form.follow("上门补齐").submit(due_on=str(today + timedelta(days=60)))
@@ -202,7 +204,7 @@ def test_an_earlier_deadline_does_not_take_the_file_from_another_round(street: N
     second_table = second_start_page.submit(due_on=str(today + timedelta(days=5)))
     assert Fill.objects.get().kept_until == today + timedelta(days=91)
 
-    second_table.follow("本表设置").submit(due_on=str(today + timedelta(days=6)))
+    second_table.follow("本表设置").submit(due_on=str(today + timedelta(days=6)))  # as the earlier form did
     assert Fill.objects.get().kept_until == today + timedelta(days=91)
 
 
@@ -215,9 +217,9 @@ def test_a_withheld_number_is_neither_reported_missing_nor_asked_for(street: New
     assert "联系电话：1 行因本人已撤回电话授权而留空。" in form.text
 
     form.follow("上门补齐").submit()
-    # The first question, c1, asks for the telephone number.
-    assert get_stop("周德明").prefilled == "c1"
-    assert get_stop("蒋宝林").prefilled == ""
+    # The first column, c1, asks for the telephone number.
+    assert get_row("周德明").prefilled == "c1"
+    assert get_row("蒋宝林").prefilled == ""
 
 
 def test_the_door_shows_a_withdrawal_instead_of_the_call_button(street: NewStreet) -> None:
@@ -225,7 +227,7 @@ def test_the_door_shows_a_withdrawal_instead_of_the_call_button(street: NewStree
     people.withdraw_consent(person=get_person("周德明"), purpose="contact", by=SYSTEM, now=timezone.now())
     start_round(street, "welfare", "周德明")
 
-    door = open_stop_door(street, "周德明")
+    door = open_row_door(street, "周德明")
 
     assert "已撤回电话授权" in door.text
     assert door.main.xpath('.//button[@name="call"]') == []

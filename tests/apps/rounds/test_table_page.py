@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date
@@ -11,13 +12,14 @@ import pytest
 from django.utils import timezone
 from openpyxl import load_workbook
 
+from mulin.apps.rounds.actions.hand_outs import HandOutTerms
 from mulin.apps.rounds.actions.imports import import_table
-from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds
-from mulin.apps.rounds.models import Round, Stop
+from mulin.apps.rounds.actions.tables import TableTerms, create_tables
+from mulin.apps.rounds.models import Row, Table
 from mulin.apps.rounds.queries.import_plan import CellChange, RowChange
 from mulin.apps.rounds.queries.targets import Target, TargetList, list_person_targets
 from mulin.apps.rounds.rules.column_types import DATE, MONEY, PERSON
-from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions
+from mulin.apps.rounds.rules.columns import Column, dump_columns
 from mulin.core.access.models import Look
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
@@ -30,18 +32,16 @@ from tests.contact_pages import mark_as_alone
 from tests.new_street import NewStreet, street
 from tests.queries import no_query_per_row
 from tests.roll_pages import add_neighbouring_community, read_csv
-from tests.round_pages import get_stop, press_table_action, type_cell
+from tests.round_pages import get_row, press_table_action, type_cell
 
 __all__ = ["street"]
 
-PAID = RoundQuestion(
-    key="paid", kind=ONE, label="缴费情况", options=("已缴费", "未缴费", "承诺缴费"), unfinished=("未缴费", "承诺缴费")
-)
-FEE = RoundQuestion(key="fee", kind=MONEY, label="应缴金额", optional=True)
-REMARK = RoundQuestion(key="remark", kind=TEXT, label="备注", optional=True)
-GOODS = RoundQuestion(key="goods", kind=MANY, label="物品", options=("米", "玉米", "油"), optional=True)
-AGE = RoundQuestion(key="age", kind=TEXT, label="年龄", fact="age", optional=True)
-ALONE = RoundQuestion(key="alone", kind=TEXT, label="独居", fact="mark.alone", optional=True)
+PAID = Column(key="paid", kind=ONE, label="缴费情况", options=("已缴费", "未缴费", "承诺缴费"))
+FEE = Column(key="fee", kind=MONEY, label="应缴金额", has_total=True)
+REMARK = Column(key="remark", kind=TEXT, label="备注")
+GOODS = Column(key="goods", kind=MANY, label="物品", options=("米", "玉米", "油"))
+AGE = Column(key="age", kind=TEXT, label="年龄", fact="age")
+ALONE = Column(key="alone", kind=TEXT, label="独居", fact="mark.alone")
 FEES = {
     "高立群": ("已缴费", "400.00", "=1+1", "米、油"),
     "贺敏": ("未缴费", "1000.50", "儿子月底回来", "玉米"),
@@ -53,18 +53,18 @@ FEES = {
 
 
 def create_table(
-    street: NewStreet, title: str, target: str, questions: Sequence[RoundQuestion], rows: Sequence[RowChange]
+    street: NewStreet, title: str, target: str, columns: Sequence[Column], rows: Sequence[RowChange]
 ) -> str:
-    terms = RoundTerms(title=title, purpose="日常服务", questions=questions)
+    terms = TableTerms(title=title, purpose="日常服务", columns=columns)
     table = import_table(
         community_path=street.community.path, target_kind=target, terms=terms, rows=rows, by=SYSTEM, now=timezone.now()
     )
     return f"/desk/rounds/{table.uuid}/"
 
 
-def write_cell(street: NewStreet, stop: Stop, question: RoundQuestion, value: str) -> None:
+def write_cell(street: NewStreet, row: Row, column: Column, value: str) -> None:
     worker = build_login_viewer(street.logins["worker"], today=timezone.localdate())
-    set_answer(stop=stop, question=question, value=value, by=worker, now=timezone.now())
+    set_answer(row=row, column=column, value=value, by=worker, now=timezone.now())
 
 
 @pytest.fixture
@@ -74,29 +74,29 @@ def fees(street: NewStreet) -> str:
         Person.objects.filter(name=name).update(birth_year=year, birth_date=date(year, 1, 1))
     mark_as_alone("段建军", "程嘉敏")
 
-    questions = [PAID, FEE, REMARK, GOODS, AGE, ALONE]
+    columns = [PAID, FEE, REMARK, GOODS, AGE, ALONE]
     rows = []
     for name, values in FEES.items():
         target = Target(street.community.path, place_id=street.community.pk, typed_name=name, typed_door="6幢102")
         if person := street.people.get(name):
             target = Target(person.place_path, person_id=person.pk)
-        rows.append(RowChange(target, list(map(CellChange, questions, values))))
+        rows.append(RowChange(target, list(map(CellChange, columns, values))))
 
-    url = create_table(street, "医保催缴", "people", questions, rows)
+    url = create_table(street, "医保催缴", "people", columns, rows)
     for name, value in (("高立群", "no"), ("程嘉敏", "不愿回答")):
-        write_cell(street, get_stop(name), ALONE, value)
+        write_cell(street, get_row(name), ALONE, value)
     return url
 
 
 @pytest.fixture
 def loans(street: NewStreet) -> str:
     """The address of three free rows, which name the two residents called 王建国."""
-    questions = [
-        RoundQuestion(key="day", kind=DATE, label="日期"),
-        RoundQuestion(key="thing", kind=TEXT, label="物品"),
-        RoundQuestion(key="way", kind=ONE, label="出入", options=("入库", "出库")),
-        RoundQuestion(key="amount", kind=NUMBER, label="数量"),
-        RoundQuestion(key="who", kind=PERSON, label="经手人"),
+    columns = [
+        Column(key="day", kind=DATE, label="日期"),
+        Column(key="thing", kind=TEXT, label="物品"),
+        Column(key="way", kind=ONE, label="出入", options=("入库", "出库")),
+        Column(key="amount", kind=NUMBER, label="数量", has_total=True),
+        Column(key="who", kind=PERSON, label="经手人"),
     ]
     first, second = Person.objects.filter(name="王建国").order_by("pk")
     lines = [
@@ -106,9 +106,9 @@ def loans(street: NewStreet) -> str:
     ]
     rows = []
     for values, person in lines:
-        cells = [*map(CellChange, questions, values), CellChange(questions[-1], person.name, person.pk)]
+        cells = [*map(CellChange, columns, values), CellChange(columns[-1], person.name, person.pk)]
         rows.append(RowChange(Target(street.community.path, place_id=street.community.pk), cells))
-    return create_table(street, "物资出入库", "free", questions, rows)
+    return create_table(street, "物资出入库", "free", columns, rows)
 
 
 def read_texts(page: Page, path: str) -> list[str]:
@@ -120,7 +120,9 @@ def read_names(table: Page) -> str:
 
 
 def read_counts(table: Page) -> list[str]:
-    return read_texts(table, './/nav[@data-refreshed="counts"]//li')
+    """Return each group with its number of rows, which stands below its sum if it has one."""
+    counts = read_texts(table, './/nav[@data-refreshed="counts"]//li')
+    return [re.sub(r" \S+ (\d+) 人$", r" \1", count) for count in counts]
 
 
 @pytest.mark.both_databases
@@ -150,14 +152,14 @@ def test_counts_toggle_and_obey_the_other_filters(street: NewStreet, fees: str) 
         table = street.open(fees)
     all_counts = ["已缴费 1", "未缴费 2", "承诺缴费 1", "不愿回答 1", "未填写 1"]
     assert read_counts(table) == all_counts
-    assert read_texts(table, './/li[@data-tone="gold"]') == ["未缴费 2", "承诺缴费 1", "未填写 1"]
-    assert read_texts(table, ".//nav//li[not(a)]") == ["不愿回答 1"]
-    assert "已完成 2 未完成 4 未匹配 1" in table.text
+    assert read_texts(table, ".//nav//li[not(a)]") == ["不愿回答 0.00 1 人"]
+    assert "未匹配 1" in table.text
+    assert "完成" not in table.text
 
-    unpaid = table.follow("未缴费 2").follow("承诺缴费 1")
+    unpaid = table.follow("未缴费 1,000.50 2 人").follow("承诺缴费 -20.00 1 人")
     assert read_counts(unpaid) == all_counts
     assert read_texts(unpaid, ".//tfoot") == ["合计 980.50"]
-    assert read_names(unpaid.follow("未缴费 2")) == "段建军"
+    assert read_names(unpaid.follow("未缴费 1,000.50 2 人")) == "段建军"
     assert read_counts(unpaid.follow("物品")) == ["米 1", "玉米 1", "油 0", "未填写 1"]
     assert read_counts(table.follow("独居")) == ["是 1", "否 1", "不愿回答 1", "未填写 3"]
 
@@ -166,17 +168,17 @@ def test_the_actions_take_the_ticked_rows_else_the_filtered(street: NewStreet, f
     unpaid = street.open(f"{fees}?is.paid=未缴费&is.paid=承诺缴费", "worker")
 
     paper = press_table_action(unpaid, "打印")
-    assert read_texts(paper, ".//thead") == ["姓名 门牌 缴费情况 应缴金额 备注 物品 年龄 签名"]
-    assert read_texts(paper, ".//tbody/tr")[2:] == ["柯小满 6幢102 未缴费 0.00", "合计 980.50"]
+    assert read_texts(paper, ".//thead")[0] == "序号 姓名 门牌 缴费情况 应缴金额 备注 物品 年龄"
+    assert read_texts(paper, ".//tbody/tr")[2:4] == ["3 柯小满 6幢102 未缴费 0.00", "合计（3 人） 980.50"]
     assert "独居" not in paper.text
-    assert "医保催缴" not in paper.text
-    assert "6幢102 柯小满 缴费情况 □ 已缴费" in paper.follow("打印上门单").text
+    assert "医保催缴" not in paper.open("?do=print&parts=row_name&parts=sheet_signature").text
 
-    walk = press_table_action(unpaid, "上门", "段建军")
-    assert read_texts(walk, './/ul[@class="walk"]/li/a/b') == ["103"]
+    press_table_action(unpaid, "分派", "段建军").submit()
+    assert read_texts(unpaid.open("/desk/rounds/doors/"), './/ul[@class="walk"]/li/a/b') == ["103"]
 
-    press_table_action(unpaid, "再催一轮").submit()
-    assert [stop.title for stop in Stop.objects.exclude(hand_out=None).order_by("pk")] == ["贺敏", "段建军", "柯小满"]
+    handed_out = press_table_action(unpaid, "分派").submit()
+    assert [row.title for row in Row.objects.exclude(hand_out=None).order_by("pk")] == ["贺敏", "段建军", "柯小满"]
+    assert "6幢102 柯小满 缴费情况 □ 已缴费" in handed_out.follow("打印上门单").text
 
 
 def test_an_export_has_the_visible_columns_with_numbers_as_numbers(street: NewStreet, fees: str) -> None:
@@ -185,12 +187,12 @@ def test_an_export_has_the_visible_columns_with_numbers_as_numbers(street: NewSt
     download = press_table_action(table, "导出", "高立群", "程嘉敏")
 
     sheet = load_workbook(io.BytesIO(download.content)).worksheets[0]
-    assert list(sheet.iter_rows(max_col=6, values_only=True)) == [
+    assert list(sheet.iter_rows(min_row=4, max_row=6, min_col=2, max_col=7, values_only=True)) == [
         ("姓名", "门牌", "缴费情况", "应缴金额", "备注", "年龄"),
         ("高立群", "3幢101", "已缴费", 400, "=1+1", 76),
         ("程嘉敏", "3幢201", None, None, None, 76),
     ]
-    assert sheet["E2"].data_type == "s"
+    assert sheet["F5"].data_type == "s"
     assert "米、油" in table.follow("显示隐藏的列").submit().text
 
 
@@ -210,10 +212,10 @@ def test_free_rows_are_cards_by_date_and_log_whom_they_name(street: NewStreet, l
 
     quilts = street.open(f"{loans}?is.thing=棉被")
     assert read_texts(quilts, './/*[@class="row-cards"]/*') == [
-        "12月25日 星期五",
-        "棉被 出库 经手人 王建国 数量 -3",
         "11月30日 星期一",
         "棉被 入库 经手人 王建国 数量 10",
+        "12月25日 星期五",
+        "棉被 出库 经手人 王建国 数量 -3",
         "数量 合计 7",
     ]
     assert set(looked_at.all()) == {first.uuid}
@@ -226,12 +228,12 @@ def test_free_rows_are_cards_by_date_and_log_whom_they_name(street: NewStreet, l
 
 @pytest.mark.both_databases
 def test_a_home_is_found_by_its_residents_and_by_its_use(street: NewStreet) -> None:
-    use = RoundQuestion(key="use", kind=TEXT, label="房屋使用", fact="door_use")
+    use = Column(key="use", kind=TEXT, label="房屋使用", fact="door_use")
     doors = [street.people[name].place for name in ("高立群", "贺敏")]
     url = create_table(
         street, "房屋核对", "doors", [use], [RowChange(Target(door.path, place_id=door.pk), []) for door in doors]
     )
-    write_cell(street, Stop.objects.get(place=doors[1]), use, "let")
+    write_cell(street, Row.objects.get(place=doors[1]), use, "let")
 
     assert read_names(street.open(f"{url}?q=立群&sort=by_row_name")) == "3幢101"
     assert read_names(street.open(f"{url}?q=出租&by=use")) == "3幢102"
@@ -244,22 +246,22 @@ def test_the_office_sees_a_series_joined_and_a_worker_only_her_part(
     add_neighbouring_community(street)
     add_person(name="白露", place=street.street.children.get(code="YX"), by=SYSTEM, now=now)
     targets = TargetList("people", list_person_targets(Person.objects.filter(name__in=["高立群", "贺敏", "白露"])))
-    terms = RoundTerms(title="医保催缴", purpose="提醒缴费", questions=[PAID, FEE])
-    ours, theirs = create_rounds(kind="table", terms=terms, targets=targets, by=SYSTEM, now=now)
+    terms = TableTerms(title="医保催缴", purpose="提醒缴费", columns=[PAID, FEE], hand_out=HandOutTerms("call", None))
+    ours, theirs = create_tables(kind="table", terms=terms, targets=targets, by=SYSTEM, now=now)
     for name, value in (("贺敏", "未缴费"), ("白露", "已缴费")):
-        set_answer(stop=get_stop(name), question=PAID, value=value, by=SYSTEM, now=now)
-    Round.objects.filter(pk=theirs.pk).update(stored_questions=dump_questions([PAID, replace(FEE, label="补贴")]))
+        set_answer(row=get_row(name), column=PAID, value=value, by=SYSTEM, now=now)
+    Table.objects.filter(pk=theirs.pk).update(stored_columns=dump_columns([PAID, replace(FEE, label="补贴")]))
 
     joined = street.open(f"/desk/rounds/{ours.uuid}/", "office").follow("各社区汇总")
 
     assert read_names(joined) == "高立群 贺敏 白露"
     assert read_texts(joined, './/*[@aria-label="各社区汇总"]//tr') == [
         "社区 已完成 已缴费 未缴费 承诺缴费 未填写",
-        "桂花社区 0 / 2 0 1 0 1",
+        "桂花社区 1 / 2 0 1 0 1",
         "银杏社区 1 / 1 1 0 0 0",
     ]
     assert "应缴金额" not in joined.text  # the same key means something else in the other table
     assert read_names(street.open(joined.url, "worker")) == "高立群 贺敏"
 
     monkeypatch.setattr("mulin.apps.rounds.queries.cells.MOST_COMPUTED_ROWS", 2)
-    assert "汇总超过 2 行时" in joined.follow("经办人").text
+    assert "汇总超过 2 行时" in joined.follow("分派给").text

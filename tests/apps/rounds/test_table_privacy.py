@@ -13,12 +13,12 @@ from django.utils import timezone
 from mulin.apps.rounds.actions.answers import AnswerInput
 from mulin.apps.rounds.actions.columns import ColumnChange, add_column, update_column
 from mulin.apps.rounds.actions.imports import import_table
-from mulin.apps.rounds.actions.rounds import RoundTerms, set_round_closed
 from mulin.apps.rounds.actions.row_editing import add_row
-from mulin.apps.rounds.models import Answer, Round
+from mulin.apps.rounds.actions.tables import TableTerms, set_table_closed
+from mulin.apps.rounds.models import Answer, Table
 from mulin.apps.rounds.queries.import_plan import CellChange, RowChange
 from mulin.apps.rounds.queries.targets import Target
-from mulin.apps.rounds.rules.questions import RoundQuestion, dump_questions
+from mulin.apps.rounds.rules.columns import Column, dump_columns
 from mulin.core.access.models import Look
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person, create_data_request
@@ -32,7 +32,7 @@ from tests.new_street import NewStreet, street
 
 __all__ = ["street"]
 
-GROUP = RoundQuestion("group", "text", "民族", optional=True)
+GROUP = Column("group", "text", "民族")
 
 
 def build_target(person: Person) -> Target:
@@ -40,10 +40,10 @@ def build_target(person: Person) -> Target:
 
 
 @pytest.fixture
-def table(street: NewStreet) -> Round:
+def table(street: NewStreet) -> Table:
     groups = {"贺敏": "回族", "段建军": "汉族", "高立群": ""}
     rows = [RowChange(build_target(street.people[name]), [CellChange(GROUP, group)]) for name, group in groups.items()]
-    terms = RoundTerms(title="补贴申报", purpose="申报", questions=[GROUP], due_on=date(2027, 6, 30), keep_months=3)
+    terms = TableTerms(title="补贴申报", purpose="申报", columns=[GROUP], keep_months=3)
     return import_table(
         community_path=street.community.path,
         target_kind="people",
@@ -56,8 +56,8 @@ def table(street: NewStreet) -> Round:
 
 @pytest.mark.both_databases
 @pytest.mark.parametrize("fact", ["", "ethnicity"])
-def test_an_ethnic_group_is_shown_but_picks_nobody(street: NewStreet, table: Round, fact: str) -> None:
-    Round.objects.update(stored_questions=dump_questions([RoundQuestion("group", "text", "民族", fact=fact)]))
+def test_an_ethnic_group_is_shown_but_picks_nobody(street: NewStreet, table: Table, fact: str) -> None:
+    Table.objects.update(stored_columns=dump_columns([Column("group", "text", "民族", fact=fact)]))
     for name, group in (("贺敏", "回族"), ("段建军", "汉族")):
         Person.objects.filter(name=name).update(ethnicity=group)
 
@@ -69,44 +69,45 @@ def test_an_ethnic_group_is_shown_but_picks_nobody(street: NewStreet, table: Rou
         assert "回族" not in page.open(query).text
 
 
-def test_a_count_of_one_resident_is_logged(street: NewStreet, table: Round) -> None:
+def test_a_count_of_one_resident_is_logged(street: NewStreet, table: Table) -> None:
     look_count = Look.objects.count()
     street.open(f"/desk/rounds/{table.uuid}/?column=group&q=贺敏")
     assert Look.objects.count() == look_count + 1
 
 
-def test_ending_a_table_early_deletes_nothing_sooner(table: Round) -> None:
-    for keep_until in (date(2027, 9, 30), None):  # a round of an earlier version has none
-        Round.objects.update(keep_until=keep_until, closed_at=None)
-        set_round_closed(round_=table, closed=True, by=SYSTEM, now=timezone.now())
-        assert Round.objects.get().keep_until == keep_until
+def test_ending_a_table_early_deletes_nothing_sooner(table: Table) -> None:
+    table.hand_outs.create(way="visit", due_on=date(2027, 6, 30), made_at=table.made_at)
+    for keep_until in (date(2027, 9, 30), None):  # a table of an earlier version has none
+        Table.objects.update(keep_until=keep_until, closed_at=None)
+        set_table_closed(table=table, closed=True, by=SYSTEM, now=timezone.now())
+        assert Table.objects.get().keep_until == keep_until
 
 
-def test_a_line_with_her_name_is_hers_only_at_her_door(street: NewStreet, table: Round) -> None:
+def test_a_line_with_her_name_is_hers_only_at_her_door(street: NewStreet, table: Table) -> None:
     for door in ("3-101", "住女儿家", "", "3-202"):
-        table.stops.create(place=street.community, typed_name="陆文华", typed_door=door)
+        table.rows.create(place=street.community, typed_name="陆文华", typed_door=door)
 
     copy = str(collect_personal_data(street.people["陆文华"]))
     assert ("3-101" in copy, "3-202" in copy, copy.count("补贴申报")) == (False, True, 1)
 
 
-@pytest.mark.parametrize("tick", ["urgent", "reported", "unfinished", "receipts"])
-def test_a_tick_and_an_ethnic_group_never_share_a_column(table: Round, tick: str) -> None:
+@pytest.mark.parametrize("tick", ["urgent", "reported"])
+def test_a_tick_and_an_ethnic_group_never_share_a_column(table: Table, tick: str) -> None:
     ticks: dict[str, Any] = {tick: ("其他",)}
-    ticked = RoundQuestion("sort", "one", "类别", ("汉", "其他"), optional=True, **ticks)
-    add_column(round_=table, change=ColumnChange(ticked), **act_now())
+    ticked = Column("sort", "one", "类别", ("汉", "其他"), **ticks)
+    add_column(table=table, change=ColumnChange(ticked), **act_now())
 
     ticked_later = replace(GROUP, kind="one", options=("汉族", "回族", "其他"), **ticks)
     for column in (ticked_later, replace(ticked, label="所属民族"), replace(ticked, options=("汉族", "其他"))):
         with pytest.raises(Refusal, match="不得按民族筛选"):
-            update_column(round_=table, change=ColumnChange(column), **act_now())
+            update_column(table=table, change=ColumnChange(column), **act_now())
 
 
 @pytest.fixture
-def gifts(street: NewStreet) -> Round:
+def gifts(street: NewStreet) -> Table:
     """A table that names 王建国 as text: in two unmatched lines, a deleted one, and the cells of 贺敏's row."""
-    remark = RoundQuestion("remark", "text", "备注", optional=True)
-    helpers = RoundQuestion("helpers", "person", "经手人", optional=True)
+    remark = Column("remark", "text", "备注")
+    helpers = Column("helpers", "person", "经手人")
     line = Target("BG/GH/", place_id=street.community.pk, typed_name="王建国")
     rows = [RowChange(line, [CellChange(remark, gift)]) for gift in ("大米", "面粉", "棉被")]
     cells = [CellChange(remark, "王建国代领"), CellChange(helpers, "王建国、陆文华")]
@@ -114,9 +115,9 @@ def gifts(street: NewStreet) -> Round:
     namesake = Person.objects.get(name="王建国", place__code="401")
     rows.append(RowChange(build_target(namesake), [CellChange(remark, "王建国自取")]))
 
-    terms = RoundTerms(title="春节慰问", purpose="发放", questions=[remark, helpers], due_on=None)
+    terms = TableTerms(title="春节慰问", purpose="发放", columns=[remark, helpers])
     table = import_table(community_path="BG/GH/", target_kind="people", terms=terms, rows=rows, **act_now())
-    table.stops.filter(cells__value="棉被").update(deleted_at=timezone.now())
+    table.rows.filter(cells__value="棉被").update(deleted_at=timezone.now())
     return table
 
 
@@ -130,7 +131,7 @@ def list_boxes(page: Page, *texts: str) -> list[str]:
 
 
 @pytest.mark.both_databases
-def test_a_copy_has_the_texts_that_the_worker_says_are_hers(street: NewStreet, gifts: Round) -> None:
+def test_a_copy_has_the_texts_that_the_worker_says_are_hers(street: NewStreet, gifts: Table) -> None:
     page = open_request(street, "copy", "give", "worker")
     assert "自取" not in page.text
 
@@ -146,7 +147,7 @@ def test_a_copy_has_the_texts_that_the_worker_says_are_hers(street: NewStreet, g
 
 
 @pytest.mark.both_databases
-def test_an_erasure_takes_the_texts_that_the_worker_says_are_hers(street: NewStreet, gifts: Round) -> None:
+def test_an_erasure_takes_the_texts_that_the_worker_says_are_hers(street: NewStreet, gifts: Table) -> None:
     page = open_request(street, "erasure", "erase", "secretary")
     page.submit(heard="on", chosen=list_boxes(page, "大米", "棉被", "经手人"))
 
@@ -156,14 +157,14 @@ def test_an_erasure_takes_the_texts_that_the_worker_says_are_hers(street: NewStr
         "（已删除）、陆文华",
         "王建国自取",
     }
-    assert gifts.stops.count() == 3
+    assert gifts.rows.count() == 3
 
 
-def test_an_erasure_spares_a_longer_name_and_the_reply_of_a_namesake(street: NewStreet, gifts: Round) -> None:
+def test_an_erasure_spares_a_longer_name_and_the_reply_of_a_namesake(street: NewStreet, gifts: Table) -> None:
     resident = street.people["王建国"]
     relative = add_person(name="王建国安", place=resident.place, birth_year=1980, **act_now())
     answers = {"remark": AnswerInput("王建国替王建国安领")}
-    add_row(round_=gifts, target=build_target(relative), answers=answers, **act_now())
+    add_row(table=gifts, target=build_target(relative), answers=answers, **act_now())
     for door in ("3-401", "3-402"):
         gifts.replies.create(name="王建国", door=door, received_at=timezone.now())
 

@@ -1,4 +1,4 @@
-"""Answers that are typed late, and rounds that are repeated after their places have changed.
+"""Answers that are typed late, and tables that are repeated after their places have changed.
 
 In `street` it is 28 December 2026. 高立群 lives at 3幢101, 贺敏 at 102, 段建军 at 103, 程嘉敏 at 201 and 陆文华 at 202.
 """
@@ -16,7 +16,7 @@ from django.urls import reverse
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
-from mulin.apps.rounds.models import Attempt, Round, Stop
+from mulin.apps.rounds.models import Attempt, Row, Table
 from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import move_person
@@ -29,8 +29,8 @@ from tests.new_street import NOW, NewStreet, list_verify_findings, street
 from tests.roll_pages import add_neighbouring_community, get_person
 from tests.round_pages import (
     answer_door,
-    get_stop,
-    open_stop_door,
+    get_row,
+    open_row_door,
     press_row_button,
     read_table,
     start_round,
@@ -42,10 +42,10 @@ VISIT_DAY = date(2026, 12, 28)
 JANUARY = date(2027, 1, 5)
 
 
-def send_from_phone(street: NewStreet, stop: Stop, waited: timedelta, answers: dict[str, str]) -> str:
+def send_from_phone(street: NewStreet, row: Row, waited: timedelta, answers: dict[str, str]) -> str:
     """Send a door's answers that have waited on the worker's phone, by its own clock; return the remarks."""
     client = street.open("/desk/", "worker").client
-    fields = {"stop": stop.uuid.hex} | {f"{stop.uuid.hex}-{key}": value for key, value in answers.items()}
+    fields = {"stop": row.uuid.hex} | {f"{row.uuid.hex}-{key}": value for key, value in answers.items()}
     envelope = {
         "owner": client.get(reverse("rounds:who")).json()["owner"],
         "uuid": uuid4(),
@@ -66,7 +66,7 @@ def test_answers_typed_five_weeks_late_give_the_same_figures(
     check_url = start_round(street, "check", "高立群", "贺敏", "段建军", "程嘉敏").url
     start_round(street, "inspection", "陆文华")
     start_round(street, "handout", targets="homes")
-    handouts = {name: Stop.objects.get(place=get_person(name).place) for name in ("段建军", "陆文华")}
+    handouts = {name: Row.objects.get(place=get_person(name).place) for name in ("段建军", "陆文华")}
 
     def type_december() -> None:
         table = street.open(f"{check_url}?day={VISIT_DAY}", "worker")
@@ -77,9 +77,9 @@ def test_answers_typed_five_weeks_late_give_the_same_figures(
         type_cell(table, "段建军", "alone", "no", was="yes")
         press_row_button(table, "程嘉敏", "无变化")
 
-        answer_door(open_stop_door(street, "陆文华", kind="inspection"), {"燃气": "有隐患"}, day=str(VISIT_DAY))
-        for stop in handouts.values():
-            send_from_phone(street, stop, timezone.now() - NOW, {"received": "已领取", "answered-by": "met"})
+        answer_door(open_row_door(street, "陆文华", kind="inspection"), {"燃气": "有隐患"}, day=str(VISIT_DAY))
+        for row in handouts.values():
+            send_from_phone(street, row, timezone.now() - NOW, {"received": "已领取", "answered-by": "met"})
 
     if not is_typed_late:
         type_december()
@@ -96,8 +96,8 @@ def test_answers_typed_five_weeks_late_give_the_same_figures(
     if is_typed_late:
         type_december()
 
-    assert "已完成 4 未完成 0" in street.open(check_url, "worker").text
-    assert "已完成 4 未完成 0" in street.open(f"{check_url}?day=2026-12-28", "worker").text
+    assert "完成 4 / 4" in street.open(check_url, "worker").text
+    assert "完成 4 / 4" in street.open(f"{check_url}?day=2026-12-28", "worker").text
     summary = street.open("/desk/worklog/summary/?period=last_year&place=BG/GH/", "office")
     assert set(re.findall(r"入户走访\d+户次", summary.text)) == {"入户走访3户次"}
     assert sorted(ContactRecord.objects.values_list("person__name", "place__code", "channel", "at__date")) == [
@@ -129,31 +129,31 @@ def test_two_old_sheets_are_typed_in_turn_without_a_conflict(
     assert Mark.objects.values_list("starts_on", "ends_on").get() == (VISIT_DAY, date(2027, 1, 4))
 
 
-def test_a_phones_clock_never_dates_a_visit_before_its_round(street: NewStreet) -> None:
+def test_a_phones_clock_never_dates_a_visit_before_its_table(street: NewStreet) -> None:
     start_round(street, "welfare", "高立群", "贺敏")
 
     remarks = [
-        send_from_phone(street, get_stop("高立群"), timedelta(minutes=40), {"well": "还好"}),
-        send_from_phone(street, get_stop("贺敏"), -timedelta(days=9000), {"well": "还好"}),
+        send_from_phone(street, get_row("高立群"), timedelta(minutes=40), {"well": "还好"}),
+        send_from_phone(street, get_row("贺敏"), -timedelta(days=9000), {"well": "还好"}),
     ]
 
     assert remarks == ["", "手机时间有误，已按上传时间登记。"]
-    assert Attempt.objects.filter(at__gte=Round.objects.get().made_at).count() == 2
+    assert Attempt.objects.filter(at__gte=Table.objects.get().made_at).count() == 2
 
 
-def test_a_repeated_round_follows_its_places(street: NewStreet) -> None:
+def test_a_repeated_table_follows_its_places(street: NewStreet) -> None:
     building = get_person("高立群").place.parent
     by_area = start_round(street, "welfare", targets="people", areas=[building.path])
-    residents = set(Stop.objects.values_list("person", flat=True))
+    residents = set(Row.objects.values_list("person", flat=True))
     by_hand = start_round(street, "welfare", "高立群")
-    Round.objects.update(closed_at=timezone.now())
+    Table.objects.update(closed_at=timezone.now())
     other = add_neighbouring_community(street)
     today = {"on": VISIT_DAY, "by": SYSTEM, "now": timezone.now()}
 
-    def repeat(table: Page) -> tuple[str, set[int]]:
-        street.open(table.url, "office").follow("复制为新表").submit()
-        round_ = Round.objects.latest("pk")
-        return round_.place_path, set(round_.stops.values_list("person", flat=True))
+    def repeat(page: Page) -> tuple[str, set[int]]:
+        street.open(page.url, "office").follow("复制为新表").submit()
+        table = Table.objects.latest("pk")
+        return table.place_path, set(table.rows.values_list("person", flat=True))
 
     move = move_place(place=building, to=other, **today)
     assert repeat(by_area) == (other.path, residents)

@@ -1,4 +1,4 @@
-"""Taking an answer back restores all that it changed, in the round and in the roll, or says what it could not."""
+"""Taking an answer back restores all that it changed, in the table and in the roll, or says what it could not."""
 
 from __future__ import annotations
 
@@ -6,23 +6,23 @@ from datetime import date
 from importlib import import_module
 
 import pytest
-from django.apps import apps
 from django.db import connection
 from django.utils import timezone
 
 from mulin.apps.rounds.actions.roll_updates import RollField
 from mulin.apps.rounds.models import Answer, Attempt
-from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.rules.columns import Column
 from mulin.apps.rounds.sealing import open_value, seal_value
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions.marks import add_resident_mark, set_resident_column
 from mulin.core.people.facts import get_facts
 from mulin.core.people.models import Change, ContactRecord, IdentityNumber, Mark, Person
+from tests.apps.rounds.former_names import build_former_apps
 from tests.browsing import Page
 from tests.new_street import NewStreet, street
 from tests.roll_pages import get_person, read_columns
-from tests.round_pages import answer_door, get_stop, open_stop_door, start_round, type_cell
+from tests.round_pages import answer_door, get_row, open_row_door, start_round, type_cell
 
 __all__ = ["street"]
 SON = {"contact": "高小军", "contact_phone": "13900000001"}
@@ -30,7 +30,7 @@ SON = {"contact": "高小军", "contact_phone": "13900000001"}
 
 @pytest.fixture
 def table(street: NewStreet) -> Page:
-    """The table of a round that checks the record of 高立群, whose son is his emergency contact."""
+    """The table of a table that checks the record of 高立群, whose son is his emergency contact."""
     set_column("contact", "高小军 13900000001")
     return start_round(street, "check", "高立群")
 
@@ -40,7 +40,7 @@ def set_column(kind: str, value: str) -> None:
 
 
 def withdraw_visit(street: NewStreet, role: str = "worker") -> Page:
-    door = open_stop_door(street, "高立群", role)
+    door = open_row_door(street, "高立群", role)
     return Page(door.client, door.url, {"withdraw": str(Attempt.objects.get().uuid)})
 
 
@@ -49,7 +49,7 @@ def undo_cell(table: Page, column: str, earlier: str, result: dict[str, str]) ->
 
 
 def test_an_answer_withdrawn_at_the_door_gives_the_contacts_number_back(street: NewStreet, table: Page) -> None:
-    answer_door(open_stop_door(street, "高立群"), {"紧急联系人": "王芳 13700000003"})
+    answer_door(open_row_door(street, "高立群"), {"紧急联系人": "王芳 13700000003"})
     assert read_columns("高立群") == {"contact": "王芳", "contact_phone": "13700000003"}
 
     page = withdraw_visit(street)
@@ -61,7 +61,7 @@ def test_an_answer_withdrawn_at_the_door_gives_the_contacts_number_back(street: 
 
 
 def test_a_withdrawal_that_cannot_restore_the_roll_claims_no_success(street: NewStreet, table: Page) -> None:
-    answer_door(open_stop_door(street, "高立群"), {"紧急联系人": "王芳 13700000003"})
+    answer_door(open_row_door(street, "高立群"), {"紧急联系人": "王芳 13700000003"})
     set_column("contact_phone", "13600000006")
 
     page = withdraw_visit(street)
@@ -82,8 +82,8 @@ def test_a_withdrawal_that_cannot_restore_the_roll_claims_no_success(street: New
 def test_an_answer_from_before_the_journal_is_taken_back_with_a_warning(
     street: NewStreet, table: Page, rows: list[object], number: str
 ) -> None:
-    answer_door(open_stop_door(street, "高立群"), {"紧急联系人": "王芳 13700000003"})
-    Answer.objects.filter(question="contact").update(
+    answer_door(open_row_door(street, "高立群"), {"紧急联系人": "王芳 13700000003"})
+    Answer.objects.filter(column="contact").update(
         edit=None, sealed=seal_value(["王芳 13700000003", "高小军", "王芳", *rows])
     )
     Change.objects.all().delete()
@@ -101,9 +101,11 @@ def test_the_upgrade_links_an_answer_to_its_act_only_where_one_can_be_meant(tabl
     type_cell(table, "高立群", "contact", "李芳", was="王芳")
     Answer.objects.update(edit=None)
 
-    import_module("mulin.apps.rounds.migrations.0010_link_edits").link_edits(apps, connection.schema_editor())
+    import_module("mulin.apps.rounds.migrations.0010_link_edits").link_edits(
+        build_former_apps(), connection.schema_editor()
+    )
 
-    links = Answer.objects.order_by("pk").values_list("question", "edit__changes__field")
+    links = Answer.objects.order_by("pk").values_list("column", "edit__changes__field")
     assert list(links) == [("alone", "mark.alone"), ("contact", None), ("contact", None)]
 
 
@@ -134,8 +136,8 @@ def test_a_doors_use_and_an_identity_number_have_a_way_back(street: NewStreet, t
         ("id_number", ("990101194103020012", "")),
     ):
         Person.objects.filter(name="高立群").update(birth_year=None, birth_date=None, sex="")
-        question = RoundQuestion(key=fact_key, kind="text", label="问题", fact=fact_key)
-        roll = RollField(get_stop("高立群"), question, get_facts([fact_key])[fact_key], worker, timezone.now())
+        column = Column(key=fact_key, kind="text", label="问题", fact=fact_key)
+        roll = RollField(get_row("高立群"), column, get_facts([fact_key])[fact_key], worker, timezone.now())
         answer = Answer(at=timezone.now())
         for text in texts:
             roll.apply(answer, text)
@@ -149,8 +151,8 @@ def test_a_doors_use_and_an_identity_number_have_a_way_back(street: NewStreet, t
 def test_what_an_answer_filled_in_beside_its_fact_is_emptied_again(table: Page, fact_key: str, text: str) -> None:
     person = Person.objects.filter(name="高立群")
     person.update(birth_year=None, birth_date=None, sex="")
-    question = RoundQuestion(key=fact_key, kind="text", label="问题", fact=fact_key)
-    roll = RollField(get_stop("高立群"), question, get_facts([fact_key])[fact_key], SYSTEM, timezone.now())
+    column = Column(key=fact_key, kind="text", label="问题", fact=fact_key)
+    roll = RollField(get_row("高立群"), column, get_facts([fact_key])[fact_key], SYSTEM, timezone.now())
     answer = Answer(at=timezone.now())
     roll.apply(answer, text)
     assert person.values_list("birth_year", "birth_date").get() == (1941, date(1941, 3, 2))
@@ -183,7 +185,7 @@ def test_the_roll_is_restored_behind_a_cell_that_showed_a_refusal_to_answer(tabl
 
 def test_an_overwritten_answer_comes_back_with_its_note(street: NewStreet) -> None:
     table = start_round(street, "welfare", "高立群")
-    answer_door(open_stop_door(street, "高立群"), {"身体还好": "不舒服"})
+    answer_door(open_row_door(street, "高立群"), {"身体还好": "不舒服"})
     Answer.objects.update(note="头晕两天了")
     result = type_cell(table, "高立群", "well", "还好", was="不舒服")
 
@@ -208,7 +210,7 @@ def test_an_emptied_row_comes_back_with_the_day_of_its_visit(street: NewStreet, 
 
 def test_an_undo_does_not_bring_back_a_visit_that_was_withdrawn_since(street: NewStreet) -> None:
     table = start_round(street, "welfare", "高立群")
-    answer_door(open_stop_door(street, "高立群"), {"身体还好": "还好"})
+    answer_door(open_row_door(street, "高立群"), {"身体还好": "还好"})
     result = type_cell(table, "高立群", "well", "", was="还好")
     withdraw_visit(street, "colleague")
 
@@ -229,7 +231,7 @@ def test_the_undo_of_a_bulk_edit_says_that_its_report_stays(street: NewStreet) -
 
 
 def test_taking_back_a_row_without_a_result_says_so(table: Page) -> None:
-    url = f"{table.url.partition('?')[0]}?stop={get_stop('高立群').uuid}&outcome="
+    url = f"{table.url.partition('?')[0]}?stop={get_row('高立群').uuid}&outcome="
 
     response = table.client.post(url, follow=True)
 
@@ -247,7 +249,7 @@ def test_a_bulk_edit_that_is_sent_twice_is_made_once(street: NewStreet) -> None:
 def test_a_row_of_a_closed_table_has_no_button_to_delete_it(table: Page) -> None:
     table.follow("结束本表").submit()
 
-    page = table.open(f"row/?row={get_stop('高立群').uuid}&do=delete")
+    page = table.open(f"row/?row={get_row('高立群').uuid}&do=delete")
 
     assert "本表已结束" in page.text
     assert not page.main.xpath('.//button[normalize-space()="删除此行"]')

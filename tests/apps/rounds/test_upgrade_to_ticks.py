@@ -1,4 +1,4 @@
-"""The options of earlier rounds get ticks for what their words used to set off."""
+"""The options of earlier tables get ticks for what their words used to set off."""
 
 from __future__ import annotations
 
@@ -6,10 +6,10 @@ import json
 from importlib import import_module
 
 import pytest
-from django.apps import apps
 from django.db import connection
 
-from mulin.apps.rounds.models import Answer, Round
+from mulin.apps.rounds.models import Answer, Table
+from tests.apps.rounds.former_names import build_former_apps
 from tests.new_street import NOW
 
 migration = import_module("mulin.apps.rounds.migrations.0012_fill_tables")
@@ -78,15 +78,16 @@ def test_what_is_not_denied_has_its_consequence(option: str, consequence: str) -
 
 @pytest.mark.django_db
 @pytest.mark.both_databases
-def test_an_earlier_round_gets_its_ticks_cells_and_way() -> None:
-    questions = [
+def test_an_earlier_table_gets_its_ticks_cells_and_way() -> None:
+    columns = [
         {"key": "state", "kind": "many", "label": "情况", "options": ["无隐患", "有隐患", "需要帮助", "燃气泄漏"]},
         {"key": "rice", "kind": "one", "label": "大米", "options": ["已领取", "不需要"]},
         {"key": "count", "kind": "number", "label": "数量", "options": []},
     ]
-    Round.objects.create(kind="welfare", made_at=NOW)
-    stop = Round.objects.create(kind="call", made_at=NOW, stored_questions=json.dumps(questions)).stops.create()
-    attempt = stop.attempts.create(visit=stop.uuid, at=NOW, outcome="reached")
+    former_apps = build_former_apps()
+    Table.objects.create(kind="welfare", made_at=NOW)
+    row = Table.objects.create(kind="call", made_at=NOW, stored_columns=json.dumps(columns)).rows.create()
+    attempt = row.attempts.create(visit=row.uuid, at=NOW, outcome="reached")
     for key, value in (
         ("state", "有隐患、需要帮助"),
         ("rice", "已领取"),
@@ -94,14 +95,17 @@ def test_an_earlier_round_gets_its_ticks_cells_and_way() -> None:
         ("count", "2"),
         ("count", "3"),
     ):
-        attempt.answers.create(question=key, value=value, at=NOW)
-    attempt.answers.create(question="count", value="很多", at=NOW, state="refused")
-    attempt.answers.create(question="count", value="9", at=NOW, replaced=True)
+        attempt.answers.create(column=key, value=value, at=NOW)
+    attempt.answers.create(column="count", value="很多", at=NOW, state="refused")
+    attempt.answers.create(column="count", value="9", at=NOW, replaced=True)
 
-    migration.fill_tables(apps, connection.schema_editor())
+    migration.fill_tables(former_apps, connection.schema_editor())
 
-    assert list(Round.objects.order_by("pk").values_list("way", "checks_safety")) == [("visit", True), ("call", False)]
-    state, rice, _count = Round.objects.get(kind="call").questions
-    assert (state.urgent, state.reported, rice.receipts) == (("需要帮助",), ("有隐患", "燃气泄漏"), ("已领取",))
-    cells = Answer.objects.filter(shown_in=stop).order_by("pk").values_list("value", "number", "calls_for_help")
+    former_tables = former_apps.get_model("rounds", "Round").objects
+    assert list(former_tables.order_by("pk").values_list("way", "checks_safety")) == [("visit", True), ("call", False)]
+    table = Table.objects.get(kind="call")
+    state = table.columns[0]
+    receipts = json.loads(table.stored_columns)[1]["receipts"]
+    assert (state.urgent, state.reported, receipts) == (("需要帮助",), ("有隐患", "燃气泄漏"), ["已领取"])
+    cells = Answer.objects.filter(shown_in=row).order_by("pk").values_list("value", "number", "calls_for_help")
     assert list(cells) == [("有隐患、需要帮助", None, True), ("已领取", None, False), ("3", 30_000, False)]

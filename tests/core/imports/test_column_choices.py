@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 from django.utils import timezone
 
-from mulin.apps.rounds.models import Answer, Round
+from mulin.apps.rounds.models import Answer, Table
 from mulin.core.gate import Grant
 from mulin.core.imports.choice_memory import ChoiceMemory
 from mulin.core.imports.desk import preview as preview_module
@@ -202,7 +202,7 @@ PAID = {"交了没": "缴费情况（登记表“医保催缴”，2026）"}
 def test_a_column_goes_into_a_table_and_is_taken_back(street, monkeypatch, tmp_path, settings, max_inline_rows):
     monkeypatch.setattr(preview_module, "MAX_INLINE_ROWS", max_inline_rows)
     table = create_table(selection="")
-    type_payment(table.stops.get(person__name="贺敏"), "未缴费")
+    type_payment(table.rows.get(person__name="贺敏"), "未缴费")
     page = choose(preview_list(street, "姓名,门牌,交了没\n贺敏,3-102,交了\n甄一心,3-901,未缴费\n"), PAID)
     result = finish_import(choose(page, {"交了": "已缴费"}))
     assert read_cells() == {"贺敏": "已缴费", "甄一心": "未缴费"}
@@ -222,16 +222,16 @@ def test_a_column_goes_into_a_table_and_is_taken_back(street, monkeypatch, tmp_p
 def test_a_household_has_one_cell(street, selection):
     import_list(street, "姓名,门牌,独居\n贺敏,3-102,是\n")
     table = create_table("households", selection)
-    row_count = table.stops.count()
+    row_count = table.rows.count()
     text = "姓名,门牌,交了没\n甄一心,3-901,已缴费\n禹二喜,3-901,已缴费\n蓝远行,3-901,未缴费\n"
     page = choose(preview_list(street, text), PAID)
     assert "与同户前面的行不一致" in page.text
 
     result = finish_import(page)
-    assert (list(read_cells().values()), table.stops.count()) == (["已缴费"], row_count + 1)
+    assert (list(read_cells().values()), table.rows.count()) == (["已缴费"], row_count + 1)
 
     undo_import(result)
-    assert (read_cells(), table.stops.count(), Import.objects.latest("pk").state) == ({}, row_count, "undone")
+    assert (read_cells(), table.rows.count(), Import.objects.latest("pk").state) == ({}, row_count, "undone")
 
 
 def test_only_running_tables_of_her_own_community_are_offered(street):
@@ -239,7 +239,7 @@ def test_only_running_tables_of_her_own_community_are_offered(street):
     neighbour = replace(KEEPER, grants=(Grant("people.edit"), Grant("care.work", "BG/YX/")))
     assert (len(open_table_columns("", KEEPER)), open_table_columns("", neighbour)) == (1, {})
 
-    Round.objects.update(closed_at=timezone.now())
+    Table.objects.update(closed_at=timezone.now())
     assert open_table_columns("", KEEPER) == {}
 
 

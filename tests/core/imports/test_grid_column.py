@@ -92,8 +92,9 @@ def test_the_exported_list_comes_in_again_unchanged(town: Street) -> None:
     worker = sign_in_with_role("worker", town.gh)
     exported_csv = worker.get("/desk/people/?save=csv").getvalue().decode("utf-8-sig")
 
-    assert exported_csv.splitlines()[:2] == [
+    assert exported_csv.splitlines() == [
         "姓名,社区,门牌,电话,出生日期,编号,性别,网格",
+        "甲二,桂花新村社区,4幢101,,1950,,,第2网格",
         "甲一,桂花新村社区,3幢301,,1946-06-30,,女,第1网格",
     ]
 

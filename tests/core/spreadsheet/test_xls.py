@@ -108,3 +108,10 @@ def test_a_sheet_formatted_to_its_last_row_and_column_is_refused():
 
     with pytest.raises(BadTable, match="个单元格"):
         read_spreadsheet(build_xls(1, GENERAL_FORMAT, b"".join(blanks)))
+
+
+def test_whoever_wants_formulas_is_told_that_the_old_format_gives_none():
+    file = build_xls(1.5, 0)
+
+    assert "只能读到算出的数" in " ".join(read_spreadsheet(file, with_extras=True).told)
+    assert "只能读到算出的数" not in " ".join(read_spreadsheet(file).told)

@@ -331,11 +331,13 @@ def test_shared_formulas_are_expanded_and_the_calculation_chain_goes() -> None:
         ('IF(A9="",LEN(A3),0)', 18),
         ('A1="3"', False),  # a number never equals a text
         ("MOD(-1,A1)", 2),
+        ("+A1*50%", 1.5),
+        ("MIN(A1:A9,5)+MAX(A1,4)+N(A3)", 7),  # 3 + 4 + 0; text and empty cells are skipped
+        ("1/A1*A2=1", True),  # the division's last digit does not decide
         # These get no result, and are left for the spreadsheet program to compute.
         ("A1/A9", None),  # divides by zero
         ("A3>1", None),  # orders a text against a number
         ("A1^2", None),  # an operator that is not supported
-        ("A1%", None),  # likewise
         ("VLOOKUP(A1,A1:A2,1,0)", None),  # a function that is not supported
         ("B5+1", None),  # refers to itself
         ("SUM(#REF!:#REF!)", None),  # a broken reference

@@ -38,7 +38,7 @@ def test_secret_columns_stay_behind() -> None:
     secret = {
         "access.Card.pin", "access.Card.token_mac", "access.Login.password", "culture.SignUp.secret_mac",
         "election.Seat.code_mac", "election.Seat.uuid", "election.Table.salt", "notifications.Notification.link",
-        "rounds.Answer.sealed", "rounds.Round.link_code", "takedowns.Takedown.words", "voice.Dispatch.link_mac",
+        "rounds.Answer.sealed", "rounds.Table.link_code", "takedowns.Takedown.words", "voice.Dispatch.link_mac",
         "voice.UnitContact.robot_secret", "voice.UnitContact.robot_url", "voice.Voice.slip_mac",
     }  # fmt: skip
 

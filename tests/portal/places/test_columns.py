@@ -12,7 +12,7 @@ FURTHER_COLUMNS = {
     "people.Change": {"old_place", "new_place"},
     "people.Dwelling": {"door"},
     "people.Household": {"door"},
-    "rounds.Stop": {"noted_place"},
+    "rounds.Row": {"noted_place"},
     "sharing.Loan": {"from_path", "to_path"},
     "timebank.Help": {"home_path"},
     "voice.Voice": {"spot"},

@@ -10,7 +10,7 @@ import pytest
 from django.utils import timezone
 
 from mulin.apps.culture.models import Activity
-from mulin.apps.rounds.models import Round
+from mulin.apps.rounds.models import Table
 from mulin.apps.sharing.actions.cataloguing import ItemDetails, add_catalogue_item
 from mulin.apps.sharing.actions.lending import lend_copy
 from mulin.apps.sharing.actions.stations import open_lending_station
@@ -35,7 +35,7 @@ from tests.new_street import street as street  # noqa: PLC0414 - a fixture
 from tests.portal.places.test_late_entries import as_system, get_place
 from tests.portal.test_places_of_acts import ALL_WELL
 from tests.roll_pages import add_neighbouring_community, get_person
-from tests.round_pages import answer_door, open_stop_door
+from tests.round_pages import answer_door, open_row_door
 
 pytestmark = pytest.mark.both_databases
 DAY = date(2026, 12, 20)
@@ -138,15 +138,15 @@ def test_a_request_lies_where_it_was_answered(town: NewStreet) -> None:
 
 def test_running_tables_keep_their_rows_and_earlier_answers_stay_in_a_merger(town: NewStreet) -> None:
     def count_rows() -> list[int]:
-        return [table.stops.count() for table in Round.objects.order_by("pk")]
+        return [table.rows.count() for table in Table.objects.order_by("pk")]
 
     add_person(name="何莲", place=get_place("BG/YX/1/"), **as_system())
     for role, title in (("neighbour", "寒潮"), ("neighbour", "独有"), ("worker", "寒潮")):
         town.open("/desk/rounds/new/welfare/", role).submit(title=title, targets="people")
-    Round.objects.update(made_at=at_day_hour(-20))
+    Table.objects.update(made_at=at_day_hour(-20))
     for name, day in (("贺敏", 19), ("高立群", 20)):
-        answer_door(open_stop_door(town, name), ALL_WELL, day=f"2026-12-{day}")
-    open_door = open_stop_door(town, "段建军")
+        answer_door(open_row_door(town, name), ALL_WELL, day=f"2026-12-{day}")
+    open_door = open_row_door(town, "段建军")
 
     merger = merge()
     clear_community_cache()

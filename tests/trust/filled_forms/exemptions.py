@@ -75,8 +75,8 @@ EXEMPTIONS = (
         "a script hides it until its type of column, list or event is chosen",
         {Promise.STORED},
         (
-            r"rounds:(new \w+|column) (kind|required|urgent|reported|unfinished|receipts)_\w+",
-            "rounds:column fact",
+            r"rounds:(new \w+|column) (kind|urgent|reported)_\w+",
+            r"rounds:column (fact|has_formula|formula|has_total|reminder-\w+)",
             "worklog:(new|event edit) (counts_as|minutes)",
             r"rounds:(new \w+|round rule) (joined_by|condition_N|use|areas)",
         ),

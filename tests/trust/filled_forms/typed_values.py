@@ -27,6 +27,7 @@ TYPED_VALUES: dict[str, tuple[str, ...]] = {
     r"collective:.* (reserve|welfare)": ("10", "20"),
     r"collective:\w+ earlier (starts|signed)_on": ("2024-01-05", "2024-01-04"),
     r"collective:\w+ earlier ends_on": ("2025-01-04", "2025-02-04"),
+    r"collective:\w+ earlier first_due_on": ("2024-12-31", "2024-06-30"),
     r"culture:new kind": ("course",),
     r"culture:new places": ("20", "21"),
     r"diary:handover give \w+": (SECRETARY,),

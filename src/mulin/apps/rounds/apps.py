@@ -4,7 +4,7 @@ from django.apps import AppConfig
 
 
 class RoundsConfig(AppConfig):
-    """App configuration of rounds (登记表)."""
+    """App configuration of tables (登记表)."""
 
     name = "mulin.apps.rounds"
     label = "rounds"
@@ -12,21 +12,22 @@ class RoundsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the policies, tasks, history, retention and the filling of forms' gaps."""
-        from mulin.apps.rounds import history, policies, results, retention, roll_imports, tasks
+        from mulin.apps.rounds import history, policies, reminder_tasks, results, retention, roll_imports, tasks
         from mulin.apps.rounds.actions import answers, following, former_families, note_attempts
-        from mulin.apps.rounds.desk import form_rounds, note_part
-        from mulin.apps.rounds.own_items import list_own_stop_items
+        from mulin.apps.rounds.desk import form_tables, note_part
+        from mulin.apps.rounds.own_items import list_own_row_items
         from mulin.core import events
         from mulin.core.access.own_items import register_own_items
         from mulin.core.people import note_parts
 
-        register_own_items("rounds", list_own_stop_items)
+        register_own_items("rounds", list_own_row_items)
         policies.register_policies()
         results.register_results()
         tasks.register_tasks()
+        reminder_tasks.register_reminder_task()
         retention.register_renewal_task()
         history.register_history()
-        form_rounds.register_gap_filler()
+        form_tables.register_gap_filler()
         roll_imports.register_undo()
         note_parts.parts_wanted.connect(note_part.list_row_parts)
         note_parts.note_sent.connect(note_part.save_row_parts)

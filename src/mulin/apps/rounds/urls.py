@@ -11,21 +11,21 @@ from mulin.apps.rounds.desk import (
     importing,
     offline,
     replies,
-    rounds,
     row_editor,
     starting,
     table,
+    tables,
 )
 
 app_name = "rounds"
 urlpatterns = [
-    path("rounds/", views.show_own_rounds, name="own"),
+    path("rounds/", views.show_own_tables, name="own"),
     path("rounds/<uuid:uuid>/", views.reply_by_card, name="reply_by_card"),
     path("rounds/link/<slug:code>/", views.reply_by_link, name="reply_by_link"),
-    path("desk/rounds/", rounds.list_rounds, name="list"),
+    path("desk/rounds/", tables.list_tables, name="list"),
     path("desk/rounds/import/", importing.import_sheet, name="import"),
-    path("desk/rounds/new/<slug:kind>/", starting.start_round, name="new"),
-    path("desk/rounds/<uuid:uuid>/", table.show_round, name="round"),
+    path("desk/rounds/new/<slug:kind>/", starting.start_table, name="new"),
+    path("desk/rounds/<uuid:uuid>/", table.show_table, name="round"),
     path("desk/rounds/<uuid:uuid>/link/", group_link.show_group_link, name="link"),
     path("desk/rounds/<uuid:uuid>/column/", column_editor.edit_column, name="column"),
     path("desk/rounds/<uuid:uuid>/row/", row_editor.edit_row, name="row"),

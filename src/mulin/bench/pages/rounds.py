@@ -10,15 +10,16 @@ from django.db import transaction
 from django.http import HttpRequest, HttpResponse
 from django.utils import timezone
 
-from mulin.apps.rounds.actions.attempts import record_stop_outcomes
+from mulin.apps.rounds.actions.attempts import record_row_outcomes
+from mulin.apps.rounds.actions.hand_outs import HandOutTerms
 from mulin.apps.rounds.actions.imports import import_table
-from mulin.apps.rounds.actions.rounds import RoundTerms, create_rounds
-from mulin.apps.rounds.models import Attempt, Round
+from mulin.apps.rounds.actions.tables import TableTerms, create_tables
+from mulin.apps.rounds.models import Attempt, Table
 from mulin.apps.rounds.queries.import_plan import CellChange, RowChange
 from mulin.apps.rounds.queries.targets import TargetList, list_person_targets
-from mulin.apps.rounds.rules.column_types import DATE, MONEY, PERSON, YES_NO
+from mulin.apps.rounds.rules.column_types import DATE, MONEY, NUMBER_TYPES, PERSON, YES_NO
+from mulin.apps.rounds.rules.columns import Column
 from mulin.apps.rounds.rules.kinds import TEMPLATES
-from mulin.apps.rounds.rules.questions import RoundQuestion
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person
@@ -29,11 +30,17 @@ from mulin.core.questions import NUMBER, ONE, TEXT
 from mulin.demo.names import NameGenerator
 
 TITLE = "全社区信息核对"
-STOP_COUNT = 3000
+ROUND_ROWS = 3000
 TABLE_ROWS = 5000
 SMALL_TABLE_ROWS = 50
 COLUMN_TYPES = (ONE, MONEY, TEXT, YES_NO, DATE, TEXT, ONE, NUMBER, TEXT, PERSON) * 3
 OPTIONS = ("已缴费", "异地参保", "未缴费", "承诺缴费")
+FORMULA_COLUMNS = (
+    Column("due", MONEY, "应发", formula="{c2}*{c8}", has_total=True),
+    Column("paid", MONEY, "实发", formula="MIN({due},600)-IF({c8}<3,{c2}*5%,0)", has_total=True),
+    Column("balance", MONEY, "余额", formula="{^}+{c2}-{paid}", has_total=True),
+)
+TYPED_BESIDE_FORMULAS = 8
 DOORS_PER_BUILDING = 30
 RESIDENTS_PER_DOOR = 2
 BIRTH_YEAR = 1950
@@ -63,40 +70,42 @@ def _add_building(community: Place, number: int, names: NameGenerator) -> None:
             add_person(name=name, place=door, birth_year=BIRTH_YEAR, phone=phone, by=SYSTEM, now=now)
 
 
-def create_large_round() -> Round:
+def create_large_round() -> Table:
     """Create the round with its community, once, and return it."""
-    if existing_round := Round.objects.filter(title=TITLE).first():
-        return existing_round
+    if existing_table := Table.objects.filter(title=TITLE).first():
+        return existing_table
 
     now = timezone.now()
-    check = TEMPLATES[Round.Kind.CHECK]
+    check = TEMPLATES[Table.Kind.CHECK]
     due_on = to_local_date(now) + timedelta(days=check.days or 0)
-    terms = RoundTerms(title=TITLE, due_on=due_on, purpose=check.purpose, questions=check.questions)
+    terms = TableTerms(
+        title=TITLE, purpose=check.purpose, columns=check.columns, hand_out=HandOutTerms(check.way, due_on)
+    )
     with transaction.atomic():
         community = _add_community()
         residents = Person.objects.filter(place_path__startswith=community.path)
-        targets = TargetList(Round.Target.PEOPLE, list_person_targets(residents)[:STOP_COUNT])
-        (round_,) = create_rounds(kind=Round.Kind.CHECK, terms=terms, targets=targets, by=SYSTEM, now=now)
-        finished_stops = list(round_.stops.order_by("pk"))[::3]  # every third
-        record_stop_outcomes(stops=finished_stops, outcome=Attempt.Outcome.REACHED, by=SYSTEM, now=now)
-    return round_
+        targets = TargetList(Table.Target.PEOPLE, list_person_targets(residents)[:ROUND_ROWS])
+        (table,) = create_tables(kind=Table.Kind.CHECK, terms=terms, targets=targets, by=SYSTEM, now=now)
+        finished_rows = list(table.rows.order_by("pk"))[::3]  # every third
+        record_row_outcomes(rows=finished_rows, outcome=Attempt.Outcome.REACHED, by=SYSTEM, now=now)
+    return table
 
 
-def _build_column(position: int, kind: str) -> RoundQuestion:
-    return RoundQuestion(
+def _build_column(position: int, kind: str) -> Column:
+    return Column(
         key=f"c{position}",
         kind=kind,
         label=f"第{position}列",
         options=OPTIONS if kind == ONE else (),
-        unfinished=OPTIONS[2:] if position == 1 else (),
+        has_total=kind in NUMBER_TYPES,
     )
 
 
-def _build_cell(question: RoundQuestion, row_number: int, person: Person) -> CellChange:
-    if question.options:
-        return CellChange(question, question.options[row_number % len(question.options)])
-    if question.kind == PERSON:
-        return CellChange(question, person.name, person.pk)
+def _build_cell(column: Column, row_number: int, person: Person) -> CellChange:
+    if column.options:
+        return CellChange(column, column.options[row_number % len(column.options)])
+    if column.kind == PERSON:
+        return CellChange(column, person.name, person.pk)
 
     values = {
         MONEY: f"{row_number % 400}.50",
@@ -104,27 +113,30 @@ def _build_cell(question: RoundQuestion, row_number: int, person: Person) -> Cel
         DATE: f"2026-12-{1 + row_number % 28:02}",
         TEXT: f"已告知，回执第{row_number}号",
     }
-    return CellChange(question, values[question.kind])
+    return CellChange(column, values[column.kind])
 
 
-def create_full_table(community_path: str, row_count: int) -> Round:
+def create_full_table(community_path: str, row_count: int, *, with_formulas: bool = False) -> Table:
     """Create, once, a table of residents in which every cell is filled."""
-    title = f"{row_count}人缴费登记"
-    if existing_table := Round.objects.filter(title=title).first():
+    title = f"{row_count}人补贴发放" if with_formulas else f"{row_count}人缴费登记"
+    if existing_table := Table.objects.filter(title=title).first():
         return existing_table
 
-    questions = [_build_column(position, kind) for position, kind in enumerate(COLUMN_TYPES, start=1)]
+    kinds = COLUMN_TYPES[:TYPED_BESIDE_FORMULAS] if with_formulas else COLUMN_TYPES
+    columns = [_build_column(position, kind) for position, kind in enumerate(kinds, start=1)]
     residents = Person.objects.filter(place_path__startswith=community_path).order_by("pk")
     people = residents.in_bulk()
     targets = list_person_targets(residents)
     rows = [
-        RowChange(target, [_build_cell(question, number, people[target.person_id]) for question in questions])
+        RowChange(target, [_build_cell(column, number, people[target.person_id]) for column in columns])
         for number, target in enumerate(targets[:row_count])
     ]
-    terms = RoundTerms(title=title, purpose="提醒按时缴费", questions=questions)
+    terms = TableTerms(
+        title=title, purpose="提醒按时缴费", columns=[*columns, *FORMULA_COLUMNS] if with_formulas else columns
+    )
     return import_table(
         community_path=community_path,
-        target_kind=Round.Target.PEOPLE,
+        target_kind=Table.Target.PEOPLE,
         terms=terms,
         rows=rows,
         by=SYSTEM,
@@ -132,7 +144,7 @@ def create_full_table(community_path: str, row_count: int) -> Round:
     )
 
 
-def list_baseline_stops(round_: Round, _request: HttpRequest) -> HttpResponse:
-    """Return the names and doors of a round's first fifty stops, with no permission check and no frame."""
-    stops = round_.stops.select_related("person__place").order_by("pk")[:50]
-    return HttpResponse("".join(f"<li>{stop.person} {stop.home} {stop.outcome}" for stop in stops))
+def list_baseline_rows(table: Table, _request: HttpRequest) -> HttpResponse:
+    """Return the names and doors of a round's first fifty rows, with no permission check and no frame."""
+    rows = table.rows.select_related("person__place").order_by("pk")[:50]
+    return HttpResponse("".join(f"<li>{row.person} {row.home} {row.outcome}" for row in rows))

@@ -202,29 +202,34 @@ def _list_roll_pages_to_benchmark(community: Place, worker: Browser, office: Bro
 
 def _list_round_pages_to_benchmark(office: Browser) -> list[BenchmarkedPage]:
     """Return the table of a round of 3,000, one of its open doors, and the full table of its community."""
-    round_ = rounds.create_large_round()
-    stop = round_.stops.filter(outcome="").earliest("pk")
-    view = partial(rounds.list_baseline_stops, round_)
+    table = rounds.create_large_round()
+    row = table.rows.filter(outcome="").earliest("pk")
+    view = partial(rounds.list_baseline_rows, table)
     return [
-        _build_page_benchmark("round_table", office, reverse("rounds:round", args=[round_.uuid]), view),
-        _build_page_benchmark("round_door", office, reverse("rounds:door", args=[stop.uuid]), view),
-        *_list_table_pages_to_benchmark(round_.place_path, office),
+        _build_page_benchmark("round_table", office, reverse("rounds:round", args=[table.uuid]), view),
+        _build_page_benchmark("round_door", office, reverse("rounds:door", args=[row.uuid]), view),
+        *_list_table_pages_to_benchmark(table.place_path, office),
     ]
 
 
 def _list_table_pages_to_benchmark(community_path: str, office: Browser) -> list[BenchmarkedPage]:
-    """Return a full table opened, filtered and counted, and one of 50 rows whose queries it must not exceed."""
+    """Return full tables, one with formulas, opened, filtered and counted, and one of 50 rows to compare queries."""
     table = rounds.create_full_table(community_path, rounds.TABLE_ROWS)
     small_table = rounds.create_full_table(community_path, rounds.SMALL_TABLE_ROWS)
+    computed_table = rounds.create_full_table(community_path, rounds.TABLE_ROWS, with_formulas=True)
+    computed_url = partial(reverse, "rounds:round", args=[computed_table.uuid])
     unpaid = {"is.c1": rounds.OPTIONS[2]}
     urls = {
         "table_50": reverse("rounds:round", args=[small_table.uuid]),
         "table_open": reverse("rounds:round", args=[table.uuid]),
         "table_filter": reverse("rounds:round", args=[table.uuid], query={**unpaid, "sort": "-by_c2"}),
         "table_count": reverse("rounds:round", args=[table.uuid], query={**unpaid, "by": "c7"}),
+        "formulas_open": computed_url(),
+        "formulas_filter": computed_url(query={"from.paid": 500, "sort": "-by_paid"}),
+        "formulas_count": computed_url(query={**unpaid, "by": "c7"}),
     }
 
-    view = partial(rounds.list_baseline_stops, table)
+    view = partial(rounds.list_baseline_rows, table)
     pages = [_build_page_benchmark(name, office, url, view, TABLE_RATIO) for name, url in urls.items()]
     return [replace(page, yardstick="residents") for page in pages]
 

@@ -11,6 +11,7 @@ from django.db.models import Q, QuerySet
 from mulin.core.access.actor_names import parse_ref_uuids
 from mulin.core.access.capabilities import ASSIGN
 from mulin.core.access.models import Absence, Login, RoleGrant
+from mulin.core.db.natural_order import NaturalOrder
 from mulin.core.gate import Viewer
 from mulin.core.places.queries import list_path_prefixes
 
@@ -56,7 +57,7 @@ def load_absences(today: date) -> Absences:
 
 def _list_staff_holding(grants: QuerySet[RoleGrant]) -> QuerySet[Login]:
     staff = Login.objects.filter(kind=Login.Kind.STAFF, is_active=True, pk__in=grants.values("login"))
-    return staff.order_by("-place__path", "display_name")  # a community's staff before the sub-district's
+    return staff.order_by("-place__path", NaturalOrder("display_name"))  # a community's staff before the sub-district's
 
 
 def list_staff_in_charge_of(viewer: Viewer, today: date) -> QuerySet[Login]:

@@ -1,7 +1,7 @@
 """The empty cells of a higher office's form: one app finds them, and another asks residents for the answers.
 
 `apps.sheets` fills the form from the roll, which is the register of residents. For the cells that stay empty,
-`apps.rounds` starts a round: a task in which workers go from door to door and ask.
+`apps.rounds` starts a table, with which workers go from door to door and ask.
 """
 
 from __future__ import annotations

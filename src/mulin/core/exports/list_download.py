@@ -28,11 +28,12 @@ def build_spreadsheet_response(
     *,
     discloses: Disclosure,
     form: str = "",
+    held: Callable[[], str] | None = None,
 ) -> HttpResponse | None:
     """Return a list as a file if `form` or the URL (`?save=xlsx`) asks for one, otherwise None.
 
     `table` gives the headings, then the rows. It is evaluated in Chinese, whatever the page's language.
-    `form` is a key of `FILE_FORMATS`.
+    `form` is a key of `FILE_FORMATS`. `held` gives the text of a workbook's `add_held_sheet`.
     """
     extension = form or request.GET.get("save", "")
     if extension not in FILE_FORMATS:
@@ -40,6 +41,7 @@ def build_spreadsheet_response(
 
     content_type, build_file = FILE_FORMATS[extension]
     with translation.override("zh-hans"):
-        response = HttpResponse(build_file(table()), content_type=content_type)
+        content = build_xlsx(table(), held()) if held and extension == "xlsx" else build_file(table())
+        response = HttpResponse(content, content_type=content_type)
         file_name = f"{title}-{to_local_date(timezone.now())}.{extension}"
     return mark_as_download(response, file_name, discloses=discloses)

@@ -17,8 +17,11 @@ from django.utils.timezone import localtime
 from mulin.core.dates import format_iso_date, get_precision
 
 if TYPE_CHECKING:
+    from openpyxl import Workbook
     from openpyxl.worksheet._write_only import WriteOnlyWorksheet
 
+HELD_SHEET = "mulin-held"
+_HELD_CELL_LENGTH = 8000
 _FORMULA_PREFIXES = ("=", "+", "-", "@", "\t", "\r", "＝", "＋", "－", "＠")
 _WIDTH_SAMPLE_ROWS = 200  # rows that are measured to choose the column widths
 # The limits of a column's width, in characters.
@@ -68,8 +71,8 @@ def build_csv(rows: Iterable[Iterable[object]]) -> bytes:
     return b"".join(stream_csv(rows))
 
 
-def _compute_display_width(text: str) -> int:
-    # Wide ("W") and full-width ("F") characters take two columns.
+def compute_display_width(text: str) -> int:
+    """Return how many columns a text takes; wide ("W") and full-width ("F") characters take two."""
     return sum(2 if unicodedata.east_asian_width(character) in "WF" else 1 for character in text)
 
 
@@ -113,7 +116,15 @@ def _build_header_cells(sheet: WriteOnlyWorksheet, names: Sequence[object]) -> l
     return list(cells)
 
 
-def build_xlsx(rows: Iterable[Sequence[object]]) -> bytes:
+def add_held_sheet(book: Workbook, held: str) -> None:
+    """Add the sheet, which no menu unhides, with the text by which an import knows what a workbook held at first."""
+    sheet = book.create_sheet(HELD_SHEET)
+    sheet.sheet_state = "veryHidden"
+    for start in range(0, len(held), _HELD_CELL_LENGTH):
+        sheet.append([held[start : start + _HELD_CELL_LENGTH]])
+
+
+def build_xlsx(rows: Iterable[Sequence[object]], held: str = "") -> bytes:
     """Return rows as the bytes of an XLSX workbook, with the first row as a frozen header."""
     from openpyxl import Workbook  # slow to load
     from openpyxl.utils import get_column_letter
@@ -125,7 +136,7 @@ def build_xlsx(rows: Iterable[Sequence[object]]) -> bytes:
     sheet.freeze_panes = "A2"
 
     for number, column in enumerate(zip(*sample_rows, strict=True), start=1):
-        width = max(_compute_display_width(_format_cell(value)) for value in column) + 2
+        width = max(compute_display_width(_format_cell(value)) for value in column) + 2
         sheet.column_dimensions[get_column_letter(number)].width = min(max(width, _NARROWEST), _WIDEST)
 
     for number, row in enumerate(chain(sample_rows, remaining_rows)):
@@ -133,6 +144,9 @@ def build_xlsx(rows: Iterable[Sequence[object]]) -> bytes:
             sheet.append(_build_header_cells(sheet, row))
         else:
             sheet.append([_build_xlsx_cell(sheet, value) for value in row])
+
+    if held:
+        add_held_sheet(book, held)
 
     buffer = io.BytesIO()
     book.save(buffer)

@@ -32,8 +32,8 @@ BATCH = 500  # rows that one step of an undo removes
 PATHS = {
     "place_path": "place_path",
     "path": "path",
-    "round": "round__place_path",
-    "stop": "stop__round__place_path",
+    "table": "table__place_path",
+    "row": "row__table__place_path",
     "person": "person__place_path",
 }
 OWN_PATHS: dict[type[Model], Any] = {

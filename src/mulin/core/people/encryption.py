@@ -82,6 +82,12 @@ def encrypt_file(data: bytes) -> bytes:
     return _MAGIC + key.name.encode() + nonce + key.cipher.encrypt(nonce, data, _MAGIC)
 
 
+def list_former_file_heads() -> list[bytes]:
+    """Return how the output of `encrypt_file` begins under each former key."""
+    current_key, *former_keys = list_encryption_keys()
+    return [_MAGIC + key.name.encode() for key in former_keys if key.name != current_key.name]
+
+
 def find_file_key(head: bytes) -> DerivedKey | None:
     """Return the key named in a file's header; None for an old unencrypted file, OSError if the key is lost."""
     if not head.startswith(_MAGIC):

@@ -96,7 +96,7 @@ def register_care_recipient_condition(name: str, condition: CareRecipientConditi
     """Register an app's test for whether a person is looked after, for use by `build_care_recipient_filter`.
 
     `condition` is called with the names of two columns of the rows being filtered: one holds a person and the other a
-    time, for example "person" and "round__made_at". It returns a `Q` for the rows whose person has been registered for
+    time, for example "person" and "table__made_at". It returns a `Q` for the rows whose person has been registered for
     care at any moment since that time.
     """
     _care_recipients.add(name, condition)

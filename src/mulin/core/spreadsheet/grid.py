@@ -6,7 +6,7 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field
 
 from mulin.core.spreadsheet.cells import EMPTY
-from mulin.core.spreadsheet.table import SheetCell, SheetRow
+from mulin.core.spreadsheet.table import NO_EXTRAS, CellExtras, SheetCell, SheetRow
 from mulin.engines.workbook import Area, references
 
 MAX_COLUMNS = 200  # columns further to the right are not read, and the user is told so
@@ -17,6 +17,7 @@ class RawGrid:
     """A sheet's non-empty rows; `first_too_wide_row` is the first row with content beyond `MAX_COLUMNS`.
 
     Only a table in plain text has `read_rest(lines, column)`: the text of these rows from a column on, with separators.
+    `extras` are by row number and column. A format that `hides_formulas` may have some, but gives only their results.
     """
 
     lines: list[SheetRow] = field(default_factory=list)
@@ -25,6 +26,12 @@ class RawGrid:
     hidden_columns: set[int] = field(default_factory=set)
     first_too_wide_row: int = 0
     read_rest: Callable[[Collection[int], int], dict[int, str]] | None = None
+    extras: dict[tuple[int, int], CellExtras] = field(default_factory=dict)
+    hides_formulas: bool = False
+
+    def add_note(self, number: int, column: int, note: str) -> None:
+        """Record the note on a cell."""
+        self.extras[number, column] = self.extras.get((number, column), NO_EXTRAS)._replace(note=" ".join(note.split()))
 
     def hide_columns(self, first: int, count: int) -> None:
         """Record a range of hidden columns, counted from 0."""

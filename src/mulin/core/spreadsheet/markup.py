@@ -151,7 +151,7 @@ def _record_hidden_xml_columns(grid: RawGrid, sheet: Any) -> None:
 
 
 def _read_xml_grid(sheet: Any, max_rows: int) -> RawGrid:
-    grid = RawGrid()
+    grid = RawGrid(hides_formulas=sheet.find(f".//{_OFFICE}Cell[@{_OFFICE}Formula]") is not None)
     _record_hidden_xml_columns(grid, sheet)
 
     row_number = 0

@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 
 from django.utils.translation import gettext as _
 
+from mulin.core.exports.spreadsheets import HELD_SHEET
 from mulin.core.gc_tuning import reduce_garbage_collection
 from mulin.core.spreadsheet import data_rows, headings, text
 from mulin.core.spreadsheet.cells import EMPTY
 from mulin.core.spreadsheet.fields import get_known_headings
 from mulin.core.spreadsheet.grid import MAX_COLUMNS, RawGrid, SheetSource, format_column_letters
-from mulin.core.spreadsheet.table import BadTable, Sheet, SheetRow, TooManyRows, WhichSheet
+from mulin.core.spreadsheet.table import BadTable, CellExtras, Sheet, SheetRow, TooManyRows, WhichSheet
 
 MOST_BYTES = 10 * 1024 * 1024  # for an upload
 ALL_BYTES = 64 * 1024 * 1024  # for the command
@@ -33,12 +34,14 @@ def read_spreadsheet(
     most_rows: int = WEB_ROWS,
     longest: int = LONGEST_CELL,
     most_bytes: int = MOST_BYTES,
+    with_extras: bool = False,
 ) -> Sheet:
     """Read the list in a file: XLSX, XLS, CSV in any encoding, HTML and XML disguised as XLS, Word or PDF.
 
     Hidden sheets and rows are left out, and hidden columns are marked in `head`, so that they are read only when
     somebody chooses them. `told` says so, and names totals and notes. What is wrong with a cell is its `fault`, which
     matters only where its column is wanted. The headings are found, unless `heading_line` says where they begin.
+    `with_extras`, the cells also have their formulas, colours and notes.
 
     Raises
     ------
@@ -73,6 +76,11 @@ def read_spreadsheet(
     hidden_columns = grid.hidden_columns
     used_columns = _find_used_columns(lines)
     groups = headings.find_merged_groups(grid, heading_lines)
+    totals = body.list_skipped("total")
+    if with_extras:
+        notices += _describe_hidden_formulas(grid)
+        lines = _add_extras(lines, grid.extras)
+        totals = _add_extras(totals, grid.extras)
     del grid  # frees its memory before the rows are rebuilt
 
     column_names = headings.build_column_names(heading_lines, used_columns, hidden_columns)
@@ -87,7 +95,7 @@ def read_spreadsheet(
         told=(*notices, *data_rows.describe_skipped_rows(body.skipped).values()),
         # Whether section titles such as 第三组 divide the list, as skipped rows ("part") or as sheet names.
         has_section_titles=bool(sections) or data_rows.is_section_title(source.name),
-        totals=tuple(body.list_skipped("total")),
+        totals=tuple(totals),
         title=_join_texts([*title_lines, *heading_lines[:-1]]),  # all text above the lowest row of headings
         name=source.name,
         notes=tuple(_join_texts([line]) for line in body.list_skipped("note", "part")),
@@ -98,6 +106,22 @@ def read_spreadsheet(
         sections=sections,
         heading_line=heading_lines[0].number,
     )
+
+
+def _add_extras(lines: Sequence[SheetRow], extras: Mapping[tuple[int, int], CellExtras]) -> list[SheetRow]:
+    """Return rows whose cells have their extras; an empty cell may have a colour or a note."""
+    cells_by_number = {line.number: list(line.cells) for line in lines}
+    for (number, column), cell_extras in extras.items():
+        cells = cells_by_number.get(number)
+        if cells is not None and column < MAX_COLUMNS:
+            cells += [EMPTY] * (column + 1 - len(cells))
+            cells[column] = cells[column]._replace(extras=cell_extras)
+    return [SheetRow(number, tuple(cells)) for number, cells in cells_by_number.items()]
+
+
+def _describe_hidden_formulas(grid: RawGrid) -> list[str]:
+    notice = _("这是旧格式（.xls）的文件，如有公式，只能读到算出的数。要保留公式，请另存为 .xlsx 后重新上传。")
+    return [notice] if grid.hides_formulas else []
 
 
 def _join_texts(lines: Sequence[SheetRow]) -> str:
@@ -169,6 +193,25 @@ def read_sheet_rows(data: bytes, *, sheet: str, most_rows: int) -> list[SheetRow
     return _read_sheet_grid(source, most_rows).lines
 
 
+def read_unheaded_sheet(data: bytes, *, sheet: str, most_rows: int) -> Sheet:
+    """Return the rows of `read_sheet_rows` with their cells' extras, as a sheet without headings.
+
+    Raises
+    ------
+    BadTable
+        The file cannot be read.
+    """
+    source, _notices = _choose_sheet(_open_sheets(data, MOST_BYTES), sheet)
+    grid = _read_sheet_grid(source, most_rows)
+    return Sheet((), tuple(_add_extras(grid.lines, grid.extras)), told=tuple(_describe_hidden_formulas(grid)))
+
+
+def read_held_text(data: bytes) -> str:
+    """Return what one of Mulin's own workbooks says that it held when it was exported, or "" for any other file."""
+    sources = [source for source in _open_all_sheets(data, MOST_BYTES) if source.name == HELD_SHEET]
+    return "".join(line.cells[0].text for source in sources for line in _read_sheet_grid(source, WEB_ROWS).lines)
+
+
 def convert_to_spreadsheet(data: bytes, *, most_bytes: int = MOST_BYTES) -> bytes:
     """Return a Word or PDF file's tables as a workbook, and a spreadsheet as it is.
 
@@ -189,6 +232,10 @@ def convert_to_spreadsheet(data: bytes, *, most_bytes: int = MOST_BYTES) -> byte
 
 
 def _open_sheets(data: bytes, most_bytes: int) -> list[SheetSource]:
+    return [source for source in _open_all_sheets(data, most_bytes) if source.name != HELD_SHEET]
+
+
+def _open_all_sheets(data: bytes, most_bytes: int) -> list[SheetSource]:
     from mulin.core.spreadsheet import file_formats  # its libraries are slow to load
 
     table = convert_to_spreadsheet(data, most_bytes=most_bytes)

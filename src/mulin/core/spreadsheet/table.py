@@ -27,6 +27,27 @@ class WhichSheet(BadTable):
         self.names = names
 
 
+class CellExtras(NamedTuple):
+    """What a workbook says of a cell beside its value.
+
+    `formula` lacks its equals sign; `row` and `column`, counted from 1, are where it stood. `fill` and `ink` name the
+    colours of the background and the font. `decimals` are those that are shown. A cell that an import has made of other
+    cells' extras says of which in `made_of`.
+    """
+
+    formula: str = ""
+    row: int = 0
+    column: int = 0
+    fill: str = ""
+    ink: str = ""
+    note: str = ""
+    decimals: int | None = None
+    made_of: str = ""
+
+
+NO_EXTRAS = CellExtras()
+
+
 class SheetCell(NamedTuple):
     """A cell's text, with what the program that wrote the file did to it.
 
@@ -45,6 +66,7 @@ class SheetCell(NamedTuple):
     format: str = ""
     group: int = 0
     month_only: bool = False  # a date that is shown without its day, as a typed 2021年3月 is
+    extras: CellExtras = NO_EXTRAS  # only if the reader was asked for them
 
     @property
     def rough_date_text(self) -> str:

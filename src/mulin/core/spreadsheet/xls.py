@@ -9,9 +9,9 @@ import xlrd
 from django.utils.translation import gettext as _
 from openpyxl.utils.datetime import MAC_EPOCH, WINDOWS_EPOCH
 
-from mulin.core.spreadsheet import cells
+from mulin.core.spreadsheet import cells, looks
 from mulin.core.spreadsheet.grid import RawGrid, SheetSource
-from mulin.core.spreadsheet.table import BadTable, SheetCell
+from mulin.core.spreadsheet.table import NO_EXTRAS, BadTable, CellExtras, SheetCell
 from mulin.engines.workbook import Area
 
 _MOST_CELLS = 10_000_000  # of all sheets
@@ -59,17 +59,38 @@ def _read_xls_grid(book: xlrd.Book, sheet: xlrd.sheet.Sheet, max_rows: int) -> R
     # xlrd counts from 0 and excludes the ends; an area includes them and counts its rows from 1.
     grid = RawGrid(merged=[Area(top + 1, left, bottom, right - 1) for top, bottom, left, right in sheet.merged_cells])
     grid.hidden_columns = {column for column, layout in sheet.colinfo_map.items() if layout.hidden or not layout.width}
+    grid.hides_formulas = True
+    extras_by_style = [_read_style_extras(book, style) for style in book.xf_list]
 
     for index in range(sheet.nrows):
         if set(sheet.row_types(index)) <= {xlrd.XL_CELL_EMPTY, xlrd.XL_CELL_BLANK}:
             continue
 
         row = {column: _read_xls_cell(book, sheet, index, column) for column in range(sheet.row_len(index))}
+        for column in row:
+            if (extras := extras_by_style[sheet.cell_xf_index(index, column)]) != NO_EXTRAS:
+                grid.extras[index + 1, column] = extras
         grid.add_row(index + 1, row, hidden=index in sheet.rowinfo_map and bool(sheet.rowinfo_map[index].hidden))
         if len(grid.lines) >= max_rows:
             break
 
+    for (index, column), note in sheet.cell_note_map.items():
+        grid.add_note(index + 1, column, note.text.removeprefix(f"{note.author}:"))
     return grid
+
+
+def _read_number_format(book: xlrd.Book, style: xlrd.formatting.XF) -> str:
+    own_format = book.format_map[style.format_key].format_str if style.format_key in book.format_map else ""
+    if own_format in {None, "General"}:  # xlrd has no text for Chinese formats
+        own_format = ""
+    return cells.resolve_number_format(style.format_key, own_format)
+
+
+def _read_style_extras(book: xlrd.Book, style: xlrd.formatting.XF) -> CellExtras:
+    fill = book.colour_map.get(style.background.pattern_colour_index) if style.background.fill_pattern else None
+    fonts = book.font_list[style.font_index : style.font_index + 1]  # an unused style may name a font that is not there
+    ink = book.colour_map.get(fonts[0].colour_index) if fonts else None
+    return looks.build_style_extras(_read_number_format(book, style), fill, ink)
 
 
 def _read_xls_cell(book: xlrd.Book, sheet: xlrd.sheet.Sheet, row: int, column: int) -> SheetCell:
@@ -86,12 +107,7 @@ def _convert_xls_value(book: xlrd.Book, sheet: xlrd.sheet.Sheet, row: int, colum
         return cells.build_text_cell(value)
 
     if kind in {xlrd.XL_CELL_NUMBER, xlrd.XL_CELL_DATE}:
-        format_key = book.xf_list[sheet.cell_xf_index(row, column)].format_key
-        own_format = book.format_map[format_key].format_str if format_key in book.format_map else ""
-        if own_format in {None, "General"}:  # xlrd has no text for Chinese formats
-            own_format = ""
-
-        number_format = cells.resolve_number_format(format_key, own_format)
+        number_format = _read_number_format(book, book.xf_list[sheet.cell_xf_index(row, column)])
         epoch = MAC_EPOCH if book.datemode else WINDOWS_EPOCH
         return cells.build_number_cell(value, number_format, epoch)
 

@@ -18,18 +18,20 @@ from django.utils.translation import gettext as _
 from lxml import etree
 from openpyxl.utils.datetime import MAC_EPOCH, WINDOWS_EPOCH
 
-from mulin.core.spreadsheet import cells
-from mulin.core.spreadsheet.grid import RawGrid, SheetSource
-from mulin.core.spreadsheet.table import BadTable, SheetCell
+from mulin.core.spreadsheet import cells, looks
+from mulin.core.spreadsheet.grid import MAX_COLUMNS, RawGrid, SheetSource
+from mulin.core.spreadsheet.table import NO_EXTRAS, BadTable, CellExtras, SheetCell
 from mulin.engines.workbook import Area
 from mulin.engines.workbook.copies import unescape_cell_text
-from mulin.engines.workbook.references import parse_cell_range, parse_column_letters
+from mulin.engines.workbook.references import copy_formula, parse_cell_range, parse_column_letters
 from mulin.engines.workbook.trimming import estimate_cell_count, trim_empty_formatting
 
 _REF = "{http://schemas.openxmlformats.org/officeDocument/2006/relationships}id"
 _STRICT_REF = "{http://purl.oclc.org/ooxml/officeDocument/relationships}id"
 _MOST_IN_MEMORY = 100 * 2**20
 _CELLS_PER_MEGABYTE = 10_000  # of the size allowed: a million cells for an upload
+_THEME = "xl/theme/theme1.xml"
+_LONGEST_FORMULA = 1000  # of those that are copied to other cells
 _CELL_CACHE_SIZE = 20_000  # texts remembered, so that the same word in every row is kept once
 
 
@@ -49,6 +51,7 @@ class XlsxReader:
         self._epoch: datetime = WINDOWS_EPOCH  # `list_worksheets` reads the workbook's own
         self._formats: list[str] = []  # the number format of each style
         self._struck_styles: set[str] = set()  # the numbers of the struck-through styles, as cells name them
+        self._style_extras: dict[str, CellExtras] = {}  # likewise by number, of the styles that have any
         self._build_text_cell = lru_cache(_CELL_CACHE_SIZE)(cells.build_text_cell)
 
     def _open_zip_member(self, name: str) -> Any:
@@ -101,19 +104,24 @@ class XlsxReader:
         return [cells.build_text_cell(_extract_rich_text(element)) for element in elements]
 
     def _load_styles(self) -> None:
-        """Fill `_formats` and `_struck_styles` from the workbook's styles, unless that is done."""
+        """Fill `_formats`, `_struck_styles` and `_style_extras` from the workbook's styles, unless that is done."""
         if self._formats or "xl/styles.xml" not in self._member_names:
             return
 
         own_formats: dict[int, str] = {}
         struck_font_ids: set[str] = set()
-        for element in self._stream_elements("xl/styles.xml", "numFmts", "fonts", "cellXfs"):
+        fills: dict[str, looks.RGB | None] = {}
+        inks: dict[str, looks.RGB | None] = {}
+        for element in self._stream_elements("xl/styles.xml", "numFmts", "fonts", "fills", "cellXfs"):
             if element.tag.endswith("numFmts"):
                 own_formats = {
                     int(number_format.get("numFmtId")): number_format.get("formatCode", "") for number_format in element
                 }
             elif element.tag.endswith("fonts"):
                 struck_font_ids = {str(number) for number, font in enumerate(element) if _is_struck_through(font)}
+                inks = self._read_colours(element, "{*}color")
+            elif element.tag.endswith("fills"):
+                fills = self._read_colours(element, "{*}patternFill[@patternType='solid']/{*}fgColor")
             else:  # cellXfs: the styles, each of which names a font and a number format from above
                 self._struck_styles = {
                     str(number) for number, style in enumerate(element) if style.get("fontId") in struck_font_ids
@@ -122,10 +130,49 @@ class XlsxReader:
                 self._formats = [
                     cells.resolve_number_format(format_id, own_formats.get(format_id, "")) for format_id in format_ids
                 ]
+                for number, (style, number_format) in enumerate(zip(element, self._formats, strict=True)):
+                    colours = fills.get(style.get("fillId")), inks.get(style.get("fontId"))
+                    if (extras := looks.build_style_extras(number_format, *colours)) != NO_EXTRAS:
+                        self._style_extras[str(number)] = extras
+
+    @cached_property
+    def _theme(self) -> list[str]:
+        schemes = self._stream_elements(_THEME, "clrScheme") if _THEME in self._member_names else ()
+        return next(map(looks.list_theme_colours, schemes), [])
+
+    def _read_colours(self, elements: Any, path: str) -> dict[str, looks.RGB | None]:
+        """Return the colour of each font or fill, by the number that styles give it."""
+        return {
+            str(number): looks.read_colour(element.find(path), self._theme) for number, element in enumerate(elements)
+        }
+
+    def _record_notes(self, grid: RawGrid, path: str) -> None:
+        folder, name = posixpath.split(path)
+        relationships = f"{folder}/_rels/{name}.rels"
+        if relationships.lower() not in self._member_names:
+            return
+
+        targets = [
+            posixpath.normpath(posixpath.join("/", folder, relationship.get("Target", ""))).lstrip("/")
+            for relationship in self._stream_elements(relationships, "Relationship")
+            if relationship.get("Type", "").endswith("/comments")
+        ]
+        for target in filter(lambda target: target.lower() in self._member_names, targets):
+            authors = []
+            for element in self._stream_elements(target, "author", "comment"):
+                if element.tag.endswith("author"):
+                    authors.append(f"{element.text}:")
+                    continue
+
+                note = _extract_rich_text(element)
+                signature = next(filter(note.startswith, authors), "")  # Excel begins each note with its author
+                area = parse_cell_range(element.get("ref"))
+                grid.add_note(area.top, area.left - 1, note.removeprefix(signature))
 
     def _read_sheet_grid(self, path: str, max_rows: int) -> RawGrid:
         grid = RawGrid()
         row_number = 0
+        shared_formulas: dict[str, CellExtras] = {}
         self._load_styles()
 
         for element in self._stream_elements(path, "row", "mergeCell", "col"):
@@ -139,7 +186,11 @@ class XlsxReader:
             column = -1
             for cell in element:
                 column = _parse_column_index(cell.get("r")) if cell.get("r") else column + 1
+                if column < MAX_COLUMNS and (extras := self._style_extras.get(cell.get("s"))):
+                    grid.extras[row_number, column] = extras
                 if len(cell):
+                    if cell[0].tag.endswith("}f"):
+                        _record_formula(grid, cell[0], row_number, column, shared_formulas)
                     sheet_cell = self._read_cell(cell)
                     is_struck = self._struck_styles and cell.get("s") in self._struck_styles  # "s" is its style
                     row[column] = cells.flag_struck_through(sheet_cell) if is_struck else sheet_cell
@@ -148,6 +199,7 @@ class XlsxReader:
             if len(grid.lines) >= max_rows:
                 break
 
+        self._record_notes(grid, path)
         return grid
 
     def _read_cell(self, cell: Any) -> SheetCell:
@@ -186,6 +238,18 @@ def _record_sheet_layout(grid: RawGrid, element: Any) -> None:
         first_column = int(element.get("min"))
         last_column = int(element.get("max", first_column))
         grid.hide_columns(first_column - 1, last_column - first_column + 1)
+
+
+def _record_formula(grid: RawGrid, element: Any, row: int, column: int, shared: dict[str, CellExtras]) -> None:
+    """Record a cell's formula. Of one that was filled down, the file has the text only in the first cell."""
+    formula = element.text or ""
+    if not formula and (first := shared.get(element.get("si"))):
+        formula = copy_formula(first.formula[:_LONGEST_FORMULA], row - first.row, column + 1 - first.column)
+
+    extras = grid.extras.get((row, column), NO_EXTRAS)._replace(formula=formula, row=row, column=column + 1)
+    grid.extras[row, column] = extras
+    if element.text and element.get("t") == "shared":
+        shared[element.get("si")] = extras
 
 
 def _is_struck_through(font: Any) -> bool:

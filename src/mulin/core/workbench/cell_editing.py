@@ -6,7 +6,7 @@ Every change names the value that it replaces, so neither an edit nor its undo o
 from __future__ import annotations
 
 import json
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable
 from functools import partial
 from typing import Any, NamedTuple
@@ -36,6 +36,8 @@ FIRST_ROWS = "first"  # posted with the block that fills an empty list, whose pa
 OFFER_UNDO = "offer"  # posted with changes that are not applied, but offered as the undo of that block
 NEW_ROW = "+"  # starts the key of a row that a block is to add
 MAX_CHANGES = 1000
+MAX_NAMED_ROWS = 100  # each is looked up by itself, while on SQLite other writers wait
+_LONGEST_NAME = 100
 
 
 class CellChange(NamedTuple):
@@ -80,6 +82,10 @@ def _find_editable_column(list_request: ListRequest, name: str | None) -> Column
     return next((column for column in list_request.editable_columns if column.name == name), None)
 
 
+def _drop_surrogates(text: str) -> str:
+    return text.encode("utf-8", "replace").decode()  # JSON may hold lone ones
+
+
 def _build_order(list_request: ListRequest, row: Any, change: CellChange) -> CellOrder:
     column = _find_editable_column(list_request, change.column)
     if column is None or column.editor is None:
@@ -89,7 +95,7 @@ def _build_order(list_request: ListRequest, row: Any, change: CellChange) -> Cel
     if subject is None:  # the same block, pasted again without this row, would put every later line on the wrong person
         raise Refusal(_("该行已不可修改，可能已不在本列表中。请刷新页面，核对各行后再粘贴或填写。"))
 
-    text = change.value.encode("utf-8", "replace").decode()  # JSON may hold lone surrogates
+    text = _drop_surrogates(change.value)
     if change.token:
         snapshots = open_snapshots(list_request, change.key, change.column, change.token)
         return CellOrder(column.editor, subject, column.name, text, change.was, snapshots)
@@ -101,12 +107,21 @@ def _build_order(list_request: ListRequest, row: Any, change: CellChange) -> Cel
     return CellOrder(column.editor, subject, column.name, value, change.was)
 
 
+def _list_naming_columns(list_request: ListRequest) -> set[str]:
+    return {column.name for column in list_request.listing.columns if column.names_new_row}
+
+
 def _write_changes(
     list_request: ListRequest, changes: list[CellChange], rows_by_key: dict[str, Any], *, is_block: bool
 ) -> tuple[dict[int, CellOrder], Outcomes]:
     orders = {}
     refusals: Outcomes = {}
+    naming_columns = _list_naming_columns(list_request)
     for position, change in enumerate(changes):
+        # A name that adds its row, or takes that back, is no cell's value.
+        if change.column in naming_columns and (change.key.startswith(NEW_ROW) if is_block else change.token):
+            continue
+
         try:
             orders[position] = _build_order(list_request, rows_by_key.get(change.key), change)
         except Refusal as refusal:
@@ -145,13 +160,78 @@ def _add_rows(list_request: ListRequest, keys: list[str]) -> dict[str, Any]:
     return dict(zip(new_keys, add_rows(len(new_keys)), strict=True)) if add_rows and new_keys else {}
 
 
+def _add_named_rows(list_request: ListRequest, changes: list[CellChange]) -> tuple[dict[str, Any], Outcomes]:
+    """Create the rows that a block names; return them by their keys, and each refusal at its row's first change."""
+    namer = list_request.listing.row_namer
+    if namer is None:
+        return {}, {}
+
+    naming_columns = _list_naming_columns(list_request)
+    positions_by_key = defaultdict[str, list[int]](list)
+    for position, change in enumerate(changes):
+        if change.key.startswith(NEW_ROW):
+            positions_by_key[change.key].append(position)
+    too_many = _("一次最多新增 %(most)s 行，请分批操作。") % {"most": MAX_NAMED_ROWS}
+    require(len(positions_by_key) <= MAX_NAMED_ROWS, too_many)
+
+    rows = {}
+    refusals: Outcomes = {}
+    for key, positions in positions_by_key.items():
+        names = (changes[position] for position in positions if changes[position].column in naming_columns)
+        try:
+            rows[key] = namer.add_row({name.column: _clean_name(name.value) for name in names})
+        except Refusal as refusal:
+            refusals[positions[0]] = refusal
+    return rows, refusals
+
+
+def _clean_name(typed: str) -> str:
+    try:
+        return str(forms.CharField(max_length=_LONGEST_NAME, required=False).clean(_drop_surrogates(typed)))
+    except ValidationError as error:
+        raise Refusal(" ".join(error.messages)) from error
+
+
+def _describe_name(list_request: ListRequest, key: str, change: CellChange) -> dict[str, str]:
+    """Return the result of a change that has added its row, with the token that takes the row back."""
+    text = _clean_name(change.value)
+    return {"value": text, "text": text, "token": seal_snapshots(list_request, key, change.column, (None, None))}
+
+
+def _remove_named_rows(
+    list_request: ListRequest, changes: list[CellChange], rows_by_key: dict[str, Any]
+) -> dict[int, dict[str, str]]:
+    """Take back the rows whose names are undone, after their cells; return the results by position."""
+    namer = list_request.listing.row_namer
+    naming_columns = _list_naming_columns(list_request)
+    results_by_key: dict[str, dict[str, str]] = {}
+    results = {}
+    for position, change in enumerate(changes):
+        if namer is None or change.column not in naming_columns or not change.token:
+            continue
+
+        try:
+            open_snapshots(list_request, change.key, change.column, change.token)
+            if change.key in rows_by_key and change.key not in results_by_key:
+                namer.remove_row(rows_by_key[change.key])
+        except Refusal as refusal:
+            results_by_key[change.key] = {"error": str(refusal)}
+        results[position] = results_by_key.setdefault(change.key, {"value": "", "text": ""})
+    return results
+
+
 def _apply_block(
     list_request: ListRequest, changes: list[CellChange], rows_by_key: dict[str, Any]
 ) -> list[dict[str, str]]:
     """Apply all changes or none; if any is refused, the results of the others are empty."""
     keys = [change.key for change in changes]
     with transaction.atomic():
-        new_rows = _add_rows(list_request, keys)
+        named_rows, name_refusals = _add_named_rows(list_request, changes)
+        if name_refusals:
+            transaction.set_rollback(True)
+            return _describe_outcomes(list_request, keys, {}, name_refusals)
+
+        new_rows = named_rows or _add_rows(list_request, keys)
         orders, outcomes = _write_changes(list_request, changes, rows_by_key | new_rows, is_block=True)
         refusals: Outcomes = {
             position: outcome for position, outcome in outcomes.items() if isinstance(outcome, Refusal)
@@ -169,6 +249,10 @@ def _apply_block(
     results = _describe_outcomes(list_request, keys, orders, outcomes)
     if not new_rows:
         return results
+
+    for position, change in enumerate(changes):
+        if position not in orders:
+            results[position] = _describe_name(list_request, keys[position], change)
 
     if list_request.request.POST.get(FIRST_ROWS):
         counts = {"rows": len(new_rows), "n": len(changes)}
@@ -207,7 +291,10 @@ def _apply_changes(list_request: ListRequest, changes: list[CellChange]) -> list
         return _apply_block(list_request, changes, rows_by_key)
 
     orders, outcomes = _write_changes(list_request, changes, rows_by_key, is_block=False)
-    return _describe_outcomes(list_request, keys, orders, outcomes)
+    results = _describe_outcomes(list_request, keys, orders, outcomes)
+    for position, result in _remove_named_rows(list_request, changes, rows_by_key).items():
+        results[position] = result
+    return results
 
 
 def save_posted_cells(list_request: ListRequest) -> HttpResponse:

@@ -81,13 +81,20 @@ def _lock_subjects(orders: Iterable[CellOrder]) -> None:
         list(rows.order_by("pk").select_for_update(no_key=True).values_list("pk"))
 
 
+def _is_confirmation(order: CellOrder) -> bool:
+    """Return whether a value was knowingly typed over itself in a cell that waits for an entry."""
+    is_retyped = bool(order.value) and order.was in {None, order.value} and order.snapshots is None
+    return is_retyped and order.editor.awaits_value is not None and order.editor.awaits_value(order.subject)
+
+
 def _write_to_store(store: CellStore, orders: dict[int, CellOrder]) -> Outcomes:
     earlier_states = dict(zip(orders, store.read(list(orders.values())), strict=True))
     outcomes: Outcomes = {}
     for position, order in orders.items():
         old, before = earlier_states[position]
         # A cell that already holds the new value is no conflict, nor is an undo that was sent twice.
-        if old == order.value and (order.snapshots is None or order.snapshots[0] == before):
+        is_stored = old == order.value and (order.snapshots is None or order.snapshots[0] == before)
+        if is_stored and not _is_confirmation(order):
             outcomes[position] = CellWrite(old, old)
         elif order.was not in {None, old}:
             outcomes[position] = CellConflict(order.editor, old, order.value)

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
+from decimal import Decimal
 from functools import cached_property
 from typing import Any, NamedTuple, Protocol
 
@@ -13,7 +15,7 @@ from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext
 
-from mulin.core.db.natural_order import NaturalOrder, pad_numbers
+from mulin.core.db.natural_order import NaturalOrder, build_text_sort_key
 from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.refusals import Refusal
 from mulin.core.workbench.action_pages import Link, Text
@@ -21,6 +23,7 @@ from mulin.core.workbench.action_pages import Link, Text
 Rows = QuerySet[Any] | Sequence[Any]
 SHORT_TEXT = 10  # characters
 BLANK = gettext_lazy("（空）")
+_STORED_AMOUNT = re.compile(r"-?[1-9][0-9]{3,10}\.[0-9]{2}")  # as in cell_saving.js
 
 
 @dataclass(frozen=True)
@@ -94,6 +97,15 @@ class Cell:
         return str(value) if isinstance(value, (Promise, Model)) else value
 
 
+def format_amount_cell(value: str) -> str:
+    """Return a stored amount with its thousands set apart, and any other text as it is.
+
+    >>> [format_amount_cell(value) for value in ("-1234567.50", "999.00", "2026年交")]
+    ['-1,234,567.50', '999.00', '2026年交']
+    """
+    return f"{Decimal(value):,}" if _STORED_AMOUNT.fullmatch(value) else value
+
+
 def _refuse_write(_subject: object, _value: str) -> None:
     raise Refusal(_("此处不可修改。"))
 
@@ -122,6 +134,16 @@ class CellStore(Protocol):
         """Store new values, or else undo edits; return each cell's remark or refusal."""
 
 
+class RowNamer(Protocol):
+    """Adds the rows of a list in which each stands for something that exists, such as a resident."""
+
+    def add_row(self, texts: Mapping[str, str], /) -> Any:
+        """Add a row for what was typed under the columns with `names_new_row`, by their names, or raise `Refusal`."""
+
+    def remove_row(self, row: Any, /) -> None:
+        """Undo `add_row`, or raise `Refusal`."""
+
+
 @dataclass(frozen=True)
 class CellEditor:
     """How the cells of a column are edited.
@@ -130,7 +152,8 @@ class CellEditor:
     returns the subject's value as text, and `write` stores a text or raises `Refusal`; both get it locked and fresh.
     A text that `write` returns is shown to the user.
     A cell shows its value, or with `choices` that value's label. `styles` has the `Cell.style` of some values,
-    and `blank_label` names the choice that empties the cell.
+    and `blank_label` names the choice that empties the cell. `list_suggestions` gives texts to offer while she types.
+    With `holds_amounts`, a cell sets its thousands apart.
 
     An undo writes the earlier value again. If that is not enough, because `write` stores more than `read` returns,
     `snapshot` returns the rest as JSON. `restore` is then called in place of `write`, with the snapshots from before
@@ -140,6 +163,7 @@ class CellEditor:
     `lock_first` gets the subjects before they are locked, to lock what every other writer locks before them.
     `writes_through` marks a column that writes to the roll behind its rows. That is slow, and may change the row's
     other such cells, as an identity number does the birth date.
+    `awaits_value` says of a subject that typing its present value again is an entry too, and is to be written.
     """
 
     subject: Callable[[Any], Model | None]
@@ -154,6 +178,9 @@ class CellEditor:
     store: CellStore | None = None
     lock_first: Callable[[QuerySet[Any]], None] | None = None
     writes_through: bool = False
+    list_suggestions: Callable[[], Sequence[str]] = tuple
+    awaits_value: Callable[[Any], bool] | None = None
+    holds_amounts: bool = False
 
     @cached_property
     def _values_by_label(self) -> dict[str, str]:
@@ -161,10 +188,15 @@ class CellEditor:
 
     def describe(self, value: str) -> str:
         """Return a value as its cell shows it."""
+        if self.holds_amounts:
+            return format_amount_cell(value)
         return str(dict(self.choices).get(value, value))
 
     def find_value(self, text: object) -> str:
         """Return the value for which a cell shows this text."""
+        if self.holds_amounts:
+            amount = str(text).replace(",", "")
+            return amount if format_amount_cell(amount) == text else str(text)
         return self._values_by_label.get(str(text), str(text))
 
 
@@ -179,6 +211,7 @@ class HeadMenu:
     template: str = ""
     context: Mapping[str, Any] = field(default_factory=dict)
     is_filtered: bool = False
+    mark: str = ""  # a sign before the label, such as fx
 
 
 @dataclass(frozen=True)
@@ -188,7 +221,8 @@ class Column:
     `sort` is the lookup by which its heading sorts. The first column names the row. A column with a `group` is
     switched on and off in that section of 显示列, and `shown` is its default. With an `editor` its cells are edited in
     place. Both need its `name`. `head_link` is shown in place of the heading. `footer` returns the `Cell` below the
-    last row, such as a sum.
+    last row, such as a sum. What is typed below the last row under a column with `names_new_row` goes to the list's
+    `row_namer`.
     """
 
     label: Text
@@ -204,6 +238,7 @@ class Column:
     menu: HeadMenu | None = None
     head_link: Link | None = None
     footer: Callable[[], Cell] | None = None
+    names_new_row: bool = False
 
     def build_cell(self, row: object) -> Cell:
         """Return this column's cell for a row."""
@@ -248,7 +283,7 @@ def resolve_attribute_path(row: Any, lookup: str) -> Any:
 
 
 def sort_rows(rows: Rows, order: str) -> Rows:
-    """Sort rows by a lookup, descending with a leading "-"; numbers in texts sort 1, 2, 10, and empty values last."""
+    """Sort rows by a lookup, descending with a leading "-"; texts by pinyin and as 1, 2, 10, and empty values last."""
     lookup = order.removeprefix("-")
     descending = order.startswith("-")
     if isinstance(rows, QuerySet):
@@ -257,7 +292,7 @@ def sort_rows(rows: Rows, order: str) -> Rows:
 
     def read_sort_key(row: Any) -> Any:
         value = resolve_attribute_path(row, lookup)
-        return pad_numbers(value) if isinstance(value, str) else value
+        return build_text_sort_key(value) if isinstance(value, str) else value
 
     with_value = [row for row in rows if read_sort_key(row) is not None]
     without_value = [row for row in rows if read_sort_key(row) is None]

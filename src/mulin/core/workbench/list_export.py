@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any, cast
 
 from django.db.models import QuerySet
@@ -170,6 +171,7 @@ def export_rows(list_request: ListRequest, export: Export) -> HttpResponse | Non
         lambda: build_export_table(list_request, export, rows),
         discloses=get_export_disclosure(export, rows),
         form="xlsx" if scope in {EXPORT_TICKED, EXPORT_CHOSEN} else "",
+        held=partial(export.held, rows) if export.held else None,
     )
 
 

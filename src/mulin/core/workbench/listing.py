@@ -14,7 +14,7 @@ from mulin.core.workbench.action_pages import (
     Link,
     Text,
 )
-from mulin.core.workbench.columns import Column, Rows
+from mulin.core.workbench.columns import Column, RowNamer, Rows
 from mulin.core.workbench.filters import Filter
 
 NO_ROWS = gettext_lazy("暂无记录")
@@ -36,6 +36,7 @@ class Export:
     `table(rows)` gives heads and rows where they differ from the columns. `rows` replaces the list's own where the
     gate answers differently for an export. `adds_columns` appends the list's columns to `table`, whose rows must
     then be the list's. `job` names a list of `register_long_list`, whose long exports are made in the background.
+    `held(rows)` is what a workbook carries along unseen, so that an import can tell what was changed in it.
     """
 
     discloses: Disclosure | Callable[[Any], Disclosure]
@@ -43,6 +44,7 @@ class Export:
     rows: Rows | None = None
     adds_columns: bool = False
     job: str = ""
+    held: Callable[[Any], str] | None = None
 
 
 @dataclass(frozen=True)
@@ -70,7 +72,7 @@ class Listing:
 
     An editable list whose `rows` are narrowed by the request needs `unfiltered_rows`, in which a row is still found
     after an edit has taken it out of the filter. `add_rows` creates so many empty rows for a block that is pasted past
-    the last one; undoing their cells must remove them.
+    the last one; undoing their cells must remove them. A list whose rows need a name has a `row_namer` instead.
     """
 
     title: Text
@@ -99,8 +101,9 @@ class Listing:
     layout: str = "desk.html"
     toolbar: str = "workbench/list_filters.html"
     add_rows: Callable[[int], Sequence[Any]] | None = None
+    row_namer: RowNamer | None = None
 
     @property
     def takes_new_rows(self) -> bool:
-        """Whether there is `add_rows`; a template that named it would call it."""
-        return self.add_rows is not None
+        """Whether rows can be typed below the last; a template that named `add_rows` would call it."""
+        return self.add_rows is not None or self.row_namer is not None

@@ -5,6 +5,7 @@ from __future__ import annotations
 import io
 import re
 from collections.abc import Sequence
+from dataclasses import replace
 
 from django.utils import timezone, translation
 from docx.document import Document
@@ -203,9 +204,25 @@ def _add_attendance_rows(
         _add_wide_row(table, "未到人员", ["、".join(filter(None, absentees))])
 
 
+def _name_speakers_of_opinions(lines: Sequence[str], details: EventDetails) -> tuple[list[str], EventDetails]:
+    """Put each opinion, with its speaker and present answer, where the minutes quote it, and not among the speeches."""
+    named_lines = list(lines)
+    speeches = list(details.speeches)
+    for opinion in details.questions.opinions or ():
+        quotation = f"）：{opinion.text}（"
+        positions = [
+            position for position, line in enumerate(named_lines) if line.startswith("意见（") and quotation in line
+        ]
+        if positions and opinion.describe() in speeches:
+            named_lines[positions[0]] = opinion.describe()
+            speeches.remove(opinion.describe())
+    return named_lines, replace(details, speeches=speeches)
+
+
 def _add_minutes_rows(table: Table, event: Event, details: EventDetails, minutes: EventMinutes) -> None:
     """Add the text of the minutes, and then what only the staff's own record holds."""
     lines = [line for heading, paragraphs in minutes.sections for line in (heading, *paragraphs) if line]
+    lines, details = _name_speakers_of_opinions(lines, details)
     headings = {heading for heading, _paragraphs in minutes.sections}
     for paragraph in _add_wide_row(table, "主要内容", lines, height=30).paragraphs:
         if paragraph.text in headings:

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
+from typing import Any
+from uuid import UUID
 
 from django.db.models import QuerySet
 from django.utils import timezone, translation
@@ -21,6 +23,7 @@ from mulin.core.people.models import ContactRecord, Person
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
 from mulin.core.worklog.periods import Period
+from mulin.core.worklog.signals import findings_wanted
 
 CHANNELS = (Channel.VISIT, Channel.HOUSEHOLD, Channel.HELPER, Channel.CALL)
 MAX_PRINTED_VISITS = 2000
@@ -72,8 +75,13 @@ def build_logged_visits(contacts: Sequence[ContactRecord]) -> list[LoggedVisit]:
     ]
 
 
+def _map_findings(contacts: Sequence[ContactRecord], viewer: Viewer) -> dict[UUID, str]:
+    responses: list[Any] = findings_wanted.send(sender=None, contacts=contacts, viewer=viewer)
+    return {uuid: text for _receiver, findings in responses for uuid, text in findings.items()}
+
+
 @translation.override("zh-hans")
-def render_visit_log(contacts: Sequence[ContactRecord], period: Period) -> bytes:
+def render_visit_log(contacts: Sequence[ContactRecord], period: Period, viewer: Viewer) -> bytes:
     """Render the log as a Word file, the earliest visit first."""
     visits = build_logged_visits(sorted(contacts, key=lambda contact: (contact.at, contact.pk)))
     communities = {visit.community for visit in visits}
@@ -82,6 +90,7 @@ def render_visit_log(contacts: Sequence[ContactRecord], period: Period) -> bytes
     document = word.create_official_document(title, author=only_community, made_at=timezone.now())
     document.add_heading(title, level=0)
 
+    findings = _map_findings(contacts, viewer)
     rows = [
         (
             str(position),
@@ -91,12 +100,13 @@ def render_visit_log(contacts: Sequence[ContactRecord], period: Period) -> bytes
             visit.visitor,
             visit.contact.get_channel_display(),
             visit.contact.finding_text,
+            word.clean_document_text(findings.get(visit.contact.source_uuid, "")),
         )
         for position, visit in enumerate(visits, 1)
     ]
-    headings = ("序号", "日期", "居民", "住址", "走访人", "方式", "结果")
+    headings = ("序号", "日期", "居民", "住址", "走访人", "方式", "结果", "走访情况")
     cells = [[word.DocxCell(text) for text in row] for row in rows]
-    word.add_table(document, headings, cells, (10, 37, 15, 35, 15, 22, 22))
+    word.add_table(document, headings, cells, (10, 32, 14, 21, 14, 17, 20, 28), small=True)
 
     closing = document.add_paragraph(f"共{len(visits)}条记录。　　　　负责人（签字）：", style=word.IN_TABLES)
     closing.paragraph_format.space_before = Pt(12)

@@ -10,7 +10,8 @@ import operator
 import re
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from decimal import ROUND_HALF_UP, Decimal
+from decimal import MAX_PREC, ROUND_HALF_UP, Context, Decimal
+from functools import lru_cache
 from typing import Any, NamedTuple, Protocol
 
 from mulin.engines.workbook.copies import RawValue
@@ -38,6 +39,10 @@ COMPARISONS = {
 ARITHMETIC = {"+": operator.add, "-": operator.sub, "*": operator.mul, "/": operator.truediv}
 PRECEDENCE = {**dict.fromkeys(COMPARISONS, 1), "&": 2, "+": 3, "-": 3, "*": 4, "/": 4}
 UNARY_PRECEDENCE = 5
+_FINEST_STEP = Decimal("1e-14")
+_FINEST_WRITTEN_STEP = Decimal("0.0001")
+_LARGEST_WRITTEN_FRACTION = 10**11  # with four places, these are the fifteen digits of a spreadsheet
+_UNLIMITED_DIGITS = Context(prec=MAX_PREC)
 
 
 class NoResultError(Exception):
@@ -88,6 +93,10 @@ class _FormulaParser:
 
     def parse_expression(self, min_precedence: int = 1) -> Any:
         left = self.parse_operand()
+        while self.peek() == "%":
+            self.tokens.pop()
+            left = FormulaCall("/", [left, Decimal(100)])
+
         while (precedence := PRECEDENCE.get(self.peek(), 0)) >= min_precedence:
             sign = self.tokens.pop()["sign"]
             right = self.parse_expression(precedence + 1)
@@ -113,6 +122,8 @@ class _FormulaParser:
             return Decimal(token["number"])
         if token["sign"] == "-":
             return FormulaCall("-", [Decimal(0), self.parse_expression(UNARY_PRECEDENCE)])
+        if token["sign"] == "+":
+            return self.parse_expression(UNARY_PRECEDENCE)
         function_name = token["call"]
         if not function_name and token["sign"] != "(":
             raise NoResultError
@@ -127,15 +138,34 @@ class _FormulaParser:
         return FormulaCall(function_name or "(", arguments)  # plain brackets count as a function named "("
 
 
+def drop_division_error(value: Decimal) -> Decimal:
+    """Return a number without its last digits, in which a division leaves its error.
+
+    Examples
+    --------
+    >>> drop_division_error(Decimal(1) / 3 * 3) == 1
+    True
+
+    """
+    return _UNLIMITED_DIGITS.quantize(value, _FINEST_STEP)
+
+
 def _coerce_cell_value_to_number(value: RawValue) -> Decimal:
+    if isinstance(value, Decimal):
+        return value
     if isinstance(value, str) and not _PLAIN_NUMBER.fullmatch(value):
         raise NoResultError
     return Decimal(value or 0)
 
 
 def _coerce_cell_value_to_text(value: RawValue) -> str:
-    if isinstance(value, bool) or (isinstance(value, Decimal) and value % 1):
+    if isinstance(value, bool):
         raise NoResultError
+    if isinstance(value, Decimal) and value % 1:
+        # Spreadsheets differ in how they write a longer or smaller fraction.
+        if value % _FINEST_WRITTEN_STEP or abs(value) >= _LARGEST_WRITTEN_FRACTION:
+            raise NoResultError
+        return f"{value.normalize():f}"
     if isinstance(value, Decimal):
         return str(int(value))
     return value or ""
@@ -148,7 +178,7 @@ def _evaluate_formula_comparison(sign: str, left: RawValue, right: RawValue) -> 
     right = empty_value if right is None else right
 
     if isinstance(left, Decimal) and isinstance(right, Decimal):
-        return bool(COMPARISONS[sign](left, right))
+        return bool(COMPARISONS[sign](drop_division_error(left - right), 0))
     if sign not in {"=", "<>"}:
         raise NoResultError
 
@@ -172,7 +202,7 @@ def _evaluate_excel_mod_function(number: RawValue, divisor: RawValue) -> Decimal
 
 
 def _evaluate_excel_round_function(number: RawValue, places: RawValue) -> Decimal:
-    value = _coerce_cell_value_to_number(number)
+    value = drop_division_error(_coerce_cell_value_to_number(number))
     decimal_places = int(_coerce_cell_value_to_number(places))
     return value.quantize(Decimal(1).scaleb(-decimal_places), ROUND_HALF_UP)
 
@@ -184,10 +214,13 @@ SCALAR_FUNCTIONS: dict[tuple[str, int], Callable[..., RawValue]] = {
     ("MID", 3): _evaluate_excel_mid_function,
     ("MOD", 2): _evaluate_excel_mod_function,
     ("ROUND", 2): _evaluate_excel_round_function,
+    ("N", 1): lambda value: Decimal(0) if isinstance(value, str) else _coerce_cell_value_to_number(value),
     ("LEN", 1): lambda text: Decimal(len(_coerce_cell_value_to_text(text))),
 }
 RANGE_FUNCTIONS: dict[str, Callable[[Iterator[RawValue]], RawValue]] = {
     "SUM": lambda values: sum((value for value in values if isinstance(value, Decimal)), Decimal(0)),
+    "MIN": lambda values: min((value for value in values if isinstance(value, Decimal)), default=Decimal(0)),
+    "MAX": lambda values: max((value for value in values if isinstance(value, Decimal)), default=Decimal(0)),
     "COUNT": lambda values: Decimal(sum(isinstance(value, Decimal) for value in values)),
     "COUNTA": lambda values: Decimal(sum(value is not None for value in values)),
 }
@@ -206,6 +239,7 @@ class _FormulaCompiler:
     def __init__(self, row: int, reader: CellReader) -> None:
         self.row = row
         self.reader = reader
+        self.knows_all_calls = True
 
     def compile(self, node: Any) -> CompiledExpression:
         if isinstance(node, CellReference):
@@ -226,12 +260,13 @@ class _FormulaCompiler:
             evaluate = self.compile(node)
             return lambda down: iter([_coerce_cell_value_to_number(evaluate(down))])
 
-        def read_range_values(down: int) -> Iterator[RawValue]:
+        @lru_cache(maxsize=1)  # a table's formula stays in its place while the inputs change
+        def locate_area(down: int) -> Area:
             top_moves, bottom_moves = node.moving
             top, bottom = sorted((node.area.top + down * top_moves, node.area.bottom + down * bottom_moves))
-            return self.reader.read_all(node.sheet, Area(top, node.area.left, bottom, node.area.right))
+            return Area(top, node.area.left, bottom, node.area.right)
 
-        return read_range_values
+        return lambda down: self.reader.read_all(node.sheet, locate_area(down))
 
     def compile_call(self, name: str, arguments: list[Any]) -> CompiledExpression:
         if name in RANGE_FUNCTIONS:
@@ -251,6 +286,8 @@ class _FormulaCompiler:
             return _compile_excel_if_function(*operands)
         if signature == ("ROW", 0):
             return lambda down: Decimal(self.row + down)
+
+        self.knows_all_calls = False
         return _raise_formula_not_computable
 
 
@@ -274,6 +311,24 @@ def _compile_excel_if_function(
         return if_true(down) if condition_value else if_false(down)
 
     return evaluate_excel_if_function
+
+
+def is_formula_understood(formula: str, reader: CellReader) -> bool:
+    """Return whether a formula is within the grammar, and calls only known functions with the right arguments.
+
+    Examples
+    --------
+    >>> is_formula_understood("ROUND(5%,2)", None), is_formula_understood("ROUND(5%)", None)
+    (True, False)
+
+    """
+    parser = _FormulaParser(formula)
+    compiler = _FormulaCompiler(1, reader)
+    try:
+        compiler.compile(parser.parse_expression())
+    except (NoResultError, RecursionError):
+        return False
+    return compiler.knows_all_calls and not parser.tokens
 
 
 def compile_formula(formula: str, row: int, reader: CellReader) -> Callable[[int], str | Decimal | bool]:

@@ -13,7 +13,7 @@ from django.db.models import ProtectedError, QuerySet
 
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Voice
-from mulin.core.db.labels import get_model_by_stored_label, get_stored_label
+from mulin.core.db.labels import ABSORBED, get_model_by_stored_label, get_stored_label
 from mulin.core.gate import Grant, Viewer
 from mulin.core.people.models import Person
 from mulin.core.people.traces.removal import erase_person_again
@@ -52,7 +52,9 @@ def _find_erased_uuids(model: Any, keys: KeysFile) -> set[UUID]:
     listed_uuids = keys.living.get(get_stored_label(model))
     if listed_uuids is None:  # the keys file says nothing about this model
         return set()
-    return set(model._base_manager.values_list("uuid", flat=True)) - listed_uuids
+
+    absorbed_uuids = keys.living.get(ABSORBED.get(model._meta.label, ""), set())
+    return set(model._base_manager.values_list("uuid", flat=True)) - listed_uuids - absorbed_uuids
 
 
 def _fetch_rows_by_uuids(rows: QuerySet[Any], uuids: set[UUID]) -> Iterator[Any]:

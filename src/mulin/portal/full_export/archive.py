@@ -22,7 +22,7 @@ from mulin.apps.care.models import VisitReport
 from mulin.apps.culture.models import Lesson
 from mulin.apps.culture.recording_storage import get_recording_storage_name
 from mulin.apps.diary.models import DiaryPhoto, DiaryRecording
-from mulin.apps.rounds.models import Photo, Round, Stop
+from mulin.apps.rounds.models import Photo, Row, Table
 from mulin.apps.voice.models import Voice
 from mulin.core import storage
 from mulin.core.dates import to_local_date
@@ -90,7 +90,7 @@ class _ArchiveWriter:
         person_ids = roll_reader.list_person_ids()
         files = dict(self._iter_files(table_reader))
         self._size = sum(map(len, pks_by_table.values())) + len(person_ids) + len(files)
-        self._size += sum(len(pks_by_table[model]) for model in (Photo, Stop, DiaryPhoto, DiaryRecording, VisitReport))
+        self._size += sum(len(pks_by_table[model]) for model in (Photo, Row, DiaryPhoto, DiaryRecording, VisitReport))
 
         headings, *places = roll.iter_place_rows(self._rows)
         self._write_sheet(PLACES_FILE, headings, places)
@@ -119,13 +119,13 @@ class _ArchiveWriter:
         return self._summary
 
     def _write_table_sheets(self) -> None:
-        stop_ids = defaultdict(list)
-        for round_id, stop_id in self._rows.select(Stop).order_by("pk").values_list("round", "pk"):
-            stop_ids[round_id].append(stop_id)
+        row_ids = defaultdict(list)
+        for table_id, row_id in self._rows.select(Row).order_by("pk").values_list("table", "pk"):
+            row_ids[table_id].append(row_id)
 
-        for table in self._rows.select(Round).order_by("pk"):
+        for table in self._rows.select(Table).order_by("pk"):
             sheet = TableSheet(table, self._rows, self._now)
-            self._write_sheet(sheet.name, sheet.headings, self._read_in_batches(sheet.read_rows, stop_ids[table.pk]))
+            self._write_sheet(sheet.name, sheet.headings, self._read_in_batches(sheet.read_rows, row_ids[table.pk]))
 
     def _advance(self, count: int) -> None:
         self._done += count

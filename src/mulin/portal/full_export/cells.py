@@ -13,6 +13,7 @@ from django.db.models import F, JSONField
 
 from mulin.apps.voice.models import Petition, Voice
 from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.db.labels import get_stored_field_name
 from mulin.core.groups.models import Group
 from mulin.core.people.models import Person
 from mulin.core.people.queries.mark_kinds import get_resident_mark_kinds_by_code
@@ -50,7 +51,8 @@ def _list_columns(table: Table) -> list[_Column]:
     for field in table.fields:
         title = table.get_column_title(field)
         # The field's name stands beside the Chinese one, for programs and for `docs/register-entries.md`.
-        columns.append(_Column(field.name, f"{title}（{field.name}）", field))
+        released_name = get_stored_field_name(table.label, field.name)
+        columns.append(_Column(field.name, f"{title}（{released_name}）", field))
         if field.related_model is Person:
             columns.append(_Column(f"{field.name}.name", f"{title}姓名"))
         elif field.related_model is Group:

@@ -7,15 +7,16 @@ from datetime import datetime
 from django.db.models import Q, QuerySet
 
 from mulin.apps.rounds.actions.following import follow_roll
-from mulin.apps.rounds.models import Round, Stop
+from mulin.apps.rounds.models import Row, Table
+from mulin.apps.rounds.queries.hand_outs import build_unexpired_filter
 from mulin.core.dates import to_local_date
 from mulin.core.places.models import Place, PlaceChange
 from mulin.core.places.paths import get_community_path
 from mulin.portal.places.steps import RowWriter, Values
 
 
-def _select_tables_of_whole(community: Place) -> QuerySet[Round]:
-    tables = Round.objects.filter(place_path=community.path, closed_at=None, selection__isnull=False)
+def _select_tables_of_whole(community: Place) -> QuerySet[Table]:
+    tables = Table.objects.filter(place_path=community.path, closed_at=None, selection__isnull=False)
     return tables.filter(areas__in=("", community.path))
 
 
@@ -31,20 +32,20 @@ def keep_table_areas(community: Place, into: Place, writer: RowWriter) -> None:
         writer.update_rows(dict.fromkeys(own_tables, rule))
 
         # Who has no address lives in none of the areas, and stays as if added by hand.
-        rows_without_door = Stop.objects.filter(round__in=own_tables, person__place=place)
-        writer.update_rows({stop: {"matched_at": None} for stop in rows_without_door})
+        rows_without_door = Row.objects.filter(table__in=own_tables, person__place=place)
+        writer.update_rows({row: {"matched_at": None} for row in rows_without_door})
 
 
 def update_tables_of_places(change: PlaceChange, now: datetime) -> None:
     """Compare the tables of buildings and doors with the new tree; those of residents follow the roll."""
     paths = {get_community_path(place.path) for place in (change.place, change.target) if place}
-    targets = (Round.Target.BUILDINGS, Round.Target.DOORS, Round.Target.SHOPS)
-    tables = Round.objects.filter(place_path__in=paths, target__in=targets, closed_at=None)
-    for table in tables.exclude(due_on__lt=to_local_date(now)).order_by("pk"):
+    targets = (Table.Target.BUILDINGS, Table.Target.DOORS, Table.Target.SHOPS)
+    tables = Table.objects.filter(place_path__in=paths, target__in=targets, closed_at=None)
+    for table in tables.filter(build_unexpired_filter(to_local_date(now))).order_by("pk"):
         follow_roll(table, now)
 
 
 def delete_rows_brought_by(change: PlaceChange, now: datetime) -> None:
     """Delete the empty rows that joined a table after a change, and that its undoing has just taken out again."""
-    empty_rows = Stop.objects.filter(Stop.derived_when, matched_at__gte=change.at)
-    empty_rows.filter(change__in=(Stop.Change.LEFT, Stop.Change.UNFIT), changed_at=now).delete()
+    empty_rows = Row.objects.filter(Row.derived_when, matched_at__gte=change.at)
+    empty_rows.filter(change__in=(Row.Change.LEFT, Row.Change.UNFIT), changed_at=now).delete()

@@ -17,12 +17,10 @@ from django.utils import translation
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
-from mulin.apps.rounds.actions.rounds import LONGEST_TITLE
-from mulin.apps.rounds.desk.table_templates import TEMPLATE
-from mulin.apps.rounds.models import ROUND_PERMISSION, Round, SavedTemplate
+from mulin.apps.rounds.actions.tables import LONGEST_TITLE
+from mulin.apps.rounds.models import TABLE_PERMISSION, Table
+from mulin.apps.rounds.rules.columns import translate_wording
 from mulin.apps.rounds.rules.kinds import TEMPLATES
-from mulin.apps.rounds.rules.questions import translate_wording
-from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.desk.cells import describe_age
 from mulin.core.people.desk.list_columns import DEFAULT_COLUMN_NAMES
@@ -175,10 +173,7 @@ def _find_lists(search: Search, _most: int) -> list[PageMatch]:
 
 def _list_templates(search: Search) -> list[Destination]:
     build_destination = partial(Destination, "rounds:new", icon="plus")
-    templates = [
-        build_destination(saved.title, args=(Round.Kind.TABLE.value,), query={TEMPLATE: str(saved.uuid)})
-        for saved in gate.filter_visible(SavedTemplate.objects.order_by("-pk"), search.viewer, "list")
-    ]
+    templates = []
     for slug, template in TEMPLATES.items():
         if template.icon:
             names = page_names.TEMPLATE_NAMES.get(slug, "")
@@ -207,7 +202,7 @@ def _find_nearest_pages(search: Search, _most: int) -> list[PageMatch]:
     """Find the pages that the words resemble without naming them."""
     viewer = search.viewer
     menu_pages = list(_list_menu_destinations(viewer))
-    templates = _list_templates(search) if viewer.can_somewhere(ROUND_PERMISSION) else []
+    templates = _list_templates(search) if viewer.can_somewhere(TABLE_PERMISSION) else []
     other_pages = [*_list_declared_destinations(), *_list_resident_lists(search), *templates]
 
     pages = menu_pages + other_pages
@@ -326,7 +321,7 @@ def find_resident_chooser(viewer: Viewer, key: str) -> StaffSearchSection | None
 def list_new_table_hits(search: Search) -> list[SearchHit]:
     """Offer a table for work that Mulin knows nothing of; a number or a plate is no name for one."""
     title = search.words[:LONGEST_TITLE]
-    page = Destination("rounds:new", _("新建登记表“%(name)s”") % {"name": title}, args=(Round.Kind.TABLE.value,))
+    page = Destination("rounds:new", _("新建登记表“%(name)s”") % {"name": title}, args=(Table.Kind.TABLE.value,))
     is_code = not title[-1].isalpha() or (title[-1].isascii() and build_code_regex(title))
     if is_code or not (_may_open(search.viewer, page) and _is_enabled(search.viewer, page)):
         return []
@@ -344,5 +339,5 @@ def list_new_table_hits(search: Search) -> list[SearchHit]:
 
 PAGES = StaffSearchSection("pages", pgettext_lazy("search", "办理"), "", _find_pages, _show_pages)
 LISTS = StaffSearchSection("lists", pgettext_lazy("search", "名单"), "people.read", _find_lists, _show_pages)
-NEW_TABLES = StaffSearchSection("templates", gettext_lazy("新建登记表"), ROUND_PERMISSION, _find_templates, _show_pages)
+NEW_TABLES = StaffSearchSection("templates", gettext_lazy("新建登记表"), TABLE_PERMISSION, _find_templates, _show_pages)
 NEAREST_PAGES = StaffSearchSection("nearest", gettext_lazy("您可能要找"), "", _find_nearest_pages, _show_pages)

@@ -11,12 +11,12 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext_lazy
 
-from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Round, Stop
+from mulin.apps.rounds.models import TABLE_PERMISSION, Answer, Row, Table
 from mulin.apps.rounds.policies import RESULTS
 from mulin.apps.rounds.queries.logs import select_day_cells
-from mulin.apps.rounds.queries.stops import RELATED, log_row_access, select_counted_stops
+from mulin.apps.rounds.queries.rows import RELATED, log_row_access, select_counted_rows
 from mulin.apps.rounds.rules.column_types import PHOTO
-from mulin.apps.rounds.rules.questions import DECLINED, RoundQuestion, tells_ethnic_group
+from mulin.apps.rounds.rules.columns import DECLINED, Column, tells_ethnic_group
 from mulin.core import gate
 from mulin.core.places.queries import get_community_title
 from mulin.core.practices.state import get_feature_switches
@@ -35,30 +35,30 @@ MOST_WORDS = 5  # as in a table's own search, any further ones must stand in the
 class TableMatch(NamedTuple):
     """A table, with the number of its matching rows and the last of them; it has none if its name matched."""
 
-    table: Round
+    table: Table
     row_count: int = 0
-    stop_id: int = 0
+    row_id: int = 0
 
 
-def _is_searched(question: RoundQuestion) -> bool:
+def _is_searched(column: Column) -> bool:
     """Return whether a column is searched here; one of the roll is searched there, under the roll's permissions."""
-    return not (question.hidden or question.fact or question.kind == PHOTO or tells_ethnic_group(question))
+    return not (column.hidden or column.fact or column.kind == PHOTO or tells_ethnic_group(column))
 
 
 def _select_cells() -> QuerySet[Answer]:
     return Answer.objects.exclude(Answer.IN_DELETED_COLUMN).exclude(value=DECLINED)
 
 
-def _select_searched_cells(tables: Sequence[Round]) -> QuerySet[Answer]:
+def _select_searched_cells(tables: Sequence[Table]) -> QuerySet[Answer]:
     table_ids_by_skipped_key = defaultdict(list)
     for table in tables:
-        for question in table.questions:
-            if not _is_searched(question):
-                table_ids_by_skipped_key[question.key].append(table.pk)
+        for column in table.columns:
+            if not _is_searched(column):
+                table_ids_by_skipped_key[column.key].append(table.pk)
 
-    cells = _select_cells().filter(shown_in__round__in=tables)
+    cells = _select_cells().filter(shown_in__table__in=tables)
     for key, table_ids in table_ids_by_skipped_key.items():
-        cells = cells.exclude(question=key, shown_in__round__in=table_ids)
+        cells = cells.exclude(column=key, shown_in__table__in=table_ids)
     return cells
 
 
@@ -68,18 +68,18 @@ def _build_written_filter(cells: QuerySet[Answer], word: str) -> Q:
     return Q(pk__in=matching_cells.values("shown_in")) | build_column_search_filter(word, ["typed_name", "typed_door"])
 
 
-def _count_matching_rows(search: Search, tables: list[Round]) -> list[TableMatch]:
+def _count_matching_rows(search: Search, tables: list[Table]) -> list[TableMatch]:
     cells = _select_searched_cells(tables)
     words = search.words.split(maxsplit=MOST_WORDS - 1)
-    stops = select_counted_stops(search.viewer, RESULTS).filter(round__in=tables)
+    rows = select_counted_rows(search.viewer, RESULTS).filter(table__in=tables)
     for word in words:
         has_word = _build_written_filter(cells, word)
         if len(words) > 1:  # a name alone would find every table of her community, which her record lists anyway
             has_word |= build_column_search_filter(word, ["person__name"])
-        stops = stops.filter(has_word)
+        rows = rows.filter(has_word)
 
-    groups = stops.order_by().values_list("round").annotate(Count("pk"), Max("pk"))
-    figures = {table_id: (row_count, stop_id) for table_id, row_count, stop_id in groups}
+    groups = rows.order_by().values_list("table").annotate(Count("pk"), Max("pk"))
+    figures = {table_id: (row_count, row_id) for table_id, row_count, row_id in groups}
     return [TableMatch(table, *figures[table.pk]) for table in tables if table.pk in figures]
 
 
@@ -88,7 +88,7 @@ def _find_tables(search: Search, _most: int) -> list[TableMatch]:
         return []
 
     switches = get_feature_switches()
-    visible_tables = gate.filter_visible(Round.objects.order_by("-pk"), search.viewer, "list")
+    visible_tables = gate.filter_visible(Table.objects.order_by("-pk"), search.viewer, "list")
     tables = [table for table in visible_tables if switches.is_on("rounds", table.place_path)]
     tables.sort(key=lambda table: table.closed_at is not None)
 
@@ -99,20 +99,20 @@ def _find_tables(search: Search, _most: int) -> list[TableMatch]:
     return [*map(TableMatch, named_tables), *row_matches]
 
 
-def _load_row_values(search: Search, stop_ids: list[int]) -> dict[int, list[list[str]]]:
+def _load_row_values(search: Search, row_ids: list[int]) -> dict[int, list[list[str]]]:
     """Return the texts of some rows by table, and log the access."""
-    stops = list(Stop.objects.filter(pk__in=stop_ids).select_related(*RELATED).order_by("pk"))
-    if not stops:
+    rows = list(Row.objects.filter(pk__in=row_ids).select_related(*RELATED).order_by("pk"))
+    if not rows:
         return {}
 
-    log_row_access(stops, search.viewer, search.now)
-    cells = _select_cells().filter(shown_in__in=stops)
-    texts = {(cell.shown_in_id, cell.question): f"{cell.value} {cell.note}".strip() for cell in cells}
+    log_row_access(rows, search.viewer, search.now)
+    cells = _select_cells().filter(shown_in__in=rows)
+    texts = {(cell.shown_in_id, cell.column): f"{cell.value} {cell.note}".strip() for cell in cells}
 
     rows_by_table = defaultdict(list)
-    for stop in stops:
-        values = [texts.get((stop.pk, question.key), "") for question in filter(_is_searched, stop.round.questions)]
-        rows_by_table[stop.round_id].append(values if stop.is_free else [stop.title, *values])
+    for row in rows:
+        values = [texts.get((row.pk, column.key), "") for column in filter(_is_searched, row.table.columns)]
+        rows_by_table[row.table_id].append(values if row.is_free else [row.title, *values])
     return rows_by_table
 
 
@@ -129,10 +129,10 @@ def _describe_match(search: Search, match: TableMatch, rows: list[list[str]]) ->
 
 
 def _show_tables(search: Search, matches: list[TableMatch]) -> list[SearchHit]:
-    named_tables = Round.objects.filter(pk__in=[match.table.pk for match in matches if not match.row_count])
+    named_tables = Table.objects.filter(pk__in=[match.table.pk for match in matches if not match.row_count])
     todays_cells = select_day_cells(named_tables).filter(number=search.today.toordinal(), shown_in__deleted_at=None)
-    stop_ids = [match.stop_id for match in matches if match.row_count == 1]
-    rows_by_table = _load_row_values(search, [*stop_ids, *todays_cells.values_list("shown_in__pk", flat=True)])
+    row_ids = [match.row_id for match in matches if match.row_count == 1]
+    rows_by_table = _load_row_values(search, [*row_ids, *todays_cells.values_list("shown_in__pk", flat=True)])
     names_community = works_in_several_communities(search.viewer)
 
     return [
@@ -149,4 +149,4 @@ def _show_tables(search: Search, matches: list[TableMatch]) -> list[SearchHit]:
     ]
 
 
-TABLES = StaffSearchSection("tables", pgettext_lazy("menu", "登记表"), ROUND_PERMISSION, _find_tables, _show_tables)
+TABLES = StaffSearchSection("tables", pgettext_lazy("menu", "登记表"), TABLE_PERMISSION, _find_tables, _show_tables)

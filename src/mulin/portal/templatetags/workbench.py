@@ -7,7 +7,7 @@ from datetime import datetime
 
 from django import template
 from django.db.models import Model
-from django.utils.html import format_html
+from django.utils.html import format_html, format_html_join
 
 from mulin.core.access import actor_names
 from mulin.core.access.actions.saved_views import list_saved_views
@@ -44,7 +44,7 @@ def editable_cell(row: TableRow, column: Column, cell: Cell, edit: CellEdit, edi
     styles = column.editor.styles if column.editor else {}
     return format_html(
         '<td class="{}" data-label="{}" data-column="{}" data-subject="{}" data-value="{}">'
-        '<a href="{}"><span class="{}">{}</span><span class="visually-hidden"> {}</span></a></td>',
+        '<a href="{}"><span class="{}">{}</span>{}<span class="visually-hidden"> {}</span></a></td>',
         " ".join(classes),
         column.label,
         column.name,
@@ -53,6 +53,7 @@ def editable_cell(row: TableRow, column: Column, cell: Cell, edit: CellEdit, edi
         edit.url,
         styles.get(edit.value, cell.style),
         cell.text,
+        format_html_join("", ' <small class="editable__tag tag tag--{1}">{0}</small>', cell.tags),
         f"{edit_word} {name_cell.text} {column.label}",
     )
 
@@ -63,8 +64,14 @@ def script_columns(columns: list[Column]) -> str:
     descriptions = []
     for column in columns:
         description: dict[str, object] = {"label": column.label, "isNumeric": column.numeric, "choices": []}
+        if column.names_new_row:
+            description["newRowName"] = column.name
         if editor := column.editor:
-            description |= {"name": column.name, "styles": dict(editor.styles)}
+            description |= {"name": column.name, "styles": dict(editor.styles), "holdsAmounts": editor.holds_amounts}
+            if editor.awaits_value:
+                description["takesSameValue"] = True
+            if suggestions := editor.list_suggestions():
+                description["suggestions"] = suggestions
             if editor.choices:
                 description["choices"] = [*editor.choices, ("", editor.blank_label)]
         descriptions.append(description)

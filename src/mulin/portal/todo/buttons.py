@@ -31,7 +31,8 @@ _VERBS_AND_TYPES = (
         pgettext_lazy("task", "跟进"),
         (
             "voice.overdue voice.promise_due voice.milestone voice.unit_milestone voice.watched voice.diary_watched "
-            "voice.nudged voice.diary_follow care.follow_up care.found care.unvisited resolutions.follow_up"
+            "voice.nudged voice.diary_follow care.follow_up care.found care.unvisited resolutions.follow_up "
+            "sharing.borrowed"
         ),
     ),
     (pgettext_lazy("task", "催办"), "voice.urged_in_vain voice.supervise sharing.late"),
@@ -80,8 +81,11 @@ _VERBS_AND_TYPES = (
     (pgettext_lazy("task", "续期"), "press.permit hours.rules"),
     (pgettext_lazy("task", "排查"), "upkeep.night upkeep.channel"),
     (pgettext_lazy("task", "代办"), "steps.handed"),
-    (pgettext_lazy("task", "继续"), "rounds.visit rounds.table election.next mediation.next privacy.sheet"),
-    (pgettext_lazy("task", "查看"), "meetings.attend resolutions.announced collective.ending"),
+    (
+        pgettext_lazy("task", "继续"),
+        "rounds.visit rounds.table election.next mediation.next privacy.sheet",
+    ),
+    (pgettext_lazy("task", "查看"), "meetings.attend resolutions.announced collective.ending rounds.reminder"),
 )
 BUTTON_LABELS = {name: verb for verb, type_names in _VERBS_AND_TYPES for name in type_names.split()}
 DEFAULT_BUTTON_LABEL = pgettext_lazy("task", "办理")  # for the types of other packages

@@ -10,9 +10,10 @@ from uuid import UUID
 
 from django.db.models import Count, Max, Q, QuerySet
 
-from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
+from mulin.apps.rounds.models import TABLE_PERMISSION, Row, Table
 from mulin.apps.rounds.policies import RESULTS
-from mulin.apps.rounds.queries.stops import COUNTED, SETTLED
+from mulin.apps.rounds.queries.periods import select_latest_periods
+from mulin.apps.rounds.queries.rows import COUNTED, HANDED_OUT, SETTLED, STILL_HERE
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.practices.state import get_feature_switches
@@ -20,14 +21,13 @@ from mulin.core.records.kept_sql import ViewerStatements, fetch_rows
 from mulin.portal.todo.rows import TaskItem
 
 MOST_LISTED_TABLES = 3
-_TABLE_TASK_TYPES = ("rounds.visit", "rounds.table")
 
 
 def add_progress_to_tasks(items: Sequence[TaskItem], viewer: Viewer, now: datetime) -> None:
-    """Add to each task about a table how many of its rows are complete; a table of free rows has no end."""
+    """Add to each task about a table how many of its handed-out rows are done."""
     items_by_table = {}
     for item in items:
-        if item.task.kind.name in _TABLE_TASK_TYPES:
+        if item.task.kind.name == "rounds.visit":
             table_uuid, _slash, _row_uuid = item.task.key.partition("/")
             items_by_table[UUID(table_uuid)] = item
     if not items_by_table:
@@ -40,15 +40,17 @@ def add_progress_to_tasks(items: Sequence[TaskItem], viewer: Viewer, now: dateti
 
 
 def _select_progress(uuids: Sequence[UUID], viewer: Viewer, _now: datetime) -> QuerySet[Any, Any]:
-    stops = Stop.objects.filter(COUNTED, round__uuid__in=uuids, person__merged_into=None)
-    stops = gate.filter_visible(stops.exclude(round__target=Round.Target.FREE), viewer, RESULTS)
-    by_table = stops.order_by().values_list("round__uuid")
-    return by_table.annotate(done=Count("pk", filter=Q(outcome__in=SETTLED)), total=Count("pk"))
+    is_done = Q(turn_outcome__in=SETTLED)
+    rows = Row.objects.filter(
+        HANDED_OUT, COUNTED, is_done | STILL_HERE, table__uuid__in=uuids, person__merged_into=None
+    )
+    by_table = gate.filter_visible(rows, viewer, RESULTS).order_by().values_list("table__uuid")
+    return by_table.annotate(done=Count("pk", filter=is_done), total=Count("pk"))
 
 
 def list_everyday_tables(viewer: Viewer, now: datetime) -> list[tuple[UUID, str]]:
     """List the uuid and title of the open tables of free rows, that with the newest row first."""
-    if not (viewer.can_somewhere(ROUND_PERMISSION) and get_feature_switches().is_enabled_for("rounds:list", viewer)):
+    if not (viewer.can_somewhere(TABLE_PERMISSION) and get_feature_switches().is_enabled_for("rounds:list", viewer)):
         return []
 
     statement = ViewerStatements(viewer, now).prepare("everyday tables", _select_everyday_tables)
@@ -56,6 +58,6 @@ def list_everyday_tables(viewer: Viewer, now: datetime) -> list[tuple[UUID, str]
 
 
 def _select_everyday_tables(viewer: Viewer, _now: datetime) -> QuerySet[Any, Any]:
-    tables = gate.filter_visible(Round.objects.filter(target=Round.Target.FREE, closed_at=None), viewer, "list")
-    tables = tables.alias(newest_row=Max("stops__pk", default=0)).order_by("-newest_row", "-pk")
+    tables = gate.filter_visible(Table.objects.filter(target=Table.Target.FREE, closed_at=None), viewer, "list")
+    tables = select_latest_periods(tables).alias(newest_row=Max("rows__pk", default=0)).order_by("-newest_row", "-pk")
     return tables.values_list("uuid", "title")[:MOST_LISTED_TABLES]

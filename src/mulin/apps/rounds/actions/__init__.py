@@ -1,1 +1,1 @@
-"""The actions of rounds. They write no register entry, because their data must be erasable."""
+"""The actions of tables. They write no register entry, because their data must be erasable."""

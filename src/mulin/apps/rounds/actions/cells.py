@@ -15,16 +15,16 @@ from mulin.apps.rounds.actions.answers import AnswerInput, AnswerRefusal, Answer
 from mulin.apps.rounds.actions.attempts import VisitTime
 from mulin.apps.rounds.actions.corrections import delete_emptied_table_attempts, withdraw_answers
 from mulin.apps.rounds.actions.locks import lock_table_rows
-from mulin.apps.rounds.actions.projection import refresh_stops
+from mulin.apps.rounds.actions.projection import refresh_rows
 from mulin.apps.rounds.actions.roll_updates import RollField
-from mulin.apps.rounds.models import Answer, Attempt, Channel, Photo, Stop
+from mulin.apps.rounds.models import Answer, Attempt, Channel, Photo, Row
 from mulin.apps.rounds.queries.named_people import find_named_people
 from mulin.apps.rounds.queries.roll_values import get_asked_facts
-from mulin.apps.rounds.queries.stops import load_progress
+from mulin.apps.rounds.queries.rows import load_progress
 from mulin.apps.rounds.rules.answer_parsing import parse_answer
 from mulin.apps.rounds.rules.column_types import PERSON, PHOTO
-from mulin.apps.rounds.rules.progress import UNRESOLVED, StopProgress, require_running
-from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.rules.columns import Column
+from mulin.apps.rounds.rules.progress import UNRESOLVED, RowProgress, require_running
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.fact_editing import mask_fact_text
@@ -37,8 +37,8 @@ _MOST_NAME_REMARKS = 3
 class TypedCell(NamedTuple):
     """What was typed for one cell of a table."""
 
-    stop: Stop
-    question: RoundQuestion
+    row: Row
+    column: Column
     given: AnswerInput
 
 
@@ -47,15 +47,15 @@ class BlockRefusal(AnswerRefusal):
 
     def __init__(self, refusals: dict[int, AnswerRefusal]) -> None:
         first_refusal = refusals[min(refusals)]
-        super().__init__(first_refusal.stop_uuid, first_refusal.question, str(first_refusal))
+        super().__init__(first_refusal.row_uuid, first_refusal.column, str(first_refusal))
         self.refusals = refusals
 
 
-def require_editable_cell(stop: Stop, question: RoundQuestion) -> None:
-    """Refuse to change a cell of a locked stop if its table has ended, or its row or column is no longer the same."""
-    require_running(stop.round)
-    require(stop.deleted_at is None, _("该行已删除。"))
-    require(question in stop.round.questions, _("此列刚被修改，请刷新页面。"))
+def require_editable_cell(row: Row, column: Column) -> None:
+    """Refuse to change a cell of a locked row if its table has ended, or its row or column is no longer the same."""
+    require_running(row.table)
+    require(row.deleted_at is None, _("该行已删除。"))
+    require(column in row.table.columns, _("此列刚被修改，请刷新页面。"))
 
 
 def _read_text_before_answer(roll: RollField, answer: Answer) -> str:
@@ -79,20 +79,20 @@ def _is_undo_of_answer(roll: RollField | None, answer: Answer, value: str) -> bo
     return False  # the answer cannot be taken out of the roll any more
 
 
-def _choose_attempt(progress: StopProgress, day: date | None, by: Viewer, now: datetime) -> Attempt:
+def _choose_attempt(progress: RowProgress, day: date | None, by: Viewer, now: datetime) -> Attempt:
     """Return the attempt to which an answer typed into the table belongs, an unsaved one if none fits.
 
-    That is the stop's latest attempt that reached somebody. If `day` is given, it must be of that day. A new one
+    That is the row's latest attempt that reached somebody. If `day` is given, it must be of that day. A new one
     is no contact, since a cell does not say who gave the answer.
     """
     for attempt in reversed(progress.attempts):
         is_on_day = day is None or day == to_local_date(attempt.at)
         if attempt.outcome == Attempt.Outcome.REACHED and is_on_day and not attempt.is_imported:
-            attempt.stop = progress.stop  # already loaded with its related rows, which saves querying them again
+            attempt.row = progress.row  # already loaded with its related rows, which saves querying them again
             return attempt
 
     return Attempt(
-        stop=progress.stop,
+        row=progress.row,
         visit=uuid4(),
         at=VisitTime.from_day(day, now).at,
         channel=Channel.NOTED,
@@ -102,9 +102,9 @@ def _choose_attempt(progress: StopProgress, day: date | None, by: Viewer, now: d
     )
 
 
-def _undo_answer(stop: Stop, answer: Answer, by: Viewer, now: datetime) -> list[str]:
+def _undo_answer(row: Row, answer: Answer, by: Viewer, now: datetime) -> list[str]:
     """Take an answer out of the roll and delete it, as if it had never been given; return what could not be undone."""
-    remarks = withdraw_answers(stop, [answer], by, now)
+    remarks = withdraw_answers(row, [answer], by, now)
     Answer.objects.filter(pk=answer.pk).delete()
     return remarks
 
@@ -115,7 +115,7 @@ def _mark_answers_replaced(answers: Sequence[Answer]) -> None:
 
 
 def _list_superseded_answers(earlier_answers: Sequence[Answer], *, is_fact: bool) -> Sequence[Answer]:
-    """Return the earlier answers that a new answer to the same question replaces.
+    """Return the earlier answers that a new answer to the same column replaces.
 
     A fact's earlier answers stay in force, so that each change to the roll can be undone in turn. Only those that
     still wait for a worker's decision are replaced.
@@ -128,13 +128,13 @@ def _list_superseded_answers(earlier_answers: Sequence[Answer], *, is_fact: bool
 def _resolve_names(cells: Sequence[TypedCell], by: Viewer, day: date) -> list[TypedCell]:
     """Return the cells with whom their names mean, looked up at once."""
     texts = {}
-    for position, (_stop, question, given) in enumerate(cells):
-        if question.kind == PERSON and given.value and given.named is None:
+    for position, (_row, column, given) in enumerate(cells):
+        if column.kind == PERSON and given.value and given.named is None:
             with catch_refusal():  # the cell's writer deals with such a text
-                texts[position] = parse_answer(question, given.value)
+                texts[position] = parse_answer(column, given.value)
 
     resolved_cells = list(cells)
-    people = find_named_people(cells[0].stop.round, texts.values(), by, day) if texts else {}
+    people = find_named_people(cells[0].row.table, texts.values(), by, day) if texts else {}
     unlinked_count = sum(bool(named.remark) for named in people.values())
     for position, text in texts.items():
         named = people[text]
@@ -146,7 +146,7 @@ def _resolve_names(cells: Sequence[TypedCell], by: Viewer, day: date) -> list[Ty
 
 
 class _CellBlock:
-    """Cells of locked stops that are written together, each known by its position."""
+    """Cells of locked rows that are written together, each known by its position."""
 
     def __init__(self, cells: Sequence[TypedCell], day: date | None, by: Viewer, now: datetime) -> None:
         self.day = day
@@ -154,45 +154,45 @@ class _CellBlock:
         self.now = now
         self.time = VisitTime.from_day(day, now)
         self.cells = _resolve_names(cells, by, to_local_date(self.time.at))
-        self.facts = get_asked_facts(cell.question for cell in cells)
-        self.progress = load_progress(list({cell.stop for cell in cells}))
+        self.facts = get_asked_facts(cell.column for cell in cells)
+        self.progress = load_progress(list({cell.row for cell in cells}))
         self.visits = {attempt.visit for progress in self.progress.values() for attempt in progress.attempts}
         self.remarks: list[list[str]] = [[] for _cell in cells]
 
-    def _list_earlier_answers(self, stop: Stop, question: RoundQuestion) -> list[Answer]:
-        return [answer for answer in self.progress[stop.pk].answers if answer.question == question.key]
+    def _list_earlier_answers(self, row: Row, column: Column) -> list[Answer]:
+        return [answer for answer in self.progress[row.pk].answers if answer.column == column.key]
 
     def retire_earlier_answers(self) -> list[int]:
         """Take back or replace what the cells held, and return the positions of those that get a new answer."""
         positions = []
         replaced_answers: list[Answer] = []
-        for position, (stop, question, given) in enumerate(self.cells):
-            earlier_answers = self._list_earlier_answers(stop, question)
-            fact = self.facts.get(question.fact)
-            roll = RollField(stop, question, fact, self.by, self.now) if fact else None
-            if question.kind == PHOTO:
+        for position, (row, column, given) in enumerate(self.cells):
+            earlier_answers = self._list_earlier_answers(row, column)
+            fact = self.facts.get(column.fact)
+            roll = RollField(row, column, fact, self.by, self.now) if fact else None
+            if column.kind == PHOTO:
                 Photo.objects.filter(answer__in=earlier_answers).delete()
 
             if earlier_answers and _is_undo_of_answer(roll, earlier_answers[-1], given.value):
-                self.remarks[position] = _undo_answer(stop, earlier_answers[-1], self.by, self.now)
+                self.remarks[position] = _undo_answer(row, earlier_answers[-1], self.by, self.now)
             elif given.value:
                 replaced_answers += _list_superseded_answers(earlier_answers, is_fact=roll is not None)
                 positions.append(position)
             elif roll:
                 reason = _("如需清空档案中的该项，请填写“没有”，或到居民档案中修改。")
-                raise BlockRefusal({position: AnswerRefusal(stop.uuid, question.key, reason)})
+                raise BlockRefusal({position: AnswerRefusal(row.uuid, column.key, reason)})
             else:
-                self.remarks[position] = withdraw_answers(stop, earlier_answers, self.by, self.now)
+                self.remarks[position] = withdraw_answers(row, earlier_answers, self.by, self.now)
                 replaced_answers += earlier_answers
 
         _mark_answers_replaced(replaced_answers)
         return positions
 
     def _prepare_answer(self, position: int, attempt: Attempt) -> PreparedAnswer:
-        stop, question, given = self.cells[position]
+        row, column, given = self.cells[position]
         writer = AnswerWriter(
             attempt,
-            stop.uuid,
+            row.uuid,
             facts=self.facts,
             known_at=self.time.known_at,  # a colleague's later change to the roll is not overwritten
             by=self.by,
@@ -201,21 +201,21 @@ class _CellBlock:
             remarks=self.remarks[position],
         )
         # The new answer is never dated before those it follows.
-        answered_at = max([self.time.at, *(answer.at for answer in self._list_earlier_answers(stop, question))])
-        prepared = writer.prepare(question, given, answered_at)
-        prepared.answer.shown_in = stop  # already, because a request quotes the other cells of its row
+        answered_at = max([self.time.at, *(answer.at for answer in self._list_earlier_answers(row, column))])
+        prepared = writer.prepare(column, given, answered_at)
+        prepared.answer.shown_in = row  # already, because a request quotes the other cells of its row
         return prepared
 
     def store_new_answers(self, positions: Sequence[int]) -> None:
-        stop_ids = dict.fromkeys(self.cells[position].stop.pk for position in positions)
-        attempts = {pk: _choose_attempt(self.progress[pk], self.day, self.by, self.now) for pk in stop_ids}
+        row_ids = dict.fromkeys(self.cells[position].row.pk for position in positions)
+        attempts = {pk: _choose_attempt(self.progress[pk], self.day, self.by, self.now) for pk in row_ids}
         Attempt.objects.bulk_create(attempt for attempt in attempts.values() if not attempt.pk)
 
         prepared_answers = []
         refusals = {}
         for position in positions:
             try:
-                prepared_answers.append(self._prepare_answer(position, attempts[self.cells[position].stop.pk]))
+                prepared_answers.append(self._prepare_answer(position, attempts[self.cells[position].row.pk]))
             except AnswerRefusal as refusal:
                 refusals[position] = refusal
         if refusals:
@@ -237,19 +237,19 @@ def set_answers(*, cells: Sequence[TypedCell], by: Viewer, now: datetime, day: d
     There are three cases:
 
     - In a fact's cell, the text that it showed before the latest answer undoes that answer.
-    - Otherwise, an empty value takes all the question's answers back. This is refused for a fact.
+    - Otherwise, an empty value takes all the column's answers back. This is refused for a fact.
     - Any other value is a new answer.
 
     `day` is the day of the visit if the worker is copying from a paper sheet, and None for today.
     """
     with transaction.atomic():
-        stops = lock_table_rows((cell.stop for cell in cells), by)
-        locked_cells = [cell._replace(stop=stops[cell.stop.uuid]) for cell in cells]
+        rows = lock_table_rows((cell.row for cell in cells), by)
+        locked_cells = [cell._replace(row=rows[cell.row.uuid]) for cell in cells]
         for cell in locked_cells:
-            require_editable_cell(cell.stop, cell.question)
+            require_editable_cell(cell.row, cell.column)
 
         block = _CellBlock(locked_cells, day, by, now)
         block.store_new_answers(block.retire_earlier_answers())
-        delete_emptied_table_attempts(*stops.values())
-        refresh_stops(block.progress, now, block.visits)
+        delete_emptied_table_attempts(*rows.values())
+        refresh_rows(block.progress, now, block.visits)
     return block.remarks

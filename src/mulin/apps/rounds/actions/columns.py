@@ -15,27 +15,29 @@ from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.answers import AnswerWriter
-from mulin.apps.rounds.actions.locks import lock_running_table, lock_stop_ids, lock_table
-from mulin.apps.rounds.actions.projection import refresh_stops
-from mulin.apps.rounds.models import ROUND_PERMISSION, Answer, Attempt, Round, Stop
+from mulin.apps.rounds.actions.locks import lock_row_ids, lock_running_table, lock_table
+from mulin.apps.rounds.actions.projection import refresh_rows
+from mulin.apps.rounds.actions.reminders import follow_changed_column
+from mulin.apps.rounds.actions.secret_columns import seal_column, unseal_column
+from mulin.apps.rounds.models import TABLE_PERMISSION, Answer, Attempt, Row, Table
 from mulin.apps.rounds.queries.column_use import find_column, list_column_facts, list_tables_sharing_column
 from mulin.apps.rounds.queries.named_people import find_named_people
-from mulin.apps.rounds.queries.roll_values import get_asked_facts
 from mulin.apps.rounds.rules.column_changes import (
     compute_column_version,
     convert_value,
     keeps_imported_options,
     list_former_options,
 )
-from mulin.apps.rounds.rules.column_types import PERSON, PHOTO, compute_number
+from mulin.apps.rounds.rules.column_types import CHOICE_TYPES, PERSON, PHOTO, compute_number
+from mulin.apps.rounds.rules.columns import MOST_COLUMNS, Column, dump_columns, tick_secret_by_heading, validate_column
 from mulin.apps.rounds.rules.consequences import Consequence
-from mulin.apps.rounds.rules.deleted_columns import DELETED_PREFIX, DeletedColumn, dump_deleted_columns
+from mulin.apps.rounds.rules.deleted_columns import DELETED_PREFIX, DeletedColumn, build_typed_key, dump_deleted_columns
+from mulin.apps.rounds.rules.formulas import rename_compared_options, require_sound_formulas, require_unused_column
 from mulin.apps.rounds.rules.progress import require_running
-from mulin.apps.rounds.rules.questions import MOST_COLUMNS, RoundQuestion, dump_questions, validate_question
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
-from mulin.core.people.changes.fact_editing import is_editable_fact
 from mulin.core.places.permission import require_permission_at
+from mulin.core.questions import LONGEST_LABEL
 from mulin.core.records.locking import bulk_save_locked_rows
 from mulin.core.refusals import Changed, Refusal, require
 
@@ -51,80 +53,76 @@ class ColumnChange:
     0. `reports_filled_rows` registers the requests of options that were chosen before they had that tick.
     """
 
-    question: RoundQuestion
+    column: Column
     moves: Mapping[str, str] = field(default_factory=dict)
     position: int | None = None
     version: str = ""
     reports_filled_rows: bool = False
 
 
-def _lock_tables_sharing_column(round_: Round, key: str, by: Viewer) -> list[Round]:
-    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
-    tables = list_tables_sharing_column(round_, key)
-    may_change_all = all(by.can(ROUND_PERMISSION, table.place_path) for table in tables)
+def _lock_tables_sharing_column(table: Table, key: str, by: Viewer) -> list[Table]:
+    require_permission_at(by, TABLE_PERMISSION, table.place_path)
+    tables = list_tables_sharing_column(table, key)
+    may_change_all = all(by.can(TABLE_PERMISSION, shared_table.place_path) for shared_table in tables)
     require(may_change_all, _("此列由街道统一下发，只能由街道修改。您可以隐藏此列，或另加一列。"))
 
-    locked_tables = [lock_running_table(table, by) for table in tables]
-    lock_stop_ids(Stop.objects.filter(round__in=tables))  # an answer that is being written must not slip past
+    locked_tables = [lock_running_table(shared_table, by) for shared_table in tables]
+    lock_row_ids(Row.objects.filter(table__in=tables))  # an answer that is being written must not slip past
     return locked_tables
 
 
-def _get_column(round_: Round, key: str) -> RoundQuestion:
-    question = find_column(round_, key)
-    if question is None:
+def _get_column(table: Table, key: str) -> Column:
+    column = find_column(table, key)
+    if column is None:
         raise Refusal(_("该列已删除。"))
-    return question
+    return column
 
 
-def _list_other_columns(round_: Round, key: str) -> list[RoundQuestion]:
-    return [question for question in round_.questions if question.key != key]
+def _list_other_columns(table: Table, key: str) -> list[Column]:
+    return [column for column in table.columns if column.key != key]
 
 
-def _select_answers(round_: Round, key: str) -> QuerySet[Answer]:
-    return Answer.objects.filter(attempt__stop__round=round_, question=key)
+def _select_answers(table: Table, key: str) -> QuerySet[Answer]:
+    return Answer.objects.filter(attempt__row__table=table, column=key)
 
 
-def _store_columns(round_: Round, questions: Sequence[RoundQuestion]) -> None:
-    require(len(questions) <= MOST_COLUMNS, _("每张登记表最多 %(n)s 列。") % {"n": MOST_COLUMNS})
-    Round.objects.filter(pk=round_.pk).update(stored_questions=dump_questions(questions))
+def _store_columns(table: Table, columns: Sequence[Column]) -> None:
+    require(len(columns) <= MOST_COLUMNS, _("每张登记表最多 %(n)s 列。") % {"n": MOST_COLUMNS})
+    require_sound_formulas(columns)
+    Table.objects.filter(pk=table.pk).update(stored_columns=dump_columns(columns))
 
 
-def _refresh_rows(round_: Round, now: datetime) -> None:
-    """Work out again which rows are complete; one whose only cell is gone counts as untouched."""
-    emptied_attempts = Attempt.objects.filter(stop__round=round_, from_table=True).exclude(answers__replaced=False)
+def _refresh_rows(table: Table, now: datetime) -> None:
+    """Work out again which rows are done; one whose only cell is gone counts as untouched."""
+    emptied_attempts = Attempt.objects.filter(row__table=table, from_table=True).exclude(answers__replaced=False)
     visits = set(emptied_attempts.values_list("visit", flat=True))
     emptied_attempts.delete()
-    refresh_stops(round_.stops.exclude(outcome="", attempts=None).values_list("pk", flat=True), now, visits)
+    refresh_rows(table.rows.exclude(outcome="", attempts=None).values_list("pk", flat=True), now, visits)
 
 
-def _clean_column(round_: Round, question: RoundQuestion, by: Viewer) -> RoundQuestion:
-    other_columns = _list_other_columns(round_, question.key)
-    validate_question(question, other_columns, of_residents=round_.visits_residents)
-    if not question.fact:
-        return question
+def _clean_column(table: Table, column: Column, by: Viewer) -> Column:
+    other_columns = _list_other_columns(table, column.key)
+    validate_column(column, other_columns, of_residents=table.visits_residents)
+    if not column.fact:
+        return column
 
-    stored_column = find_column(round_, question.key)
-    if stored_column is None or stored_column.fact != question.fact:
-        require(any(fact.key == question.fact for fact in list_column_facts(round_, by)), _("请从列表中选择。"))
-        require(all(other.fact != question.fact for other in other_columns), _("表中已有这项档案信息。"))
-
-    # Nobody can fill in a computed fact, such as the age, so no row may wait for it.
-    is_editable = all(map(is_editable_fact, get_asked_facts([question]).values()))
-    return question if is_editable else replace(question, optional=True)
+    stored_column = find_column(table, column.key)
+    if stored_column is None or stored_column.fact != column.fact:
+        require(any(fact.key == column.fact for fact in list_column_facts(table, by)), _("请从列表中选择。"))
+        require(all(other.fact != column.fact for other in other_columns), _("表中已有这项档案信息。"))
+    return column
 
 
-def add_column(*, round_: Round, change: ColumnChange, by: Viewer, now: datetime) -> None:
-    """Add a column, by default as the last; one that must be filled reopens the rows that were complete."""
+def add_column(*, table: Table, change: ColumnChange, by: Viewer, now: datetime) -> None:
+    """Add a column, by default as the last; a running hand-out does not ask it."""
     with transaction.atomic():
-        table = lock_running_table(round_, by)
-        require(find_column(table, change.question.key) is None, _("已有同名的列。"))
-        question = _clean_column(table, change.question, by)
+        locked_table = lock_running_table(table, by)
+        require(find_column(locked_table, change.column.key) is None, _("已有同名的列。"))
+        column = _clean_column(locked_table, tick_secret_by_heading(change.column), by)
 
-        questions = list(table.questions)
-        questions.insert(len(questions) if change.position is None else change.position, question)
-        _store_columns(table, questions)
-        if not question.optional:
-            _refresh_rows(table, now)
+        columns = list(locked_table.columns)
+        columns.insert(len(columns) if change.position is None else change.position, column)
+        _store_columns(locked_table, columns)
 
 
 def _require_converted_cells(answers: Sequence[Answer], new_values: Mapping[str, str | None]) -> None:
@@ -134,21 +132,23 @@ def _require_converted_cells(answers: Sequence[Answer], new_values: Mapping[str,
     require(not misfits, message % {"n": len(misfits), "values": examples})
 
 
-def _convert_answers(round_: Round, old: RoundQuestion, new: RoundQuestion, moves: Mapping[str, str]) -> None:
-    """Give a column's answers its new type and options, or refuse if a cell would lose its value."""
-    answers = list(_select_answers(round_, old.key).exclude(state=Answer.State.REFUSED).order_by("pk"))
+def _convert_answers(table: Table, old: Column, new: Column, moves: Mapping[str, str]) -> None:
+    """Give a column's answers its new type and options; a value that does not fit the type stays as typed."""
+    answers = list(_select_answers(table, old.key).exclude(state=Answer.State.REFUSED).order_by("pk"))
     if old.fact or new.fact or PHOTO in {old.kind, new.kind}:
         is_empty = all(answer.replaced for answer in answers)
         require(is_empty, _("此列已有内容，照片和档案信息不能与其他类型互换。请另加一列。"))
         return
 
     new_values = {value: convert_value(value, old, new, moves) for value in {answer.value for answer in answers}}
-    _require_converted_cells(answers, new_values)
+    if old.kind in CHOICE_TYPES and new.kind in CHOICE_TYPES:  # she says where the cells of each option go
+        chosen_answers = [answer for answer in answers if old.list_chosen_options(answer.value)]
+        _require_converted_cells(chosen_answers, new_values)
 
     emptying_values = [value for value, new_value in new_values.items() if new_value == ""]
-    emptied_stops = _select_answers(round_, old.key).filter(value__in=emptying_values).values("shown_in")
+    emptied_rows = _select_answers(table, old.key).filter(value__in=emptying_values).values("shown_in")
     # Otherwise the answer of an earlier visit would take the emptied one's place.
-    _select_answers(round_, old.key).filter(attempt__stop__in=emptied_stops).update(replaced=True)
+    _select_answers(table, old.key).filter(attempt__row__in=emptied_rows).update(replaced=True)
 
     for answer in answers:
         answer.value = new_values[answer.value] or answer.value
@@ -156,144 +156,185 @@ def _convert_answers(round_: Round, old: RoundQuestion, new: RoundQuestion, move
     bulk_save_locked_rows(answers, ["value", "number"])
 
 
-def _link_residents(round_: Round, key: str, by: Viewer, now: datetime) -> None:
-    answers = list(_select_answers(round_, key).filter(person=None).exclude(shown_in=None))
-    named_people = find_named_people(round_, (answer.value for answer in answers), by, to_local_date(now))
+def _link_residents(table: Table, key: str, by: Viewer, now: datetime) -> None:
+    answers = list(_select_answers(table, key).filter(person=None).exclude(shown_in=None))
+    named_people = find_named_people(table, (answer.value for answer in answers), by, to_local_date(now))
     for answer in answers:
         answer.person = named_people[answer.value].person
     bulk_save_locked_rows(answers, ["person"])
 
 
-def _report_filled_rows(round_: Round, question: RoundQuestion, by: Viewer, now: datetime) -> int:
-    cells = Answer.objects.filter(shown_in__round=round_, shown_in__deleted_at=None, question=question.key)
-    unreported_cells = cells.filter(report_number="").select_related("attempt__stop__round").order_by("pk")
-    answers = [answer for answer in unreported_cells if Consequence.FAULT in question.list_consequences(answer.value)]
+def _report_filled_rows(table: Table, column: Column, by: Viewer, now: datetime) -> int:
+    cells = Answer.objects.filter(shown_in__table=table, shown_in__deleted_at=None, column=column.key)
+    unreported_cells = cells.filter(report_number="").select_related("attempt__row__table").order_by("pk")
+    answers = [answer for answer in unreported_cells if Consequence.FAULT in column.list_consequences(answer.value)]
     message = _("一次最多为已填的 %(most)s 行生成诉求，现有 %(n)s 行。")
     require(len(answers) <= MOST_LATE_REPORTS, message % {"most": MOST_LATE_REPORTS, "n": len(answers)})
 
     for answer in answers:
         attempt = answer.attempt
-        writer = AnswerWriter(attempt, attempt.stop.uuid, facts={}, known_at=now, by=by, now=now, strict=True)
-        writer.report_stored_answer(question, answer)
+        writer = AnswerWriter(attempt, attempt.row.uuid, facts={}, known_at=now, by=by, now=now, strict=True)
+        writer.report_stored_answer(column, answer)
     return len(answers)
 
 
-def _update_column_of_table(table: Round, change: ColumnChange, by: Viewer, now: datetime) -> None:
-    old = _get_column(table, change.question.key)
-    new = _clean_column(table, change.question, by)
-    new = replace(new, column=old.column, former_options=list_former_options(old, new, change.moves))
+def _draw_deleted_key() -> str:
+    """Return a key for a deleted column; the tables of a series restore it together, and so share one."""
+    return f"{DELETED_PREFIX}{uuid4().hex[:10]}"
+
+
+def _set_cells_aside(table: Table, column: Column, deleted_key: str, former_key: str) -> None:
+    """Move a column's cells to a deleted column, which can be restored under `former_key`."""
+    position = [other.key for other in table.columns].index(column.key)
+    deleted_column = DeletedColumn(replace(column, key=deleted_key), former_key, position)
+    _select_answers(table, column.key).update(column=deleted_key, shown_in=None)
+    _store_deleted_columns(table, [deleted_column, *table.deleted_columns.values()])
+
+
+def _take_back_typed_cells(table: Table, column: Column, now: datetime) -> Column:
+    """Give a column that loses its formula the cells that it had before, and return it as it was then."""
+    for key, deleted in table.deleted_columns.items():
+        if deleted.former_key == build_typed_key(column.key):
+            _select_answers(table, key).update(column=column.key)
+            _forget_deleted_column(table, key)
+            _refresh_rows(table, now)
+            return replace(deleted.column, key=column.key)
+    return column
+
+
+def _update_column_of_table(table: Table, change: ColumnChange, deleted_key: str, by: Viewer, now: datetime) -> None:
+    old = _get_column(table, change.column.key)
+    new = _clean_column(table, replace(change.column, form_column=old.form_column), by)
+    new = replace(new, former_options=list_former_options(old, new, change.moves))
     if keeps_imported_options(old, new.options, change.moves):
         new = replace(new, has_imported_options=True)
 
-    changes_values = bool(change.moves) or (old.kind, old.fact, old.options) != (new.kind, new.fact, new.options)
+    if old.secret and not new.secret:
+        unseal_column(table, old, by, now)
+    typed = _take_back_typed_cells(table, old, now) if old.formula and not new.formula else old
+    hides_cells = bool(new.formula) and not old.formula and _select_answers(table, old.key).exists()
+    if hides_cells:
+        label = (_("%(column)s（手填）") % {"column": old.title})[:LONGEST_LABEL]
+        _set_cells_aside(table, replace(old, label=label, secret=False), deleted_key, build_typed_key(old.key))
+
+    changes_values = bool(change.moves) or (typed.kind, typed.fact, typed.options) != (new.kind, new.fact, new.options)
     if changes_values:
-        _convert_answers(table, old, new, change.moves)
+        _convert_answers(table, typed, replace(new, secret=False), change.moves)
+    if new.secret and not old.secret:
+        seal_column(table, new)
     if new.kind == PERSON and old.kind != PERSON:
         _link_residents(table, new.key, by, now)
 
-    questions = _list_other_columns(table, new.key)
-    questions.insert(table.questions.index(old) if change.position is None else change.position, new)
-    _store_columns(table, questions)
+    columns = [rename_compared_options(other, new.key, change.moves) for other in _list_other_columns(table, new.key)]
+    columns.insert(table.columns.index(old) if change.position is None else change.position, new)
+    _store_columns(table, columns)
+    follow_changed_column(table, new, change.moves)
 
-    empties_cells = "" in change.moves.values()
-    regroups_cells = changes_values and bool(new.unfinished or new.receipts)
-    changes_rules = (old.optional, old.unfinished, old.receipts) != (new.optional, new.unfinished, new.receipts)
-    if empties_cells or regroups_cells or changes_rules:
+    empties_cells = hides_cells or "" in change.moves.values()
+    if empties_cells:
         _refresh_rows(table, now)
 
 
-def update_column(*, round_: Round, change: ColumnChange, by: Viewer, now: datetime) -> int:
+def update_column(*, table: Table, change: ColumnChange, by: Viewer, now: datetime) -> int:
     """Change a column together with its cells, and return how many requests were registered for filled rows."""
-    key = change.question.key
+    key = change.column.key
     with transaction.atomic():
-        tables = _lock_tables_sharing_column(round_, key, by)
-        own_table = tables[tables.index(round_)]
+        tables = _lock_tables_sharing_column(table, key, by)
+        own_table = tables[tables.index(table)]
         if change.version not in {"", compute_column_version(_get_column(own_table, key))}:
             raise Changed(_("同事刚修改过此列，您的修改未保存。请重新打开此列再改。"))
 
-        for table in tables:
-            _update_column_of_table(table, change, by, now)
+        deleted_key = _draw_deleted_key()
+        for shared_table in tables:
+            _update_column_of_table(shared_table, change, deleted_key, by, now)
         if not change.reports_filled_rows:
             return 0
-        return sum(_report_filled_rows(table, change.question, by, now) for table in tables)
+        return sum(_report_filled_rows(shared_table, change.column, by, now) for shared_table in tables)
 
 
-def set_column_hidden(*, round_: Round, key: str, hidden: bool, by: Viewer) -> None:
+def set_column_hidden(*, table: Table, key: str, hidden: bool, by: Viewer) -> None:
     """Leave a column out of the table's page, or show it again; its cells stay."""
     with transaction.atomic():
-        table = lock_table(round_, by)
-        column = replace(_get_column(table, key), hidden=hidden)
-        questions = [column if question.key == key else question for question in table.questions]
-        Round.objects.filter(pk=table.pk).update(stored_questions=dump_questions(questions))
+        locked_table = lock_table(table, by)
+        changed_column = replace(_get_column(locked_table, key), hidden=hidden)
+        columns = [changed_column if column.key == key else column for column in locked_table.columns]
+        Table.objects.filter(pk=locked_table.pk).update(stored_columns=dump_columns(columns))
 
 
-def _store_deleted_columns(round_: Round, columns: Sequence[DeletedColumn]) -> None:
-    Round.objects.filter(pk=round_.pk).update(stored_deleted_columns=dump_deleted_columns(columns))
+def _store_deleted_columns(table: Table, columns: Sequence[DeletedColumn]) -> None:
+    Table.objects.filter(pk=table.pk).update(stored_deleted_columns=dump_deleted_columns(columns))
 
 
-def delete_column(*, round_: Round, key: str, by: Viewer, now: datetime, with_cells: bool = False) -> None:
+def delete_column(*, table: Table, key: str, by: Viewer, now: datetime, with_cells: bool = False) -> None:
     """Delete a column so that it can be restored, or `with_cells` for good. What it wrote to the roll stays there."""
-    deleted_key = f"{DELETED_PREFIX}{uuid4().hex[:10]}"
+    deleted_key = _draw_deleted_key()
     with transaction.atomic():
-        for table in _lock_tables_sharing_column(round_, key, by):
-            question = _get_column(table, key)
+        for shared_table in _lock_tables_sharing_column(table, key, by):
+            column = _get_column(shared_table, key)
+            require_unused_column(column, shared_table.columns)
             if with_cells:
-                _select_answers(table, key).delete()
+                _select_answers(shared_table, key).delete()
+                shared_table.reminders.filter(column=key).delete()
             else:
-                _select_answers(table, key).update(question=deleted_key, shown_in=None)
-                column = DeletedColumn(replace(question, key=deleted_key), key, table.questions.index(question))
-                _store_deleted_columns(table, [column, *table.deleted_columns.values()])
+                _set_cells_aside(shared_table, column, deleted_key, key)
 
-            _store_columns(table, _list_other_columns(table, key))
-            _refresh_rows(table, now)
+            _store_columns(shared_table, _list_other_columns(shared_table, key))
+            _refresh_rows(shared_table, now)
 
 
-def _lock_tables_with_deleted_column(round_: Round, key: str, by: Viewer) -> list[Round]:
-    require_permission_at(by, ROUND_PERMISSION, round_.place_path)
-    series = Round.objects.filter(series=round_.series) if round_.series else Round.objects.filter(pk=round_.pk)
-    tables = [table for table in series.order_by("pk").select_for_update() if key in table.deleted_columns]
-    require(round_ in tables, _("该记录已被处理，请刷新页面。"))
+def _lock_tables_with_deleted_column(table: Table, key: str, by: Viewer) -> list[Table]:
+    require_permission_at(by, TABLE_PERMISSION, table.place_path)
+    series = Table.objects.filter(series=table.series) if table.series else Table.objects.filter(pk=table.pk)
+    tables = [
+        shared_table
+        for shared_table in series.order_by("pk").select_for_update()
+        if key in shared_table.deleted_columns
+    ]
+    require(table in tables, _("该记录已被处理，请刷新页面。"))
 
-    may_change_all = all(by.can(ROUND_PERMISSION, table.place_path) for table in tables)
+    may_change_all = all(by.can(TABLE_PERMISSION, shared_table.place_path) for shared_table in tables)
     require(may_change_all, _("此列由街道统一下发，只能由街道恢复或彻底删除。"))
-    lock_stop_ids(Stop.objects.filter(round__in=tables))
+    lock_row_ids(Row.objects.filter(table__in=tables))
     return tables
 
 
-def _forget_deleted_column(table: Round, key: str) -> None:
-    _store_deleted_columns(table, [column for column in table.deleted_columns.values() if column.question.key != key])
+def _forget_deleted_column(table: Table, key: str) -> None:
+    _store_deleted_columns(table, [deleted for deleted in table.deleted_columns.values() if deleted.column.key != key])
 
 
-def _restore_column_of_table(table: Round, key: str, now: datetime) -> None:
-    question, former_key, position = table.deleted_columns[key]
-    questions = list(table.questions)
-    for other in questions:
-        require(not other.fact or other.fact != question.fact, _("表中已有这项档案信息。"))
-        require(other.label != question.label, _("表中已有同名的列，请先将其改名，再恢复此列。"))
+def _restore_column_of_table(table: Table, key: str, now: datetime) -> None:
+    column, former_key, position = table.deleted_columns[key]
+    columns = list(table.columns)
+    for other in columns:
+        require(not other.fact or other.fact != column.fact, _("表中已有这项档案信息。"))
+        require(other.label != column.label, _("表中已有同名的列，请先将其改名，再恢复此列。"))
 
     # Phones and saved views know the former key, but an import may have given it to another column.
     restored_key = key.replace(DELETED_PREFIX, "q") if find_column(table, former_key) else former_key
-    _select_answers(table, key).update(question=restored_key)
-    questions.insert(position, replace(question, key=restored_key))
-    _store_columns(table, questions)
+    _select_answers(table, key).update(column=restored_key)
+    columns.insert(position, replace(column, key=restored_key))
+    _store_columns(table, columns)
     _forget_deleted_column(table, key)
     _refresh_rows(table, now)
 
 
-def restore_column(*, round_: Round, key: str, by: Viewer, now: datetime) -> None:
+def restore_column(*, table: Table, key: str, by: Viewer, now: datetime) -> None:
     """Bring a deleted column back with its cells, which set off nothing anew."""
     with transaction.atomic():
-        tables = _lock_tables_with_deleted_column(round_, key, by)
-        require_running(tables[tables.index(round_)])
-        for table in tables:
-            if table.closed_at is None:
-                _restore_column_of_table(table, key, now)
+        tables = _lock_tables_with_deleted_column(table, key, by)
+        require_running(tables[tables.index(table)])
+        for shared_table in tables:
+            if shared_table.closed_at is None:
+                _restore_column_of_table(shared_table, key, now)
 
 
-def wipe_column(*, round_: Round, key: str, by: Viewer, now: datetime) -> None:
+def wipe_column(*, table: Table, key: str, by: Viewer, now: datetime) -> None:
     """Remove a deleted column and its cells for good, also from a table that has ended."""
     with transaction.atomic():
-        for table in _lock_tables_with_deleted_column(round_, key, by):
-            _select_answers(table, key).delete()
-            _forget_deleted_column(table, key)
-            _refresh_rows(table, now)
+        for shared_table in _lock_tables_with_deleted_column(table, key, by):
+            _select_answers(shared_table, key).delete()
+            former_key = shared_table.deleted_columns[key].former_key
+            if find_column(shared_table, former_key) is None:
+                shared_table.reminders.filter(column=former_key).delete()
+            _forget_deleted_column(shared_table, key)
+            _refresh_rows(shared_table, now)

@@ -12,12 +12,15 @@ from datetime import datetime, timedelta
 from django.db import transaction
 from django.db.models import Exists, F, OuterRef, Q, QuerySet
 
-from mulin.apps.rounds.actions.locks import lock_stop_ids
-from mulin.apps.rounds.actions.rounds import build_stop
-from mulin.apps.rounds.models import Round, Stop
+from mulin.apps.rounds.actions.locks import lock_row_ids
+from mulin.apps.rounds.actions.tables import build_row
+from mulin.apps.rounds.models import Row, Table
+from mulin.apps.rounds.queries.hand_outs import build_unexpired_filter
+from mulin.apps.rounds.queries.periods import select_latest_periods
 from mulin.apps.rounds.queries.row_changes import HouseholdMove, RowComparison
-from mulin.apps.rounds.queries.stops import LISTED, MOST_STOPS, SETTLED, STAYING, UNREACHED
+from mulin.apps.rounds.queries.rows import LISTED, STAYING, UNREACHED
 from mulin.apps.rounds.queries.targets import Target
+from mulin.apps.rounds.rules.imported_cells import MOST_ROWS
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.events import RollEdited
 from mulin.core.people.queries import list_current_residents
@@ -34,69 +37,69 @@ _FOLLOWED_FIELDS = ["change", "changed_at", "matched_at", "place", "household", 
 
 
 def _build_followed_filter(now: datetime) -> Q:
-    """Match the tables that are not over; one that is complete after its deadline is over without being ended."""
+    """Match the tables that are not over; one started for a hand-out is over once that is done and past due."""
     # The departure that finished a table may yet be taken back.
     may_count = Q(change__in=STAYING) | Q(changed_at__gte=now - _UNDO_PERIOD)
-    is_unfinished = ~Q(outcome__in=SETTLED) | UNREACHED
-    unfinished_stops = Stop.objects.filter(
-        may_count, is_unfinished, round=OuterRef("pk"), deleted_at=None, person__merged_into=None
+    unfinished_rows = Row.objects.filter(
+        may_count, UNREACHED, table=OuterRef("pk"), deleted_at=None, person__merged_into=None
     )
-    has_work = ~Q(kind=Round.Kind.PAIRING) & Q(Exists(unfinished_stops))
-    return Q(due_on=None) | Q(due_on__gte=to_local_date(now)) | has_work
+    has_work = ~Q(kind=Table.Kind.PAIRING) & Q(Exists(unfinished_rows))
+    return build_unexpired_filter(to_local_date(now)) | has_work
 
 
-def _select_unended_tables() -> QuerySet[Round]:
-    return Round.objects.filter(closed_at=None).exclude(target=Round.Target.FREE).order_by("pk")
+def _select_unended_tables() -> QuerySet[Table]:
+    tables = Table.objects.filter(closed_at=None).exclude(target=Table.Target.FREE)
+    return select_latest_periods(tables).order_by("pk")
 
 
-def follows_roll(round_: Round, now: datetime) -> bool:
+def follows_roll(table: Table, now: datetime) -> bool:
     """Return whether a table's rows still join and leave with the roll."""
-    return _select_unended_tables().filter(_build_followed_filter(now), pk=round_.pk).exists()
+    return _select_unended_tables().filter(_build_followed_filter(now), pk=table.pk).exists()
 
 
-def _save_changed_stops(stops: set[Stop]) -> None:
-    if stops:
-        locked_ids = set(lock_stop_ids(Stop.objects.filter(pk__in=[stop.pk for stop in stops])))
-        bulk_save_locked_rows([stop for stop in stops if stop.pk in locked_ids], _FOLLOWED_FIELDS)
+def _save_changed_rows(rows: set[Row]) -> None:
+    if rows:
+        locked_ids = set(lock_row_ids(Row.objects.filter(pk__in=[row.pk for row in rows])))
+        bulk_save_locked_rows([row for row in rows if row.pk in locked_ids], _FOLLOWED_FIELDS)
 
 
-def _add_newcomers(round_: Round, newcomers: Sequence[Target], now: datetime) -> None:
-    room = MOST_STOPS - round_.stops.filter(LISTED).count()
+def _add_newcomers(table: Table, newcomers: Sequence[Target], now: datetime) -> None:
+    room = MOST_ROWS - table.rows.filter(LISTED).count()
     in_walking_order = sorted(newcomers, key=lambda target: build_natural_sort_key(target.path))
 
-    stops = [
-        build_stop(round_, target, change=Stop.Change.JOINED, changed_at=now, matched_at=now)
+    rows = [
+        build_row(table, target, change=Row.Change.JOINED, changed_at=now, matched_at=now)
         for target in in_walking_order[: max(room, 0)]
     ]
-    Stop.objects.bulk_create(stops, ignore_conflicts=True)  # a colleague may be adding the same resident by hand
+    Row.objects.bulk_create(rows, ignore_conflicts=True)  # a colleague may be adding the same resident by hand
 
 
-def follow_roll(round_: Round, now: datetime, paths: Sequence[str] = (), moves: Sequence[HouseholdMove] = ()) -> None:
-    """Let a table's rows join, move and leave, within some places or within all; an ended table stays as it is."""
-    if round_.closed_at or round_.target == Round.Target.FREE:
+def follow_roll(table: Table, now: datetime, paths: Sequence[str] = (), moves: Sequence[HouseholdMove] = ()) -> None:
+    """Let a table's rows join, move and leave, within some places or within all; an ended table or period stays."""
+    if table.closed_at or table.target == Table.Target.FREE or table.is_former_period:
         return
 
     with transaction.atomic(savepoint=False):
-        comparison = RowComparison(round_, paths, moves, now)
-        _save_changed_stops(comparison.changed_stops)
-        for stop in comparison.surplus_stops:
-            stop.delete()
+        comparison = RowComparison(table, paths, moves, now)
+        _save_changed_rows(comparison.changed_rows)
+        for row in comparison.surplus_rows:
+            row.delete()
 
         # The caller may hold rows, so waiting for the table could deadlock. The tick adds whom a busy table misses.
-        free_tables = Round.objects.select_for_update(no_key=True, skip_locked=True).filter(pk=round_.pk)
+        free_tables = Table.objects.select_for_update(no_key=True, skip_locked=True).filter(pk=table.pk)
         if comparison.newcomers and free_tables.exists():
-            _add_newcomers(round_, comparison.newcomers, now)
+            _add_newcomers(table, comparison.newcomers, now)
 
 
 def _keep_former_doors(event: RollEdited) -> None:
     """Note where those lived who have moved to another community, so that their rows stay with the old one."""
     old_place_ids = {person_id: place_id for person_id, place_id, _household_id in reversed(event.moves)}
     for person_ids in split_into_batches(list(old_place_ids)):
-        stops = Stop.objects.filter(person__in=person_ids, noted_place=None)
-        moved_stops = stops.exclude(person__place_path__startswith=F("round__place_path"))
-        for pk, person_id, community_path in moved_stops.values_list("pk", "person", "round__place_path"):
+        rows = Row.objects.filter(person__in=person_ids, noted_place=None)
+        moved_rows = rows.exclude(person__place_path__startswith=F("table__place_path"))
+        for pk, person_id, community_path in moved_rows.values_list("pk", "person", "table__place_path"):
             old_place = Place.objects.filter(pk=old_place_ids[person_id], path__startswith=community_path)
-            Stop.objects.filter(pk=pk).update(noted_place=old_place.values("pk"))
+            Row.objects.filter(pk=pk).update(noted_place=old_place.values("pk"))
 
 
 def _list_household_moves(event: RollEdited) -> list[HouseholdMove]:
@@ -114,7 +117,7 @@ def _list_household_moves(event: RollEdited) -> list[HouseholdMove]:
 def on_roll_edited(event: RollEdited) -> None:
     """Follow an edit in the running tables of the communities that it touched."""
     _keep_former_doors(event)
-    community_paths = set(Round.objects.filter(closed_at=None).values_list("place_path", flat=True))
+    community_paths = set(Table.objects.filter(closed_at=None).values_list("place_path", flat=True))
     if not community_paths:
         return
 
@@ -126,9 +129,9 @@ def on_roll_edited(event: RollEdited) -> None:
         return
 
     moves = _list_household_moves(event)
-    for round_ in _select_unended_tables().filter(_build_followed_filter(event.at), place_path__in=touched_paths):
-        if round_.selection is not None or event.changes_presence:
-            follow_roll(round_, event.at, paths if len(paths) <= _MOST_NARROW_PATHS else (), moves)
+    for table in _select_unended_tables().filter(_build_followed_filter(event.at), place_path__in=touched_paths):
+        if table.selection is not None or event.changes_presence:
+            follow_roll(table, event.at, paths if len(paths) <= _MOST_NARROW_PATHS else (), moves)
 
 
 def follow_due_tables(*, now: datetime) -> None:
@@ -137,7 +140,7 @@ def follow_due_tables(*, now: datetime) -> None:
     tables = _select_unended_tables().filter(_build_followed_filter(now)).exclude(followed_at__range=(since, now))
     due_ids = tables.order_by(F("followed_at").asc(nulls_first=True), "pk").values_list("pk", flat=True)
 
-    for round_id in list(due_ids[:MOST_TABLES_A_TICK]):
+    for table_id in list(due_ids[:MOST_TABLES_A_TICK]):
         with transaction.atomic():
-            if Round.objects.filter(pk=round_id).update(followed_at=now):
-                follow_roll(Round.objects.get(pk=round_id), now)
+            if Table.objects.filter(pk=table_id).update(followed_at=now):
+                follow_roll(Table.objects.get(pk=table_id), now)

@@ -1,78 +1,112 @@
-"""Handing rows of a table out again (再催一轮), and taking that back. Answers and contacts stay as they are."""
+"""Handing rows of a table out (分派), changing the terms, ending it, and taking any of that back.
+
+Answers and contacts stay as they are.
+"""
 
 from __future__ import annotations
 
 import json
-from collections import defaultdict
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
+from typing import Any
 
 from django.db import transaction
-from django.db.models import Max, QuerySet
+from django.db.models import F, Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.locks import lock_running_table
-from mulin.apps.rounds.actions.projection import refresh_stops
-from mulin.apps.rounds.actions.rounds import MAX_ROUND_DURATION, validate_handler
-from mulin.apps.rounds.models import HandOut, Round, Stop
-from mulin.apps.rounds.queries.stops import STAYING
-from mulin.apps.rounds.rules.progress import require_running
-from mulin.apps.rounds.tasks import list_stop_task_hashes
+from mulin.apps.rounds.actions.locks import lock_row_ids, lock_running_table
+from mulin.apps.rounds.actions.projection import refresh_rows
+from mulin.apps.rounds.models import HandOut, Row, Table
+from mulin.apps.rounds.queries.hand_outs import list_askable_columns
+from mulin.apps.rounds.queries.rows import STILL_HERE
+from mulin.apps.rounds.rules.repeats import REPEATS
+from mulin.apps.rounds.tasks import list_row_task_hashes
+from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.access.models import Login, TakenTask
-from mulin.core.dates import to_local_date
+from mulin.core.dates import add_months, to_local_date
+from mulin.core.events import FormRoundExtended, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.records import idempotency
-from mulin.core.refusals import require
+from mulin.core.refusals import Refusal, require
 
-WAYS = (Round.Way.CALL, Round.Way.VISIT)
+MAX_DURATION = timedelta(days=366)
+FILE_KEPT_AFTER_DEADLINE = timedelta(days=31)  # of a table that fills a form
 
 
 @dataclass(frozen=True)
 class HandOutTerms:
-    """How, by when and by whom rows are contacted again; without `handler` each stays with whoever has it."""
+    """How, by when and by whom rows are dealt with; without `asked_keys`, all that can be filled in is asked."""
 
     way: str
-    due_on: date
+    due_on: date | None
     handler: str = ""
+    asked_keys: Sequence[str] | None = None
+    checks_safety: bool = False
+    repeat_months: int = 0
 
 
-def can_hand_out(round_: Round) -> bool:
-    """Return whether a table's rows stand for somebody who can be visited or rung."""
-    return round_.target != Round.Target.FREE and round_.kind != Round.Kind.PAIRING
+def validate_handler(handler: str, community_path: str, by: Viewer, today: date) -> None:
+    """Refuse to give work to a colleague who is not of the community."""
+    if handler in {"", by.ref}:
+        return
+
+    colleagues = list_grid_worker_candidates([community_path], today)[community_path]
+    require(handler in colleagues, _("该同事目前不在本社区工作，请另选他人。"))
 
 
-def find_last_hand_out_number(round_: Round) -> int | None:
-    """Return the number of a table's latest hand-out."""
-    number: int | None = round_.hand_outs.aggregate(last=Max("number"))["last"]
-    return number
+def _validate_deadline(table: Table, due_on: date | None, today: date) -> None:
+    if due_on is None:
+        require(not table.form_url, _("补齐上级表格须填写截止日期。"))
+    else:
+        require(today <= due_on <= today + MAX_DURATION, _("截止日期须在今天起一年以内。"))
 
 
-def compute_next_hand_out_number(round_: Round) -> int:
-    """Return the number of the next hand-out; contacts that were planned with the table are the first."""
-    planned_count = 0 if round_.way == Round.Way.NONE else 1
-    return (find_last_hand_out_number(round_) or planned_count) + 1
+def _clean_terms(table: Table, terms: HandOutTerms) -> dict[str, Any]:
+    """Return the fields of a hand-out with these terms."""
+    askable_keys = [column.key for column in list_askable_columns(table.columns)]
+    asked_keys = askable_keys if terms.asked_keys is None else terms.asked_keys
+    require(set(asked_keys).issubset(askable_keys), _("此列刚被修改，请刷新页面。"))
+    require(terms.way in Table.Way.values, _("请从列表中选择。"))
+
+    way = Table.Way.NONE if table.target == Table.Target.FREE else terms.way  # there is nobody to contact
+    require(asked_keys or way != Table.Way.NONE, _("请至少勾选一列。"))
+    require(terms.repeat_months in REPEATS, _("请从列表中选择。"))
+    require(terms.due_on or not terms.repeat_months, _("重复的分派须填写截止日期。"))
+    return {
+        "repeat_months": terms.repeat_months,
+        "way": way,
+        "due_on": terms.due_on,
+        "handler": terms.handler,
+        "asked_keys": " ".join(asked_keys),
+        "checks_safety": terms.checks_safety and table.visits_residents and way != Table.Way.NONE,
+    }
 
 
-def require_rows_contactable(round_: Round) -> None:
-    """Refuse a round of visits or calls for a table that has ended, or whose rows cannot be handed out."""
-    require_running(round_)
-    require(can_hand_out(round_), _("本表不能安排上门或电话联系。"))
+def _keep_table_for_deadlines(table: Table, now: datetime) -> None:
+    """Let the period of a table that was started for a hand-out, and of its form's file, follow the last deadline."""
+    last_due_on = table.last_due_on
+    if last_due_on is None:
+        return
+
+    if table.keep_until and table.review_due_on is None:
+        Table.objects.filter(pk=table.pk).update(keep_until=add_months(last_due_on, table.keep_months))
+    if table.form_url:
+        publish_event(FormRoundExtended(table.form_url, last_due_on + FILE_KEPT_AFTER_DEADLINE, now))
 
 
-def _validate_terms(round_: Round, terms: HandOutTerms, by: Viewer, today: date) -> None:
-    require_rows_contactable(round_)
-    require(terms.way in WAYS, _("请从列表中选择。"))
-    require(today <= terms.due_on <= today + MAX_ROUND_DURATION, _("完成期限须在今天起一年以内。"))
+def build_hand_out(table: Table, terms: HandOutTerms, by: Viewer, now: datetime, *, takes_newcomers: bool) -> HandOut:
+    """Return an unsaved hand-out of a table, or refuse its terms."""
+    today = to_local_date(now)
+    _validate_deadline(table, terms.due_on, today)
+    validate_handler(terms.handler, table.place_path, by, today)
+    fields = _clean_terms(table, terms)
+    return HandOut(table=table, takes_newcomers=takes_newcomers, made_at=now, made_by=by.ref, **fields)
 
-    is_kept_until_then = round_.keep_until is None or terms.due_on <= round_.keep_until
-    require(is_kept_until_then, _("该日期已超过本表的保存期限，请先延长本表的截止日期。"))
-    validate_handler(terms.handler, round_.place_path, by, today)
 
-
-def _remove_claims(stops: QuerySet[Stop], now: datetime) -> str:
+def _remove_claims(rows: QuerySet[Row], now: datetime) -> str:
     """End the claims and assignments of some rows, and return them as JSON."""
-    claims = TakenTask.objects.filter(mark__in=list_stop_task_hashes(stops, now))
+    claims = TakenTask.objects.filter(mark__in=list_row_task_hashes(rows, now))
     stored_claims = list(claims.values("mark", "login_id", "at", "assigned_by_id", "acknowledged"))
     claims.delete()
     return json.dumps(stored_claims, default=datetime.isoformat)
@@ -90,51 +124,129 @@ def _restore_claims(hand_out: HandOut) -> None:
     TakenTask.objects.bulk_create([claim for claim in claims if claim.login_id in login_ids], ignore_conflicts=True)
 
 
+def _end(hand_out: HandOut, now: datetime) -> None:
+    lock_row_ids(hand_out.rows.all())
+    hand_out.rows.update(former_hand_out=hand_out, hand_out=None, turn_outcome="", receipt_count=0)
+    HandOut.objects.filter(pk=hand_out.pk).update(ended_at=now)
+
+
+def _resume(hand_out: HandOut) -> list[int]:
+    """Let an ended hand-out run again, and return the rows that it gets back: those not handed out since."""
+    rows = hand_out.former_rows.filter(hand_out=None)
+    row_ids = lock_row_ids(rows)
+    rows.update(hand_out=hand_out)
+    HandOut.objects.filter(pk=hand_out.pk).update(ended_at=None)
+    return row_ids
+
+
+def _end_emptied_hand_outs(latest: HandOut) -> None:
+    """End the hand-outs whose rows, and whose newcomers, have all gone over to the latest."""
+    for hand_out in latest.table.hand_outs.filter(ended_at=None).exclude(pk=latest.pk):
+        awaits_newcomers = hand_out.takes_newcomers and not latest.takes_newcomers
+        if not awaits_newcomers and not hand_out.rows.filter(STILL_HERE, deleted_at=None).exists():
+            _end(hand_out, latest.made_at)
+
+
 def hand_out_rows(
-    *, round_: Round, stop_ids: Collection[int], terms: HandOutTerms, by: Viewer, now: datetime, key: str = ""
-) -> None:
-    """Have some rows contacted again, complete or not."""
+    *,
+    table: Table,
+    row_ids: Collection[int],
+    terms: HandOutTerms,
+    by: Viewer,
+    now: datetime,
+    takes_newcomers: bool = False,
+    key: str = "",
+) -> HandOut | None:
+    """Make some rows work, whatever they hold; the dead and the moved are left out. A repeated form returns None."""
     with transaction.atomic():
-        locked_round = lock_running_table(round_, by)
+        locked_table = lock_running_table(table, by)
         if idempotency.claim_form_token(key, now=now) is not None:
-            return
-        _validate_terms(locked_round, terms, by, to_local_date(now))
+            return None
 
-        stops = locked_round.stops.filter(pk__in=stop_ids, change__in=STAYING)
-        stop_ids_by_previous = defaultdict[int | None, list[int]](list)
-        for pk, hand_out_id in stops.order_by("pk").select_for_update().values_list("pk", "hand_out"):
-            stop_ids_by_previous[hand_out_id].append(pk)
-        require(stop_ids_by_previous, _("所选范围内没有对象，请重新选择。"))
+        hand_out = build_hand_out(locked_table, terms, by, now, takes_newcomers=takes_newcomers)
+        present_rows = locked_table.rows.filter(STILL_HERE, pk__in=row_ids, deleted_at=None)
+        rows = Row.objects.filter(pk__in=present_rows.values("pk"))
+        require(lock_row_ids(rows), _("所选范围内没有对象，请重新选择。"))
 
-        number = compute_next_hand_out_number(locked_round)
-        previous_handlers = dict[int | None, str](locked_round.hand_outs.values_list("pk", "handler"))
-        for previous_id, own_stop_ids in stop_ids_by_previous.items():
-            own_stops = Stop.objects.filter(pk__in=own_stop_ids)
-            hand_out = HandOut.objects.create(
-                round=locked_round,
-                number=number,
-                previous_id=previous_id,
-                way=terms.way,
-                handler=terms.handler or previous_handlers.get(previous_id, ""),
-                # An earlier claim would outrank the colleague who is named now.
-                former_claims=_remove_claims(own_stops, now) if terms.handler else "[]",
-                due_on=terms.due_on,
-                made_at=now,
-                made_by=by.ref,
-            )
-            own_stops.update(hand_out=hand_out, turn_outcome="")
+        if terms.handler:  # an earlier claim would outrank the colleague who is named now
+            hand_out.former_claims = _remove_claims(rows, now)
+        hand_out.save()
+
+        rows.update(former_hand_out=F("hand_out"), hand_out=hand_out, asked_since=now, turn_outcome="", receipt_count=0)
+        _end_emptied_hand_outs(hand_out)
+        _keep_table_for_deadlines(locked_table, now)
+    return hand_out
 
 
-def withdraw_hand_out(*, round_: Round, number: int, by: Viewer, now: datetime) -> None:
-    """Take a table's latest hand-out back, so that its rows have their earlier way, handler and deadline."""
+def _lock_hand_out(hand_out: HandOut, by: Viewer, *, is_ended: bool = False) -> HandOut:
+    """Lock a hand-out's table and reload the hand-out, refusing one that a colleague has dealt with meanwhile."""
+    locked_table = lock_running_table(hand_out.table, by)
+    stored_hand_out = locked_table.hand_outs.filter(pk=hand_out.pk, ended_at__isnull=not is_ended).first()
+    if stored_hand_out is None:
+        raise Refusal(_("该记录已被处理，请刷新页面。"))
+    return stored_hand_out
+
+
+def _list_tried_row_ids(hand_out: HandOut) -> list[int]:
+    return list(hand_out.rows.exclude(outcome="").values_list("pk", flat=True))
+
+
+def update_hand_out(*, hand_out: HandOut, terms: HandOutTerms, by: Viewer, now: datetime) -> None:
+    """Change a hand-out's terms; what was entered since it began still counts."""
+    today = to_local_date(now)
     with transaction.atomic():
-        locked_round = lock_running_table(round_, by)
-        require(number == find_last_hand_out_number(locked_round), _("该记录已被处理，请刷新页面。"))
+        stored = _lock_hand_out(hand_out, by)
+        table = stored.table
+        if terms.due_on != stored.due_on:
+            _validate_deadline(table, terms.due_on, today)
+        if terms.handler != stored.handler:
+            validate_handler(terms.handler, table.place_path, by, today)
 
-        hand_outs = locked_round.hand_outs.filter(number=number)
-        stop_ids = list(Stop.objects.filter(hand_out__in=hand_outs).values_list("pk", flat=True))
-        for hand_out in hand_outs:
-            hand_out.stops.update(hand_out=hand_out.previous_id)
-            _restore_claims(hand_out)
-        hand_outs.delete()
-        refresh_stops(stop_ids, now)
+        fields = _clean_terms(table, terms)
+        HandOut.objects.filter(pk=stored.pk).update(**fields)
+        if any(fields[name] != getattr(stored, name) for name in ("way", "asked_keys", "checks_safety")):
+            refresh_rows(_list_tried_row_ids(stored), now)
+        if terms.due_on != stored.due_on:
+            _keep_table_for_deadlines(table, now)
+
+
+def end_hand_out(*, hand_out: HandOut, by: Viewer, now: datetime) -> None:
+    """End a hand-out, so that its rows are plain again."""
+    with transaction.atomic():
+        _end(_lock_hand_out(hand_out, by), now)
+
+
+def resume_hand_out(*, hand_out: HandOut, by: Viewer, now: datetime) -> None:
+    """Take the end of a hand-out back."""
+    with transaction.atomic():
+        stored = _lock_hand_out(hand_out, by, is_ended=True)
+        row_ids = _resume(stored)
+        require(row_ids or stored.takes_newcomers, _("所选范围内没有对象，请重新选择。"))
+        refresh_rows(row_ids, now)
+
+
+def can_withdraw(hand_out: HandOut) -> bool:
+    """Return whether a hand-out is its table's latest, and its rows still know where they came from."""
+    has_returned_rows = hand_out.rows.filter(former_hand_out=hand_out).exists()
+    is_latest = not hand_out.table.hand_outs.filter(pk__gt=hand_out.pk).exists()
+    return is_latest and not has_returned_rows and hand_out.made_at != hand_out.table.made_at
+
+
+def withdraw_hand_out(*, hand_out: HandOut, by: Viewer, now: datetime) -> None:
+    """Take a mistaken hand-out back, so that its rows are where they were, and as far as they had come there."""
+    with transaction.atomic():
+        stored = _lock_hand_out(hand_out, by)
+        require(can_withdraw(stored), _("该记录已被处理，请刷新页面。"))
+
+        table = stored.table
+        row_ids = lock_row_ids(stored.rows.all())
+        for former in table.hand_outs.filter(Q(ended_at=None) | Q(ended_at=stored.made_at)).exclude(pk=stored.pk):
+            asked_since = None if former.made_at == table.made_at else former.made_at
+            stored.rows.filter(former_hand_out=former).update(hand_out=former, asked_since=asked_since)
+            if former.ended_at:
+                row_ids += _resume(former)
+
+        _restore_claims(stored)
+        stored.delete()
+        refresh_rows(row_ids, now)
+        _keep_table_for_deadlines(table, now)

@@ -7,9 +7,9 @@ from datetime import datetime
 from uuid import UUID, uuid5
 
 from mulin.apps.rounds.actions.attempts import VisitTime
-from mulin.apps.rounds.actions.locks import lock_people_at, lock_stop_ids, lock_stops
-from mulin.apps.rounds.actions.projection import refresh_stops
-from mulin.apps.rounds.models import Attempt, Channel, Stop
+from mulin.apps.rounds.actions.locks import lock_people_at, lock_row_ids, lock_rows
+from mulin.apps.rounds.actions.projection import refresh_rows
+from mulin.apps.rounds.models import Attempt, Channel, Row
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.people.changes.contacts import Finding
 from mulin.core.people.models import ContactRecord
@@ -26,11 +26,11 @@ def compute_visit_time(noted_at: datetime, now: datetime) -> VisitTime:
     return VisitTime.from_day(day, now) if has_only_day else VisitTime(noted_at, noted_at)
 
 
-def add_note_attempts(note: SentNote, stop_uuids: Iterable[UUID]) -> None:
+def add_note_attempts(note: SentNote, row_uuids: Iterable[UUID]) -> None:
     """Tie a note with a result to these rows. `follow_note_contacts` fills in the result when the note is stored."""
     visit = derive_visit_uuid(note.uuid)
-    for stop in set(lock_stops(stop_uuids, note.by).values()):
-        Attempt.objects.create(stop=stop, visit=visit, at=note.at, recorded_by=note.by.ref, from_note=True)
+    for row in set(lock_rows(row_uuids, note.by).values()):
+        Attempt.objects.create(row=row, visit=visit, at=note.at, recorded_by=note.by.ref, from_note=True)
 
 
 def _follow_contact(attempt: Attempt, contact: ContactRecord | None, now: datetime) -> None:
@@ -48,19 +48,19 @@ def _follow_contact(attempt: Attempt, contact: ContactRecord | None, now: dateti
 
 
 def follow_note_contacts(uuid: UUID, contacts: Sequence[ContactRecord], now: datetime, **_signal: object) -> None:
-    """Give a note's attempts its result, and mark its contacts if their table checks safety."""
+    """Give a note's attempts its result, and mark its contacts if their hand-out checks safety."""
     attempts = Attempt.objects.filter(visit=derive_visit_uuid(uuid), from_note=True)
     if not attempts.exists():
         return
 
-    stops = Stop.objects.filter(pk__in=attempts.values("stop"))
-    lock_people_at(stops)
-    stop_ids = lock_stop_ids(stops)
+    rows = Row.objects.filter(pk__in=attempts.values("row"))
+    lock_people_at(rows)
+    row_ids = lock_row_ids(rows)
 
     contact_by_person: dict[int | None, ContactRecord] = {contact.person_id: contact for contact in contacts}
-    for attempt in attempts.select_related("stop__round"):
-        contact = contact_by_person.get(attempt.stop.person_id)
+    for attempt in attempts.select_related("row__hand_out"):
+        contact = contact_by_person.get(attempt.row.person_id)
         if contact:
-            contact.checks_safety |= attempt.stop.round.checks_safety
+            contact.checks_safety |= attempt.row.checks_safety
         _follow_contact(attempt, contact, now)
-    refresh_stops(stop_ids, now)
+    refresh_rows(row_ids, now)

@@ -1,7 +1,7 @@
-"""Computing stops' columns and the contact record from the attempts.
+"""Computing rows' fields and the contact record from the attempts.
 
-A stop is one target of a round, such as a person or a door. A visit is one knock or call. It may serve stops of several
-rounds and leaves an attempt at each; these attempts share a uuid in `Attempt.visit`.
+A row is one target of a table, such as a person or a door. A visit is one knock or call. It may serve rows of several
+tables and leaves an attempt at each; these attempts share a uuid in `Attempt.visit`.
 """
 
 from __future__ import annotations
@@ -13,17 +13,17 @@ from uuid import UUID
 
 from django.db.models import Exists, F, OuterRef, Q
 
-from mulin.apps.rounds.actions.locks import load_locked_stops
-from mulin.apps.rounds.models import Answer, Attempt, Channel, Stop
-from mulin.apps.rounds.queries.stops import (
+from mulin.apps.rounds.actions.locks import load_locked_rows
+from mulin.apps.rounds.models import Answer, Attempt, Channel, Row
+from mulin.apps.rounds.queries.rows import (
     RELATED,
-    load_people_at_stops,
+    load_people_at_rows,
     load_progress,
-    load_round_communities,
     load_stored_progress,
+    load_table_communities,
     locate_visits,
 )
-from mulin.apps.rounds.rules.progress import StopProgress
+from mulin.apps.rounds.rules.progress import RowProgress
 from mulin.core.dates import to_local_date
 from mulin.core.people.changes.contacts import Finding, replace_contacts
 from mulin.core.people.models import ContactRecord
@@ -36,63 +36,62 @@ from mulin.core.records.locking import bulk_save_locked_rows
 _COMPUTED_FIELDS = ["outcome", "turn_outcome", "noted_at", "noted_by", "noted_place", "has_conflict", "receipt_count"]
 
 
-def refresh_stops(stop_ids: Iterable[int], now: datetime, visits: Collection[UUID] = ()) -> None:
-    """Compute these stops' columns, and the contacts of the `visits` that changed, in the caller's transaction."""
-    stops = load_locked_stops(stop_ids, "hand_out")
+def refresh_rows(row_ids: Iterable[int], now: datetime, visits: Collection[UUID] = ()) -> None:
+    """Compute these rows' fields, and the contacts of the `visits` that changed, in the caller's transaction."""
+    rows = load_locked_rows(row_ids, "hand_out")
 
-    progress_by_stop = load_progress(stops)
-    for stop in stops:
-        progress = progress_by_stop[stop.pk]
+    progress_by_row = load_progress(rows)
+    for row in rows:
+        progress = progress_by_row[row.pk]
         attempt = progress.deciding_attempt
-        stop.outcome = progress.outcome
-        stop.turn_outcome = progress.turn_outcome
-        stop.noted_at = attempt.at if attempt else None
-        stop.noted_by = attempt.recorded_by if attempt else ""
-        stop.has_conflict = bool(progress.unresolved_answers)
-        stop.receipt_count = len(progress.receipts)
-    _set_noted_places(stops)
-    bulk_save_locked_rows(stops, _COMPUTED_FIELDS)
-    _count_answered_rows_again(stops)
-    _mark_shown_answers(progress_by_stop.values())
+        row.outcome = progress.outcome
+        row.turn_outcome = progress.turn_outcome
+        row.noted_at = attempt.at if attempt else None
+        row.noted_by = attempt.recorded_by if attempt else ""
+        row.has_conflict = bool(progress.unresolved_answers)
+        row.receipt_count = progress.recorder_count
+    _set_noted_places(rows)
+    bulk_save_locked_rows(rows, _COMPUTED_FIELDS)
+    _count_answered_rows_again(rows)
+    _mark_shown_answers(progress_by_row.values())
 
     if visits:
         _update_contacts(visits, now)
 
 
-def _count_answered_rows_again(stops: Sequence[Stop]) -> None:
+def _count_answered_rows_again(rows: Sequence[Row]) -> None:
     """Bring back the rows that stopped meeting the rule while their answers waited on a phone."""
-    answered = {Stop.Outcome.REACHED, Stop.Outcome.PARTIAL}
-    if stop_ids := [stop.pk for stop in stops if stop.change == Stop.Change.UNFIT and stop.outcome in answered]:
-        Stop.objects.filter(pk__in=stop_ids).update(change="", changed_at=None)
+    if row_ids := [row.pk for row in rows if row.change == Row.Change.UNFIT and row.outcome == Row.Outcome.REACHED]:
+        Row.objects.filter(pk__in=row_ids).update(change="", changed_at=None)
 
 
-def _mark_shown_answers(progresses: Collection[StopProgress]) -> None:
-    """Point the answer that each cell shows to its stop, so that the database can filter, sort and count cells."""
-    stop_ids = [progress.stop.pk for progress in progresses]
-    Answer.objects.filter(shown_in__in=stop_ids, replaced=True).update(shown_in=None)
+def _mark_shown_answers(progresses: Collection[RowProgress]) -> None:
+    """Point the answer that each cell shows to its row, so that the database can filter, sort and count cells."""
+    row_ids = [progress.row.pk for progress in progresses]
+    Answer.objects.filter(shown_in__in=row_ids, replaced=True).update(shown_in=None)
 
     changed_answers = []
     for progress in progresses:
         for answer in progress.answers:
-            is_shown = progress.latest_answers.get(answer.question) is answer
-            stop_id = progress.stop.pk if is_shown else None
-            if answer.shown_in_id != stop_id:
-                answer.shown_in_id = stop_id
+            is_shown = progress.latest_answers.get(answer.column) is answer
+            row_id = progress.row.pk if is_shown else None
+            if answer.shown_in_id != row_id:
+                answer.shown_in_id = row_id
                 changed_answers.append(answer)
     bulk_save_locked_rows(changed_answers, ["shown_in"])
 
 
-def _set_noted_places(stops: Sequence[Stop]) -> None:
+def _set_noted_places(rows: Sequence[Row]) -> None:
     """Note where each person was first tried, and forget it if no attempt is left."""
     days = {}
-    for stop in stops:
-        if stop.noted_at is None and not stop.change:  # after a move it says where the target lived
-            stop.noted_place = None
-        elif stop.noted_at and stop.person_id and stop.noted_place_id is None:
-            days[stop] = to_local_date(stop.noted_at)
+    for row in rows:
+        if row.noted_at is None and not row.change:  # after a move it says where the target lived
+            row.noted_place = None
+        elif row.noted_at and row.person_id and row.noted_place_id is None:
+            days[row] = to_local_date(row.noted_at)
 
-    for stop, place in locate_visits(days).items():
-        stop.noted_place = place
+    for row, place in locate_visits(days).items():
+        row.noted_place = place
 
 
 def _rank_attempt(attempt: Attempt) -> int:
@@ -113,8 +112,18 @@ def _load_former_residents(visits: Collection[UUID]) -> defaultdict[tuple[UUID, 
     return person_ids
 
 
+def _checked_safety(row: Row, at: datetime) -> bool:
+    """Return whether an attempt at this time checked safety; it may have waited on a phone while its hand-out ended."""
+    former = row.former_hand_out
+    if row.checks_safety or former is None:
+        return row.checks_safety
+
+    left_at = row.hand_out.made_at if row.hand_out else former.ended_at
+    return former.checks_safety and left_at is not None and former.made_at <= at <= left_at
+
+
 def _update_contacts(visits: Collection[UUID], now: datetime) -> None:
-    """Write one contact for each person of a visit, however many rounds it served."""
+    """Write one contact for each person of a visit, however many tables it served."""
     attempts = Attempt.objects.filter(visit__in=visits).exclude(outcome=Attempt.Outcome.SKIPPED)
     # What is merely noted gets no record unless it calls for help, and a block of cells has many such attempts.
     needs_record = (
@@ -123,30 +132,38 @@ def _update_contacts(visits: Collection[UUID], now: datetime) -> None:
         | Q(visit__in=ContactRecord.objects.filter(source_uuid__in=visits).values("source_uuid"))
     )
     attempts = attempts.filter(needs_record)
-    stops = list(Stop.objects.filter(pk__in=attempts.values("stop")).select_related(*RELATED))
-    progress = load_stored_progress(stops)  # a call for help outlasts its column
+    rows = list(Row.objects.filter(pk__in=attempts.values("row")).select_related(*RELATED, "former_hand_out"))
+    progress = load_stored_progress(rows)  # a call for help outlasts its column
     days = {to_local_date(attempt.at) for attempt in attempts}
-    people_by_day = {day: load_people_at_stops(stops, day) for day in days}
+    people_by_day = {day: load_people_at_rows(rows, day) for day in days}
     former_residents = _load_former_residents(visits)
-    communities = load_round_communities(stops)
+    communities = load_table_communities(rows)
+    # A later hand-out does not change what an earlier attempt was for.
+    stored_contacts = ContactRecord.objects.filter(source_uuid__in=visits)
+    stored_checks = set(stored_contacts.values_list("source_uuid", "checks_safety"))
 
     contacts: dict[tuple[UUID, int], ContactRecord] = {}
     for attempt in sorted(attempts.order_by("pk"), key=_rank_attempt, reverse=True):
-        stop_progress = progress[attempt.stop_id]
-        stop = stop_progress.stop
-        area = stop.place if stop.place and not stop.has_household_moved else communities[stop.round.place_path]
-        people = people_by_day[to_local_date(attempt.at)][attempt.stop_id]
+        row_progress = progress[attempt.row_id]
+        row = row_progress.row
+        area = row.place if row.place and not row.has_household_moved else communities[row.table.place_path]
+        people = people_by_day[to_local_date(attempt.at)][attempt.row_id]
         person_ids = [person.merged_into_id or person.pk for person in people]
-        person_ids += former_residents[attempt.visit, stop.place_id]
-        if stop.has_household_moved:
-            person_ids += former_residents[attempt.visit, stop.noted_place_id]
+        person_ids += former_residents[attempt.visit, row.place_id]
+        if row.has_household_moved:
+            person_ids += former_residents[attempt.visit, row.noted_place_id]
+
+        checks_safety = (attempt.visit, True) in stored_checks
+        if (attempt.visit, False) not in stored_checks:
+            checks_safety |= _checked_safety(row, attempt.at)
+
         for position, person_id in enumerate(person_ids):
             contact = contacts.setdefault((attempt.visit, person_id), _build_contact(attempt, person_id, area))
-            contact.checks_safety |= stop.round.checks_safety
+            contact.checks_safety |= checks_safety
 
             # A household that needs help raises one alarm, in the name of its eldest.
             is_eldest = position == 0
-            if is_eldest and stop_progress.needs_help(attempt):
+            if is_eldest and row_progress.needs_help(attempt):
                 if contact.finding == Finding.MISSED:  # so it was somebody else who asked for help
                     contact.channel = Channel.NOTED
                 contact.finding = Finding.NEEDS_HELP

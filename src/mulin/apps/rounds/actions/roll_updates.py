@@ -1,6 +1,6 @@
 """Carrying an answer into the roll, field by field and never over a newer value, and taking it out again.
 
-The roll is the register of residents, and a fact is one of its fields. A stop is one person or place to visit.
+The roll is the register of residents, and a fact is one of its fields. A row is one person or place to visit.
 Each applied answer is one act in the roll's journal, and is taken back by undoing that act.
 """
 
@@ -14,10 +14,10 @@ from django.db.models import Exists, OuterRef, Q
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions import unjournalled
-from mulin.apps.rounds.models import Answer, Stop
+from mulin.apps.rounds.models import Answer, Row
 from mulin.apps.rounds.queries.roll_values import read_roll_text
-from mulin.apps.rounds.queries.stops import RELATED, locate_visits
-from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.queries.rows import RELATED, locate_visits
+from mulin.apps.rounds.rules.columns import Column
 from mulin.apps.rounds.sealing import open_value, seal_value
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
@@ -35,14 +35,14 @@ from mulin.core.places.queries import find_latest_successor
 from mulin.core.refusals import Changed, catch_refusal, require
 
 
-def _is_out_of_reach(stop: Stop, viewer: Viewer) -> bool:
-    """Return whether a stop's person has moved to a community whose records the viewer does not keep."""
-    return stop.person is not None and stop.has_moved_away and not viewer.can("people.edit", stop.person.place_path)
+def _is_out_of_reach(row: Row, viewer: Viewer) -> bool:
+    """Return whether a row's person has moved to a community whose records the viewer does not keep."""
+    return row.person is not None and row.has_moved_away and not viewer.can("people.edit", row.person.place_path)
 
 
-def confirm_marks(stops: Collection[Stop], codes: Collection[str], day: date, viewer: Viewer, now: datetime) -> None:
+def confirm_marks(rows: Collection[Row], codes: Collection[str], day: date, viewer: Viewer, now: datetime) -> None:
     """Note that tags and columns were found true on the day of a visit; a later check of them stays."""
-    person_ids = [stop.person_id for stop in stops if not _is_out_of_reach(stop, viewer)]
+    person_ids = [row.person_id for row in rows if not _is_out_of_reach(row, viewer)]
     marks = Mark.objects.in_force_on(day).filter(person__in=person_ids, kind__in=codes).exclude(checked_on__gt=day)
     confirm_resident_marks_still_true(marks=list(marks), on=day, by=viewer, now=now)
 
@@ -72,40 +72,40 @@ def _build_newer_filter(moment: datetime) -> Q:
 
 
 class RollField:
-    """One fact of the roll at one stop, for a transaction that has locked the stop's person."""
+    """One fact of the roll in one row, for a transaction that has locked the row's person."""
 
-    def __init__(self, stop: Stop, question: RoundQuestion, fact: Fact, viewer: Viewer, now: datetime) -> None:
-        self.stop = stop
-        self.question = question
+    def __init__(self, row: Row, column: Column, fact: Fact, viewer: Viewer, now: datetime) -> None:
+        self.row = row
+        self.column = column
         self.fact = fact
         self.viewer = viewer
         self.now = now
 
-    def _reload_stop(self) -> Stop:
-        """Return the stop as it is stored now; an earlier answer may have changed its person."""
-        return Stop.objects.select_related(*RELATED).get(pk=self.stop.pk)
+    def _reload_row(self) -> Row:
+        """Return the row as it is stored now; an earlier answer may have changed its person."""
+        return Row.objects.select_related(*RELATED).get(pk=self.row.pk)
 
     def read(self) -> str:
         """Return the roll's text, or raise `Refusal` if the record is now another community's."""
-        stop = self._reload_stop()
-        require(not _is_out_of_reach(stop, self.viewer), _("该居民的档案已转至其他社区。"))
-        return read_roll_text(stop, self.fact, self.viewer, self.now)
+        row = self._reload_row()
+        require(not _is_out_of_reach(row, self.viewer), _("该居民的档案已转至其他社区。"))
+        return read_roll_text(row, self.fact, self.viewer, self.now)
 
     def has_moved_on(self, day: date) -> bool:
         """Return whether the person has moved since a day, to where an answer of that day cannot follow her."""
-        person = self.stop.person
+        person = self.row.person
         if person and self.fact.key == DOOR_USE.key:
-            visited_door = locate_visits({self.stop: day})[self.stop]
+            visited_door = locate_visits({self.row: day})[self.row]
             return find_latest_successor(visited_door) != person.place
-        return _is_out_of_reach(self.stop, self.viewer)
+        return _is_out_of_reach(self.row, self.viewer)
 
     def _write(self, text: str, day: date) -> None:
-        stop = self._reload_stop()
-        if stop.person:
-            write_fact(stop.person, self.fact, text, self.viewer, self.now, on=day)
+        row = self._reload_row()
+        if row.person:
+            write_fact(row.person, self.fact, text, self.viewer, self.now, on=day)
         else:
-            # The only fact that a round may ask about a place is what the dwelling is used for.
-            update_dwelling(door=stop.home, use=text, by=self.viewer, now=self.now)
+            # The only fact that a table may ask about a place is what the dwelling is used for.
+            update_dwelling(door=row.home, use=text, by=self.viewer, now=self.now)
 
     def is_same(self, answer_value: str, stored: str) -> bool:
         """Return whether the roll says what was given; it does not record that somebody never had a tag."""
@@ -114,9 +114,9 @@ class RollField:
 
     def has_changed_since(self, moment: datetime) -> bool:
         """Return whether the roll's value was replaced after a time, other than by an earlier answer typed late."""
-        person = self.stop.person
+        person = self.row.person
         if self.fact.key == DOOR_USE.key:
-            door = person.place if person else self.stop.home
+            door = person.place if person else self.row.home
             changes = DwellingChange.objects.filter(dwelling__door=door, field=DwellingChange.USE, undone=None)
             return changes.filter(_build_newer_filter(moment)).exists()
         if person is None:
@@ -130,9 +130,9 @@ class RollField:
     def is_own_earlier_answer(self, answer: Answer, stored: str) -> bool:
         """Return whether the roll holds what the same worker noted here before, which makes this a correction."""
         earlier_answers = Answer.objects.filter(
-            attempt__stop=self.stop,
+            attempt__row=self.row,
             attempt__recorded_by=self.viewer.ref,
-            question=answer.question,
+            column=answer.column,
             state=Answer.State.APPLIED,
             at__lte=answer.at,
         )
@@ -150,7 +150,7 @@ class RollField:
     def confirm(self, answer: Answer) -> None:
         """Renew the day on which a tag or column was last checked."""
         if code := get_mark_code(self.fact):
-            confirm_marks([self.stop], [code], to_local_date(answer.at), self.viewer, self.now)
+            confirm_marks([self.row], [code], to_local_date(answer.at), self.viewer, self.now)
 
     def apply(self, answer: Answer, given: str, *, stored: str | None = None) -> None:
         """Store a text in the roll, and note in the answer how that is undone; the caller saves the answer.
@@ -181,7 +181,7 @@ class RollField:
 
     def undo(self, answer: Answer) -> str:
         """Undo what an applied answer changed, or raise `Refusal`; return a remark if some of it may have stayed."""
-        require(not _is_out_of_reach(self.stop, self.viewer), _("该居民的档案已转至其他社区。"))
+        require(not _is_out_of_reach(self.row, self.viewer), _("该居民的档案已转至其他社区。"))
         if answer.edit_id is None:
             return self._restore_replaced_text(answer)
 
@@ -203,21 +203,19 @@ class RollField:
             self._write(replacement.before, day)
             if self.read() != replacement.before:  # earlier versions dated a tag by the day of typing
                 self._write(replacement.before, to_local_date(self.now))
-            if self.stop.person:
-                unjournalled.restore_contact_number(self.stop.person, replacement, self.viewer, self.now)
+            if self.row.person:
+                unjournalled.restore_contact_number(self.row.person, replacement, self.viewer, self.now)
 
         if not unjournalled.may_have_changed_more(self.fact):
             return ""
-        return _("随“%(question)s”一并修改的电话、日期等可能未恢复，请核对居民档案。") % {
-            "question": self.question.title
-        }
+        return _("随“%(question)s”一并修改的电话、日期等可能未恢复，请核对居民档案。") % {"question": self.column.title}
 
     def revert(self, answer: Answer) -> str:
         """Give the roll back what an answer replaced; return a remark if that was not, or perhaps not wholly, done."""
         with catch_refusal() as caught, transaction.atomic():
             return self.undo(answer)
 
-        words = {"question": self.question.title, "reason": caught.why}
+        words = {"question": self.column.title, "reason": caught.why}
         if isinstance(caught.refusal, Changed):
             return _("档案中的“%(question)s”后来又被修改过，因此未恢复原值。") % words
         return _("档案中的“%(question)s”未恢复原值：%(reason)s") % words

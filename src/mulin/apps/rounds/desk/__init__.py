@@ -1,1 +1,1 @@
-"""The staff pages of rounds."""
+"""The staff pages of tables."""

@@ -1,18 +1,19 @@
-"""A table's rows as cards for a phone: the first text, choice, people and number, under the first date."""
+"""A table's rows as cards for a phone: the first text, choice, people and numbers, under the first date."""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import date
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.desk.columns import RoundColumns, StopRow
-from mulin.apps.rounds.desk.counts import choose_tone
-from mulin.apps.rounds.desk.table_query import SUMMED_TYPES
-from mulin.apps.rounds.rules.column_types import CHOICE_TYPES, DATE, PERSON, compute_number
-from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.desk.columns import ShownRow, TableColumns
+from mulin.apps.rounds.desk.counts import MOST_SHOWN_SUMS, choose_shown_sums, choose_tone
+from mulin.apps.rounds.rules.column_types import CHOICE_TYPES, DATE, MONEY, NUMBER_TYPES, PERSON, compute_number
+from mulin.apps.rounds.rules.columns import Column
 from mulin.core.questions import TEXT
+from mulin.core.workbench.columns import format_amount_cell
 
 MOST_PEOPLE = 2
 
@@ -30,42 +31,52 @@ class Card:
     number: str
 
 
-def _read_text(row: StopRow, question: RoundQuestion | None) -> str:
-    return row.roll.describe(question, row.get_value(question)) if question else ""
+def _read_text(shown_row: ShownRow, column: Column | None) -> str:
+    if column is None:
+        return ""
+    text = shown_row.roll.describe(column, shown_row.get_value(column))
+    return format_amount_cell(text) if column.kind == MONEY else text
 
 
-def _read_labelled_text(row: StopRow, question: RoundQuestion | None) -> str:
-    text = _read_text(row, question)
-    return f"{question.title} {text}" if question and text else ""
+def _read_labelled_text(shown_row: ShownRow, column: Column | None) -> str:
+    text = _read_text(shown_row, column)
+    return f"{column.title} {text}" if column and text else ""
 
 
-def _build_card(columns: RoundColumns, row: StopRow) -> Card:
-    table = columns.table
-    people = [question for question in table.questions if question.kind == PERSON and not question.hidden]
-    texts = [_read_text(row, table.find_first_question(TEXT))]
-    texts += [_read_labelled_text(row, question) for question in people[:MOST_PEOPLE]]
-    if not table.is_free:
-        marks = [row.departure, *(str(word) for word, _tone in row.tags)]
-        texts = [row.stop.title, row.stop.door_title, row.names, *marks, *texts]
-    if table.is_joined:
-        texts.append(table.community_titles[row.stop.round.place_path])
+def _build_card(columns: TableColumns, shown_row: ShownRow) -> Card:
+    table_query = columns.table_query
+    people = [column for column in table_query.columns if column.kind == PERSON and not column.hidden]
+    texts = [_read_text(shown_row, table_query.find_first_column(TEXT))]
+    texts += [_read_labelled_text(shown_row, column) for column in people[:MOST_PEOPLE]]
+    if not table_query.is_free:
+        marks = [shown_row.departure, *(str(word) for word, _tone in shown_row.tags)]
+        texts = [shown_row.row.title, shown_row.row.door_title, shown_row.names, *marks, *texts]
+    for column in table_query.columns:
+        due_tags = table_query.due_rows.list_tags(shown_row.row.pk, column.key)
+        texts += [_("%(act)s：%(subject)s") % {"act": column.title, "subject": word} for word, _tone in due_tags]
+    if table_query.is_joined:
+        texts.append(table_query.community_titles[shown_row.row.table.place_path])
     title, *details = dict.fromkeys(filter(None, texts)) or [_("（空）")]
 
-    # Only free rows stand in the order of their dates.
-    date_question = table.find_first_question(DATE) if table.is_free else None
-    ordinal = compute_number(date_question, row.get_value(date_question)) if date_question else None
-    choice_question = table.find_first_question(*CHOICE_TYPES)
+    # Free rows are mostly entered day by day.
+    date_column = table_query.find_first_column(DATE) if table_query.is_free else None
+    ordinal = compute_number(date_column, shown_row.get_value(date_column)) if date_column else None
+    choice_column = table_query.find_first_column(*CHOICE_TYPES)
+    number_columns: Sequence[Column | None] = choose_shown_sums(table_query, MOST_SHOWN_SUMS) or [
+        table_query.find_first_column(*NUMBER_TYPES)
+    ]
+    numbers = [_read_labelled_text(shown_row, column) for column in number_columns]
     return Card(
         title=title,
-        url=columns.build_stop_url(row),
+        url=columns.build_name_url(shown_row),
         day=date.fromordinal(ordinal) if ordinal else None,
-        choice=_read_text(row, choice_question),
-        tone=choose_tone(choice_question, row.get_value(choice_question)) if choice_question else "",
+        choice=_read_text(shown_row, choice_column),
+        tone=choose_tone(choice_column, shown_row.get_value(choice_column)) if choice_column else "",
         details=" · ".join(details),
-        number=_read_labelled_text(row, table.find_first_question(*SUMMED_TYPES)),
+        number=" · ".join(filter(None, numbers)),
     )
 
 
-def list_cards(columns: RoundColumns) -> list[Card]:
+def list_cards(columns: TableColumns) -> list[Card]:
     """Return the cards of the rows that the page has built for its table."""
-    return [_build_card(columns, row) for row in columns.built_rows]
+    return [_build_card(columns, shown_row) for shown_row in columns.built_rows]

@@ -20,7 +20,7 @@ from mulin.apps.rounds.desk.counts import COUNTED_BY, list_value_counts
 from mulin.apps.rounds.desk.facets import Facet
 from mulin.apps.rounds.desk.table_query import DOOR, MENU, NAME, TableQuery
 from mulin.apps.rounds.queries.roll_values import load_roll_values
-from mulin.apps.rounds.queries.stops import RELATED, log_row_access
+from mulin.apps.rounds.queries.rows import RELATED, log_row_access
 from mulin.apps.rounds.rules.column_types import DATE
 from mulin.core.dates import add_months, to_local_date
 from mulin.core.web.submit import refusal_as_message
@@ -30,59 +30,59 @@ from mulin.core.workbench.list_request import build_list_query
 _FEW_ROWS = 5
 
 
-def _log_few_counted_rows(table: TableQuery, facet: Facet) -> None:
+def _log_few_counted_rows(table_query: TableQuery, facet: Facet) -> None:
     """Log the rows behind a count if they are so few that it tells what their cells hold."""
-    stops = list(table.filter_stops(but=facet.filter).select_related(*RELATED)[: _FEW_ROWS + 1])
-    if facet.question and len(stops) <= _FEW_ROWS:
-        log_row_access(stops, table.viewer, table.now)
-        load_roll_values(stops, table.viewer, table.now, questions=[facet.question])  # logs a sensitive fact
+    rows = list(table_query.filter_rows(but=facet.filter).select_related(*RELATED)[: _FEW_ROWS + 1])
+    if facet.column and len(rows) <= _FEW_ROWS:
+        log_row_access(rows, table_query.viewer, table_query.now)
+        load_roll_values(rows, table_query.viewer, table_query.now, columns=[facet.column])  # logs a sensitive fact
 
 
-def _list_periods(table: TableQuery, first_name: str, last_name: str) -> list[tuple[str, str]]:
+def _list_periods(table_query: TableQuery, first_name: str, last_name: str) -> list[tuple[str, str]]:
     """Return the usual ranges of a column of dates, each with its address."""
-    month = to_local_date(table.now).replace(day=1)
+    month = to_local_date(table_query.now).replace(day=1)
     periods = [(_("本月"), month, 1), (_("上月"), add_months(month, -1), 1), (_("今年"), month.replace(month=1), 12)]
 
     links = []
     for label, first_day, month_count in periods:
         last_day = add_months(first_day, month_count) - timedelta(days=1)
-        links.append((label, table.build_url({first_name: str(first_day), last_name: str(last_day)})))
+        links.append((label, table_query.build_url({first_name: str(first_day), last_name: str(last_day)})))
     return links
 
 
-def serve_column_menu(table: TableQuery) -> HttpResponse:
+def serve_column_menu(table_query: TableQuery) -> HttpResponse:
     """Show a column's orders, filter and counts, or on POST hide the column."""
-    request = table.request
-    facet = table.facets.get(request.GET[MENU])
-    back_url = table.build_url({})
+    request = table_query.request
+    facet = table_query.facets.get(request.GET[MENU])
+    back_url = table_query.build_url({})
     if facet is None:  # a colleague has deleted it
         return redirect(back_url)
     if request.method == "POST":
         with refusal_as_message(request):
-            set_column_hidden(round_=table.round, key=facet.key, hidden=True, by=table.viewer)
+            set_column_hidden(table=table_query.table, key=facet.key, hidden=True, by=table_query.viewer)
         return redirect(back_url)
 
-    _log_few_counted_rows(table, facet)
+    _log_few_counted_rows(table_query, facet)
     _values_name, *typed_names = facet.parameters
     is_counted = facet.key not in {NAME, DOOR}
     context = {
-        "table": table,
+        "table_query": table_query,
         "facet": facet,
         "back_url": back_url,
-        "ascending_url": table.build_url({"sort": facet.sort}),
-        "descending_url": table.build_url({"sort": f"-{facet.sort}"}),
-        "count_url": table.build_url({COUNTED_BY: facet.key}) if is_counted else "",
-        "counts": list_value_counts(table, facet) if is_counted else [],
-        "fields": [table.form[name] for name in typed_names if name in table.form.fields],
-        "periods": _list_periods(table, *typed_names[1:]) if facet.kind == DATE else [],
+        "ascending_url": table_query.build_url({"sort": facet.sort}),
+        "descending_url": table_query.build_url({"sort": f"-{facet.sort}"}),
+        "count_url": table_query.build_url({COUNTED_BY: facet.key}) if is_counted else "",
+        "counts": list_value_counts(table_query, facet) if is_counted else [],
+        "fields": [table_query.form[name] for name in typed_names if name in table_query.form.fields],
+        "periods": _list_periods(table_query, *typed_names[1:]) if facet.kind == DATE else [],
         "other_parameters": parse_qsl(build_list_query(request, MENU, *facet.parameters).urlencode()),
     }
     return render(request, "rounds/column_menu.html", context)
 
 
-def build_unhide_action(table: TableQuery) -> Action:
+def build_unhide_action(table_query: TableQuery) -> Action:
     """Return the action that shows hidden columns again."""
-    titles = {question.key: question.title for question in table.questions if question.hidden}
+    titles = {column.key: column.title for column in table_query.columns if column.hidden}
 
     def build_form(*form_data: Any) -> forms.Form:
         form = forms.Form(*form_data)
@@ -94,6 +94,6 @@ def build_unhide_action(table: TableQuery) -> Action:
     def show_columns(form: forms.Form) -> None:
         with transaction.atomic():
             for key in form.cleaned_data["columns"]:
-                set_column_hidden(round_=table.round, key=key, hidden=False, by=table.viewer)
+                set_column_hidden(table=table_query.table, key=key, hidden=False, by=table_query.viewer)
 
-    return Action(_("显示隐藏的列"), show_columns, build_form, offered=bool(titles) and table.is_editable)
+    return Action(_("显示隐藏的列"), show_columns, build_form, offered=bool(titles) and table_query.is_editable)

@@ -1,7 +1,7 @@
-"""The columns of a round's table: the target, an editable cell for each question, the state and the buttons.
+"""The columns of a table's page: the target, the editable cells, the state and the buttons.
 
-Each row is a stop, which is one person or place to visit. A question's `fact` is the field of the roll (the register of
-residents) that it asks for. It is empty if the answers stay with the round.
+Each row is one person or place. A column's `fact` is the field of the roll (the register of residents) that it asks
+for. It is empty if the answers stay with the table.
 """
 
 from __future__ import annotations
@@ -12,120 +12,170 @@ from datetime import date
 from decimal import Decimal
 from functools import cached_property, partial
 from itertools import chain
-from typing import NamedTuple
+from typing import NamedTuple, cast
 from urllib.parse import quote
 from uuid import UUID
 
 from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, gettext_noop, ngettext
+from django.utils.translation import gettext_lazy, gettext_noop
 
 from mulin.apps.rounds.actions.locks import lock_people_at
 from mulin.apps.rounds.desk.cell_store import TableCellStore
 from mulin.apps.rounds.desk.counts import choose_tone
-from mulin.apps.rounds.desk.table_query import CONTACT, DOOR, HANDLER, MENU, NAME, SUMMED_TYPES, TableQuery
-from mulin.apps.rounds.models import Answer, Attempt, Round, Stop
+from mulin.apps.rounds.desk.table_query import (
+    BY_COMMUNITY,
+    CONTACT,
+    DOOR,
+    HANDLER,
+    MENU,
+    NAME,
+    TableQuery,
+)
+from mulin.apps.rounds.desk.totals import describe_left_out, format_total
+from mulin.apps.rounds.models import Answer, Attempt, HandOut, Row, Table
 from mulin.apps.rounds.queries.departures import load_row_people
 from mulin.apps.rounds.queries.doors import DIALLED_FROM
+from mulin.apps.rounds.queries.held_cells import seal_held_cells
+from mulin.apps.rounds.queries.numbers import TableNumbers, Total
 from mulin.apps.rounds.queries.roll_values import RollValues, load_roll_values
 from mulin.apps.rounds.queries.row_cells import is_contact
-from mulin.apps.rounds.queries.stops import (
+from mulin.apps.rounds.queries.rows import (
+    PURPOSE,
     load_progress,
     locate_visits,
-    log_round_access,
+    log_table_access,
 )
+from mulin.apps.rounds.queries.suggestions import load_suggestions
 from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER
-from mulin.apps.rounds.rules.column_types import DATE, HAS_PHOTO, PHOTO, YES_NO, compute_number, format_number
+from mulin.apps.rounds.rules.column_types import (
+    DATE,
+    HAS_PHOTO,
+    MONEY,
+    NUMBER_TYPES,
+    PERSON,
+    PHOTO,
+    YES_NO,
+    compute_number,
+)
+from mulin.apps.rounds.rules.columns import DECLINED, UNSURE, Column, translate_wording
 from mulin.apps.rounds.rules.consequences import Consequence
-from mulin.apps.rounds.rules.progress import StopProgress
-from mulin.apps.rounds.rules.questions import DECLINED, UNSURE, RoundQuestion, translate_wording
+from mulin.apps.rounds.rules.formula_results import FAILED
+from mulin.apps.rounds.rules.formulas import is_running
+from mulin.apps.rounds.rules.progress import RowProgress
+from mulin.apps.rounds.secret_cells import read_whole_value
 from mulin.apps.rounds.tasks import load_handler_names
 from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.i18n.date_formats import format_short_date
-from mulin.core.people.changes.fact_editing import is_editable_fact, list_fact_choices
+from mulin.core.people.changes.fact_editing import is_editable_fact, is_phone_fact, list_fact_choices
 from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.people.models import Person
 from mulin.core.people.profile import load_alarm_results
 from mulin.core.people.queries.absences import describe_absences
 from mulin.core.questions import ONE
-from mulin.core.workbench import Cell, CellEditor, Column, Export, HeadMenu, Link
+from mulin.core.workbench import Cell, CellEditor, Export, HeadMenu, Link
+from mulin.core.workbench import Column as ListColumn
 from mulin.core.workbench.action_pages import Text
+from mulin.core.workbench.columns import format_amount_cell
 
 Outcome = Attempt.Outcome
 MOST_NAMES = 3
-_UNDO = ""  # posted in place of an outcome, it makes the round's view withdraw the stop's last attempt
+ROW_NUMBER = "row_number"
+OUTCOME = "row_outcome"
+_UNDO = ""  # posted in place of an outcome, it makes the table's view withdraw the row's last attempt
 MET = "met"  # posted in place of an outcome, it states that the resident was reached in person
-_STYLES = {Stop.Outcome.REACHED: "tag tag--brand", Stop.Outcome.SKIPPED: "tag"}
+_EXPORT_PURPOSE = gettext_noop("导出走访或电话名单")
+_STYLES = {Row.Outcome.REACHED: "tag tag--brand", Row.Outcome.SKIPPED: "tag"}
 
 
-def name_outcomes(round_: Round, way: str = "") -> dict[str, Text]:
-    """Return the results that can be noted without answers, in the words of a round or of a row's `way`."""
-    if round_.kind == Round.Kind.PAIRING:
-        return {Outcome.SKIPPED: _("不需要")}
-    if (way or round_.way) == Round.Way.CALL:
-        outcomes = {Outcome.REACHED: _("联系上本人"), Outcome.MISSED: _("未联系上"), Outcome.SKIPPED: _("无需致电")}
-    elif round_.questions:
-        outcomes = {Outcome.REACHED: _("无变化"), Outcome.MISSED: round_.missed_label, Outcome.SKIPPED: _("无需上门")}
-    else:
-        outcomes = {Outcome.REACHED: _("联系上本人"), Outcome.MISSED: _("未联系上"), Outcome.SKIPPED: _("无需上门")}
+def name_outcomes(table: Table, hand_out: HandOut) -> dict[str, Text]:
+    """Return the results that can be noted without answers, in the words of a hand-out."""
+    if table.kind == Table.Kind.PAIRING:
+        return {Outcome.SKIPPED.value: _("不需要")}
+    if hand_out.way == Table.Way.NONE:
+        return {}
 
-    # In a round with questions, REACHED without answers says that nothing has changed (无变化). That is a complete
-    # result only if every question is an optional check of what the roll already says.
-    needs_answers = any(not (question.fact and question.optional) for question in round_.questions)
-    if needs_answers:
-        del outcomes[Outcome.REACHED]
-    return {str(outcome): label for outcome, label in outcomes.items()}
+    # Where columns are asked, REACHED without answers says that nothing has changed, which only a check can say.
+    outcomes: dict[str, Text] = {}
+    columns = hand_out.pick_columns(table.columns)
+    if all(column.is_check for column in columns):
+        outcomes[Outcome.REACHED.value] = _("无变化") if columns else _("联系上本人")
+
+    is_call = hand_out.way == Table.Way.CALL
+    outcomes[Outcome.MISSED.value] = _("未联系上") if is_call else table.missed_label
+    outcomes[Outcome.SKIPPED.value] = _("无需致电") if is_call else _("无需上门")
+    return outcomes
 
 
-def iter_named_people(stops: QuerySet[Stop]) -> Iterator[UUID]:
+def iter_named_people(rows: QuerySet[Row]) -> Iterator[UUID]:
     """Yield the residents whom some rows are about, and those whom their cells name."""
-    for row_people in load_row_people(list(stops.prefetch_related("round"))).values():
+    for row_people in load_row_people(list(rows.prefetch_related("table"))).values():
         yield from (person.uuid for person in row_people.people)
 
-    answers = Answer.objects.filter(shown_in__in=stops.order_by().values("pk"), person__isnull=False)
+    answers = Answer.objects.filter(shown_in__in=rows.order_by().values("pk"), person__isnull=False)
     yield from filter(None, answers.values_list("person__uuid", flat=True))
 
 
-ROW_EXPORT = Export(lambda stops: Disclosure(iter_named_people(stops), "dealings", gettext_noop("导出走访或电话名单")))
+def _iter_exported_subjects(rows: QuerySet[Row]) -> Iterator[UUID]:
+    """Yield the named residents, and each table with a secret column: its rows may be of people off the roll."""
+    yield from iter_named_people(rows)
+    for table in Table.objects.filter(pk__in=rows.order_by().values("table")):
+        if any(column.secret for column in table.columns):
+            yield table.uuid
 
 
-def _to_exported_value(question: RoundQuestion, value: str) -> object:
+ROW_EXPORT = Export(
+    lambda rows: Disclosure(_iter_exported_subjects(rows), "dealings", _EXPORT_PURPOSE),
+    held=seal_held_cells,
+)
+
+
+def _to_exported_value(column: Column, value: str) -> object:
     """Return what an export has in place of a cell's text, or None for the text itself."""
     if value == DECLINED:  # otherwise the file could be filtered for those who declined
         return ""
-    number = compute_number(question, value)
+    number = compute_number(column, value)
     if number is None:
         return None
-    return date.fromordinal(number) if question.kind == DATE else Decimal(value)
+    return date.fromordinal(number) if column.kind == DATE else Decimal(value)
 
 
-def _choose_style(question: RoundQuestion, value: str) -> str:
-    tone = choose_tone(question, value) if question.options else ""
+def _choose_style(column: Column, value: str) -> str:
+    tone = choose_tone(column, value) if column.options else ""
     return f"tag tag--{tone}" if tone else ""
 
 
-class StopRow(NamedTuple):
-    """A row of the table."""
+def _awaits_value(column: Column, row: Row) -> bool:
+    """Return whether saving a cell, even unchanged, completes its handed-out row."""
+    is_waiting = row.hand_out_id is not None and row.turn_outcome != Row.Outcome.REACHED
+    return is_waiting and not row.checks_safety and row.deciding_column == column
 
-    progress: StopProgress
+
+class ShownRow(NamedTuple):
+    """A row as the page shows it."""
+
+    progress: RowProgress
     people: list[Person]
     departure: str  # the mark of a resident or household that has gone
     roll: RollValues
+    numbers: TableNumbers
     noted_by: str
     handler: str
     whereabouts: str
 
-    def get_value(self, question: RoundQuestion) -> str:
+    def get_value(self, column: Column) -> str:
         """Return the value of one of the row's cells."""
-        return self.roll.get_cell_value(self.stop, question, self.progress.latest_answers.get(question.key))
+        if column.formula:
+            return self.numbers.get_value(self.row, column)
+        return self.roll.get_cell_value(self.row, column, self.progress.latest_answers.get(column.key))
 
     @property
     def names(self) -> str:
         """The first of the row's residents, or the name of an unmatched line."""
-        return _("、").join(person.name for person in self.people[:MOST_NAMES]) or self.stop.typed_name
+        return _("、").join(person.name for person in self.people[:MOST_NAMES]) or self.row.typed_name
 
     @property
     def tags(self) -> tuple[tuple[Text, str], ...]:
@@ -133,385 +183,476 @@ class StopRow(NamedTuple):
         tags: list[tuple[Text, str]] = []
         if self.whereabouts:
             tags.append((self.whereabouts, "lake"))
-        if self.stop.is_unmatched:
+        if self.row.is_unmatched:
             tags.append((_("未匹配"), ""))
-        if self.stop.receipt_count > 1:
-            tags.append((_("已领 %(n)s 次") % {"n": self.stop.receipt_count}, "urgent"))
-        if self.stop.has_conflict:
+        if self.row.receipt_count > 1:
+            tags.append((_("%(n)s 人重复登记") % {"n": self.row.receipt_count}, "urgent"))
+        if self.row.has_conflict:
             tags.append((_("待核实"), "urgent"))
         return tuple(tags)
 
     @property
-    def stop(self) -> Stop:
-        """The row's stop."""
-        return self.progress.stop
+    def row(self) -> Row:
+        """The stored row."""
+        return self.progress.row
 
     @property
     def is_open(self) -> bool:
-        """Whether something is still to be done at the stop."""
-        return bool(vars(self.stop)["is_open"])  # annotated by `select_stops`
+        """Whether something is still to be done at the row."""
+        return bool(vars(self.row)["is_open"])  # annotated by `select_rows`
 
 
-class RoundColumns:
-    """The builder of one round's rows and columns for a request."""
+class TableColumns:
+    """The builder of one table's rows and columns for a request."""
 
-    def __init__(self, table: TableQuery) -> None:
-        self.table = table
-        self.request = table.request
-        self.viewer = table.viewer
-        self.round = table.round
-        self.now = table.now
-        self.day = table.paper_day
-        self.left_since = table.left_since
-        self.facts = table.facts
-        self.store = TableCellStore(table)
-        self.outcomes = name_outcomes(self.round)
-        self._outcomes_by_way = {way: name_outcomes(self.round, way) for way in Round.Way.values}
+    def __init__(self, table_query: TableQuery) -> None:
+        self.table_query = table_query
+        self.request = table_query.request
+        self.viewer = table_query.viewer
+        self.table = table_query.table
+        self.now = table_query.now
+        self.day = table_query.paper_day
+        self.left_since = table_query.left_since
+        self.facts = table_query.facts
+        self.store = TableCellStore(table_query)
+        self._outcomes_by_hand_out: dict[int | None, dict[str, Text]] = {
+            hand_out.pk: name_outcomes(table_query.tables[hand_out.table_id], hand_out)
+            for hand_out in table_query.hand_outs
+        }
+        self.outcomes = dict(chain.from_iterable(labels.items() for labels in self._outcomes_by_hand_out.values()))
         self._is_export = "save" in self.request.GET
-        self.built_rows: list[StopRow] = []  # the latest, from which the page also makes its cards
+        self.built_rows: list[ShownRow] = []  # the latest, from which the page also makes its cards
         passed_on = {name: self.request.GET[name] for name in ("grid", "day", "how") if self.request.GET.get(name)}
         self.door_query = {"grid": "all", **passed_on}
 
-    def build_rows(self, stops: list[Stop]) -> list[StopRow]:
-        """Look up the answers, the roll's values and the residents of some stops at once."""
-        for stop in stops:
-            stop.round = self.table.rounds[stop.round_id]
+    def build_rows(self, rows: list[Row]) -> list[ShownRow]:
+        """Look up the answers, the roll's values and the residents of some rows at once."""
+        for row in rows:
+            row.table = self.table_query.tables[row.table_id]
         if self.day:
             # Somebody who has moved away is shown at the door of that day, never at her new address.
-            untried_stops = [stop for stop in stops if stop.has_moved_away and not stop.noted_place_id]
-            for stop, place in locate_visits(dict.fromkeys(untried_stops, self.day)).items():
-                stop.noted_place = place
+            untried_rows = [row for row in rows if row.has_moved_away and not row.noted_place_id]
+            for row, place in locate_visits(dict.fromkeys(untried_rows, self.day)).items():
+                row.noted_place = place
 
-        progress = load_progress(stops)
-        row_people = load_row_people(stops, self.day)
+        progress = load_progress(rows)
+        row_people = load_row_people(rows, self.day)
         present_people = {pk: people for pk, (people, departure) in row_people.items() if not departure}
-        roll = load_roll_values(stops, self.viewer, self.now)
-        names = get_public_actor_names(stop.noted_by for stop in stops)
+        # A file has whole telephones, so a resident must be able to tell it from a look at the page.
+        roll = load_roll_values(rows, self.viewer, self.now, purpose=_EXPORT_PURPOSE if self._is_export else PURPOSE)
+        names = get_public_actor_names(row.noted_by for row in rows)
         handlers = {}
-        if self._has_contacts:
-            handlers = load_handler_names(self.table.stops.filter(pk__in=progress), self.viewer, self.now)
+        if self.table_query.is_handed_out:
+            handlers = load_handler_names(self.table_query.rows.filter(pk__in=progress), self.viewer, self.now)
         whereabouts = self._describe_settled_alarms(progress) | self._describe_absences(present_people)
 
         self.built_rows = [
-            StopRow(
-                progress[stop.pk],
-                row_people[stop.pk].people,
-                row_people[stop.pk].departure,
+            ShownRow(
+                progress[row.pk],
+                row_people[row.pk].people,
+                row_people[row.pk].departure,
                 roll,
-                names.get(stop.noted_by, ""),
-                handlers.get(stop.pk, ""),
-                whereabouts.get(stop.pk, ""),
+                self.table_query.numbers,
+                names.get(row.noted_by, ""),
+                handlers.get(row.pk, ""),
+                whereabouts.get(row.pk, ""),
             )
-            for stop in stops
+            for row in rows
         ]
         self._log_access(self.built_rows)
         return self.built_rows
 
-    def _describe_settled_alarms(self, progress: dict[int, StopProgress]) -> dict[int, str]:
+    def _describe_settled_alarms(self, progress: dict[int, RowProgress]) -> dict[int, str]:
         """Return what became of the residents at whom the last attempt failed; that stays out of files."""
-        stop_ids = {
-            (row.attempts[-1].visit, row.stop.person_id): stop_id
-            for stop_id, row in progress.items()
-            if row.attempts and row.attempts[-1].outcome == Outcome.MISSED
+        row_ids = {
+            (row_progress.attempts[-1].visit, row_progress.row.person_id): row_id
+            for row_id, row_progress in progress.items()
+            if row_progress.attempts and row_progress.attempts[-1].outcome == Outcome.MISSED
         }
-        if self._is_export or not stop_ids:
+        if self._is_export or not row_ids:
             return {}
 
-        results = load_alarm_results([visit for visit, _person_id in stop_ids], self.viewer)
-        return {stop_ids[key]: text for key, text in results.items() if key in stop_ids}
+        results = load_alarm_results([visit for visit, _person_id in row_ids], self.viewer)
+        return {row_ids[key]: text for key, text in results.items() if key in row_ids}
 
     def _describe_absences(self, people: dict[int, list[Person]]) -> dict[int, str]:
-        """Return why nobody is at home, for the stops whose people are all away; that stays out of files."""
-        if self._is_export or self.round.closed_at:
+        """Return why nobody is at home, for the rows whose people are all away; that stays out of files."""
+        if self._is_export or self.table.closed_at:
             return {}
 
         absences = describe_absences(chain.from_iterable(people.values()), self.viewer, self.now)
         return {
-            stop_id: absences[residents[0].pk]
-            for stop_id, residents in people.items()
+            row_id: absences[residents[0].pk]
+            for row_id, residents in people.items()
             if residents and all(person.pk in absences for person in residents)
         }
 
-    def _log_access(self, rows: list[StopRow]) -> None:
-        named_ids = {answer.person_id for row in rows for answer in row.progress.latest_answers.values()} - {None}
-        people = [person for row in rows for person in row.people]
-        log_round_access([*people, *Person.objects.filter(pk__in=named_ids).only("uuid")], self.viewer, self.now)
+    def _log_access(self, shown_rows: list[ShownRow]) -> None:
+        named_ids = {
+            answer.person_id for shown_row in shown_rows for answer in shown_row.progress.latest_answers.values()
+        } - {None}
+        people = [person for shown_row in shown_rows for person in shown_row.people]
+        log_table_access([*people, *Person.objects.filter(pk__in=named_ids).only("uuid")], self.viewer, self.now)
+
+    @property
+    def takes_named_rows(self) -> bool:
+        """Whether a name or an address that is typed below the last row adds one."""
+        return self._has_contacts and not self.table_query.is_joined
 
     @property
     def _has_contacts(self) -> bool:
-        return not self.table.is_free and self.round.kind != Round.Kind.PAIRING
+        return not self.table_query.is_free and self.table.kind != Table.Kind.PAIRING
 
-    def _build_row_url(self, stop: Stop, **parameters: str) -> str:
-        return reverse("rounds:row", args=[stop.round.uuid], query={"row": stop.uuid, **parameters})
+    def _build_row_url(self, row: Row, **parameters: str) -> str:
+        return reverse("rounds:row", args=[row.table.uuid], query={"row": row.uuid, **parameters})
 
-    def build_stop_url(self, row: StopRow) -> str:
+    def build_name_url(self, shown_row: ShownRow) -> str:
         """Return the address to which a row's name leads, or "" if it has no page any more."""
-        stop = row.stop
-        is_only_on_paper = stop.pk in self.left_since and not row.progress.attempts
-        if stop.has_moved_away or is_only_on_paper:
+        row = shown_row.row
+        is_only_on_paper = row.pk in self.left_since and not shown_row.progress.attempts
+        if row.has_moved_away or is_only_on_paper:
             return ""
-        has_no_door = self.table.is_free or (row.departure and self.table.is_editable and not self.day)
-        if has_no_door and self.round.kind != Round.Kind.PAIRING:
-            return self._build_row_url(stop)
-        if self.round.kind == Round.Kind.PAIRING and stop.person:
-            return reverse("people:person", args=[stop.person.uuid])
-        return reverse("rounds:door", args=[stop.uuid], query={**self.door_query, "round": stop.round.uuid})
+        is_plain = row.hand_out_id is None and not row.has_conflict
+        is_gone = shown_row.departure and self.table_query.is_editable and not self.day
+        has_no_door = self.table_query.is_free or is_plain or is_gone
+        if has_no_door and self.table.kind != Table.Kind.PAIRING:
+            return self._build_row_url(row)
+        if self.table.kind == Table.Kind.PAIRING and row.person:
+            return reverse("people:person", args=[row.person.uuid])
+        return reverse("rounds:door", args=[row.uuid], query={**self.door_query, "round": row.table.uuid})
 
     @cached_property
     def _menu_url_start(self) -> str:
-        return self.table.build_url({MENU: ""})
+        return self.table_query.build_url({MENU: ""})
 
-    def _build_column(self, key: str, build_cell: Callable[[StopRow], object]) -> Column:
+    def _build_column(self, key: str, build_cell: Callable[[ShownRow], object]) -> ListColumn:
         """Return a column whose heading sorts and filters."""
-        facet = self.table.facets[key]
+        facet = self.table_query.facets[key]
         context = {"url": self._menu_url_start + quote(key)}
-        menu = HeadMenu("rounds/column_menu_link.html", context, self.table.is_filtered_by(facet))
-        return Column(facet.label, build_cell, sort=facet.sort, name=key, menu=menu, numeric=facet.kind in SUMMED_TYPES)
+        mark = "fx" if facet.column and facet.column.formula else ""
+        menu = HeadMenu("rounds/column_menu_link.html", context, self.table_query.is_filtered_by(facet), mark=mark)
+        return ListColumn(
+            facet.label, build_cell, sort=facet.sort, name=key, menu=menu, numeric=facet.kind in NUMBER_TYPES
+        )
 
     @cached_property
     def _row_numbers(self) -> dict[int, int]:
-        stop_ids = Stop.objects.filter(round__in=self.table.rounds).order_by("pk").values_list("pk", flat=True)
-        return {stop_id: number for number, stop_id in enumerate(stop_ids, start=1)}
+        row_ids = (
+            Row.objects.filter(table__in=self.table_query.tables).order_by(*Row.ORDER).values_list("pk", flat=True)
+        )
+        return {row_id: number for number, row_id in enumerate(row_ids, start=1)}
 
-    def _list_target_columns(self) -> list[Column]:
-        def link_row(read_title: Callable[[Stop], object]) -> Callable[[StopRow], Cell]:
-            def build_cell(row: StopRow) -> Cell:
+    def _list_target_columns(self) -> list[ListColumn]:
+        def link_row(read_title: Callable[[Row], object]) -> Callable[[ShownRow], Cell]:
+            def build_cell(shown_row: ShownRow) -> Cell:
                 # A file has the mark under 结果, so that its names can be read again.
-                tags = ((row.departure, ""),) if row.departure and not self._is_export else ()
-                return Cell(read_title(row.stop), href=self.build_stop_url(row), tags=tags)
+                tags = ((shown_row.departure, ""),) if shown_row.departure and not self._is_export else ()
+                return Cell(read_title(shown_row.row), href=self.build_name_url(shown_row), tags=tags)
 
             return build_cell
 
-        def read_door(stop: Stop) -> object:
-            return stop.typed_door if stop.is_unmatched else stop.home
+        def read_door(row: Row) -> object:
+            return row.typed_door if row.is_unmatched else row.home
 
-        if self.table.is_free:
-            return [Column(gettext_lazy("序号"), link_row(lambda stop: self._row_numbers[stop.pk]), name="row_number")]
-        if self.round.target == Round.Target.PEOPLE:
-            name = self._build_column(NAME, link_row(lambda stop: stop.title))
-            return [name, self._build_column(DOOR, lambda row: read_door(row.stop))]
-        if self.round.visits_residents:
-            door = self._build_column(DOOR, link_row(lambda stop: read_door(stop) or stop.typed_name))
-            return [door, self._build_column(NAME, lambda row: row.names)]
+        if self.table_query.is_free:
+            return [ListColumn(gettext_lazy("序号"), link_row(lambda row: self._row_numbers[row.pk]), name=ROW_NUMBER)]
+        if self.table.target == Table.Target.PEOPLE:
+            name = self._build_column(NAME, link_row(lambda row: row.title))
+            return [name, self._build_column(DOOR, lambda shown_row: read_door(shown_row.row))]
+        if self.table.visits_residents:
+            door = self._build_column(DOOR, link_row(lambda row: read_door(row) or row.typed_name))
+            return [door, self._build_column(NAME, lambda shown_row: shown_row.names)]
         return [
-            self._build_column(DOOR, link_row(lambda stop: f"{stop.typed_door} {stop.typed_name}".strip() or stop.home))
+            self._build_column(DOOR, link_row(lambda row: f"{row.typed_door} {row.typed_name}".strip() or row.home))
         ]
 
-    def _list_cell_choices(self, question: RoundQuestion) -> list[tuple[str, Text]]:
+    def _list_cell_choices(self, column: Column) -> list[tuple[str, Text]]:
         """Return a cell's options followed by "unsure" and "declined" where allowed, or [] if the cell is typed."""
-        if question.fact in self.facts:
-            choices = list_fact_choices(self.facts[question.fact])
+        if column.fact in self.facts:
+            choices = list_fact_choices(self.facts[column.fact])
             other_answers = [UNSURE, DECLINED]
         else:
-            options = question.options if question.kind in {ONE, YES_NO} else ()
+            options = column.options if column.kind in {ONE, YES_NO} else ()
             choices = [(option, translate_wording(option)) for option in options]
-            is_nobody_asked = self.round.target in {Round.Target.FREE, Round.Target.BUILDINGS}
-            other_answers = [] if is_nobody_asked else question.other_answers
+            is_nobody_asked = self.table.target in {Table.Target.FREE, Table.Target.BUILDINGS}
+            other_answers = [] if is_nobody_asked else column.other_answers
         if not choices:
             return []
         return [*choices, *((word, translate_wording(word)) for word in other_answers)]
 
-    def _build_editor(self, question: RoundQuestion) -> CellEditor:
-        def get_editable_stop(stop: Stop) -> Stop | None:
-            stop.round = self.table.rounds[stop.round_id]  # spares a query for each row
+    @cached_property
+    def _suggestions(self) -> dict[str, list[str]]:
+        return load_suggestions(self.table_query.rows, self.table_query.columns)
 
-            # In a round that fills the gaps of a spreadsheet, `prefilled` has the keys of the questions that the sheet
-            # already answers for this stop. Their cells are locked, except for facts, which can still be corrected.
-            is_prefilled = not question.fact and question.key in stop.prefilled.split()
+    def _is_confirmable(self, column: Column) -> bool:
+        """Return whether a cell is asked for, and shows all that it holds, so that its text can be saved again."""
+        is_asked = any(column.key in hand_out.asked_keys.split() for hand_out in self.table_query.hand_outs)
+        return is_asked and not column.fact and not column.secret and column.kind != PERSON
+
+    def _build_editor(self, column: Column) -> CellEditor:
+        def get_editable_row(row: Row) -> Row | None:
+            row.table = self.table_query.tables[row.table_id]  # spares a query for each row
+
+            # In a table that fills the gaps of a spreadsheet, `prefilled` has the keys of the columns that the sheet
+            # already answers for this row. Their cells are locked, except for facts, which can still be corrected.
+            is_prefilled = not column.fact and column.key in row.prefilled.split()
             # What was entered here can be put right after a move, but her record is now another community's.
-            is_elsewhere = question.fact and stop.has_moved_away and stop.pk not in self.left_since
-            return None if is_prefilled or is_elsewhere else stop
+            is_elsewhere = column.fact and row.has_moved_away and row.pk not in self.left_since
+            return None if is_prefilled or is_elsewhere else row
 
         return CellEditor(
-            subject=get_editable_stop,
-            read=lambda stop: self.store.read_values([(stop, question.key)])[0],
+            subject=get_editable_row,
+            read=lambda row: self.store.read_values([(row, column.key)])[0],
             store=self.store,
             lock_first=lock_people_at,
-            writes_through=bool(question.fact),
-            choices=self._list_cell_choices(question),
+            writes_through=bool(column.fact),
+            choices=self._list_cell_choices(column),
             max_length=LONGEST_ANSWER,
-            styles={option: _choose_style(question, option) for option in question.options},
+            styles={option: _choose_style(column, option) for option in column.options},
+            list_suggestions=lambda: self._suggestions.get(column.key, []),
+            awaits_value=partial(_awaits_value, column) if self._is_confirmable(column) else None,
+            holds_amounts=column.kind == MONEY,
         )
 
-    def _build_sum_cell(self, question: RoundQuestion) -> Cell:
-        total = Decimal(format_number(question, self.table.sums.get(question.key, 0)))
-        return Cell(f"{total:,}", note=_("合计"))
+    def _build_sum_cell(self, column: Column) -> Cell:
+        total = self.table_query.sums.get(column.key, Total())
+        note = _("合计")
+        if total.left_out:
+            note = _("%(name)s（%(title)s）") % {"name": note, "title": describe_left_out(total)}
+        return Cell(format_total(column, total), note=note)
 
-    def _build_question_column(self, question: RoundQuestion) -> Column:
-        editor = self._build_editor(question)
-        fact = self.facts.get(question.fact)
-        typed_question = replace(question, kind=self.table.facets[question.key].kind) if fact else question
+    def _build_computed_column(self, column: Column) -> ListColumn:
+        # The page's script fetches all rows anew if a change also shows in those below it.
+        style = "computed follows-above" if is_running(column) else "computed"
 
-        def build_cell(row: StopRow) -> Cell:
-            if not question.fact and question.key in row.stop.prefilled.split():
+        def build_cell(shown_row: ShownRow) -> Cell:
+            value = shown_row.get_value(column)
+            if value == FAILED:
+                return Cell(translate_wording(value), style=f"{style} late")
+            text = format_amount_cell(value) if column.kind == MONEY else value
+            return Cell(text, style=style, value=_to_exported_value(column, value))
+
+        footer = partial(self._build_sum_cell, column) if column.has_total else None
+        return replace(self._build_column(column.key, build_cell), shown=not column.hidden, footer=footer)
+
+    def _build_editable_column(self, column: Column) -> ListColumn:
+        if column.formula:
+            return self._build_computed_column(column)
+
+        editor = self._build_editor(column)
+        fact = self.facts.get(column.fact)
+        typed_column = replace(column, kind=self.table_query.facets[column.key].kind) if fact else column
+
+        def build_cell(shown_row: ShownRow) -> Cell:
+            if not column.fact and column.key in shown_row.row.prefilled.split():
                 return Cell(_("表中已有"), style="soft", value="")
 
-            value = row.get_value(question)
-            if question.kind == PHOTO and value == HAS_PHOTO:
-                return Cell(translate_wording(value), href=self._build_row_url(row.stop, photo=question.key))
-            exported_value = _to_exported_value(typed_question, value)
-            return Cell(editor.describe(value), style=_choose_style(question, value), value=exported_value)
+            value = shown_row.get_value(column)
+            if column.kind == PHOTO and value == HAS_PHOTO:
+                return Cell(translate_wording(value), href=self._build_row_url(shown_row.row, photo=column.key))
+            exported_value = _to_exported_value(typed_column, value)
+            answer = shown_row.progress.latest_answers.get(column.key)
+            if column.secret and self._is_export and answer and answer.sealed:
+                exported_value = read_whole_value(column, answer)
+            if self._is_export and fact and is_phone_fact(fact) and "*" in value:
+                exported_value = shown_row.roll.get_text(shown_row.row, column) or None
+            tags = () if self._is_export else self.table_query.due_rows.list_tags(shown_row.row.pk, column.key)
+            return Cell(editor.describe(value), style=_choose_style(column, value), tags=tags, value=exported_value)
 
-        is_typed = is_editable_fact(fact) if fact else question.kind != PHOTO
+        is_typed = is_editable_fact(fact) if fact else column.kind != PHOTO
         # A page that was opened before the table ended still sends its edits, and is told why they are refused.
-        is_late_edit = self.request.method == "POST" and not self.table.is_joined
-        is_summed = question.kind in SUMMED_TYPES and not fact
+        is_late_edit = self.request.method == "POST" and not self.table_query.is_joined
         return replace(
-            self._build_column(question.key, build_cell),
-            shown=not question.hidden,
-            editor=editor if is_typed and (self.table.is_editable or is_late_edit) else None,
-            footer=partial(self._build_sum_cell, question) if is_summed else None,
+            self._build_column(column.key, build_cell),
+            shown=not column.hidden,
+            editor=editor if is_typed and (self.table_query.is_editable or is_late_edit) else None,
+            footer=partial(self._build_sum_cell, column) if column.has_total else None,
         )
 
-    def _build_note_cell(self, row: StopRow) -> Cell:
-        answers = row.progress.latest_answers.values()
+    def _build_note_cell(self, shown_row: ShownRow) -> Cell:
+        answers = shown_row.progress.latest_answers.values()
         notes = _("；").join(answer.note for answer in answers if answer.note)
         return Cell(notes, note=" ".join(answer.report_number for answer in answers if answer.report_number))
 
-    def _describe_state(self, row: StopRow) -> tuple[Text, str]:
-        """Return the label and the style of a row's state."""
-        stop = row.stop
-        if stop.outcome == Stop.Outcome.PARTIAL and row.is_open:
-            count = len(row.progress.open_questions)
-            label = ngettext("还缺 %(n)s 项", "还缺 %(n)s 项", count) % {"n": count}
-            # If nothing is missing, an option leaves the row open, and has the colour.
-            return (label, "tag tag--gold") if count else (_("未完成"), "soft")
-        if not stop.outcome and self.round.kind == Round.Kind.PAIRING:
-            return (_("待评估"), "soft") if row.is_open else (_("已评估"), "tag tag--brand")
-        if not stop.outcome:
-            return _("未登记"), "soft"
+    def _describe_state(self, shown_row: ShownRow) -> tuple[Text, str]:
+        """Return the label and the style of a row's progress, which a plain row lacks."""
+        row = shown_row.row
+        outcome = row.turn_outcome
+        if row.hand_out is None:
+            return "", ""
+        if not outcome and self.table.kind == Table.Kind.PAIRING:
+            return (_("待评估"), "soft") if shown_row.is_open else (_("已评估"), "tag tag--brand")
+        if not outcome:
+            return ("", "") if shown_row.departure else (_("待办"), "soft")
 
-        style = _STYLES.get(Stop.Outcome(stop.outcome), "tag tag--gold")
-        if stop.outcome == Stop.Outcome.REACHED and self.round.questions:
-            return stop.get_outcome_display(), style  # a label such as 无变化 would not fit a stop with answers
-        return self._outcomes_by_way[stop.way].get(stop.outcome) or stop.get_outcome_display(), style
+        style = _STYLES.get(Row.Outcome(outcome), "tag tag--gold")
+        if outcome == Row.Outcome.REACHED and row.hand_out.asked_keys:
+            return row.get_turn_outcome_display(), style  # a label such as 无变化 would not fit a row with answers
+        return self._outcomes_by_hand_out[row.hand_out_id].get(outcome) or row.get_turn_outcome_display(), style
 
-    def _build_state_cell(self, row: StopRow) -> Cell:
-        stop = row.stop
-        label, style = self._describe_state(row)
-        if row.departure and self._is_export:
-            label = _("%(name)s（%(title)s）") % {"name": label, "title": row.departure}
+    def _build_progress_cell(self, shown_row: ShownRow) -> Cell:
+        label, style = self._describe_state(shown_row)
+        attempt = next(filter(is_contact, reversed(shown_row.progress.turn_attempts)), None) if label else None
+        note = f"{format_short_date(to_local_date(attempt.at))} {attempt.get_channel_display()}" if attempt else ""
+        return Cell(label, style=style, note=note)
 
+    def _build_result_cell(self, shown_row: ShownRow) -> Cell:
+        """Return a file's cell 结果: the row's progress and its marks."""
+        row = shown_row.row
+        label, _style = self._describe_state(shown_row)
         note = ""
-        has_room_for_note = not self._has_contacts or self._is_export  # on the page, 最近联系 has the day
-        if stop.noted_at and has_room_for_note:
-            _unit_name, _separator, worker_name = row.noted_by.rpartition(" · ")  # "<unit> · <name>"
-            note = f"{format_short_date(to_local_date(stop.noted_at))} {worker_name}"
-        return Cell(label, style=style, tags=row.tags, note=note)
+        if label and row.noted_at:
+            _unit_name, _separator, worker_name = shown_row.noted_by.rpartition(" · ")  # "<unit> · <name>"
+            note = f"{format_short_date(to_local_date(row.noted_at))} {worker_name}"
 
-    def _build_last_contact_cell(self, row: StopRow) -> Cell:
-        attempt = next(filter(is_contact, reversed(row.progress.attempts)), None)
+        if label and shown_row.departure:
+            label = _("%(name)s（%(title)s）") % {"name": label, "title": shown_row.departure}
+        return Cell(label or shown_row.departure, tags=shown_row.tags, note=note)
+
+    def _build_last_contact_cell(self, shown_row: ShownRow) -> Cell:
+        attempt = next(filter(is_contact, reversed(shown_row.progress.attempts)), None)
         if attempt is None:
             return Cell()
         tags = ((_("未联系上"), ""),) if attempt.outcome == Outcome.MISSED else ()
         return Cell(to_local_date(attempt.at), tags=tags, note=attempt.get_channel_display())
 
-    def _build_button_cell(self, outcome: str, row: StopRow) -> Cell:
+    def _build_button_cell(self, outcome: str, shown_row: ShownRow) -> Cell:
         """Return the button that notes an outcome; a finished row has only 撤回 (undo), in the first of these columns.
 
-        An attempt is one recorded visit or call. The table offers to undo it only if the stop has no answers. Attempts
+        An attempt is one recorded visit or call. The table offers to undo it only if the row has no answers. Attempts
         with answers are withdrawn on the door's page.
         """
-        if row.is_open:
-            return self._build_post_cell(row, self._outcomes_by_way[row.stop.way][outcome], outcome)
+        labels = self._outcomes_by_hand_out.get(shown_row.row.hand_out_id, {})
+        if outcome not in labels:
+            return Cell()
+        if shown_row.is_open:
+            return self._build_post_cell(shown_row, labels[outcome], outcome)
 
-        is_first_column = outcome == next(iter(self.outcomes))
-        can_undo = row.progress.attempts and not row.progress.answers
+        is_first_column = outcome == next(iter(labels))
+        can_undo = shown_row.progress.attempts and not shown_row.progress.answers
         if is_first_column and can_undo:
-            return self._build_post_cell(row, _("撤回"), outcome=_UNDO)
+            return self._build_post_cell(shown_row, _("撤回"), outcome=_UNDO)
         return Cell()
 
-    def _build_post_cell(self, row: StopRow, label: Text, outcome: str) -> Cell:
-        can_be_contacted = not row.departure or row.stop.pk in self.left_since
+    def _build_post_cell(self, shown_row: ShownRow, label: Text, outcome: str) -> Cell:
+        can_be_contacted = not shown_row.departure or shown_row.row.pk in self.left_since
         if outcome != _UNDO and not can_be_contacted:
             return Cell()
 
         query = self.request.GET.copy()
-        query["stop"] = str(row.stop.uuid)
+        query["stop"] = str(shown_row.row.uuid)
         query["outcome"] = outcome
         return Cell(label, post=f"{self.request.path}?{query.urlencode()}")
 
-    def _build_contact_cell(self, row: StopRow) -> Cell:
-        return self._build_post_cell(row, self.round.met_label, MET) if row.progress.lacks_contact else Cell()
-
-    def _build_assessment_cell(self, row: StopRow) -> Cell:
-        if not row.is_open:
+    def _build_contact_cell(self, shown_row: ShownRow) -> Cell:
+        row = shown_row.row
+        if row.way == Table.Way.NONE or not row.asked_columns:
             return Cell()
-        return Cell(_("登记帮扶需求"), href=f"{self.request.path}?assess={row.stop.uuid}", style="button")
 
-    def _build_phone_cell(self, row: StopRow) -> Cell:
-        person = row.stop.person
-        if row.departure:
+        is_offered = shown_row.progress.lacks_contact or (shown_row.is_open and row.asked_since is not None)
+        return self._build_post_cell(shown_row, self.table.met_label, MET) if is_offered else Cell()
+
+    def _build_assessment_cell(self, shown_row: ShownRow) -> Cell:
+        if not shown_row.is_open:
+            return Cell()
+        return Cell(_("登记帮扶需求"), href=f"{self.request.path}?assess={shown_row.row.uuid}", style="button")
+
+    def _build_phone_cell(self, shown_row: ShownRow) -> Cell:
+        person = shown_row.row.person
+        if shown_row.departure:
             return Cell()
         if not person or not person.phone:
-            return Cell() if self.round.questions else Cell(_("未留电话"))
+            return Cell() if self.table.columns else Cell(_("未留电话"))
 
         cell = build_call_cell(person, self.viewer)
-        takes_result = self.table.is_editable and self.round.kind != Round.Kind.PAIRING and not self.day
+        takes_result = self.table_query.is_editable and self.table.kind != Table.Kind.PAIRING and not self.day
         if not cell.post or not takes_result:
             return cell
 
         # A result that is noted on her record would leave the row waiting.
-        query = {"round": row.stop.round.uuid, DIALLED_FROM: self.request.GET.urlencode()}
-        return Cell(cell.text, post=reverse("rounds:door", args=[row.stop.uuid], query=query), value="")
+        query = {"round": shown_row.row.table.uuid, DIALLED_FROM: self.request.GET.urlencode()}
+        return Cell(cell.text, post=reverse("rounds:door", args=[shown_row.row.uuid], query=query), value="")
 
-    def _build_edit_cell(self, row: StopRow) -> Cell:
-        if row.stop.is_unmatched:
-            return Cell(_("匹配"), href=self.table.build_url({"do": "match", "id": str(row.stop.uuid)}), style="button")
-        if not self.build_stop_url(row):
+    def _build_edit_cell(self, shown_row: ShownRow) -> Cell:
+        if shown_row.row.is_unmatched:
+            return Cell(
+                _("匹配"),
+                href=self.table_query.build_url({"do": "match", "id": str(shown_row.row.uuid)}),
+                style="button",
+            )
+        if not self.build_name_url(shown_row):
             return Cell()
-        return Cell(_("编辑"), href=self._build_row_url(row.stop), style="button")
+        return Cell(_("编辑"), href=self._build_row_url(shown_row.row), style="button")
 
-    @property
-    def _has_result_buttons(self) -> bool:
-        """Whether results are noted in the rows: where contacts are the table's work, or paper is being typed in."""
-        if self.round.kind == Round.Kind.PAIRING:
-            return True
-        return not self.table.is_free and (self.round.way != Round.Way.NONE or self.day is not None)
-
-    def _list_button_columns(self) -> list[Column]:
-        cells: list[tuple[Text, Callable[[StopRow], Cell]]] = []
-        if self.round.kind == Round.Kind.PAIRING:
+    def _list_button_columns(self) -> list[ListColumn]:
+        cells: list[tuple[Text, Callable[[ShownRow], Cell]]] = []
+        if self.table.kind == Table.Kind.PAIRING:
             cells.append((_("评估"), self._build_assessment_cell))
-        elif self.round.target == Round.Target.PEOPLE:
+        elif self.table.target == Table.Target.PEOPLE:
             cells.append((_("电话"), self._build_phone_cell))
 
-        # A table with questions has no button for SKIPPED. It is noted on the door's page or by the bulk action.
+        # Where columns are asked, SKIPPED has no button. It is noted on the door's page or by the bulk action.
+        asks_columns = bool(self.table.asked_columns)
         for outcome, label in self.outcomes.items():
-            is_skip_with_questions = outcome == Outcome.SKIPPED and self.round.questions
-            if self._has_result_buttons and not is_skip_with_questions:
+            if not (outcome == Outcome.SKIPPED and asks_columns):
                 cells.append((label, partial(self._build_button_cell, outcome)))
-        if self._has_result_buttons and self.round.questions and self.round.visits_residents:
-            cells.append((self.round.met_label, self._build_contact_cell))
-        return [Column(label, build_cell, exported=False) for label, build_cell in cells]
+        if self.outcomes and asks_columns and self.table.visits_residents:
+            cells.append((self.table.met_label, self._build_contact_cell))
+        return [ListColumn(label, build_cell, exported=False) for label, build_cell in cells]
 
-    def list_columns(self) -> list[Column]:
+    def _add_tags(self, column: ListColumn) -> ListColumn:
+        """Return a column whose cells carry their rows' tags on the page; paper must not tell who is in hospital."""
+        if self._is_export or self.request.GET.get("do") == "print":
+            return column
+
+        def build_cell(shown_row: ShownRow) -> Cell:
+            content = cast("Callable[[ShownRow], object]", column.cell)(shown_row)
+            cell = content if isinstance(content, Cell) else Cell(content)
+            return replace(cell, tags=(*cell.tags, *shown_row.tags))
+
+        return replace(column, cell=build_cell)
+
+    def _list_work_columns(self) -> list[ListColumn]:
+        """Return who has each row and how far it is, while some are handed out. A file keeps its released columns."""
+        handler = self._build_column(HANDLER, lambda shown_row: shown_row.handler)
+        if not self._is_export:
+            progress = ListColumn(gettext_lazy("进展"), self._build_progress_cell, sort="turn_outcome", name=OUTCOME)
+            return [handler, progress] if self.table_query.is_handed_out else []
+
+        columns = []
+        if not self.table_query.is_free:
+            columns.append(ListColumn(gettext_lazy("结果"), self._build_result_cell, sort="turn_outcome", name=OUTCOME))
+        if self._has_contacts:
+            columns.append(replace(handler, label=gettext_lazy("经办人")))
+            columns.append(self._build_column(CONTACT, self._build_last_contact_cell))
+        return columns
+
+    def list_columns(self) -> list[ListColumn]:
         """Return the table's columns."""
         # The door's page asks for a note only with an answer that calls for help or reports a fault.
-        consequences = {consequence for question in self.round.questions for consequence in question.consequences}
+        consequences = {consequence for column in self.table.columns for consequence in column.consequences}
         has_notes = bool(consequences & {Consequence.HELP, Consequence.FAULT})
 
         columns = self._list_target_columns()
-        if self.table.is_joined:
-            titles = self.table.community_titles
-            community = Column(
-                gettext_lazy("社区"), lambda row: titles[row.stop.round.place_path], name="row_community"
+        if self.takes_named_rows:
+            columns = [replace(column, names_new_row=True) for column in columns]
+        columns[-1] = self._add_tags(columns[-1])
+        if self.table_query.is_joined:
+            titles = self.table_query.community_titles
+            community = ListColumn(
+                gettext_lazy("社区"), lambda shown_row: titles[shown_row.row.table.place_path], name="row_community"
             )
-            columns.insert(1, replace(community, sort="round__place_path"))
+            columns.insert(1, replace(community, sort=BY_COMMUNITY))
 
-        columns += [self._build_question_column(question) for question in self.table.questions]
+        columns += [self._build_editable_column(column) for column in self.table_query.columns]
         if has_notes:
-            columns.append(Column(gettext_lazy("说明"), self._build_note_cell))
-        if not self.table.is_free:
-            columns.append(Column(gettext_lazy("结果"), self._build_state_cell, sort="outcome"))
-        if self._has_contacts:
-            columns.append(self._build_column(HANDLER, lambda row: row.handler))
-            columns.append(self._build_column(CONTACT, self._build_last_contact_cell))
-        if not self.table.is_editable:
+            columns.append(ListColumn(gettext_lazy("说明"), self._build_note_cell))
+        columns += self._list_work_columns()
+        if not self.table_query.is_editable:
             return columns
 
         columns += self._list_button_columns()
-        if self.round.kind != Round.Kind.PAIRING:
-            new_column = Link(_("新增列"), reverse("rounds:column", args=[self.round.uuid]), "plus")
-            columns.append(Column(_("编辑"), self._build_edit_cell, exported=False, head_link=new_column))
+        if self.table.kind != Table.Kind.PAIRING:
+            new_column = Link(_("新增列"), reverse("rounds:column", args=[self.table.uuid]), "plus")
+            columns.append(ListColumn(_("编辑"), self._build_edit_cell, exported=False, head_link=new_column))
         return columns

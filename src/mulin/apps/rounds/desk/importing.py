@@ -16,18 +16,19 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.imports import import_table, undo_update, update_table
-from mulin.apps.rounds.actions.rounds import LONGEST_TITLE
+from mulin.apps.rounds.actions.tables import LONGEST_TITLE
 from mulin.apps.rounds.desk.import_preview import build_preview_context
 from mulin.apps.rounds.forms.imports import PreviewFields, SourceForm, UndoForm
 from mulin.apps.rounds.forms.terms import TermsForm
-from mulin.apps.rounds.models import ROUND_PERMISSION, Round
+from mulin.apps.rounds.models import TABLE_PERMISSION, Table
+from mulin.apps.rounds.queries.held_cells import open_held_cells
 from mulin.apps.rounds.queries.import_plan import ImportPlan
 from mulin.apps.rounds.queries.import_sources import ImportSource, read_source
-from mulin.apps.rounds.queries.stops import log_row_access
+from mulin.apps.rounds.queries.rows import log_row_access
 from mulin.apps.rounds.queries.update_plan import UpdatePlan, find_last_update_time
+from mulin.apps.rounds.rules.columns import MOST_COLUMNS
 from mulin.apps.rounds.rules.imported_cells import MOST_ROWS
 from mulin.apps.rounds.rules.progress import require_running
-from mulin.apps.rounds.rules.questions import MOST_COLUMNS
 from mulin.apps.rounds.rules.sheet_review import check_sums, leave_out_lines
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -53,15 +54,15 @@ UNDO = "undo"
 class ImportPreview:
     """One request's reading of a source, which is shown or stored."""
 
-    def __init__(self, request: Request, source: ImportSource, round_: Round | None) -> None:
+    def __init__(self, request: Request, source: ImportSource, table: Table | None) -> None:
         self.request = request
         self.source = source
         self.sealed_source = source.seal()
-        self.round = round_
+        self.table = table
         self.now = timezone.now()
 
-        communities = list_permitted_communities(request.viewer, ROUND_PERMISSION, ended=bool(round_))
-        self.communities = list(communities.filter(path=round_.place_path) if round_ else communities)
+        communities = list_permitted_communities(request.viewer, TABLE_PERMISSION, ended=bool(table))
+        self.communities = list(communities.filter(path=table.place_path) if table else communities)
         require(self.communities, _("请先添加社区。"))
         communities_by_path = {community.path: community for community in self.communities}
         self.community = communities_by_path.get(request.POST.get("community", ""), self.communities[0])
@@ -104,12 +105,14 @@ class ImportPreview:
             choices = {name: value for name, value in choices.items() if not name.startswith(("who-", "digest"))}
 
         today = to_local_date(self.now)
-        if self.round:
-            return UpdatePlan(sheet, self.round, self.request.viewer, today, choices)
+        if self.table:
+            return UpdatePlan(
+                sheet, self.table, self.request.viewer, today, choices, held=open_held_cells(self.source.held_text)
+            )
         return ImportPlan(sheet, self.community, self.request.viewer, today, choices)
 
     def _build_form(self) -> TokenForm:
-        form_class = TokenForm if self.round else TermsForm
+        form_class = TokenForm if self.table else TermsForm
         if get_posted_action(self.request) == STORE:
             return form_class(self.request.POST)
 
@@ -136,23 +139,24 @@ class ImportPreview:
             "key": key,
         }
         if isinstance(plan, UpdatePlan):
-            round_ = plan.round
-            update_table(round_=round_, questions=plan.new_questions, **arguments)
+            table = plan.table
+            update_table(table=table, columns=plan.new_columns, **arguments)
         else:
-            terms = replace(cast("TermsForm", form).read_terms(), questions=plan.list_questions())
-            round_ = import_table(community_path=self.community.path, target_kind=plan.target, terms=terms, **arguments)
+            terms = replace(cast("TermsForm", form).read_terms(), columns=plan.list_columns())
+            table = import_table(community_path=self.community.path, target_kind=plan.target, terms=terms, **arguments)
 
         if "remember" in plan.choices and not is_repeated:
             plan.remember_choices(self.now)
 
         messages.success(self.request, _("此前已提交，未重复导入。") if is_repeated else _("已导入，未改动居民档案。"))
-        if self.round and find_last_update_time(round_) == self.now:
+        if self.table and find_last_update_time(table) == self.now:
             messages.info(self.request, _("如更新有误，可在“用 Excel 更新本表”页面撤销。"))
-        return redirect("rounds:round", round_.uuid)
+        return redirect("rounds:round", table.uuid)
 
     def _log_shown_rows(self, plan: UpdatePlan) -> None:
-        stops = [plan.stops[plan.pairs[position]] for position in plan.changed_cells]
-        log_row_access(stops, self.request.viewer, self.now)
+        rows = [plan.rows[plan.pairs[position]] for position in {*plan.changed_cells, *plan.outdated_cells}]
+        rows += plan.absent_rows
+        log_row_access(rows, self.request.viewer, self.now)
 
     def respond(self) -> HttpResponse:
         """Store the plan if the user asks for that and has seen it, or else show it."""
@@ -165,64 +169,61 @@ class ImportPreview:
             self._log_shown_rows(self.plan)
         reading = {**self.reading, "left_out": self.left_out}
         fields = PreviewFields(self.plan, self.source.sheet_names, self.communities, reading)
-        context = {**build_preview_context(self.plan, fields), "preview": self, "round": self.round, "form": form}
+        context = {**build_preview_context(self.plan, fields), "preview": self, "table": self.table, "form": form}
         return render(self.request, "rounds/import.html", context, status=INVALID_FORM_STATUS if form.errors else 200)
 
 
-def _find_updated_round(request: Request) -> Round | None:
+def _find_updated_table(request: Request) -> Table | None:
     if "round" not in request.GET:
         return None
-    return gate.get_visible_or_404(Round.objects.all(), request.viewer, "read", uuid=parse_uuid(request.GET["round"]))
+    return gate.get_visible_or_404(Table.objects.all(), request.viewer, "read", uuid=parse_uuid(request.GET["round"]))
 
 
-def _build_undo_action(round_: Round, viewer: Viewer, updated_at: datetime) -> Action:
-    note = _(
-        "撤销 %(time)s 的更新：改写的格恢复原值，新增的行删除。"
-        "此后填写的内容和新增的列保留；已清空的格和被改写的领取记录不能恢复。"
-    )
+def _build_undo_action(table: Table, viewer: Viewer, updated_at: datetime) -> Action:
+    note = _("撤销 %(time)s 的更新：改写的格恢复原值，新增的行删除。此后填写的内容和新增的列保留；已清空的格不能恢复。")
     return Action(
         _("撤销上次更新"),
-        lambda form: undo_update(round_=round_, by=viewer, now=timezone.now(), **form.cleaned_data),
+        lambda form: undo_update(table=table, by=viewer, now=timezone.now(), **form.cleaned_data),
         partial(UndoForm, initial={"updated_at": updated_at.isoformat()}),
         note=note % {"time": f"{timezone.localtime(updated_at):%Y-%m-%d %H:%M}"},
         success=_("已撤销。"),
     )
 
 
-@declare_page_access(verb=ROUND_PERMISSION, post=True)
+@declare_page_access(verb=TABLE_PERMISSION, post=True)
 def import_sheet(request: Request) -> HttpResponse:
     """Ask for a source and preview it as a new table, or as changes to the table in `?round=`."""
-    round_ = _find_updated_round(request)
+    table = _find_updated_table(request)
 
     def respond(form: SourceForm) -> HttpResponse:
-        if round_:
-            require_running(round_)
+        if table:
+            require_running(table)
         sealed_source = request.POST.get("source")
         try:
             source = ImportSource.unseal(sealed_source) if sealed_source else form.read_source()
             with reduce_garbage_collection():
-                return ImportPreview(request, source, round_).respond()
+                return ImportPreview(request, source, table).respond()
         except TooManyRows as error:
             raise Refusal(_("每张登记表最多 %(n)s 行，请拆分后再导入。") % {"n": MOST_ROWS}) from error
         except BadTable as error:
             raise Refusal(str(error)) from error
 
     tables = Link(_("登记表"), reverse("rounds:list"))
-    if round_:
-        subject = ActionSubject(title=round_.title, url=reverse("rounds:round", args=[round_.uuid]), parent=tables)
+    if table:
+        subject = ActionSubject(title=table.title, url=reverse("rounds:round", args=[table.uuid]), parent=tables)
     else:
         subject = ActionSubject(title=tables.label, url=tables.href)
 
-    updated_at = find_last_update_time(round_) if round_ else None
-    if round_ and get_requested_action(request) == UNDO:
+    updated_at = find_last_update_time(table) if table else None
+    if table and get_requested_action(request) == UNDO:
         if updated_at is None:
             messages.warning(request, _("本表没有可撤销的更新。"))
             return redirect(subject.url)
-        return serve_action(request, subject, _build_undo_action(round_, request.viewer, updated_at), UNDO)
+        return serve_action(request, subject, _build_undo_action(table, request.viewer, updated_at), UNDO)
 
     note = _("最多 %(rows)s 行、%(columns)s 列。确认预览后才会保存，不改动居民档案。")
     action = Action(
-        _("用 Excel 更新本表") if round_ else _("导入现有表格"),
+        _("用 Excel 更新本表") if table else _("导入现有表格"),
         respond,
         SourceForm,
         note=note % {"rows": MOST_ROWS, "columns": MOST_COLUMNS},

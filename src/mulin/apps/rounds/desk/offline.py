@@ -1,11 +1,10 @@
 """Doors without a connection: what a phone may keep of a walk, and receiving the answers that waited on it.
 
-A round is a list of targets to visit, with questions for them. A stop is one target of one round, so a door can have
-several stops, and its page has a section for each. A walk is the list of doors that a worker goes through. The roll
-is the residents' records.
+A row is one target of one table, so a door can have several rows, and its page has a section for each. A walk is the
+list of doors that a worker goes through. The roll is the residents' records.
 
-A phone keeps door numbers, purposes, questions and the days of known absences. It keeps no name, no other value of the
-roll and no round's title.
+A phone keeps door numbers, purposes, columns and the days of known absences. It keeps no name, no other value of the
+roll and no table's title.
 """
 
 from __future__ import annotations
@@ -32,11 +31,10 @@ from mulin.apps.rounds.actions.attempts import MAX_AGE, VisitTime, record_door_v
 from mulin.apps.rounds.desk.saving import save_door_and_continue
 from mulin.apps.rounds.forms.answers import AnswersForm, AnswerSheet
 from mulin.apps.rounds.forms.door import SentDoor, is_one_press_door, list_door_sheets
-from mulin.apps.rounds.models import ROUND_PERMISSION, Stop
-from mulin.apps.rounds.queries.doors import Walk, group_stops_by_door
+from mulin.apps.rounds.models import TABLE_PERMISSION, Row
+from mulin.apps.rounds.queries.doors import Walk, group_rows_by_door
 from mulin.apps.rounds.queries.roll_values import load_roll_values
-from mulin.apps.rounds.queries.stops import RELATED, load_people_at_stops
-from mulin.apps.rounds.rules.chosen_rows import LONGEST_TOKEN
+from mulin.apps.rounds.queries.rows import RELATED, load_people_at_rows
 from mulin.apps.rounds.sealing import get_public_key, open_phone_part
 from mulin.core.gate import Viewer
 from mulin.core.i18n.date_formats import format_short_date
@@ -50,7 +48,7 @@ from mulin.core.web.submit import INVALID_FORM_STATUS
 MOST_KEPT_DOORS = 1000
 CLOCK_TOLERANCE = timedelta(hours=1)
 _MILLISECOND = timedelta(milliseconds=1)
-STOP_PLACEHOLDER = "__stop__"
+ROW_PLACEHOLDER = "__stop__"
 SHELL = offline.OfflineShell(
     name="doors",
     address="rounds:shell",
@@ -67,61 +65,62 @@ def build_outbox_context(walk: Walk) -> dict[str, str]:
 
 
 class _SectionTemplates:
-    """The distinct sections of a walk as HTML, in which the script puts a stop's name for `STOP_PLACEHOLDER`."""
+    """The distinct sections of a walk as HTML, in which the script puts a row's name for `ROW_PLACEHOLDER`."""
 
     def __init__(self) -> None:
         self.html: list[str] = []
         self._numbers: dict[object, int] = {}
 
-    def add(self, stop: Stop, sheet: AnswerSheet) -> int:
-        """Return the number of a stop's section, rendering it if none like it was."""
+    def add(self, row: Row, sheet: AnswerSheet) -> int:
+        """Return the number of a row's section, rendering it if none like it was."""
         section_key = (
-            stop.round_id,
-            tuple(sheet.questions),
+            row.table_id,
+            tuple(sheet.columns),
             tuple(sheet.roll_texts),
             sheet.one_press,
             sheet.met_label,
-            stop.needs_only_contact,
+            sheet.presumes_met,
+            bool(row.asked_columns),
         )
         if section_key not in self._numbers:
             sheet_without_values = replace(
                 sheet, roll_texts=dict.fromkeys(sheet.roll_texts, _("联网后显示")), roll_digests={}
             )
             context = {
-                "round": stop.round,
-                "title": stop.round.get_kind_display(),
-                "stop_key": STOP_PLACEHOLDER,
-                "needs_only_contact": stop.needs_only_contact,
+                "table": row.table,
+                "title": row.table.get_kind_display(),
+                "row_key": ROW_PLACEHOLDER,
+                "has_columns": bool(row.asked_columns),
             }
-            form = AnswersForm(sheet=sheet_without_values, prefix=STOP_PLACEHOLDER)
+            form = AnswersForm(sheet=sheet_without_values, prefix=ROW_PLACEHOLDER)
             self._numbers[section_key] = len(self.html)
             self.html.append(render_to_string("rounds/section.html", {**context, "form": form}))
         return self._numbers[section_key]
 
 
-def _name_person_without_name(stop: Stop, door_stops: Sequence[Stop]) -> str:
+def _name_person_without_name(row: Row, door_rows: Sequence[Row]) -> str:
     """Tell the people at one door apart by their order of age, since the phone may keep no name; "" for only one."""
-    people = list(dict.fromkeys(other.person_id for other in door_stops if other.person_id))
-    if len(people) < 2 or not stop.person_id:
+    people = list(dict.fromkeys(other.person_id for other in door_rows if other.person_id))
+    if len(people) < 2 or not row.person_id:
         return ""
-    return _("第 %(n)s 位（按年龄从大到小）") % {"n": people.index(stop.person_id) + 1}
+    return _("第 %(n)s 位（按年龄从大到小）") % {"n": people.index(row.person_id) + 1}
 
 
-def _load_absences_by_stop(stops: Sequence[Stop], viewer: Viewer, now: datetime) -> dict[int, list[TimeAway]]:
-    people_by_stop = load_people_at_stops(stops)
-    absences = load_absences((person for people in people_by_stop.values() for person in people), viewer, now)
+def _load_absences_by_row(rows: Sequence[Row], viewer: Viewer, now: datetime) -> dict[int, list[TimeAway]]:
+    people_by_row = load_people_at_rows(rows)
+    absences = load_absences((person for people in people_by_row.values() for person in people), viewer, now)
     return {
-        pk: [absences[person.pk] for person in people if person.pk in absences] for pk, people in people_by_stop.items()
+        pk: [absences[person.pk] for person in people if person.pk in absences] for pk, people in people_by_row.items()
     }
 
 
-def _pack_absences(door_stops: Sequence[Stop], absences: Mapping[int, list[TimeAway]]) -> list[str]:
+def _pack_absences(door_rows: Sequence[Row], absences: Mapping[int, list[TimeAway]]) -> list[str]:
     """Return each absence at a door once. The pack is not encrypted, so it does not tell who is in hospital."""
     subjects: dict[TimeAway, str] = {}
-    for stop in door_stops:  # people's own stops come first
-        subject = _name_person_without_name(stop, door_stops) or _("走访对象")
-        for absence in absences[stop.pk]:
-            subjects.setdefault(absence, subject if stop.person_id else _("一位住户"))
+    for row in door_rows:  # people's own rows come first
+        subject = _name_person_without_name(row, door_rows) or _("走访对象")
+        for absence in absences[row.pk]:
+            subjects.setdefault(absence, subject if row.person_id else _("一位住户"))
 
     notes = []
     for absence, subject in subjects.items():
@@ -134,17 +133,17 @@ def _pack_absences(door_stops: Sequence[Stop], absences: Mapping[int, list[TimeA
     return notes
 
 
-def _get_pack_key(stop: Stop) -> tuple[str, int | None]:
-    _door_id, doorless_id = stop.door_key
-    return stop.home.path, doorless_id
+def _get_pack_key(row: Row) -> tuple[str, int | None]:
+    _door_id, doorless_id = row.door_key
+    return row.home.path, doorless_id
 
 
-def _has_known_door(stop: Stop) -> bool:
-    _door_id, doorless_person_id = stop.door_key
-    return bool(stop.typed_door) or not doorless_person_id
+def _has_known_door(row: Row) -> bool:
+    _door_id, doorless_person_id = row.door_key
+    return bool(row.typed_door) or not doorless_person_id
 
 
-@declare_page_access(verb=ROUND_PERMISSION)
+@declare_page_access(verb=TABLE_PERMISSION)
 def download_pack(request: Request) -> HttpResponse:
     """Return the open doors of a walk for the phone to keep; a resident without a door is left out."""
     viewer = request.viewer
@@ -153,38 +152,36 @@ def download_pack(request: Request) -> HttpResponse:
     open_doors = [door for door in walk.list_open_doors() if door.person_id is None or door.person_id < 0]
     states = {(door.path, door.person_id): door.state for door in open_doors[:MOST_KEPT_DOORS]}
 
-    # Targets without a door share the path of a larger place, so the stops at these paths are narrowed once more.
-    nearby_stops = walk.select_asked_stops().filter(Q(path__in={path for path, _doorless_id in states}))
-    stops = [
-        stop
-        for stop in nearby_stops.select_related(*RELATED)
-        if _get_pack_key(stop) in states and _has_known_door(stop)
+    # Targets without a door share the path of a larger place, so the rows at these paths are narrowed once more.
+    nearby_rows = walk.select_asked_rows().filter(Q(path__in={path for path, _doorless_id in states}))
+    rows = [
+        row for row in nearby_rows.select_related(*RELATED) if _get_pack_key(row) in states and _has_known_door(row)
     ]
-    roll = load_roll_values(stops, viewer, timezone.now(), log=False)
-    absences = _load_absences_by_stop(stops, viewer, timezone.now())
+    roll = load_roll_values(rows, viewer, timezone.now(), log=False)
+    absences = _load_absences_by_row(rows, viewer, timezone.now())
     templates = _SectionTemplates()
 
     packed_doors = []
-    for door_stops in group_stops_by_door(stops):
+    for door_rows in group_rows_by_door(rows):
         sections = [
             {
-                "stop": stop.uuid.hex,
-                "who": _name_person_without_name(stop, door_stops),
-                "template": templates.add(stop, sheet),
+                "stop": row.uuid.hex,
+                "who": _name_person_without_name(row, door_rows),
+                "template": templates.add(row, sheet),
                 # Sent back with the answers, so that the server can tell if the roll has changed since this download.
                 "shown": sheet.roll_digests,
             }
-            for stop, sheet in zip(door_stops, list_door_sheets(door_stops, roll), strict=True)
+            for row, sheet in zip(door_rows, list_door_sheets(door_rows, roll), strict=True)
         ]
         packed_doors.append(
             {
-                "label": door_stops[0].door_title,
-                "url": walk.build_door_url(door_stops[0].uuid),
-                "state": states[_get_pack_key(door_stops[0])],
-                "onePress": is_one_press_door(door_stops),
-                "isPremises": not door_stops[0].round.visits_residents,
-                "asksNothing": not any(stop.round.questions for stop in door_stops),
-                "absences": _pack_absences(door_stops, absences),
+                "label": door_rows[0].door_title,
+                "url": walk.build_door_url(door_rows[0].uuid),
+                "state": states[_get_pack_key(door_rows[0])],
+                "onePress": is_one_press_door(door_rows),
+                "isPremises": not door_rows[0].table.visits_residents,
+                "asksNothing": not any(row.asked_columns for row in door_rows),
+                "absences": _pack_absences(door_rows, absences),
                 "sections": sections,
             }
         )
@@ -204,7 +201,7 @@ class EnvelopeForm(forms.Form):
     heard_at = forms.IntegerField()
     sent_at = forms.IntegerField()
     live = forms.BooleanField(required=False)
-    walk = forms.CharField(required=False, max_length=LONGEST_TOKEN + 500)
+    walk = forms.CharField(required=False, max_length=5000)
 
     def compute_moment(self, earliest: datetime, now: datetime) -> datetime | None:
         """Return when the answers were given, by the server's clock; None if the phone's was reset since."""
@@ -242,8 +239,8 @@ def _record_envelope(request: Request, envelope: EnvelopeForm) -> dict[str, str]
         return {"url": save_door_and_continue(request, sent_door, walk, now, values["uuid"])}
 
     # These answers waited on the phone, and the worker has moved on. With `strict=False`, an answer that cannot be
-    # stored does not make the whole visit fail. None of them is older than its round.
-    earliest = max([now - MAX_AGE, *(section.stop.round.made_at for section in sent_door.sections)])
+    # stored does not make the whole visit fail. None of them is older than its table.
+    earliest = max([now - MAX_AGE, *(section.row.table.made_at for section in sent_door.sections)])
     moment = envelope.compute_moment(earliest, now)
     visit = sent_door.build_visit(moment or now, values["uuid"])
 
@@ -256,7 +253,7 @@ def _record_envelope(request: Request, envelope: EnvelopeForm) -> dict[str, str]
     return {"remarks": " ".join(remarks)}
 
 
-@declare_page_access(verb=ROUND_PERMISSION, get=False, post=True)
+@declare_page_access(verb=TABLE_PERMISSION, get=False, post=True)
 def receive_visit(request: Request) -> HttpResponse:
     """Accept a door's answers from a phone: 200 when saved, 422 with the reason, 409 if they are another worker's."""
     if request.POST.get("owner") != offline.get_draft_owner(request.viewer.ref):
@@ -275,7 +272,7 @@ def show_signed_in_worker(request: Request) -> HttpResponse:
     """Tell the phone who is signed in before it sends; the owner is empty if no worker is."""
     viewer = request.viewer
     payload = {"owner": ""}
-    if viewer.can_somewhere(ROUND_PERMISSION):
+    if viewer.can_somewhere(TABLE_PERMISSION):
         payload = {"owner": offline.get_draft_owner(viewer.ref), "token": get_token(request)}
 
     response = JsonResponse(payload)

@@ -1,7 +1,7 @@
 """Saving what a door's page sent, and finding the page that follows.
 
-A stop is one person or place that a round of visits has to reach. A door's page has a section for each stop at that
-door. A walk is the list of doors that a worker goes through.
+A row is one person or place that has to be reached. A door's page has a section for each row at that door. A walk is
+the list of doors that a worker goes through.
 """
 
 from __future__ import annotations
@@ -25,19 +25,19 @@ def save_door_and_continue(
     remarks = record_door_visit(visit=sent_door.build_visit(now, visit_uuid), by=request.viewer, now=now)
     for remark in remarks:
         messages.warning(request, remark)
-    # `sections` covers only the stops that still exist. If all were deleted while the page was open, nothing has been
-    # saved, and there is no stop from which to find the next door.
+    # `sections` covers only the rows that still exist. If all were deleted while the page was open, nothing has been
+    # saved, and there is no row from which to find the next door.
     if not sent_door.sections:
         return walk.build_list_url()
 
-    stop = sent_door.sections[0].stop
-    messages.success(request, _("已保存：%(door)s") % {"door": stop.door_title})
+    row = sent_door.sections[0].row
+    messages.success(request, _("已保存：%(door)s") % {"door": row.door_title})
 
     # A call is made from its table, and leads back there.
-    if all(walk.is_call(section.stop) for section in sent_door.sections):
-        return walk.build_table_url(stop)
+    if all(walk.is_call(section.row) for section in sent_door.sections):
+        return walk.build_table_url(row)
 
-    next_door = walk.find_next_door(stop)
+    next_door = walk.find_next_door(row)
     if next_door:
-        return walk.build_door_url(next_door.first_stop.uuid, previous=stop.uuid)
+        return walk.build_door_url(next_door.first_row.uuid, previous=row.uuid)
     return walk.build_list_url()

@@ -16,11 +16,11 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.rounds import LONGEST_TITLE, MAX_ROUND_DURATION, create_rounds
+from mulin.apps.rounds.actions.hand_outs import MAX_DURATION
+from mulin.apps.rounds.actions.tables import LONGEST_TITLE, create_tables
 from mulin.apps.rounds.desk.table_query import JOINED
-from mulin.apps.rounds.desk.table_templates import TEMPLATE, list_tiles, serve_template_action
-from mulin.apps.rounds.forms.first_columns import OfferedQuestion
-from mulin.apps.rounds.forms.rounds import RoundChoices, RoundForm
+from mulin.apps.rounds.desk.table_templates import list_tiles
+from mulin.apps.rounds.forms.first_columns import OfferedColumn
 from mulin.apps.rounds.forms.row_rules import (
     BY_HAND,
     BY_RULE,
@@ -31,9 +31,10 @@ from mulin.apps.rounds.forms.row_rules import (
     RowChoices,
     RowFields,
 )
-from mulin.apps.rounds.models import ROUND_PERMISSION, Round, SavedTemplate
+from mulin.apps.rounds.forms.tables import TableChoices, TableForm
+from mulin.apps.rounds.models import TABLE_PERMISSION, Table
 from mulin.apps.rounds.queries.listed_rows import find_pasted_targets
-from mulin.apps.rounds.queries.stops import log_round_access
+from mulin.apps.rounds.queries.rows import log_table_access
 from mulin.apps.rounds.queries.targets import (
     RowRule,
     TargetList,
@@ -43,8 +44,8 @@ from mulin.apps.rounds.queries.targets import (
     list_person_targets,
     require_permitted_selection,
 )
-from mulin.apps.rounds.rules.kinds import FORMER_TARGETS, TEMPLATES, RoundTemplate, build_template
-from mulin.apps.rounds.rules.questions import RoundQuestion
+from mulin.apps.rounds.rules.columns import Column
+from mulin.apps.rounds.rules.kinds import FORMER_TARGETS, TEMPLATES, TableTemplate, build_template
 from mulin.core import gate, parsing
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.access.saved_lists import list_saved_resident_lists
@@ -60,16 +61,18 @@ from mulin.core.refusals import catch_refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code
 from mulin.core.workbench import Action, Link
-from mulin.core.workbench.action_pages import build_action_form, get_requested_action, submit_action_form
+from mulin.core.workbench.action_pages import build_action_form, submit_action_form
 from mulin.core.workbench.list_request import ALL_PAGES, AS_SHOWN, FILL_COLUMN
 
 PREVIEW_COUNT = 12  # people beside the form
 _GRID_WORKERS = ""  # in place of a handler: each target goes to the worker of its grid (a part of a community)
+FORMER_TEMPLATE = "template"  # earlier versions named a saved template, which has become a table of the same uuid
+FORMER_VISIT_LOG = "visit-log"  # its rows counted as no visits, which a note does
 SAVED = "saved:"  # in the earlier form's `targets`, followed by the query string of a saved list
 
 
 def list_handlers(viewer: Viewer, community_paths: Sequence[str], now: datetime) -> dict[str, str]:
-    """Return who can be given a round in these communities: the viewer and, for a single community, its workers."""
+    """Return who can be given a table in these communities: the viewer and, for a single community, its workers."""
     handlers = {viewer.ref: viewer.name}
     if len(community_paths) == 1:
         [community_path] = community_paths
@@ -78,17 +81,17 @@ def list_handlers(viewer: Viewer, community_paths: Sequence[str], now: datetime)
 
 
 def build_initial_terms(
-    template: RoundTemplate, viewer: Viewer, community_paths: Sequence[str], now: datetime
+    template: TableTemplate, viewer: Viewer, community_paths: Sequence[str], now: datetime
 ) -> dict[str, Any]:
     """Return the values that the form proposes for a template.
 
-    Rounds in several communities are always proposed for the grids' workers. A round in one community is proposed
+    Tables in several communities are always proposed for the grids' workers. A table in one community is proposed
     for the viewer unless it consists of visits and one of the viewer's grids has a worker.
     """
     today = to_local_date(now)
-    has_grid_workers = any(grid.worker for grid in list_grids(viewer, ROUND_PERMISSION))
+    has_grid_workers = any(grid.worker for grid in list_grids(viewer, TABLE_PERMISSION))
     has_several_communities = len(community_paths) > 1
-    is_by_grid = has_several_communities or (has_grid_workers and template.way == Round.Way.VISIT)
+    is_by_grid = has_several_communities or (has_grid_workers and template.way == Table.Way.VISIT)
     initial: dict[str, Any] = {
         "title": str(template.name),
         "handler": _GRID_WORKERS if is_by_grid else viewer.ref,
@@ -103,11 +106,11 @@ def build_initial_terms(
     return initial
 
 
-def build_created_url(rounds: Sequence[Round]) -> str:
-    """Return the address of a new round, or of the joined rows if each community got one."""
-    if not rounds:
+def build_created_url(tables: Sequence[Table]) -> str:
+    """Return the address of a new table, or of the joined rows if each community got one."""
+    if not tables:
         return reverse("rounds:list")
-    return reverse("rounds:round", args=[rounds[0].uuid], query={JOINED: 1} if len(rounds) > 1 else None)
+    return reverse("rounds:round", args=[tables[0].uuid], query={JOINED: 1} if len(tables) > 1 else None)
 
 
 class ListedResidents:
@@ -130,22 +133,22 @@ class ListedResidents:
         self.is_given = bool(self.ticked_uuids or self.is_searched or is_filtered or is_whole_list_selected)
 
         # The link back keeps the filters, but not the parameters for paging, bulk actions, exporting or cell editing.
-        for name in ("do", "page", TEMPLATE, ALL_PAGES, AS_SHOWN, FILL_COLUMN):
+        for name in ("do", "page", FORMER_TEMPLATE, ALL_PAGES, AS_SHOWN, FILL_COLUMN):
             query.pop(name, None)
         self.url = reverse("people:list", query=query)
 
     @cached_property
     def people(self) -> QuerySet[Person]:
-        """Those of them who live where the viewer makes rounds."""
-        people = self.list_query.select_people().filter(self.viewer.build_scope_filter(ROUND_PERMISSION), left_on=None)
+        """Those of them who live where the viewer makes tables."""
+        people = self.list_query.select_people().filter(self.viewer.build_scope_filter(TABLE_PERMISSION), left_on=None)
         if not self.ticked_uuids:
             return people
         return people.filter(uuid__in=[uuid for uuid in self.ticked_uuids if uuid])  # an unreadable one is None
 
     def find_targets(self) -> TargetList:
-        """Return these residents as a round's targets, with the query string of their filters if there is one.
+        """Return these residents as a table's targets, with the query string of their filters if there is one.
 
-        The round follows that query string, so that newcomers join. The residents of a named day stay as they are.
+        The table follows that query string, so that newcomers join. The residents of a named day stay as they are.
         """
         filters = self.list_query.selection
         require_permitted_selection(filters)
@@ -153,7 +156,7 @@ class ListedResidents:
         # An `uncounted` list shows those whom the filters cannot judge, such as people of unknown age for "over 80".
         is_chosen_by_filters_alone = not (self.ticked_uuids or self.is_searched or filters.uncounted or filters.day)
         query_string = filters.to_query().urlencode() if is_chosen_by_filters_alone else None
-        return TargetList(Round.Target.PEOPLE, list_person_targets(self.people), selection=query_string)
+        return TargetList(Table.Target.PEOPLE, list_person_targets(self.people), selection=query_string)
 
 
 class StartPage:
@@ -163,29 +166,34 @@ class StartPage:
         self.request = request
         self.viewer = request.viewer
         self.now = timezone.now()
-        self.kind = slug if slug in Round.Kind.values and slug != Round.Kind.FORM else Round.Kind.TABLE
+        self.kind = slug if slug in Table.Kind.values and slug != Table.Kind.FORM else Table.Kind.TABLE
         self.listed_residents = ListedResidents(request, self.now)
-        self.community_paths = [place.path for place in list_permitted_communities(self.viewer, ROUND_PERMISSION)]
+        self.community_paths = [place.path for place in list_permitted_communities(self.viewer, TABLE_PERMISSION)]
         self.facts = list_facts(self.viewer, internal=True)
 
-        self.copied_round = None
-        self.saved_template = None
+        self.copied_table = None
         if uuid := parsing.parse_uuid(request.GET.get(REPEATED, "")):
-            self.copied_round = gate.get_visible_or_404(Round.objects.all(), self.viewer, "read", uuid=uuid)
-        elif uuid := parsing.parse_uuid(request.GET.get(TEMPLATE, "")):
-            self.saved_template = gate.get_visible_or_404(SavedTemplate.objects.all(), self.viewer, "read", uuid=uuid)
+            self.copied_table = gate.get_visible_or_404(Table.objects.all(), self.viewer, "read", uuid=uuid)
+        elif uuid := parsing.parse_uuid(request.GET.get(FORMER_TEMPLATE, "")):
+            self.copied_table = gate.filter_visible(Table.objects.filter(uuid=uuid), self.viewer, "read").first()
 
-        original = self.copied_round or self.saved_template
-        self.template = build_template(original) if original else TEMPLATES[slug]
+        self.template = build_template(self.copied_table) if self.copied_table else TEMPLATES[slug]
+
+        # The copy of a table that was started for a hand-out is handed out likewise.
+        self.copied_hand_out = None
+        if self.copied_table:
+            self.copied_hand_out = self.copied_table.hand_outs.filter(made_at=self.copied_table.made_at).first()
+        if hand_out := self.copied_hand_out:
+            self.template = replace(self.template, way=hand_out.way, checks_safety=hand_out.checks_safety)
 
     def _build_row_choices(self) -> RowChoices:
         template = self.template
         sources = SOURCES
         source = PASTED if template.selection is None else BY_RULE
         areas = []
-        if self.copied_round:
-            areas = follow_places(self.copied_round.areas.split() or [self.copied_round.place_path])
-            if template.selection is None and template.target != Round.Target.FREE:
+        if self.copied_table:
+            areas = follow_places(self.copied_table.areas.split() or [self.copied_table.place_path])
+            if template.selection is None and template.target != Table.Target.FREE:
                 sources = {REPEATED: _("沿用原表名单"), **SOURCES}
                 source = REPEATED
 
@@ -199,15 +207,15 @@ class StartPage:
             now=self.now,
         )
 
-    def _offer_question(self, question: RoundQuestion) -> OfferedQuestion:
-        # A shared template may ask for a column that only its own community's roll has.
-        is_available = not question.fact or any(fact.key == question.fact for fact in self.facts)
+    def _offer_column(self, column: Column) -> OfferedColumn:
+        # A copied table may ask for a column that only its own community's roll has.
+        is_available = not column.fact or any(fact.key == column.fact for fact in self.facts)
         refusal = "" if is_available else _("档案中无此项")
-        return OfferedQuestion(question, ticked=question in self.template.questions, refusal=refusal)
+        return OfferedColumn(column, ticked=column in self.template.columns, refusal=refusal)
 
     def _read_former_rule(self, choice: str, areas: Sequence[str]) -> RowRule:
         if choice.startswith(SAVED):
-            return RowRule(Round.Target.PEOPLE, choice.removeprefix(SAVED), areas)
+            return RowRule(Table.Target.PEOPLE, choice.removeprefix(SAVED), areas)
 
         require(choice in FORMER_TARGETS, _("请从列表中选择。"))
         target, selection = FORMER_TARGETS[choice]
@@ -224,7 +232,7 @@ class StartPage:
             return self._find_rule_targets(self._read_former_rule(values["targets"], values["areas"]))
 
         target = values["target"]
-        source = BY_HAND if target == Round.Target.FREE else values["source"]
+        source = BY_HAND if target == Table.Target.FREE else values["source"]
         require(source == PASTED or not values["pasted"], _("已粘贴名单，但未选择“粘贴名单”。请改选，或清空名单。"))
 
         ticked_paths = set(map(get_community_path, values["areas"] or self.community_paths))
@@ -235,39 +243,39 @@ class StartPage:
             require(len(community_paths) == 1, _("粘贴名单时请只勾选一个社区。下发到多个社区的，可由各社区自行新增。"))
             require(values["pasted"], _("请粘贴名单，或选择“以后逐条新增”。"))
             targets = find_pasted_targets(values["pasted"], target, community_paths[0], self.viewer, self.now)
-        elif source == REPEATED and self.copied_round:
-            require(target == self.copied_round.target, _("沿用原表名单时，不能更改“每行对应”。"))
-            targets = find_repeated_targets(self.copied_round, self.viewer, self.now)
+        elif source == REPEATED and self.copied_table:
+            require(target == self.copied_table.target, _("沿用原表名单时，不能更改“每行对应”。"))
+            targets = find_repeated_targets(self.copied_table, self.viewer, self.now)
         else:
             targets = TargetList(target, [])
         return replace(targets, communities=community_paths)
 
-    def create(self, form: RoundForm) -> str:
-        """Create the rounds and return the address that shows them."""
+    def create(self, form: TableForm) -> str:
+        """Create the tables and return the address that shows them."""
         terms = form.read_terms()
-        require(terms.questions or not self.template.questions, _("请至少保留一列。"))
+        require(terms.columns or not self.template.columns, _("请至少保留一列。"))
 
         targets = self._find_targets(form.rows) if form.rows else self.listed_residents.find_targets()
-        rounds = create_rounds(
+        tables = create_tables(
             kind=self.kind, terms=terms, targets=targets, by=self.viewer, now=self.now, key=form.cleaned_data["key"]
         )
-        return build_created_url(rounds)
+        return build_created_url(tables)
 
     def _describe_start(self) -> str:
-        if self.copied_round:
+        if self.copied_table:
             return _("复制为新表")
         return _("使用模板：%(name)s") % {"name": self.template.name} if self.template.name else _("新建空白表")
 
-    def _propose_copy_terms(self, original: Round) -> dict[str, Any]:
+    def _propose_copy_terms(self, original: Table) -> dict[str, Any]:
         """Return a name that tells a copy from its original, and as many days as that one had."""
         name_room = LONGEST_TITLE - len(_("%(name)s（副本）") % {"name": ""})
         terms: dict[str, Any] = {
             "title": _("%(name)s（副本）") % {"name": original.title[:name_room]},
             "purpose": original.purpose or TEMPLATES[original.kind].purpose,
         }
-        if original.due_on:
-            duration = max(original.due_on - to_local_date(original.made_at), timedelta())
-            terms["due_on"] = to_local_date(self.now) + min(duration, MAX_ROUND_DURATION)
+        if self.copied_hand_out and self.copied_hand_out.due_on and self.template.way != Table.Way.NONE:
+            duration = max(self.copied_hand_out.due_on - to_local_date(original.made_at), timedelta())
+            terms["due_on"] = to_local_date(self.now) + min(duration, MAX_DURATION)
         return terms
 
     def build_action(self) -> Action:
@@ -277,50 +285,42 @@ class StartPage:
             initial["title"] = searched_title[:LONGEST_TITLE]
 
         handler_paths = self.community_paths
-        if self.copied_round:
-            initial |= self._propose_copy_terms(self.copied_round)
-            handler_paths = follow_places([self.copied_round.place_path])
+        if self.copied_table:
+            initial |= self._propose_copy_terms(self.copied_table)
+            handler_paths = follow_places([self.copied_table.place_path])
 
         # Candidates for pairing are asked nothing: they are done once they have a needs assessment in the care app.
-        is_pairing = self.kind == Round.Kind.PAIRING
-        questions = (*self.template.questions, *self.template.spare_questions)
-        choices = RoundChoices(
+        is_pairing = self.kind == Table.Kind.PAIRING
+        columns = (*self.template.columns, *self.template.spare_columns)
+        choices = TableChoices(
             handlers=list_handlers(self.viewer, handler_paths, self.now),
-            offers=None if is_pairing else [self._offer_question(question) for question in questions],
+            offers=None if is_pairing else [self._offer_column(column) for column in columns],
             facts=self.facts,
             rows=None if self.listed_residents.is_given else self._build_row_choices(),
-            arranges_contact=not is_pairing,
         )
         return Action(
             self._describe_start(),
             self.create,
-            partial(RoundForm, choices=choices, initial=initial),
-            note=self.template.note or _("安排上门或电话的，会列入经办人的待办。居民不会收到通知。"),
+            partial(TableForm, choices=choices, initial=initial),
+            note=self.template.note or _("分派后才会列入待办。居民不会收到通知。"),
             success=_("登记表已创建。"),
         )
 
     def _list_saved_lists(self) -> list[Link]:
-        template_query = f"&{TEMPLATE}={self.saved_template.uuid}" if self.saved_template else ""
-        saved_lists = [] if self.copied_round else list_saved_resident_lists(self.viewer)
-        return [
-            Link(_("我的名单：%(name)s") % {"name": name}, f"?{query}{template_query}") for query, name in saved_lists
-        ]
+        saved_lists = [] if self.copied_table else list_saved_resident_lists(self.viewer)
+        return [Link(_("我的名单：%(name)s") % {"name": name}, f"?{query}") for query, name in saved_lists]
 
     def build_context(self) -> dict[str, object]:
         """Return what stands around the form; for a list of residents, the first of them."""
         residents = self.listed_residents
         if not residents.is_given:
-            is_own_template = self.saved_template and gate.has_permission(
-                self.viewer, ROUND_PERMISSION, self.saved_template
-            )
             return {
                 "parent": Link(_("登记表"), reverse("rounds:list")),
                 "saved_lists": self._list_saved_lists(),
-                "own_template": self.saved_template if is_own_template else None,
             }
 
         people = list(residents.people.select_related("place").order_by("place_path", "pk")[:PREVIEW_COUNT])
-        log_round_access(people, self.viewer, self.now)
+        log_table_access(people, self.viewer, self.now)
         count = residents.people.count()
         return {
             "parent": Link(_("居民档案"), residents.url),
@@ -332,10 +332,12 @@ class StartPage:
         }
 
 
-@declare_page_access(verb=ROUND_PERMISSION, post=True)
-def start_round(request: Request, kind: str) -> HttpResponse:
+@declare_page_access(verb=TABLE_PERMISSION, post=True)
+def start_table(request: Request, kind: str) -> HttpResponse:
     """Start a table from the template with this slug; a superior's form starts one from its own page."""
-    if kind not in TEMPLATES or (kind == Round.Kind.FORM and REPEATED not in request.GET):
+    if kind == FORMER_VISIT_LOG:
+        return redirect("diary:write")
+    if kind not in TEMPLATES or (kind == Table.Kind.FORM and REPEATED not in request.GET):
         raise Http404
 
     page = StartPage(request, kind)
@@ -347,8 +349,9 @@ def start_round(request: Request, kind: str) -> HttpResponse:
         if caught.refusal:
             messages.warning(request, caught.why)
             return redirect(listed_residents.url)
-    elif page.saved_template and (action_name := get_requested_action(request)):
-        return serve_template_action(request, page.saved_template, action_name)
+    if FORMER_TEMPLATE in request.GET and page.copied_table is None:
+        messages.warning(request, _("该模板已改为原社区的一张空表。如需使用，可请对方导出后再导入。"))
+        return redirect("rounds:list")
 
     action = page.build_action()
     form = build_action_form(request, action)
@@ -356,4 +359,12 @@ def start_round(request: Request, kind: str) -> HttpResponse:
         return redirection
 
     status = None if PREVIEW in request.POST else get_form_status_code(request)
-    return render(request, "rounds/start.html", {**page.build_context(), "action": action, "form": form}, status=status)
+    context = {
+        **page.build_context(),
+        "action": action,
+        "form": form,
+        "is_pairing": page.kind == Table.Kind.PAIRING,
+        # The office cannot press 分派 in each community's table.
+        "offers_hand_out": page.template.way != Table.Way.NONE or len(page.community_paths) > 1,
+    }
+    return render(request, "rounds/start.html", context, status=status)

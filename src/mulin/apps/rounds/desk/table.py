@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 from datetime import datetime
 from functools import cached_property, partial
+from itertools import filterfalse
 from typing import cast
 from uuid import UUID
 
@@ -13,35 +14,45 @@ from django.db.models import QuerySet
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
-from django.utils import timezone
+from django.utils import timezone, translation
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.actions.attempts import record_stop_met, record_stop_outcomes
+from mulin.apps.rounds.actions.attempts import record_row_met, record_row_outcomes
 from mulin.apps.rounds.actions.corrections import withdraw_attempt
 from mulin.apps.rounds.actions.following import follows_roll
-from mulin.apps.rounds.actions.hand_outs import can_hand_out
-from mulin.apps.rounds.actions.rounds import mark_table_seen
+from mulin.apps.rounds.actions.tables import mark_table_seen
 from mulin.apps.rounds.desk.cards import list_cards
 from mulin.apps.rounds.desk.column_menus import build_unhide_action, serve_column_menu
-from mulin.apps.rounds.desk.columns import MET, ROW_EXPORT, RoundColumns, name_outcomes
-from mulin.apps.rounds.desk.counts import CountStrip
+from mulin.apps.rounds.desk.columns import MET, ROW_EXPORT, TableColumns, name_outcomes
+from mulin.apps.rounds.desk.counts import MOST_SHOWN_SUMS, CountStrip
 from mulin.apps.rounds.desk.deleted_columns import build_deleted_column_actions
 from mulin.apps.rounds.desk.group_link import describe_opening
-from mulin.apps.rounds.desk.hand_outs import build_hand_back_action, build_hand_out_action, redirect_to_walk
+from mulin.apps.rounds.desk.hand_outs import (
+    build_hand_out_action,
+    build_hand_out_actions,
+    describe_chosen_rows,
+    is_action_of_line,
+    list_hand_out_lines,
+)
 from mulin.apps.rounds.desk.matching import build_match_action
+from mulin.apps.rounds.desk.number_notes import list_formula_notes, list_left_out_notes
+from mulin.apps.rounds.desk.paper_layout import PaperLayout
+from mulin.apps.rounds.desk.paper_workbook import render_workbook
+from mulin.apps.rounds.desk.periods import PeriodTabs
 from mulin.apps.rounds.desk.printed_list import render_printed_list
 from mulin.apps.rounds.desk.printing import render_sheet
-from mulin.apps.rounds.desk.round_actions import build_round_actions
-from mulin.apps.rounds.desk.rounds import TITLE
-from mulin.apps.rounds.desk.row_changes import describe_row_changes, list_row_changes
-from mulin.apps.rounds.desk.table_query import JOINED, MENU, TableQuery
+from mulin.apps.rounds.desk.row_changes import describe_row_changes
+from mulin.apps.rounds.desk.row_namer import TableRowNamer
+from mulin.apps.rounds.desk.table_actions import build_table_actions
+from mulin.apps.rounds.desk.table_query import JOINED, MENU, STATE_LABELS, TableQuery
+from mulin.apps.rounds.desk.tables import TITLE
 from mulin.apps.rounds.forms.door import VisitForm
-from mulin.apps.rounds.forms.rounds import StopOutcomeForm
-from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
+from mulin.apps.rounds.forms.tables import RowOutcomeForm
+from mulin.apps.rounds.models import TABLE_PERMISSION, Row, Table
 from mulin.apps.rounds.queries.cells import TooManyRows
 from mulin.apps.rounds.queries.doors import read_channel, read_day
 from mulin.apps.rounds.queries.new_tables import select_new_tables
-from mulin.apps.rounds.queries.stops import PENDING, STILL_HERE, WAITING, load_progress
+from mulin.apps.rounds.queries.rows import PENDING, STILL_HERE, WAITING, load_progress
 from mulin.apps.rounds.queries.targets import describe_rule
 from mulin.core import gate, parsing
 from mulin.core.dates import to_local_date
@@ -71,96 +82,102 @@ HOMES = ["person__place", "place", "noted_place"]
 ROWS_PER_PAGE = 25
 TICK = "id"
 # These take the ticked rows, else the filtered ones, else all.
-AGAIN = "again"
-WALK = "walk"
+HAND_OUT = "again"
 PRINT = "print"
-MATCH = "match"  # takes one ticked row, else all unmatched ones
+WORKBOOK = "sheet"  # a value of `save`; the others give the flat files that earlier versions released
+MATCH = "match"  # takes one ticked row
+# Earlier versions had these in place of 分派: a walk over chosen rows, and visits to those not reached by phone.
+FORMER_WALK = "walk"
+FORMER_VISIT = "visit"
 FORMER_REVIEW = "review"  # earlier versions sent a colleague here to read doubtful words
 
 
-class RoundPage:
-    """A round as one request asks for it."""
+class TablePage:
+    """A table as one request asks for it."""
 
-    def __init__(self, request: Request, round_: Round, now: datetime) -> None:
+    def __init__(self, request: Request, table: Table, now: datetime) -> None:
         self.request = request
         self.viewer = request.viewer
-        self.round = round_
+        self.table = table
         self.now = now
-        self.table = TableQuery(request, round_, now)
-        self.stops = self.table.stops
-        self.columns = RoundColumns(self.table)
+        self.table_query = TableQuery(request, table, now)
+        self.rows = self.table_query.rows
+        self.columns = TableColumns(self.table_query)
+        self.tabs = PeriodTabs(table, self.viewer, now)
         self.action_name = get_requested_action(request)
 
     def describe_terms(self) -> str:
-        """Return whom the table lists, what for, and until when."""
-        round_ = self.round
+        """Return whom the table lists, what for, and how long it is kept."""
+        table = self.table
         parts = []
-        if self.table.is_joined:
+        if self.table_query.is_joined:
             parts.append(_("各社区汇总，仅含各表共有的列"))
-        elif rule := describe_rule(round_, self.viewer, self.now):
+        elif rule := describe_rule(table, self.viewer, self.now):
             parts.append(_("名单：%(rule)s") % {"rule": rule})
 
-        parts.append(_("用途：%(purpose)s") % {"purpose": round_.purpose_text})
-        if round_.due_on:
-            parts.append(_("%(day)s截止") % {"day": format_short_date(round_.due_on)})
-        if round_.keep_until:
-            parts.append(_("保存至 %(day)s") % {"day": format_short_date(round_.keep_until)})
+        parts.append(_("用途：%(purpose)s") % {"purpose": table.purpose_text})
+        if table.keep_until and table.review_due_on is None:
+            parts.append(_("保存至 %(day)s") % {"day": format_short_date(table.keep_until)})
         else:
-            parts.append(_("结束后保存 %(n)s 个月") % {"n": round_.keep_months})
+            parts.append(_("结束后保存 %(n)s 个月") % {"n": table.keep_months})
         return " · ".join(parts)
 
-    def _build_bulk_action(self, stops: list[Stop]) -> Action:
+    def _build_bulk_action(self, rows: list[Row]) -> Action:
         query = self.request.GET
         return Action(
             _("登记结果"),
-            lambda form: record_stop_outcomes(
-                stops=stops, channel=read_channel(query), by=self.viewer, now=self.now, **form.cleaned_data
+            lambda form: record_row_outcomes(
+                rows=[row for row in rows if row.hand_out_id],
+                channel=read_channel(query),
+                by=self.viewer,
+                now=self.now,
+                **form.cleaned_data,
             ),
             partial(
-                StopOutcomeForm,
-                outcomes=name_outcomes(self.round),
+                RowOutcomeForm,
+                outcomes=self.columns.outcomes,
                 initial={"day": read_day(query) or to_local_date(self.now)},
             ),
-            note=_("已完成的对象不受影响。"),
+            note=_("已完成的和未分派的行不受影响。"),
         )
 
     def _build_seen_action(self) -> Action:
-        new_tables = select_new_tables(self.viewer).filter(pk=self.round.pk)
+        new_tables = select_new_tables(self.viewer).filter(pk=self.table.pk)
         return Action(
             _("已阅"),
-            lambda _form: mark_table_seen(round_=self.round, by=self.viewer),
-            offered=self.round.is_new_to_secretary and new_tables.exists(),
+            lambda _form: mark_table_seen(table=self.table, by=self.viewer),
+            offered=self.table.is_new_to_secretary and new_tables.exists(),
         )
 
     def _build_actions(self) -> dict[str, Action]:
         """Return the actions on the whole table; the script's requests for cells and rows need none."""
-        if self.table.is_joined or self.action_name in {SAVE_CELLS, LIST_KEYS, SHOW_ROWS}:
+        if self.table_query.is_joined or self.action_name in {SAVE_CELLS, LIST_KEYS, SHOW_ROWS}:
             return {}
 
-        arguments = (self.round, self.viewer, self.now)
-        totals = self.table.totals
+        arguments = (self.table, self.viewer, self.now)
+        totals = self.table_query.totals
         return {
             "seen": self._build_seen_action(),
-            MATCH: build_match_action(*arguments),
-            "unhide": build_unhide_action(self.table),
+            "unhide": build_unhide_action(self.table_query),
             **build_deleted_column_actions(*arguments),
-            "hand_back": build_hand_back_action(*arguments),
-            **build_round_actions(*arguments, waiting=totals["pending"], tried=totals["tried"]),
+            **self.tabs.build_actions(self.action_name),
+            **build_hand_out_actions(self.table_query),
+            **build_table_actions(*arguments, tried=totals["tried"], is_over=self.is_over),
         }
 
     @cached_property
     def listing(self) -> Listing:
         """The table."""
-        table = self.table
-        takes_results = not table.is_joined and not table.is_free
-        offers_results = takes_results and (table.is_editable or self.request.method == "POST")
-        stops = table.order_stops().select_related(*HOMES, "hand_out").defer(*(f"{home}__shape" for home in HOMES))
+        table_query = self.table_query
+        takes_results = not table_query.is_joined and bool(self.columns.outcomes)
+        offers_results = takes_results and (table_query.is_editable or self.request.method == "POST")
+        rows = table_query.order_rows().select_related(*HOMES, "hand_out").defer(*(f"{home}__shape" for home in HOMES))
         return Listing(
-            title=self.round.title,
+            title=self.table.full_title,
             parent=Link(TITLE, reverse("rounds:list")),
-            rows=stops,
+            rows=rows,
             prepare=self.columns.build_rows,
-            filters=table.filters,
+            filters=table_query.filters,
             columns=self.columns.list_columns(),
             key="uuid",
             bulk={"note": BulkAction(_("登记结果"), self._build_bulk_action, icon="check")} if offers_results else {},
@@ -168,159 +185,182 @@ class RoundPage:
             export=ROW_EXPORT,
             per_page=ROWS_PER_PAGE,
             toolbar="rounds/table_tools.html",
-            add_rows=self.columns.store.add_rows if table.is_free and not table.is_joined else None,
+            add_rows=self.columns.store.add_rows if table_query.is_free and not table_query.is_joined else None,
+            row_namer=TableRowNamer(table_query) if self.columns.takes_named_rows else None,
         )
 
-    @property
-    def takes_contacts(self) -> bool:
-        """Whether the rows can be visited or handed out again."""
-        return self.table.is_editable and can_hand_out(self.round)
-
-    @property
+    @cached_property
     def is_over(self) -> bool:
         """Whether the table has stopped following the roll, though nobody may have ended it."""
-        is_past_deadline = self.round.due_on is not None and self.round.due_on < to_local_date(self.now)
-        if not is_past_deadline or self.table.is_free or self.table.totals["pending"]:
+        if self.table.review_due_on or self.table.closed_at or self.table_query.is_free:
             return False
-        return not follows_roll(self.round, self.now)
+        return not self.table_query.totals["open"] and not follows_roll(self.table, self.now)
 
     @cached_property
     def next_step(self) -> str:
-        """The name of the page's one filled button."""
-        totals = self.table.totals
-        if self.table.is_free or not totals["all"]:
-            return "add"
-        if self.round.form_url and not totals["pending"]:
+        """The name of the head's filled button; while rows wait, their hand-out has it."""
+        totals = self.table_query.totals
+        if totals["open"]:
+            return ""
+        if self.table.form_url:
             return "form"
-        is_walking = self.round.way == Round.Way.VISIT and totals["waiting"]
-        return WALK if is_walking else AGAIN
+        return "add" if self.table_query.is_free or not totals["all"] else ""
+
+    def list_marked_states(self) -> list[tuple[str, Text, int]]:
+        """Return the address, label and count of each kind of row that needs a look, unless it is shown already."""
+        totals = self.table_query.totals
+        ticked_states = self.request.GET.getlist("state")
+        return [
+            (self.table_query.build_url({"state": state}), STATE_LABELS[state], totals[state])
+            for state in ("missed", "review", "unmatched")
+            if totals[state] and state not in ticked_states
+        ]
 
     @property
     def add_url(self) -> str:
         """The address of 新增一行, or "" if no row can be added."""
-        if not self.table.is_editable:
+        if not self.table_query.is_editable:
             return ""
-        if self.round.kind == Round.Kind.PAIRING:  # it has no cells, and takes only residents
+        if self.table.kind == Table.Kind.PAIRING:  # it has no cells, and takes only residents
             return "?do=add"
-        return reverse("rounds:row", args=[self.round.uuid])
+        return reverse("rounds:row", args=[self.table.uuid])
 
     def list_menu(self) -> list[tuple[str, Text]]:
         """Return the entries of 更多操作, each after its address."""
-        round_ = self.round
         table = self.table
-        menu: list[tuple[str, Text]] = [(table.build_url({"save": "csv", "as_shown": "1"}), _("导出 CSV"))]
-        if table.is_joined:
+        table_query = self.table_query
+        menu: list[tuple[str, Text]] = [(table_query.build_url({"save": "csv", "as_shown": "1"}), _("导出 CSV"))]
+        if table_query.is_joined:
             return menu
 
-        if table.is_editable and round_.kind != Round.Kind.PAIRING:
-            menu.append((reverse("rounds:column", args=[round_.uuid]), _("新增列")))
-            menu.append((reverse("rounds:import", query={"round": round_.uuid}), _("用 Excel 更新本表")))
-        if self.takes_contacts:
-            menu.append((table.build_url({"paper": "1"}), _("补录以往的上门单")))
-        if round_.can_be_opened or round_.opened_columns:
-            menu.append((reverse("rounds:link", args=[round_.uuid]), _("请居民自填")))
-        if round_.kind != Round.Kind.FORM:
-            menu.append((reverse("rounds:new", args=[round_.kind], query={"repeat": round_.uuid}), _("复制为新表")))
-        if not table.is_free:
-            menu.append(("?changes=1", _("名单变动")))
+        if table_query.is_editable and table.kind != Table.Kind.PAIRING:
+            menu.append((reverse("rounds:column", args=[table.uuid]), _("新增列")))
+            menu.append((reverse("rounds:import", query={"round": table.uuid}), _("用 Excel 更新本表")))
+        if table.kind != Table.Kind.FORM:
+            menu.append((reverse("rounds:new", args=[table.kind], query={"repeat": table.uuid}), _("复制为新表")))
 
         actions = self.listing.actions
         offered_names = [name for name, action in actions.items() if action.is_offered and name not in {"add", "seen"}]
-        return menu + [(table.build_url({"do": name}), actions[name].label) for name in offered_names]
+        names = filterfalse(is_action_of_line, offered_names)
+        return menu + [(table_query.build_url({"do": name}), actions[name].label) for name in names]
 
     def build_context(self) -> dict[str, object]:
         """Return what stands around the table; nothing is looked up until a template uses it."""
         query = self.request.GET
-        is_typing_paper = self.takes_contacts and any(query.get(name) for name in ("paper", "day", "how"))
-        paper_values = {"day": self.table.paper_day, "how": read_channel(query)}
+        takes_paper = self.table_query.is_editable and not self.table_query.is_free
+        is_typing_paper = takes_paper and any(query.get(name) for name in ("paper", "day", "how"))
+        paper_values = {"day": self.table_query.paper_day, "how": read_channel(query)}
         return {
-            "round": self.round,
-            "round_page": self,
             "table": self.table,
-            "strip": CountStrip(self.table),
+            "table_page": self,
+            "tabs": self.tabs,
+            "table_query": self.table_query,
+            "strip": CountStrip(self.table_query, MOST_SHOWN_SUMS),
+            "formula_notes": list_formula_notes(self.table_query),
+            "list_left_out_notes": partial(list_left_out_notes, self.table_query),
+            "list_hand_out_lines": partial(list_hand_out_lines, self.table_query, self.listing.actions),
             "list_cards": partial(list_cards, self.columns),
-            "describe_changes": partial(describe_row_changes, self.round, self.viewer, self.now),
-            "describe_opening": partial(describe_opening, self.round),
-            "replies": self.round.replies.order_by("-needs_help", "pk").values_list("uuid", flat=True),
+            "describe_changes": partial(describe_row_changes, self.table, self.viewer, self.now),
+            "describe_opening": partial(describe_opening, self.table),
+            "replies": self.table.replies.order_by("-needs_help", "pk").values_list("uuid", flat=True),
             "paper_form": VisitForm(initial=paper_values) if is_typing_paper else None,
         }
 
-    def _serve_rows_action(self, list_request: ListRequest, stops: QuerySet[Stop], action: Action) -> HttpResponse:
+    def _serve_rows_action(
+        self, list_request: ListRequest, rows: QuerySet[Row], action: Action, summary: str = ""
+    ) -> HttpResponse:
         subject = ActionSubject(
-            title=self.round.title,
+            title=self.table.title,
             url=list_request.build_url(),
+            number=summary,
             parent=self.listing.parent,
             facts="workbench/ticked.html",
             context=lambda: {
-                "table_rows": list_request.build_rows(stops[:MAX_ROWS_BESIDE_FORM]),
-                "ticked_count": stops.count(),
+                "table_rows": list_request.build_rows(rows[:MAX_ROWS_BESIDE_FORM]),
+                "ticked_count": rows.count(),
             },
         )
         return serve_action(self.request, subject, action, self.action_name)
 
+    def _serve_door_sheet(self, rows: QuerySet[Row]) -> HttpResponse:
+        if not self.table_query.is_handed_out:
+            messages.warning(self.request, _("上门单只列出已分派的行，请先分派。"))
+            return redirect(self.request.path)
+        return render_sheet(self.request, rows.filter(PENDING | WAITING))
+
     def serve_chosen_rows(self) -> HttpResponse:
-        """Print, walk, match or hand out the ticked rows, else the filtered ones, else all."""
+        """Print, export, match or hand out the ticked rows, else the filtered ones, else all."""
         request = self.request
         list_request = ListRequest(request, self.listing)
         has_ticks = TICK in request.GET
         if has_ticks:  # a ticked row counts even if an edit has since taken it out of the filter
-            rows = list_request.filter_selected_rows(self.listing.rows)
-            rows = sort_rows(rows, list_request.order) if list_request.order else rows
+            chosen_rows = list_request.filter_selected_rows(self.listing.rows)
+            chosen_rows = sort_rows(chosen_rows, list_request.order) if list_request.order else chosen_rows
         else:
-            rows = list_request.select_rows(self.listing.rows)
-        stops = cast("QuerySet[Stop]", rows)
+            chosen_rows = list_request.select_rows(self.listing.rows)
+        rows = cast("QuerySet[Row]", chosen_rows)
 
-        if PRINT in request.GET and not self.table.is_free:
-            return render_sheet(request, stops.filter(PENDING | WAITING))
-        if not stops.exists():
+        if PRINT in request.GET and not self.table_query.is_free:
+            return self._serve_door_sheet(rows)
+        if not rows.exists():
             return redirect_for_empty_selection(request, TICK)
-        if self.action_name == PRINT:
-            return render_printed_list(self.table, list_request, stops)
-        if self.table.is_joined or self.table.is_free:
+        is_file = request.GET.get("save") == WORKBOOK
+        if is_file or self.action_name == PRINT:
+            layout = PaperLayout(self.table_query, list_request, rows, is_file=is_file)
+            return render_workbook(layout) if is_file else render_printed_list(layout)
+        if self.table_query.is_joined or (self.table_query.is_free and self.action_name != HAND_OUT):
             raise Http404
 
-        if self.action_name == WALK:
-            is_chosen = has_ticks or list_request.selects_all_pages or list_request.chips
-            return redirect_to_walk(request, self.round, stops if is_chosen else None)
         if self.action_name == MATCH:
-            action = build_match_action(self.round, self.viewer, self.now, stops[0])
-            action = replace(action, alternatives="rounds/row_edit_link.html")
-        else:
-            stops = stops.filter(STILL_HERE)
-            action = build_hand_out_action(self.round, stops, self.viewer, self.now)
-        return self._serve_rows_action(list_request, stops, action)
+            action = build_match_action(self.table, self.viewer, self.now, rows[0])
+            return self._serve_rows_action(
+                list_request, rows, replace(action, alternatives="rounds/row_edit_link.html")
+            )
+
+        is_whole = not has_ticks and not list_request.chips
+        if self.action_name == FORMER_WALK and is_whole and self.table_query.totals["waiting"]:
+            return redirect(reverse("rounds:doors", query={"round": self.table.uuid}))
+        if self.action_name == FORMER_VISIT:
+            rows = rows.filter(WAITING)
+
+        way = "" if self.action_name == HAND_OUT else Table.Way.VISIT
+        action = build_hand_out_action(self.table_query, rows, is_whole=is_whole, way=way)
+        summary = describe_chosen_rows(self.table, rows)
+        return self._serve_rows_action(list_request, rows.filter(STILL_HERE), action, summary)
 
     def serve_table(self) -> HttpResponse:
         """Show the table or a column's menu, or serve an action."""
         query = self.request.GET
         if MENU in query:
-            return serve_column_menu(self.table)
+            return serve_column_menu(self.table_query)
+        if query.get("save") == WORKBOOK:
+            with translation.override("zh-hans"):  # as every export
+                return self.serve_chosen_rows()
 
-        is_door_sheet = PRINT in query and not self.table.is_free
-        is_match_of_row = self.action_name == MATCH and TICK in query
-        if is_door_sheet or is_match_of_row or self.action_name in {AGAIN, WALK, PRINT}:
+        is_door_sheet = PRINT in query and not self.table_query.is_free
+        if is_door_sheet or self.action_name in {HAND_OUT, PRINT, MATCH, FORMER_WALK, FORMER_VISIT}:
             return self.serve_chosen_rows()
-        return serve_list(self.request, self.listing, "rounds/round.html", self.build_context())
+        return serve_list(self.request, self.listing, "rounds/table.html", self.build_context())
 
     def submit_outcome(self) -> HttpResponse:
         """Note the result that a row's button names, or with an empty one take the row's last result back."""
         request = self.request
         query = request.GET.copy()
         # `pop` returns all values of a parameter, and keeps it out of the URL that is redirected to.
-        stop_uuid = parsing.parse_uuid(query.pop("stop")[-1])
+        row_uuid = parsing.parse_uuid(query.pop("stop")[-1])
         outcome = query.pop("outcome", [""])[-1]
 
-        stop = self.stops.filter(uuid=stop_uuid).first() if stop_uuid else None
-        if stop is None:
+        row = self.rows.filter(uuid=row_uuid).first() if row_uuid else None
+        if row is None:
             messages.warning(request, _("该居民已不在名单中。"))
         else:
             with refusal_as_message(request, messages.WARNING):
-                result = self._record_outcome(stop, outcome) if outcome else self._withdraw_last_attempt(stop)
-                messages.success(request, _("%(act)s：%(subject)s") % {"act": stop.title, "subject": result})
+                result = self._record_outcome(row, outcome) if outcome else self._withdraw_last_attempt(row)
+                messages.success(request, _("%(act)s：%(subject)s") % {"act": row.title, "subject": result})
         return redirect(f"{request.path}?{query.urlencode()}".removesuffix("?"))
 
-    def _withdraw_last_attempt(self, stop: Stop) -> str:
-        attempts = load_progress([stop])[stop.pk].attempts
+    def _withdraw_last_attempt(self, row: Row) -> str:
+        attempts = load_progress([row])[row.pk].attempts
         last_attempt = max(attempts, key=lambda attempt: attempt.pk, default=None)
         if last_attempt is None:
             raise Refusal(_("该行没有可撤回的记录。"))
@@ -328,16 +368,16 @@ class RoundPage:
         remarks = withdraw_attempt(attempt=last_attempt, by=self.viewer, now=self.now)
         return " ".join([_("已撤回"), *remarks])
 
-    def _record_outcome(self, stop: Stop, outcome: str) -> str:
-        """Record a stop's outcome, and return the words that tell the worker what was recorded."""
+    def _record_outcome(self, row: Row, outcome: str) -> str:
+        """Record a row's outcome, and return the words that tell the worker what was recorded."""
         query = self.request.GET
         channel = read_channel(query)
         if outcome == MET:
-            record_stop_met(stop=stop, day=read_day(query), channel=channel, by=self.viewer, now=self.now)
-            return self.round.met_label
+            record_row_met(row=row, day=read_day(query), channel=channel, by=self.viewer, now=self.now)
+            return self.table.met_label
 
-        was_recorded = record_stop_outcomes(
-            stops=[stop],
+        was_recorded = record_row_outcomes(
+            rows=[row],
             outcome=outcome,
             day=read_day(query),
             channel=channel,
@@ -346,32 +386,38 @@ class RoundPage:
         )
         if not was_recorded:
             return _("已登记为“联系上了”，未作改动")
-        return str(name_outcomes(self.round, stop.way).get(outcome, ""))
+        return str(name_outcomes(self.table, row.hand_out).get(outcome, "")) if row.hand_out else _("已保存。")
+
+    def find_url_of_former_page(self) -> str:
+        """Return the view that stands for a page of an earlier version, if the address names one."""
+        if "changes" in self.request.GET:
+            return self.table_query.build_url({"changes": [], "state": "changed"})
+        if self.action_name == MATCH and TICK not in self.request.GET:
+            return f"{self.request.path}?state=unmatched"
+        return self.request.path if self.action_name == FORMER_REVIEW else ""
 
     def redirect_to_assessment(self) -> HttpResponse:
         """Lead to the assessment of a candidate for pairing, also with a form that was filled in here."""
-        stop_uuid = parsing.parse_uuid(self.request.GET["assess"])
-        stop = self.stops.filter(uuid=stop_uuid).first() if stop_uuid else None
-        if stop is None or stop.person is None:
+        row_uuid = parsing.parse_uuid(self.request.GET["assess"])
+        row = self.rows.filter(uuid=row_uuid).first() if row_uuid else None
+        if row is None or row.person is None:
             raise Http404
-        url = reverse("care:assess", args=[stop.person.uuid], query={"back": self.request.path})
+        url = reverse("care:assess", args=[row.person.uuid], query={"back": self.request.path})
         return redirect(url, preserve_request=self.request.method == "POST")
 
 
-@declare_page_access(verb=ROUND_PERMISSION, post=True)
+@declare_page_access(verb=TABLE_PERMISSION, post=True)
 @gather_edits()
-def show_round(request: Request, uuid: UUID) -> HttpResponse:
-    """Show a round's table or its sheet for printing, or serve one of its actions."""
-    round_ = gate.get_visible_or_404(Round.objects.all(), request.viewer, "read", uuid=uuid)
-    page = RoundPage(request, round_, timezone.now())
-    if page.action_name == FORMER_REVIEW:
-        return redirect(request.path)
+def show_table(request: Request, uuid: UUID) -> HttpResponse:
+    """Show a table or its sheet for printing, or serve one of its actions."""
+    table = gate.get_visible_or_404(Table.objects.all(), request.viewer, "read", uuid=uuid)
+    page = TablePage(request, table, timezone.now())
+    if url := page.find_url_of_former_page():
+        return redirect(url)
     if request.method == "POST" and "stop" in request.GET:
         return page.submit_outcome()
     if "assess" in request.GET:
         return page.redirect_to_assessment()
-    if "changes" in request.GET:
-        return list_row_changes(page.table)
 
     try:
         return page.serve_table()

@@ -8,12 +8,13 @@ from datetime import datetime
 from functools import cached_property, partial
 from typing import Any, cast
 
-from django.db.models import Count, Q, QuerySet
+from django.db.models import Count, F, Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
+from mulin.apps.rounds.desk.due_rows import DueRows
 from mulin.apps.rounds.desk.facets import BLANK, Facet, hide_values
-from mulin.apps.rounds.models import ROUND_PERMISSION, Attempt, Round, Stop
+from mulin.apps.rounds.models import TABLE_PERMISSION, Attempt, HandOut, Row, Table
 from mulin.apps.rounds.policies import PAPER, RESULTS
 from mulin.apps.rounds.queries import row_cells
 from mulin.apps.rounds.queries.cells import (
@@ -23,20 +24,21 @@ from mulin.apps.rounds.queries.cells import (
     build_answer_cells,
     match_answer_words,
     require_computable,
-    sum_answers,
 )
 from mulin.apps.rounds.queries.doors import read_day
 from mulin.apps.rounds.queries.fact_cells import COLUMN_TYPES, FactReader
+from mulin.apps.rounds.queries.numbers import TableNumbers, Total
 from mulin.apps.rounds.queries.roll_values import get_asked_facts
-from mulin.apps.rounds.queries.stops import PENDING, WAITING, list_stops_left_since, select_stops
-from mulin.apps.rounds.rules.column_types import DATE, HAS_PHOTO, MONEY, PHOTO
-from mulin.apps.rounds.rules.questions import RoundQuestion, tells_ethnic_group, translate_wording
-from mulin.apps.rounds.tasks import list_own_stop_ids, load_handler_names
+from mulin.apps.rounds.queries.rows import DONE, HANDED_OUT, PENDING, WAITING, list_rows_left_since, select_rows
+from mulin.apps.rounds.reminder_tasks import DUE
+from mulin.apps.rounds.rules.column_types import HAS_PHOTO, PHOTO, compute_number
+from mulin.apps.rounds.rules.columns import Column, tells_ethnic_group, translate_wording
+from mulin.apps.rounds.tasks import list_own_row_ids, load_handler_names
 from mulin.core import gate
+from mulin.core.dates import to_local_date
 from mulin.core.people.changes.fact_editing import list_fact_choices
 from mulin.core.places.grid_filters import GridListing
 from mulin.core.places.models import Place
-from mulin.core.questions import NUMBER
 from mulin.core.web.pages import Request
 from mulin.core.workbench import ChoiceFilter, SearchFilter, build_any_choice_filter
 from mulin.core.workbench.filters import Filter, FilterForm
@@ -45,135 +47,162 @@ from mulin.core.workbench.list_request import build_list_query
 # parameters of the address
 JOINED = "joined"
 MENU = "column"  # the column whose filter is being set
-# keys of the columns that are no questions
+BY_COMMUNITY = "round__place_path"  # an order of the joined rows, as addresses and saved views name it
+# keys of the columns that hold no answers
 NAME = "row_name"
 DOOR = "row_door"
 HANDLER = "row_handler"
 CONTACT = "row_contact"
 
-SUMMED_TYPES = (NUMBER, MONEY)
 _MOST_WORDS = 5  # of a search; any further ones must stand in the same cell as the last
 STATES = {
-    "open": Q(is_open=True),
-    "done": Q(is_open=False),
-    "missed": Q(is_open=True, outcome__in=(Stop.Outcome.MISSED, Stop.Outcome.UNANSWERED)),
+    "handed": HANDED_OUT,
+    "open": PENDING,
+    "done": DONE,
+    "missed": PENDING & Q(turn_outcome__in=(Row.Outcome.MISSED, Row.Outcome.UNANSWERED)),
     "review": Q(has_conflict=True) | Q(receipt_count__gt=1),
     "unmatched": ~Q(typed_name="", typed_door=""),
+    "changed": ~Q(change=""),
     "waiting": WAITING,
 }
 STATE_LABELS = {
+    "handed": gettext_lazy("已分派"),
     "done": gettext_lazy("已完成"),
     "open": gettext_lazy("未完成"),
-    "waiting": gettext_lazy("待联系"),
+    "waiting": gettext_lazy("待办"),
     "missed": gettext_lazy("未联系上"),
     "review": gettext_lazy("待核实"),
     "unmatched": gettext_lazy("未匹配"),
-    "mine": gettext_lazy("待我联系"),
+    "changed": gettext_lazy("名单变动"),
+    "mine": gettext_lazy("我的待办"),
 }
 
 
-def count_states(stops: QuerySet[Stop]) -> dict[str, int]:
-    """Count rows in one query: "all", those that were "tried", the "pending" ones, and those in each of `STATES`."""
-    conditions = {**STATES, "all": Q(), "tried": ~Q(outcome=""), "pending": PENDING}
-    return stops.aggregate(**{state: Count("pk", filter=condition or None) for state, condition in conditions.items()})
+def count_states(rows: QuerySet[Row]) -> dict[str, int]:
+    """Count rows in one query: "all", those that were "tried", and those in each of `STATES`."""
+    conditions = {**STATES, "all": Q(), "tried": ~Q(outcome="")}
+    return rows.aggregate(**{state: Count("pk", filter=condition or None) for state, condition in conditions.items()})
 
 
-def _list_shared_questions(rounds: Sequence[Round]) -> Iterator[RoundQuestion]:
+def _list_shared_columns(tables: Sequence[Table]) -> Iterator[Column]:
     """Yield the columns that mean the same in all tables, with the options of any; a community may change its own."""
-    for question in rounds[0].questions:
-        meaning = (question.key, question.kind, question.label, question.fact)
+    for column in tables[0].columns:
+        meaning = (column.key, column.kind, column.label, column.fact, column.formula)
         versions = [
             version
-            for round_ in rounds
-            for version in round_.questions
-            if (version.key, version.kind, version.label, version.fact) == meaning
+            for table in tables
+            for version in table.columns
+            if (version.key, version.kind, version.label, version.fact, version.formula) == meaning
         ]
-        if len(versions) == len(rounds):
+        if len(versions) == len(tables):
             options = dict.fromkeys(option for version in versions for option in version.options)
-            yield replace(question, options=tuple(options), hidden=False)
+            yield replace(column, options=tuple(options), hidden=False)
 
 
 class TableQuery:
-    """What one request asks of a table. `stops` are all its rows."""
+    """What one request asks of a table; `rows` holds all its rows, unfiltered."""
 
-    def __init__(self, request: Request, round_: Round, now: datetime) -> None:
+    def __init__(self, request: Request, table: Table, now: datetime) -> None:
         self.request = request
         self.viewer = request.viewer
-        self.round = round_
+        self.table = table
         self.now = now
-        self.is_free = round_.target == Round.Target.FREE
-        self.is_joined = bool(request.GET.get(JOINED) and round_.series)
-        self.is_editable = not self.is_joined and round_.closed_at is None
-        self.rounds = {table.pk: table for table in (self.series if self.is_joined else [round_])}
-        self.questions = list(_list_shared_questions(self.series)) if self.is_joined else round_.questions
-        self.facts = get_asked_facts(self.questions)
+        self.is_free = table.target == Table.Target.FREE
+        self.is_joined = bool(request.GET.get(JOINED) and table.series)
+        self.is_editable = not self.is_joined and table.closed_at is None
+        self.tables = {joined_table.pk: joined_table for joined_table in (self.series if self.is_joined else [table])}
+        self.columns = list(_list_shared_columns(self.series)) if self.is_joined else table.columns
+        self.due_rows = DueRows(table, to_local_date(now))
+        self.facts = get_asked_facts(self.columns)
+        self.numbers = TableNumbers(self.tables.values())
+        self.summed_columns = [column for column in self.columns if column.has_total and not column.hidden]
         # These columns can be filled in and exported, but no table picks people by their ethnic group.
-        self.ethnic_keys = {question.key for question in self.questions if tells_ethnic_group(question)}
+        self.ethnic_keys = {column.key for column in self.columns if tells_ethnic_group(column)}
 
         # The sheet of an earlier day also has those who have died or left since; a sheet to print does not.
         self.paper_day = None if "print" in request.GET or self.is_joined else read_day(request.GET)
-        self.left_since = list_stops_left_since(round_, self.paper_day) if self.paper_day else set[int]()
+        self.left_since = list_rows_left_since(table, self.paper_day) if self.paper_day else set[int]()
         purpose = PAPER if self.left_since else RESULTS
-        self.stops = select_stops(self.viewer, purpose, left_since=self.left_since).filter(round__in=list(self.rounds))
+        self.rows = select_rows(self.viewer, purpose, left_since=self.left_since).filter(table__in=list(self.tables))
 
     @cached_property
-    def series(self) -> list[Round]:
+    def series(self) -> list[Table]:
         """The visible tables that were given out together with this one, itself included."""
-        if self.round.series is None:
-            return [self.round]
-        rounds = Round.objects.filter(series=self.round.series).order_by("place_path", "pk")
-        return list(gate.filter_visible(rounds, self.viewer, "read"))
+        if self.table.series is None:
+            return [self.table]
+        tables = Table.objects.filter(series=self.table.series).order_by("place_path", "pk")
+        return list(gate.filter_visible(tables, self.viewer, "read"))
+
+    @cached_property
+    def hand_outs(self) -> list[HandOut]:
+        """The running hand-outs of the table, or of all joined ones."""
+        if self.is_joined:
+            return list(HandOut.objects.filter(table__in=list(self.tables), ended_at=None).order_by("pk"))
+        return self.table.running_hand_outs
+
+    @property
+    def is_handed_out(self) -> bool:
+        """Whether rows have a handler and a progress."""
+        return bool(self.hand_outs)
 
     @cached_property
     def community_titles(self) -> dict[str, str]:
         """The names of the tables' communities by path."""
-        paths = [round_.place_path for round_ in self.rounds.values()]
+        paths = [table.place_path for table in self.tables.values()]
         return {place.path: place.title for place in Place.objects.filter(path__in=paths).defer("shape")}
 
     @cached_property
     def grids(self) -> GridListing:
         """The grids of the table's community."""
-        grids = GridListing(self.request, ROUND_PERMISSION, "path")
+        grids = GridListing(self.request, TABLE_PERMISSION, "path")
         has_grids = not self.is_free and not self.is_joined
-        grids.grids = [grid for grid in grids.grids if grid.place_path == self.round.place_path] if has_grids else []
+        grids.grids = [grid for grid in grids.grids if grid.place_path == self.table.place_path] if has_grids else []
         return grids
 
-    def _build_question_facet(self, question: RoundQuestion, reader: FactReader) -> Facet:
-        build_facet = partial(Facet, question.key, question.title, question=question)
-        if fact := self.facts.get(question.fact):
+    def _build_column_facet(self, column: Column, reader: FactReader) -> Facet:
+        build_facet = partial(Facet, column.key, column.title, column=column)
+        if fact := self.facts.get(column.fact):
             choices = dict(list_fact_choices(fact))
             kind = COLUMN_TYPES[fact.type]
             # A list of sensitive texts would show them without their rows, and so without an entry in the access log.
             lists_values = bool(choices) or not (fact.sensitive or kind in RANGE_TYPES)
-            return build_facet(partial(reader.build_cells, question, fact), kind, choices, lists_values)
+            return build_facet(partial(reader.build_cells, column, fact), kind, choices, lists_values)
 
-        options = (HAS_PHOTO,) if question.kind == PHOTO else question.options
+        if column.formula:
+            load = partial(self._load_computed_values, column)
+            return build_facet(partial(ComputedCells, load, partial(compute_number, column)), column.kind)
+
+        options = (HAS_PHOTO,) if column.kind == PHOTO else column.options
         labels = {option: translate_wording(option) for option in options}
-        lists_values = question.kind not in RANGE_TYPES
-        return build_facet(partial(build_answer_cells, question), question.kind, labels, lists_values)
+        return build_facet(partial(build_answer_cells, column), column.kind, labels)
+
+    def _load_computed_values(self, column: Column) -> dict[int, str]:
+        if self.is_joined:
+            require_computable(self.rows)
+        return self.numbers.map_values(column)
 
     def _list_row_facets(self) -> Iterator[Facet]:
-        if self.round.target == Round.Target.PEOPLE:
+        if self.table.target == Table.Target.PEOPLE:
             yield Facet(NAME, gettext_lazy("姓名"), row_cells.build_name_cells, lists_values=False)
-        elif self.round.visits_residents:
+        elif self.table.visits_residents:
             yield Facet(NAME, gettext_lazy("住户"), row_cells.build_resident_cells, lists_values=False)
 
-        build_door_cells = partial(row_cells.build_door_cells, "" if self.is_joined else self.round.place_path)
+        build_door_cells = partial(row_cells.build_door_cells, "" if self.is_joined else self.table.place_path)
         yield Facet(DOOR, gettext_lazy("门牌"), build_door_cells, lists_values=False)
 
     def _load_handlers(self) -> dict[int, str]:
-        require_computable(self.stops)
-        blanks = dict.fromkeys(self.stops.values_list("pk", flat=True), "")
-        return blanks | load_handler_names(self.stops, self.viewer, self.now)
+        require_computable(self.rows)
+        blanks = dict.fromkeys(self.rows.values_list("pk", flat=True), "")
+        return blanks | load_handler_names(self.rows, self.viewer, self.now)
 
     @cached_property
     def facets(self) -> dict[str, Facet]:
         """The columns by key."""
-        reader = FactReader(self.stops, self.rounds, self.viewer, self.now)
+        reader = FactReader(self.rows, self.tables, self.viewer, self.now)
         facets = []
-        for question in self.questions:
-            facet = self._build_question_facet(question, reader)
-            facets.append(hide_values(facet) if question.key in self.ethnic_keys else facet)
+        for column in self.columns:
+            facet = self._build_column_facet(column, reader)
+            facets.append(hide_values(facet) if column.key in self.ethnic_keys else facet)
 
         if not self.is_free:
             outcomes = {
@@ -184,20 +213,18 @@ class TableQuery:
             facets = [
                 *self._list_row_facets(),
                 *facets,
-                Facet(HANDLER, gettext_lazy("经办人"), partial(ComputedCells, self._load_handlers)),
                 Facet(CONTACT, gettext_lazy("最近联系"), row_cells.build_contact_cells, choices=outcomes),
             ]
+        facets.append(Facet(HANDLER, gettext_lazy("分派给"), partial(ComputedCells, self._load_handlers)))
         return {facet.key: facet for facet in facets}
 
     @cached_property
     def _search_match(self) -> Q:
         """The rows that have each searched word in some visible column, or the whole text as their address."""
         text = self.form.cleaned_data["q"]
-        questions = [
-            question for question in self.questions if not question.hidden and question.key not in self.ethnic_keys
-        ]
-        answer_keys = [question.key for question in questions if question.fact not in self.facts]
-        other_keys = {NAME, DOOR, *(question.key for question in questions)} - set(answer_keys)
+        columns = [column for column in self.columns if not column.hidden and column.key not in self.ethnic_keys]
+        answer_keys = [column.key for column in columns if column.fact not in self.facts and not column.formula]
+        other_keys = {NAME, DOOR, *(column.key for column in columns)} - set(answer_keys)
         words = text.split(maxsplit=_MOST_WORDS - 1)
 
         is_match = Q()
@@ -211,24 +238,24 @@ class TableQuery:
             is_match |= self.facets[DOOR].match_words(text)
 
         # A search reads every cell, so it runs once and not again for each count and sum.
-        stop_ids = list(self.stops.filter(is_match).values_list("pk", flat=True))
-        return Q(pk__in=stop_ids) if len(stop_ids) <= MOST_COMPUTED_ROWS else is_match
+        row_ids = list(self.rows.filter(is_match).values_list("pk", flat=True))
+        return Q(pk__in=row_ids) if len(row_ids) <= MOST_COMPUTED_ROWS else is_match
 
     @cached_property
-    def _own_stop_ids(self) -> list[int]:
-        return list(list_own_stop_ids(self.stops.filter(WAITING), self.viewer, self.now))
+    def _own_row_ids(self) -> list[int]:
+        return list(list_own_row_ids(self.rows.filter(WAITING), self.viewer, self.now))
 
     @cached_property
     def state_filter(self) -> ChoiceFilter:
         """The filter by how far a row has come."""
-        keep_rows = build_any_choice_filter(lambda state: STATES.get(state) or Q(pk__in=self._own_stop_ids))
+        keep_rows = build_any_choice_filter(lambda state: STATES.get(state) or Q(pk__in=self._own_row_ids))
         return ChoiceFilter("state", _("状态"), STATE_LABELS.items(), apply=keep_rows)
 
     @cached_property
     def area_filter(self) -> ChoiceFilter:
         """The filter by grid, or in joined tables by community."""
         if self.is_joined:
-            return ChoiceFilter("community", _("社区"), self.community_titles.items(), "round__place_path")
+            return ChoiceFilter("community", _("社区"), self.community_titles.items(), "table__place_path")
         return self.grids.build_filter(counts=False)
 
     def is_filtered_by(self, facet: Facet) -> bool:
@@ -246,8 +273,9 @@ class TableQuery:
         """The table's filters; of its up to forty columns, only those in use have one."""
         menu_key = self.request.GET.get(MENU)
         facets = [facet for facet in self.facets.values() if facet.key == menu_key or self.is_filtered_by(facet)]
-        search = SearchFilter(_("在本表中查找"), apply=lambda stops, _text: stops.filter(self._search_match))
-        return [search, self.state_filter, self.area_filter, *(facet.filter for facet in facets)]
+        search = SearchFilter(_("在本表中查找"), apply=lambda rows, _text: rows.filter(self._search_match))
+        due_filters = [self.due_rows.filter] if DUE in self.request.GET else []
+        return [search, self.state_filter, self.area_filter, *due_filters, *(facet.filter for facet in facets)]
 
     @cached_property
     def form(self) -> FilterForm:
@@ -256,45 +284,37 @@ class TableQuery:
         form.full_clean()
         return form
 
-    def filter_stops(self, but: Filter | None = None) -> QuerySet[Stop]:
+    def filter_rows(self, but: Filter | None = None) -> QuerySet[Row]:
         """Return the rows under all filters, or under all but one."""
-        return cast("QuerySet[Stop]", self.form.filter_rows(self.stops, but=but))
+        return cast("QuerySet[Row]", self.form.filter_rows(self.rows, but=but))
 
     @cached_property
     def totals(self) -> dict[str, int]:
         """The whole table's `count_states`."""
-        return count_states(self.stops)
+        return count_states(self.rows)
+
+    def sum_rows(self, rows: QuerySet[Row]) -> dict[str, Total]:
+        """Return the totals of some rows for the visible columns that have one."""
+        return self.numbers.sum_rows(rows, self.summed_columns)
 
     @cached_property
-    def sums(self) -> dict[str, int]:
-        """The sums of the filtered rows by column."""
-        keys = [question.key for question in self.questions if question.kind in SUMMED_TYPES and not question.hidden]
-        return sum_answers(self.filter_stops(), keys)
+    def sums(self) -> dict[str, Total]:
+        """The totals of the filtered rows by column."""
+        return self.sum_rows(self.filter_rows())
 
-    def find_first_question(self, *kinds: str) -> RoundQuestion | None:
+    def find_first_column(self, *kinds: str) -> Column | None:
         """Return the first visible column of some types whose values stay in the table."""
-        questions = (
-            question for question in self.questions if question.kind in kinds and question.key not in self.ethnic_keys
-        )
-        return next((question for question in questions if not question.hidden and not question.fact), None)
+        columns = (column for column in self.columns if column.kind in kinds and column.key not in self.ethnic_keys)
+        return next((column for column in columns if not column.hidden and not column.fact), None)
 
-    def order_stops(self) -> QuerySet[Stop]:
-        """Return all rows in their default order, ready to be sorted as the address says.
-
-        Dated free rows stand newest first on the screen, and oldest first on paper and in a file.
-        """
+    def order_rows(self) -> QuerySet[Row]:
+        """Return all rows in their own order, ready to be sorted as the address says."""
         asked_sort = self.request.GET.get("sort", "").removeprefix("-")
         orders = {facet.sort: facet.cells.order for facet in self.facets.values() if facet.sort == asked_sort}
-        stops = self.stops.alias(**orders)
-
-        date_question = self.find_first_question(DATE)
-        if not self.is_free or date_question is None:
-            return stops.order_by("pk")
-
-        day = self.facets[date_question.key].cells.order
-        if "save" in self.request.GET or self.request.GET.get("do") == "print":
-            return stops.order_by(day.asc(nulls_last=True), "pk")
-        return stops.order_by(day.desc(nulls_last=True), "-pk")
+        if asked_sort == BY_COMMUNITY:
+            orders[BY_COMMUNITY] = F("table__place_path")
+        own_order = ("table", *Row.ORDER) if self.is_joined else Row.ORDER
+        return self.rows.alias(**orders).order_by(*own_order)
 
     def build_url(self, changes: dict[str, Any]) -> str:
         """Return the address of the table's present view with some parameters set, each to a text or a list."""

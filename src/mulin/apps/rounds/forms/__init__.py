@@ -1,1 +1,1 @@
-"""The forms of rounds."""
+"""The forms of tables."""

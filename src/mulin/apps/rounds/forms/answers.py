@@ -1,8 +1,8 @@
-"""The form for the answers at one stop. The actions check the answers, since a phone may send them days later.
+"""The form for the answers in one row. The actions check the answers, since a phone may send them days later.
 
-A stop is one target (a person, household or place) of a round of visits. The roll is the residents' records, and a
-fact is one of their attributes, such as a telephone number. The questions about facts for which the roll has a value
-are "listed": the page shows these values together, to be confirmed at once. Other questions are asked one by one.
+A row is one target (a person, household or place) of a table. The roll is the residents' records, and a fact is one of
+their attributes, such as a telephone number. The columns about facts for which the roll has a value are "listed": the
+page shows these values together, to be confirmed at once. Other columns are asked one by one.
 """
 
 from __future__ import annotations
@@ -21,9 +21,9 @@ from mulin.apps.rounds.actions.answers import AnswerInput, mark_emergency
 from mulin.apps.rounds.models import Attempt
 from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER
 from mulin.apps.rounds.rules.column_types import DATE, HAS_PHOTO, MONEY, PERSON, PHOTO
+from mulin.apps.rounds.rules.columns import DECLINED, NOTHING, UNCHANGED, UNSURE, Column, translate_wording
 from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.option_lists import SEPARATOR
-from mulin.apps.rounds.rules.questions import DECLINED, NOTHING, UNCHANGED, UNSURE, RoundQuestion, translate_wording
 from mulin.core.forms.fields import DayInput, TickedKeysField
 from mulin.core.people.changes.fact_editing import is_editable_fact, is_phone_fact, list_fact_choices
 from mulin.core.people.facts import Fact, FactType
@@ -56,25 +56,25 @@ class _DayAnswerInput(DayInput):
         return super().get_context(name, value, attrs)
 
 
-def is_read_only(question: RoundQuestion, facts: Mapping[str, Fact]) -> bool:
-    """Return whether a column only shows a fact of the roll, such as the age."""
-    return question.fact in facts and not is_editable_fact(facts[question.fact])
+def is_read_only(column: Column, facts: Mapping[str, Fact]) -> bool:
+    """Return whether a column is computed, or only shows a fact of the roll, such as the age."""
+    return bool(column.formula) or (column.fact in facts and not is_editable_fact(facts[column.fact]))
 
 
-def build_typed_field(question: RoundQuestion, fact: Fact | None) -> forms.CharField:
+def build_typed_field(column: Column, fact: Fact | None) -> forms.CharField:
     """Return the field of a column without options. A phone's number pad may lack the minus, so none is asked for."""
     attributes = {}
-    if question.kind == MONEY:
+    if column.kind == MONEY:
         attributes["placeholder"] = _("元")
-    elif question.kind == PERSON:
+    elif column.kind == PERSON:
         attributes["placeholder"] = _("姓名")
     elif fact and is_phone_fact(fact):
         attributes["inputmode"] = "tel"
     elif fact and fact.type is FactType.DAY:
         attributes["placeholder"] = _("年-月-日")
 
-    typed_field = TypedAnswerField(question.title, **attributes)
-    if question.kind == DATE:
+    typed_field = TypedAnswerField(column.title, **attributes)
+    if column.kind == DATE:
         typed_field.widget = _DayAnswerInput({"data-draft-skip": True})
     return typed_field
 
@@ -97,30 +97,30 @@ class _MarksConsequences(forms.widgets.ChoiceWidget):
 
 
 class AnswerRadios(_MarksConsequences, forms.RadioSelect):
-    """The buttons of a question with one answer."""
+    """The buttons of a column with one answer."""
 
 
 class AnswerSelect(_MarksConsequences, forms.Select):
-    """The list of a question with many options."""
+    """The list of a column with many options."""
 
 
 class AnswerCheckboxes(_MarksConsequences, forms.CheckboxSelectMultiple):
-    """The buttons of a question with several answers."""
+    """The buttons of a column with several answers."""
 
 
 @dataclass(frozen=True, kw_only=True)
 class AnswerSheet:
-    """What one form asks and shows; the mappings are by question key.
+    """What one form asks and shows; the mappings are by column key.
 
     `facts` has the definitions of the asked facts, by fact key instead.
-    `roll_texts` has the roll's values for the listed questions, as display text.
-    `roll_digests` has a digest of the roll's value for each question about a fact.
-    `one_press` means that the page's submit button itself answers "unchanged" to the listed questions.
+    `roll_texts` has the roll's values for the listed columns, as display text.
+    `roll_digests` has a digest of the roll's value for each column about a fact.
+    `one_press` means that the page's submit button itself answers "unchanged" to the listed columns.
     `met_label` is the choice that states a contact in person, and `presumes_met` ticks it beforehand. Without the
     label, the form does not ask who answered.
     """
 
-    questions: Sequence[RoundQuestion]
+    columns: Sequence[Column]
     facts: Mapping[str, Fact]
     roll_texts: Mapping[str, str] = field(default_factory=dict)
     roll_digests: Mapping[str, str] = field(default_factory=dict)
@@ -131,21 +131,21 @@ class AnswerSheet:
     presumes_met: bool = False
     is_of_building: bool = False
 
-    def list_other_answers(self, question: RoundQuestion) -> list[str]:
+    def list_other_answers(self, column: Column) -> list[str]:
         """Return the answers besides a column's own; at a building nobody is asked, so nobody declines."""
-        return [word for word in question.other_answers if not (self.is_of_building and word == DECLINED)]
+        return [word for word in column.other_answers if not (self.is_of_building and word == DECLINED)]
 
-    def is_asked(self, question: RoundQuestion) -> bool:
+    def is_asked(self, column: Column) -> bool:
         """Return whether the form has a column; a resident sees no hidden one and sends no photo."""
-        is_for_staff = question.hidden or question.kind == PHOTO
-        return not is_read_only(question, self.facts) and not (self.by_resident and is_for_staff)
+        is_for_staff = column.hidden or column.kind == PHOTO
+        return not is_read_only(column, self.facts) and not (self.by_resident and is_for_staff)
 
 
 @dataclass(frozen=True)
-class QuestionFields:
-    """One question with its bound fields, for the template."""
+class AnswerFields:
+    """One column with its bound fields, for the template."""
 
-    question: RoundQuestion
+    column: Column
     answer: forms.BoundField
     other: forms.BoundField | None
     note: forms.BoundField | None
@@ -164,17 +164,17 @@ def _name_words(*words: str) -> list[tuple[str, str]]:
 
 
 class AnswersForm(forms.Form):
-    """The answers at one stop. No answer is preselected, and a blank one is not recorded."""
+    """The answers in one row. No answer is preselected, and a blank one is not recorded."""
 
     def __init__(self, data: Any = None, files: Any = None, *, sheet: AnswerSheet, prefix: str) -> None:
         super().__init__(data, files, prefix=prefix)
-        self.sheet = replace(sheet, questions=list(filter(sheet.is_asked, sheet.questions)))
+        self.sheet = replace(sheet, columns=list(filter(sheet.is_asked, sheet.columns)))
 
-        # The field "facts" answers all listed questions at once. It needs no choice for UNCHANGED where the submit
+        # The field "facts" answers all listed columns at once. It needs no choice for UNCHANGED where the submit
         # button already means that.
         words = (DECLINED,) if sheet.one_press else (UNCHANGED, DECLINED)
         self.fields["facts"] = _build_radio_field(_("档案信息是否正确？"), _name_words(*words))
-        # The field "listed" sends back the keys of the listed questions, since the roll may change meanwhile.
+        # The field "listed" sends back the keys of the listed columns, since the roll may change meanwhile.
         self.fields["listed"] = forms.CharField(
             required=False, max_length=2000, initial=" ".join(sheet.roll_texts), widget=forms.HiddenInput
         )
@@ -189,48 +189,51 @@ class AnswersForm(forms.Form):
         sources = [(MET, sheet.met_label), (ANSWERED_BY_OTHER, _("他人代答或代领"))]
         self.fields["answered-by"] = _build_radio_field(_("联系情况"), sources)
         self.initial["answered-by"] = MET if sheet.presumes_met else ""
+        self.fields["met-presumed"] = forms.CharField(
+            required=False, max_length=len(MET), initial=self.initial["answered-by"], widget=forms.HiddenInput
+        )
 
-        for question in self.sheet.questions:
-            self._add_answer_fields(question, sheet.facts.get(question.fact))
-            self._add_detail_fields(question)
+        for column in self.sheet.columns:
+            self._add_answer_fields(column, sheet.facts.get(column.fact))
+            self._add_detail_fields(column)
 
-    def _list_other_answers(self, question: RoundQuestion, fact: Fact | None) -> list[str]:
-        """List the answers such as 不愿回答 that a question offers besides its own."""
+    def _list_other_answers(self, column: Column, fact: Fact | None) -> list[str]:
+        """List the answers such as 不愿回答 that a column offers besides its own."""
         if not fact:
-            return self.sheet.list_other_answers(question)
-        if question.key in self.sheet.roll_texts:
+            return self.sheet.list_other_answers(column)
+        if column.key in self.sheet.roll_texts:
             return []  # one button declines all of the known facts together
         if fact.type is FactType.TEXT:
             return [NOTHING, UNSURE, DECLINED]
         return [UNSURE, DECLINED]
 
-    def _add_answer_fields(self, question: RoundQuestion, fact: Fact | None) -> None:
-        key = question.key
-        choices = list_fact_choices(fact) if fact else _name_words(*question.options)
-        other_choices = _name_words(*self._list_other_answers(question, fact))
+    def _add_answer_fields(self, column: Column, fact: Fact | None) -> None:
+        key = column.key
+        choices = list_fact_choices(fact) if fact else _name_words(*column.options)
+        other_choices = _name_words(*self._list_other_answers(column, fact))
 
-        if question.kind == PHOTO:
-            self.fields[key] = build_photo_field(question.title)
-        elif question.kind == MANY and not fact:
-            self.fields[key] = TickedKeysField(label=question.title, required=False, widget=AnswerCheckboxes)
+        if column.kind == PHOTO:
+            self.fields[key] = build_photo_field(column.title)
+        elif column.kind == MANY and not fact:
+            self.fields[key] = TickedKeysField(label=column.title, required=False, widget=AnswerCheckboxes)
             self.fields[key].widget.choices = choices
         elif len(choices) > MOST_BUTTONS:
             widget = AnswerSelect(choices=[("", ""), *choices])
             self.fields[key] = forms.CharField(
-                label=question.title, required=False, max_length=LONGEST_ANSWER, widget=widget
+                label=column.title, required=False, max_length=LONGEST_ANSWER, widget=widget
             )
         elif choices:
-            self.fields[key] = _build_radio_field(question.title, [*choices, *other_choices])
+            self.fields[key] = _build_radio_field(column.title, [*choices, *other_choices])
             return  # the other answers are among the buttons, and need no field of their own
         else:
-            self.fields[key] = build_typed_field(question, fact)
+            self.fields[key] = build_typed_field(column, fact)
 
         if other_choices:
-            self.fields[f"{key}-other"] = _build_radio_field(question.title, other_choices)
+            self.fields[f"{key}-other"] = _build_radio_field(column.title, other_choices)
 
-    def _add_detail_fields(self, question: RoundQuestion) -> None:
-        key = question.key
-        if question.fact:
+    def _add_detail_fields(self, column: Column) -> None:
+        key = column.key
+        if column.fact:
             # The digest of the value that the page showed comes back with the answer. If the roll has another value
             # by then, the answer does not simply overwrite it.
             digest = self.sheet.roll_digests.get(key, "")
@@ -238,26 +241,26 @@ class AnswersForm(forms.Form):
                 required=False, max_length=40, initial=digest, widget=forms.HiddenInput
             )
 
-        if question.consequences & {Consequence.HELP, Consequence.FAULT}:
-            self.fields[key].widget.noted_options = (*question.urgent, *question.reported)
-            is_fault = Consequence.FAULT in question.consequences
+        if column.consequences & {Consequence.HELP, Consequence.FAULT}:
+            self.fields[key].widget.noted_options = (*column.urgent, *column.reported)
+            is_fault = Consequence.FAULT in column.consequences
             label = _("问题描述（将登记为诉求）") if is_fault else _("需要什么帮助？危急时请先拨打 120、119 或 110")
             self.fields[f"{key}-note"] = TypedAnswerField(label)
 
-        if Consequence.FAULT in question.consequences and not self.sheet.by_resident:
+        if Consequence.FAULT in column.consequences and not self.sheet.by_resident:
             self.fields[f"{key}-photo"] = build_photo_field(_("照片（承办单位可见）"))
 
     def _find_field(self, name: str) -> forms.BoundField | None:
         return self[name] if name in self.fields else None
 
-    def _list_question_fields(self, *, on_roll: bool) -> list[QuestionFields]:
-        question_fields = []
-        for question in self.sheet.questions:
-            key = question.key
+    def _list_column_fields(self, *, on_roll: bool) -> list[AnswerFields]:
+        column_fields = []
+        for column in self.sheet.columns:
+            key = column.key
             is_on_roll = key in self.sheet.roll_texts
             if is_on_roll == on_roll:
-                fields = QuestionFields(
-                    question,
+                fields = AnswerFields(
+                    column,
                     answer=self[key],
                     other=self._find_field(f"{key}-other"),
                     note=self._find_field(f"{key}-note"),
@@ -265,28 +268,28 @@ class AnswersForm(forms.Form):
                     roll_text=self.sheet.roll_texts.get(key, ""),
                     earlier_answer=self.sheet.earlier_answers.get(key, ""),
                 )
-                question_fields.append(fields)
-        return question_fields
+                column_fields.append(fields)
+        return column_fields
 
     @property
-    def listed_questions(self) -> list[QuestionFields]:
+    def listed_columns(self) -> list[AnswerFields]:
         """The facts that the roll knows, which are confirmed together."""
-        return self._list_question_fields(on_roll=True)
+        return self._list_column_fields(on_roll=True)
 
     @property
-    def asked_questions(self) -> list[QuestionFields]:
-        """The questions that are asked one by one."""
-        return self._list_question_fields(on_roll=False)
+    def asked_columns(self) -> list[AnswerFields]:
+        """The columns that are asked one by one."""
+        return self._list_column_fields(on_roll=False)
 
     @property
     def answered_by(self) -> forms.BoundField:
-        """The choice of who gave the answers; the dash keeps its name apart from the keys of questions."""
+        """The choice of who gave the answers; the dash keeps its name apart from the keys of columns."""
         return self["answered-by"]
 
     @property
     def has_changes(self) -> bool:
         """Whether something is typed for a fact that the roll knows."""
-        return any(fields.answer.value() for fields in self.listed_questions)
+        return any(fields.answer.value() for fields in self.listed_columns)
 
     def read_text(self, name: str) -> str:
         """Return what was sent for a field, whether or not the form is valid."""
@@ -299,19 +302,19 @@ class AnswersForm(forms.Form):
         return collapse_whitespace(value or "")
 
     def clean(self) -> dict[str, Any]:
-        """Ask which is meant if a question has both an answer and 不愿回答 or the like."""
-        for question in self.sheet.questions:
-            if self.read_text(question.key) and self.read_text(f"{question.key}-other"):
-                self.add_error(question.key, _("填写回答和下方选项只能二选一。"))
+        """Ask which is meant if a column has both an answer and 不愿回答 or the like."""
+        for column in self.sheet.columns:
+            if self.read_text(column.key) and self.read_text(f"{column.key}-other"):
+                self.add_error(column.key, _("填写回答和下方选项只能二选一。"))
         return self.cleaned_data
 
     def read_answers(self, *, all_unchanged: bool = False) -> dict[str, AnswerInput]:
-        """Return the answers by question key; a change to one listed fact confirms the others."""
+        """Return the answers by column key; a change to one listed fact confirms the others."""
         typed_answers = {
-            question.key: self.read_text(f"{question.key}-other") or self.read_text(question.key)
-            for question in self.sheet.questions
+            column.key: self.read_text(f"{column.key}-other") or self.read_text(column.key)
+            for column in self.sheet.columns
         }
-        fact_keys = [question.key for question in self.sheet.questions if question.fact]
+        fact_keys = [column.key for column in self.sheet.columns if column.fact]
         listed_keys = [key for key in fact_keys if key in self.read_text("listed").split()]
 
         has_change = any(typed_answers[key] for key in listed_keys)
@@ -328,7 +331,7 @@ class AnswersForm(forms.Form):
             for key, value in typed_answers.items()
             if value
         }
-        return mark_emergency(self.sheet.questions, answers)
+        return mark_emergency(self.sheet.columns, answers)
 
     def _read_default_answer(self, *, is_implied_unchanged: bool) -> str:
         """Return the answer for the listed facts to which nothing was typed: declined, unchanged or none."""

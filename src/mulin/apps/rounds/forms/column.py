@@ -15,22 +15,23 @@ from django.utils.translation import gettext_lazy, pgettext, pgettext_lazy
 from mulin.apps.rounds.actions.columns import ColumnChange
 from mulin.apps.rounds.forms.answers import TypedAnswerField
 from mulin.apps.rounds.rules.column_changes import VERSION_LENGTH, compute_column_version
-from mulin.apps.rounds.rules.column_types import TYPE_LABELS, YES_NO, YES_NO_OPTIONS
-from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, RoundQuestion, translate_wording
+from mulin.apps.rounds.rules.column_types import NUMBER_TYPES, TYPE_LABELS, YES_NO, YES_NO_OPTIONS
+from mulin.apps.rounds.rules.columns import DECLINED_OR_UNSURE, Column, translate_wording
+from mulin.apps.rounds.rules.formulas import LONGEST_FORMULA, PREVIOUS_NAME, format_formula, parse_formula
 from mulin.core.people.facts import Fact
 from mulin.core.people.rules.forbidden_topics import find_forbidden_topic
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.questions import LONGEST_LABEL, MANY, MOST_OPTIONS, ONE, TEXT
+from mulin.core.refusals import Refusal, catch_refusal
 
 FACT = "fact"  # offered among the types
 EMPTY = "empty"  # where the rows of a deleted option go if they take no other
 BLANK_LINES = 3
+FORMULA_SIGNS = ("+", "-", "*", "/", "(", ")")
 MOST_LINES = 2 * MOST_OPTIONS  # a deleted option keeps its line until the form is saved
 TICKS = {
     "urgent": (gettext_lazy("紧急"), gettext_lazy("立即提醒经办人")),
     "reported": (gettext_lazy("生成诉求"), gettext_lazy("转入诉求受理")),
-    "unfinished": (gettext_lazy("算未完成"), gettext_lazy("需要继续跟进")),
-    "receipts": (gettext_lazy("算领取"), gettext_lazy("标出重复领取")),
 }
 _YES_NO_LINES = dict(zip(("yes", "no"), YES_NO_OPTIONS, strict=True))
 
@@ -50,9 +51,18 @@ class OptionLine:
 class ColumnForm(forms.Form):
     """A new or stored column. A line's number is its option's place in the stored column, wherever it is moved."""
 
-    required = forms.BooleanField(label=pgettext_lazy("one column", "必填"), required=False)
     many = forms.BooleanField(label=gettext_lazy("可多选"), required=False)
     hidden = forms.BooleanField(label=gettext_lazy("隐藏此列"), required=False)
+    secret = forms.BooleanField(label=pgettext_lazy("one column", "保密"), required=False)
+    has_formula = forms.BooleanField(label=gettext_lazy("用公式算"), required=False)
+    # A stored formula grows when its columns get longer names, and must still pass unchanged.
+    formula = forms.CharField(
+        label=gettext_lazy("公式"),
+        required=False,
+        max_length=LONGEST_FORMULA * LONGEST_LABEL,
+        widget=forms.TextInput({"autocomplete": "off", "spellcheck": "false"}),
+    )
+    has_total = forms.BooleanField(label=gettext_lazy("表尾显示合计"), required=False)
     reports_filled_rows = forms.BooleanField(
         label=gettext_lazy("勾选了“生成诉求”的选项，已填的行也各生成一条"), required=False
     )
@@ -63,14 +73,15 @@ class ColumnForm(forms.Form):
         self,
         data: Mapping[str, Any] | None,
         *,
-        column: RoundQuestion | None,
-        columns: Sequence[RoundQuestion],
+        column: Column | None,
+        columns: Sequence[Column],
         facts: Sequence[Fact],
         value_counts: Mapping[str, int],
         draft: Mapping[str, Any] | None = None,
     ) -> None:
         super().__init__(data)
-        self.column = column or RoundQuestion(f"q{uuid4().hex[:8]}", TEXT, "", optional=True)
+        self.column = column or Column(f"q{uuid4().hex[:8]}", TEXT, "")
+        self.columns = columns
         self.value_counts = value_counts
         self.option_counts = Counter[str]()
         for value, row_count in value_counts.items():
@@ -94,9 +105,12 @@ class ColumnForm(forms.Form):
             "label": column.label,
             "kind": FACT if column.fact else kind,
             "fact": column.fact,
-            "required": not column.optional,
             "many": column.kind == MANY,
             "hidden": column.hidden,
+            "secret": column.secret,
+            "has_formula": bool(column.formula),
+            "formula": format_formula(column, self.columns),
+            "has_total": column.has_total or column.kind not in NUMBER_TYPES,
             "position": position,
             "version": compute_column_version(column),
             "order": " ".join(map(str, range(line_count))),
@@ -106,7 +120,7 @@ class ColumnForm(forms.Form):
             initial |= {f"{tick}_{line}": option in getattr(column, tick) for tick in TICKS}
         return initial
 
-    def _add_column_fields(self, other_columns: Sequence[RoundQuestion]) -> None:
+    def _add_column_fields(self, other_columns: Sequence[Column]) -> None:
         kinds = [(kind, str(label)) for kind, label in TYPE_LABELS.items() if kind != MANY]
         if self.fact_labels:
             kinds.append((FACT, _("档案信息")))
@@ -171,8 +185,33 @@ class ColumnForm(forms.Form):
             for line, option in _YES_NO_LINES.items()
         ]
 
+    @property
+    def formula_words(self) -> list[str]:
+        """The names and signs that a button puts into the formula."""
+        others = [other for other in self.columns if other.key != self.column.key]
+        titles = [other.title for other in others if other.kind in NUMBER_TYPES and not other.fact]
+        names = [f"[{title}]" if title.isdecimal() else title for title in titles]
+        return [*names, translate_wording(PREVIOUS_NAME), *FORMULA_SIGNS]
+
+    def _read_formula(self, column: Column) -> str:
+        """Return the formula of a column of numbers as it is stored, or raise `Refusal`."""
+        typed = self._read_text("formula")
+        if not self["has_formula"].value() or column.kind not in NUMBER_TYPES:
+            return ""
+        if typed and typed == format_formula(self.column, self.columns):
+            return self.column.formula
+        return parse_formula(typed, column, self.columns)
+
+    def explain_refused_formula(self) -> str:
+        """Return what is wrong with the formula, or ""."""
+        try:
+            self._read_formula(self.build_column())
+        except Refusal as refusal:
+            return str(refusal)
+        return ""
+
     def build_draft(self, step: str) -> dict[str, Any]:
-        """Return what was typed after a button's step: "more", "up <line>", "drop <line>", or any other for none."""
+        """Return what was typed after a button's step: "more", "up <line>", "drop <line>", "put <word>" or none."""
         draft = {name: self[name].value() for name in self.fields}
         lines = list(self.lines)
         verb, _space, line = step.partition(" ")
@@ -180,6 +219,8 @@ class ColumnForm(forms.Form):
         if verb == "more":
             unused_lines = [str(number) for number in range(MOST_LINES) if str(number) not in lines]
             lines += unused_lines[:BLANK_LINES]
+        elif verb == "put":
+            draft |= {"formula": (draft["formula"] or "=") + line, "has_formula": True}
         elif verb == "up" and line in lines[1:]:
             position = lines.index(line)
             lines.insert(position - 1, lines.pop(position))
@@ -189,45 +230,51 @@ class ColumnForm(forms.Form):
         return draft | {"order": " ".join(lines)}
 
     def clean(self) -> dict[str, Any]:
-        """Ask for the fact, and for where the rows of a deleted option go."""
+        """Check the formula, and ask for the fact and for where the rows of a deleted option go."""
         kind = self.cleaned_data.get("kind")
         if kind == FACT and not self._read_text("fact"):
             self.add_error("fact", _("请从列表中选择。"))
+        if reason := self.explain_refused_formula():
+            self.add_error("formula", reason)
         if kind == ONE:
             for line in self.option_lines:
                 if line.move is not None and not line.move.value():
                     self.add_error(line.move.name, _("请选择这些行改为哪个选项。"))
         return self.cleaned_data
 
-    def build_question(self) -> RoundQuestion:
+    def build_column(self) -> Column:
         """Return the column as the form shows it, whether or not that is valid."""
         kind = self._read_text("kind")
-        question = RoundQuestion(
+        column = Column(
             self.column.key,
             kind=MANY if kind == ONE and self["many"].value() else kind,
             label=self._read_text("label"),
-            optional=not self["required"].value(),
             hidden=bool(self["hidden"].value()),
+            secret=kind == TEXT and bool(self["secret"].value()),
         )
         if kind == FACT:
-            return self._build_fact_question(question)
+            return self._build_fact_column(column)
+        if kind in NUMBER_TYPES:
+            with catch_refusal():
+                column = replace(column, formula=self._read_formula(column))
+            return replace(column, has_total=bool(self["has_total"].value()))
 
         options = {ONE: self._read_options(), YES_NO: _YES_NO_LINES}.get(kind, {})
         ticks: dict[str, Any] = {
             tick: tuple(option for line, option in options.items() if self[f"{tick}_{line}"].value()) for tick in TICKS
         }
-        return replace(question, options=tuple(options.values()), **ticks)
+        return replace(column, options=tuple(options.values()), **ticks)
 
-    def _build_fact_question(self, question: RoundQuestion) -> RoundQuestion:
+    def _build_fact_column(self, column: Column) -> Column:
         fact = self._read_text("fact")
         if fact not in self.fact_labels:
-            return replace(question, kind=TEXT)
+            return replace(column, kind=TEXT)
 
-        label = question.label or self.fact_labels[fact]
+        label = column.label or self.fact_labels[fact]
         if fact == self.column.fact:
-            return replace(self.column, label=label, optional=question.optional, hidden=question.hidden)
+            return replace(self.column, label=label, hidden=column.hidden)
         # The fact's own type decides which answers are valid.
-        return replace(question, kind=TEXT, label=label, fact=fact)
+        return replace(column, kind=TEXT, label=label, fact=fact)
 
     def _read_moves(self) -> dict[str, str]:
         """Return what each renamed or deleted option becomes. One that was only retyped on another line stays."""
@@ -246,15 +293,15 @@ class ColumnForm(forms.Form):
     def read_change(self) -> ColumnChange:
         """Return what a valid form asks for."""
         values = self.cleaned_data
-        question = self.build_question()
-        if values["kind"] == ONE and not question.options and not self.stored_options:
+        column = self.build_column()
+        if values["kind"] == ONE and not column.options and not self.stored_options and not self.column.secret:
             # A filled column that becomes a choice has its options already.
             answers = [value for value in self.value_counts if value not in DECLINED_OR_UNSURE]
             options = tuple(value for value in answers if not find_forbidden_topic(value))
-            question = replace(question, options=options, has_imported_options=bool(options))
+            column = replace(column, options=options, has_imported_options=bool(options))
 
         return ColumnChange(
-            question,
+            column,
             moves=self._read_moves() if values["kind"] == ONE else {},
             position=values["position"],
             version=values["version"],

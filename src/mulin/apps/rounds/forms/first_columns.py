@@ -12,9 +12,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.forms.column import TICKS
 from mulin.apps.rounds.rules.column_changes import keeps_imported_options
-from mulin.apps.rounds.rules.column_types import TYPE_LABELS, YES_NO, YES_NO_OPTIONS
+from mulin.apps.rounds.rules.column_types import NUMBER_TYPES, TYPE_LABELS, YES_NO, YES_NO_OPTIONS
+from mulin.apps.rounds.rules.columns import MOST_COLUMNS, Column, tick_secret_by_heading, translate_wording
 from mulin.apps.rounds.rules.option_lists import split_options
-from mulin.apps.rounds.rules.questions import MOST_COLUMNS, RoundQuestion, translate_wording
 from mulin.core.people.changes.fact_editing import is_editable_fact
 from mulin.core.people.facts import Fact, find_fact_by_heading
 from mulin.core.places.normalization import collapse_whitespace
@@ -24,14 +24,14 @@ from mulin.core.workbench.action_pages import Text
 
 OPTION_SEPARATOR = " / "
 FROM_ROLL = "fact"  # in place of a type: the column is the fact of the roll that has its name
-_TICK_TONES = {"urgent": "urgent", "reported": "lake", "unfinished": "gold", "receipts": "brand"}
+_TICK_TONES = {"urgent": "urgent", "reported": "lake"}
 
 
 @dataclass(frozen=True)
-class OfferedQuestion:
-    """A question on the form; one with a `refusal` is only listed, and `remark` says what the roll has of it."""
+class OfferedColumn:
+    """A column on the form; one with a `refusal` is only listed, and `remark` says what the roll has of it."""
 
-    question: RoundQuestion
+    column: Column
     ticked: bool = True
     remark: str = ""
     refusal: str = ""
@@ -54,7 +54,6 @@ class ColumnRow:
 
     title: str
     kind: str
-    is_required: bool
     summary: str
     fields: dict[str, forms.BoundField]
     options: list[tuple[str, list[OptionTick]]]
@@ -64,7 +63,7 @@ class ColumnRow:
 class ColumnFields:
     """Adds the fields about columns to a form, and reads them."""
 
-    def __init__(self, form: forms.Form, offers: Sequence[OfferedQuestion], facts: Sequence[Fact]) -> None:
+    def __init__(self, form: forms.Form, offers: Sequence[OfferedColumn], facts: Sequence[Fact]) -> None:
         self.form = form
         self.offers = offers
         self.facts = [fact for fact in facts if fact.key != "ethnicity"]  # every column can be filtered
@@ -72,7 +71,7 @@ class ColumnFields:
         self.lacks_ticks = form.is_bound and "has_ticks" not in form.data
         self.lacks_columns = form.is_bound and "has_questions" not in form.data
 
-        blanks = [RoundQuestion(f"new{number}", TEXT, "") for number in range(1, MOST_COLUMNS + 1)]
+        blanks = [Column(f"new{number}", TEXT, "") for number in range(1, MOST_COLUMNS + 1)]
         typed_count = max((number for number, blank in enumerate(blanks, 1) if self._is_typed(blank)), default=0)
         self.blanks = blanks[: typed_count + 1]
 
@@ -82,64 +81,63 @@ class ColumnFields:
         for blank in self.blanks:
             self._add_edit_fields(blank, {**TYPE_LABELS, FROM_ROLL: _("档案中的同名项目")})
 
-    def _is_typed(self, blank: RoundQuestion) -> bool:
+    def _is_typed(self, blank: Column) -> bool:
         return any(self.form.data.get(f"{part}_{blank.key}", "").strip() for part in ("label", "options"))
 
-    def _add_offer_fields(self, offer: OfferedQuestion) -> None:
-        question = offer.question
-        self._add_field("ask", question, forms.BooleanField(label=question.title, initial=offer.ticked))
-        if not question.fact:
-            self._add_edit_fields(question, {**TYPE_LABELS})
+    def _add_offer_fields(self, offer: OfferedColumn) -> None:
+        column = offer.column
+        self._add_field("ask", column, forms.BooleanField(label=column.title, initial=offer.ticked))
+        if not column.fact:
+            self._add_edit_fields(column, {**TYPE_LABELS})
 
-    def _add_field(self, part: str, question: RoundQuestion, field: forms.Field) -> None:
+    def _add_field(self, part: str, column: Column, field: forms.Field) -> None:
         field.required = False
-        field.disabled = self.lacks_columns or (self.lacks_ticks and part in {"required", *TICKS})
-        self.form.fields[f"{part}_{question.key}"] = field
+        field.disabled = self.lacks_columns or (self.lacks_ticks and part in TICKS)
+        self.form.fields[f"{part}_{column.key}"] = field
 
-    def _add_edit_fields(self, question: RoundQuestion, types: dict[str, Text]) -> None:
+    def _add_edit_fields(self, column: Column, types: dict[str, Text]) -> None:
         fields = {
-            "label": forms.CharField(label=_("列名"), max_length=LONGEST_LABEL, initial=question.label),
-            "kind": forms.ChoiceField(label=_("类型"), choices=list(types.items()), initial=question.kind),
+            "label": forms.CharField(label=_("列名"), max_length=LONGEST_LABEL, initial=column.label),
+            "kind": forms.ChoiceField(label=_("类型"), choices=list(types.items()), initial=column.kind),
             "options": forms.CharField(
                 label=_("选项"),
                 max_length=MOST_OPTIONS * (LONGEST_LABEL + len(OPTION_SEPARATOR)),
-                initial=OPTION_SEPARATOR.join(question.options),
+                initial=OPTION_SEPARATOR.join(column.options),
                 widget=forms.TextInput({"placeholder": _("已装 / 未装")}),
             ),
-            "required": forms.BooleanField(label=_("必填"), initial=not question.optional),
         }
         for part, field in fields.items():
-            self._add_field(part, question, field)
+            self._add_field(part, column, field)
 
         # An option that is reworded must not lose its alarm unnoticed.
         errors = {"invalid_choice": _("选项“%(value)s”已修改，请核对各选项的勾选后再次提交。")}
-        _kind, options = self._read_kind_and_options(question)
+        _kind, options = self._read_kind_and_options(column)
         for part, (label, _hint) in TICKS.items():
             ticks = forms.MultipleChoiceField(
                 label=label,
                 choices=[(option, option) for option in options],
-                initial=[option for option in getattr(question, part) if option in options],
+                initial=[option for option in getattr(column, part) if option in options],
                 error_messages=errors,
             )
-            self._add_field(part, question, ticks)
+            self._add_field(part, column, ticks)
 
-    def _read(self, part: str, question: RoundQuestion) -> Any:
-        return self.form[f"{part}_{question.key}"].value() or ""
+    def _read(self, part: str, column: Column) -> Any:
+        return self.form[f"{part}_{column.key}"].value() or ""
 
-    def _read_kind_and_options(self, question: RoundQuestion) -> tuple[str, tuple[str, ...]]:
-        """Return a question's type and options, which may have been typed so that they contradict each other.
+    def _read_kind_and_options(self, column: Column) -> tuple[str, tuple[str, ...]]:
+        """Return a column's type and options, which may have been typed so that they contradict each other.
 
         If the options were edited, they decide: typing options for a text makes it a single choice, and clearing them
         makes a choice a text. If they were not, the type decides: changing a choice to a number drops its options.
         """
-        kind = self._read("kind", question) or question.kind
-        typed_options = self._read("options", question).strip()
+        kind = self._read("kind", column) or column.kind
+        typed_options = self._read("options", column).strip()
         is_choice = kind in {ONE, MANY}
 
-        if typed_options != OPTION_SEPARATOR.join(question.options):
+        if typed_options != OPTION_SEPARATOR.join(column.options):
             options = split_options(typed_options)
         else:
-            options = question.options if is_choice else ()
+            options = column.options if is_choice else ()
 
         if options:
             return (kind if is_choice else ONE), options
@@ -147,65 +145,63 @@ class ColumnFields:
             return kind, YES_NO_OPTIONS
         return (TEXT if is_choice else kind), ()
 
-    def _read_question(self, question: RoundQuestion) -> RoundQuestion:
-        if f"label_{question.key}" not in self.form.fields:
-            return question
+    def _read_column(self, column: Column) -> Column:
+        if f"label_{column.key}" not in self.form.fields:
+            return column
 
-        kind, options = self._read_kind_and_options(question)
-        ticks: dict[str, Any] = {part: tuple(self._read(part, question)) for part in TICKS}
-        label = collapse_whitespace(self._read("label", question))
-        was_on_page = f"label_{question.key}" in self.form.data  # else its box is missing, not unticked
-        is_required = self._read("required", question) if was_on_page else not question.optional
-        edited_question = replace(question, label=label, kind=kind, options=options, optional=not is_required, **ticks)
-        return replace(edited_question, has_imported_options=keeps_imported_options(question, options, moves={}))
+        kind, options = self._read_kind_and_options(column)
+        ticks: dict[str, Any] = {part: tuple(self._read(part, column)) for part in TICKS}
+        label = collapse_whitespace(self._read("label", column))
+        edited_column = replace(column, label=label, kind=kind, options=options, **ticks)
+        if kind != column.kind:
+            edited_column = replace(edited_column, has_total=kind in NUMBER_TYPES)
+        return replace(edited_column, has_imported_options=keeps_imported_options(column, options, moves={}))
 
-    def _read_added_question(self, blank: RoundQuestion) -> RoundQuestion:
-        question = replace(self._read_question(blank), key=f"q{uuid4().hex[:6]}")
-        heading = question.label.rstrip("？?")
+    def _read_added_column(self, blank: Column) -> Column:
+        column = replace(self._read_column(blank), key=f"q{uuid4().hex[:6]}")
+        heading = column.label.rstrip("？?")
         fact = find_fact_by_heading(heading, filter(is_editable_fact, self.facts))
 
         # The earlier form had no such type, and went by the name alone.
-        is_from_roll = question.kind == FROM_ROLL or (self.lacks_ticks and fact and not question.options)
+        is_from_roll = column.kind == FROM_ROLL or (self.lacks_ticks and fact and not column.options)
         if not is_from_roll:
-            return question
+            return tick_secret_by_heading(column)
 
         if fact is None and (shown_fact := find_fact_by_heading(heading, self.facts)):
-            # Nobody can fill in a computed fact, such as the age, so it cannot be required.
-            return replace(question, kind=TEXT, fact=shown_fact.key, optional=True)
+            return replace(column, kind=TEXT, fact=shown_fact.key)
         if fact is None:
-            raise Refusal(_("档案中没有可填写的“%(name)s”，请更改列名或类型。") % {"name": question.label})
-        # The fact's own type decides which answers are valid, so the question is stored as a plain TEXT one.
-        return replace(question, kind=TEXT, fact=fact.key)
+            raise Refusal(_("档案中没有可填写的“%(name)s”，请更改列名或类型。") % {"name": column.label})
+        # The fact's own type decides which answers are valid, so the column is stored as a plain TEXT one.
+        return replace(column, kind=TEXT, fact=fact.key)
 
-    def read_questions(self) -> list[RoundQuestion]:
+    def read_columns(self) -> list[Column]:
         """Return the ticked and the added columns of a valid form."""
-        questions = [offer.question for offer in self.offers if not offer.refusal and self._read("ask", offer.question)]
+        columns = [offer.column for offer in self.offers if not offer.refusal and self._read("ask", offer.column)]
         typed_blanks = filter(self._is_typed, self.blanks)
-        return [*map(self._read_question, questions), *map(self._read_added_question, typed_blanks)]
+        return [*map(self._read_column, columns), *map(self._read_added_column, typed_blanks)]
 
-    def _build_row(self, offer: OfferedQuestion, *, is_open: bool = False) -> ColumnRow:
-        question = self._read_question(offer.question)
-        names = {part: f"{part}_{question.key}" for part in ("ask", "label", "kind", "options", "required", *TICKS)}
+    def _build_row(self, offer: OfferedColumn, *, is_open: bool = False) -> ColumnRow:
+        column = self._read_column(offer.column)
+        names = {part: f"{part}_{column.key}" for part in ("ask", "label", "kind", "options", *TICKS)}
         fields = {part: self.form[name] for part, name in names.items() if name in self.form.fields}
 
-        type_label = _("档案项目") if question.fact else TYPE_LABELS.get(question.kind, _("档案项目"))
-        remarks = (offer.remark, str(type_label), "" if question.optional else _("必填"))
+        type_label = _("档案项目") if column.fact else TYPE_LABELS.get(column.kind, _("档案项目"))
+        remarks = (offer.remark, str(type_label))
         summary = offer.refusal or " · ".join(filter(None, remarks))
 
         options = []
-        for option in question.options[:MOST_OPTIONS]:
+        for option in column.options[:MOST_OPTIONS]:
             ticks = [
-                OptionTick(names[part], option, label, _TICK_TONES[part], is_ticked=option in getattr(question, part))
+                OptionTick(names[part], option, label, _TICK_TONES[part], is_ticked=option in getattr(column, part))
                 for part, (label, _hint) in TICKS.items()
             ]
             options.append((translate_wording(option), ticks))
 
         has_errors = any(name in self.form.errors for name in names.values())
-        has_new_options = question.options != offer.question.options
+        has_new_options = column.options != offer.column.options
         return ColumnRow(
-            question.title,
-            question.kind,
-            not question.optional,
+            column.title,
+            column.kind,
             summary,
             fields,
             options,
@@ -218,6 +214,6 @@ class ColumnFields:
         is_adding = not self.offers or self._is_typed(self.blanks[0])
         next_blank = next((blank for blank in self.blanks if not self._is_typed(blank)), None)
         blank_rows = [
-            self._build_row(OfferedQuestion(blank), is_open=is_adding and blank is next_blank) for blank in self.blanks
+            self._build_row(OfferedColumn(blank), is_open=is_adding and blank is next_blank) for blank in self.blanks
         ]
         return [*map(self._build_row, self.offers), *blank_rows]

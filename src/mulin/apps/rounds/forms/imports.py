@@ -9,7 +9,7 @@ from django import forms
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.rounds.models import Stop
+from mulin.apps.rounds.models import Row
 from mulin.apps.rounds.queries.import_plan import ImportPlan
 from mulin.apps.rounds.queries.import_sources import ALL_SHEETS, HEADING_LINES, NO_HEADINGS, ImportSource
 from mulin.apps.rounds.queries.listed_rows import ListedRow
@@ -56,11 +56,11 @@ class UndoForm(forms.Form):
         return forms.DateTimeField().clean(self.cleaned_data["updated_at"])
 
 
-def _build_who_field(label: str, row: ListedRow) -> forms.ChoiceField:
-    choices = [*(candidate.choice for candidate in row.candidates), ("none", _("暂不确定，按原文保留"))]
-    initial = row.match.choice[0] if row.match else "none"
+def _build_who_field(label: str, listed_row: ListedRow) -> forms.ChoiceField:
+    choices = [*(candidate.choice for candidate in listed_row.candidates), ("none", _("暂不确定，按原文保留"))]
+    initial = listed_row.match.choice[0] if listed_row.match else "none"
     return forms.ChoiceField(
-        label=label, help_text=row.question, choices=choices, initial=initial, widget=forms.RadioSelect
+        label=label, help_text=listed_row.question, choices=choices, initial=initial, widget=forms.RadioSelect
     )
 
 
@@ -99,11 +99,15 @@ class PreviewFields(forms.Form):
             choices = [(community.path, community.title) for community in communities]
             self.fields["community"] = forms.ChoiceField(label=_("社区"), choices=choices)
 
-        asked_rows = [(position, row) for position, row in plan.doubtful_rows.items() if not row.is_number_unchecked]
+        asked_rows = [
+            (position, listed_row)
+            for position, listed_row in plan.doubtful_rows.items()
+            if not listed_row.is_number_unchecked
+        ]
         self.unasked_count = len(asked_rows[MOST_QUESTIONS:])
-        for position, row in asked_rows[:MOST_QUESTIONS]:
-            label = _("第 %(line)s 行“%(text)s”") % {"line": plan.line_numbers[position], "text": row.label}
-            self.fields[f"who-{position}"] = _build_who_field(label, row)
+        for position, listed_row in asked_rows[:MOST_QUESTIONS]:
+            label = _("第 %(line)s 行“%(text)s”") % {"line": plan.line_numbers[position], "text": listed_row.label}
+            self.fields[f"who-{position}"] = _build_who_field(label, listed_row)
 
     @property
     def questions(self) -> list[forms.BoundField]:
@@ -114,15 +118,18 @@ class PreviewFields(forms.Form):
 class MatchForm(forms.Form):
     """A question for each unmatched row for which the roll has candidates."""
 
-    def __init__(self, *args: Any, rows: Mapping[Stop, ListedRow]) -> None:
+    def __init__(self, *args: Any, rows: Mapping[Row, ListedRow]) -> None:
         super().__init__(*args)
         self._rows = dict(list(rows.items())[:MOST_QUESTIONS])
         if self.is_bound:  # a row may have gained a candidate since the form was shown
-            self._rows = {stop: row for stop, row in rows.items() if f"who-{stop.uuid}" in self.data}
-        for stop, row in self._rows.items():
-            self.fields[f"who-{stop.uuid}"] = _build_who_field(row.label, row)
+            self._rows = {row: listed_row for row, listed_row in rows.items() if f"who-{row.uuid}" in self.data}
+        for row, listed_row in self._rows.items():
+            self.fields[f"who-{row.uuid}"] = _build_who_field(listed_row.label, listed_row)
 
-    def read_targets(self) -> dict[Stop, Target]:
+    def read_targets(self) -> dict[Row, Target]:
         """Return the targets that were chosen in a valid form."""
-        matches = {stop: row.find_candidate(self.cleaned_data[f"who-{stop.uuid}"]) for stop, row in self._rows.items()}
-        return {stop: match.target for stop, match in matches.items() if match}
+        matches = {
+            row: listed_row.find_candidate(self.cleaned_data[f"who-{row.uuid}"])
+            for row, listed_row in self._rows.items()
+        }
+        return {row: match.target for row, match in matches.items() if match}

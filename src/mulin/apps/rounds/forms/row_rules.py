@@ -11,7 +11,7 @@ from django import forms
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.rounds.models import Round
+from mulin.apps.rounds.models import Table
 from mulin.apps.rounds.queries.rule_choices import list_area_choices, list_condition_choices
 from mulin.apps.rounds.queries.targets import RESIDENT_TARGETS, RowRule, count_targets, count_undecided_people
 from mulin.apps.rounds.rules.conditions import dump_conditions, parse_condition, split_condition
@@ -95,7 +95,7 @@ class RowFields:
                 label=_("房屋使用"),
                 required=False,
                 choices=[("", _("全部房屋")), *DoorUse.choices],
-                initial=rule.selection if rule.target == Round.Target.DOORS else "",
+                initial=rule.selection if rule.target == Table.Target.DOORS else "",
             ),
             "areas": forms.MultipleChoiceField(
                 label=_("社区") if len(choices.community_paths) > 1 else _("楼栋"),
@@ -160,21 +160,21 @@ class RowFields:
         if target in RESIDENT_TARGETS:
             return RowRule(target, dump_conditions(self._read_conditions()), areas, self._read("joined_by") == "any")
 
-        uses = {Round.Target.DOORS: self._read("use"), Round.Target.SHOPS: DoorUse.SHOP.value}
+        uses = {Table.Target.DOORS: self._read("use"), Table.Target.SHOPS: DoorUse.SHOP.value}
         return RowRule(target, uses.get(target, ""), areas)
 
     def describe_count(self) -> str:
         """Say how many rows the rule gives today, or why it is not understood."""
         try:
             rule = self.read_rule()
-            if rule.target == Round.Target.FREE:
+            if rule.target == Table.Target.FREE:
                 return ""
             count = count_targets(rule, self.choices.viewer, self.choices.now)
             undecided_count = count_undecided_people(rule, self.choices.viewer, self.choices.now)
         except Refusal as refusal:
             return str(refusal)
 
-        sentences = [_("目前有 %(n)s %(unit)s符合。") % {"n": count, "unit": Round.Target(rule.target).label}]
+        sentences = [_("目前有 %(n)s %(unit)s符合。") % {"n": count, "unit": Table.Target(rule.target).label}]
         if undecided_count:
             sentences.append(_("另有 %(n)s 人资料不全，无法判断。") % {"n": undecided_count})
         return " ".join(sentences)

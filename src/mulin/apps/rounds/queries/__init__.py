@@ -1,1 +1,1 @@
-"""The queries of rounds."""
+"""The queries of tables."""

@@ -11,21 +11,19 @@ from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.db.models import BigIntegerField, BooleanField, Case, F, Q, QuerySet, When
-from django.db.models.functions import Coalesce
 from django.http import QueryDict
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.apps.rounds.models import Attempt, Channel, Round, Stop
-from mulin.apps.rounds.queries.stops import (
+from mulin.apps.rounds.models import Channel, Row, Table
+from mulin.apps.rounds.queries.rows import (
+    HANDED_OUT,
     RELATED,
     RUNNING,
     UNREACHED,
-    WAY,
-    select_counted_stops,
+    select_counted_rows,
 )
-from mulin.apps.rounds.rules.chosen_rows import ChosenRows, parse_chosen_rows
-from mulin.apps.rounds.tasks import list_own_stop_ids
+from mulin.apps.rounds.tasks import list_own_row_ids
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_typed_date, parse_uuid
 from mulin.core.places.grids import GridMap
@@ -39,8 +37,9 @@ DONE = "done"
 MINE = "mine"
 EVERYBODYS = "all"
 DIALLED_FROM = "dialled_from"  # the parameter with the query of the table in which 拨打 was pressed
-_PARAMETERS = ("grid", "round", "rows", "state", "day", "how")
-# The second part of `Stop.door_key`.
+_PARAMETERS = ("grid", "round", "state", "day", "how")
+_IS_MISSED = Q(turn_outcome=Row.Outcome.MISSED)
+# The second part of `Row.door_key`.
 _DOORLESS_ID = Case(
     When(person__place__kind=Kind.DOOR, then=None),
     When(typed_name="", typed_door="", then="person"),
@@ -49,12 +48,12 @@ _DOORLESS_ID = Case(
 )
 
 
-class DoorStop(NamedTuple):
-    """What the list of doors needs of a stop."""
+class DoorRow(NamedTuple):
+    """What the list of doors needs of a row."""
 
     pk: int
     uuid: UUID
-    round_id: int
+    table_id: int
     is_missed: bool
     is_open: bool
     due_on: date | None
@@ -62,29 +61,29 @@ class DoorStop(NamedTuple):
 
 @dataclass
 class Door:
-    """A door, shop or building with its stops; `person_id` sets apart a target without one (`Stop.door_key`)."""
+    """A door, shop or building with its rows; `person_id` sets apart a target without one (`Row.door_key`)."""
 
     path: str
     person_id: int | None
-    stops: list[DoorStop] = field(default_factory=list)
+    rows: list[DoorRow] = field(default_factory=list)
 
     @property
-    def open_stops(self) -> list[DoorStop]:
-        """The stops at which something is still to be done."""
-        return [stop for stop in self.stops if stop.is_open]
+    def open_rows(self) -> list[DoorRow]:
+        """The rows at which something is still to be done."""
+        return [row for row in self.rows if row.is_open]
 
     @property
     def state(self) -> str:
         """Whether the door waits for a first knock, was knocked on in vain, or is done."""
-        if not self.open_stops:
+        if not self.open_rows:
             return DONE
-        return MISSED if all(stop.is_missed for stop in self.open_stops) else WAITING
+        return MISSED if all(row.is_missed for row in self.open_rows) else WAITING
 
     @property
-    def first_stop(self) -> DoorStop:
-        """The stop whose uuid stands for the door in URLs."""
-        stops = self.open_stops or self.stops
-        return stops[0]
+    def first_row(self) -> DoorRow:
+        """The row whose uuid stands for the door in URLs."""
+        rows = self.open_rows or self.rows
+        return rows[0]
 
     @property
     def walking_key(self) -> tuple[list[str], int]:
@@ -92,10 +91,10 @@ class Door:
         return build_natural_sort_key(self.path), abs(self.person_id or 0)
 
 
-def _get_walking_key(stop: Stop) -> tuple[list[str], int]:
-    """Return the position of a stop's door on the way."""
-    _door_id, doorless_person_id = stop.door_key
-    return Door(stop.home.path, doorless_person_id).walking_key
+def _get_walking_key(row: Row) -> tuple[list[str], int]:
+    """Return the position of a row's door on the way."""
+    _door_id, doorless_person_id = row.door_key
+    return Door(row.home.path, doorless_person_id).walking_key
 
 
 def read_day(query: QueryDict) -> date | None:
@@ -117,134 +116,115 @@ def _to_flag(condition: Q) -> Case:
     return Case(When(condition, then=True), default=False, output_field=BooleanField())
 
 
-class Walk:
-    """The doors that a query string selects: the viewer's own, a grid's or everybody's, perhaps for one round.
+def _build_waiting_filter(way: str) -> Q:
+    return RUNNING & UNREACHED & Q(hand_out__way=way)
 
-    It has the rows that are to be visited, and never those that are to be rung. With `rows` it has exactly the rows
-    that were chosen in a table, whatever was planned for them.
+
+class Walk:
+    """The doors that a query string selects: the viewer's own, a grid's or everybody's, perhaps for one table.
+
+    It has the rows that were handed out to be visited, and never those that are to be rung.
     """
 
     def __init__(self, viewer: Viewer, query: QueryDict) -> None:
         self.viewer = viewer
         self.query = query
-        self.round_uuid = parse_uuid(query.get("round", ""))
-        self.chosen = parse_chosen_rows(query.get("rows", "")) if query.get("rows") else None
+        self.table_uuid = parse_uuid(query.get("round", ""))
         self.is_dialled = DIALLED_FROM in query
         requested_state = query.get("state", "")
         self.state = requested_state if requested_state in {MISSED, DONE} else WAITING
 
     @cached_property
-    def _visible_stops(self) -> QuerySet[Stop]:
-        """The stops that have a door's page. A pairing round is completed in the care app instead."""
-        has_no_door = Q(round__kind=Round.Kind.PAIRING) | Q(round__target=Round.Target.FREE)
-        return select_counted_stops(self.viewer).exclude(has_no_door).alias(planned_way=WAY)
+    def _visible_rows(self) -> QuerySet[Row]:
+        """The rows that have a door's page. A pairing table is completed in the care app instead."""
+        has_no_door = Q(table__kind=Table.Kind.PAIRING) | Q(table__target=Table.Target.FREE)
+        return select_counted_rows(self.viewer).exclude(has_no_door)
 
     @cached_property
     def _is_on_walk(self) -> Q:
-        if self.chosen:
-            return RUNNING & Q(pk__in=self.chosen.stop_ids)
-        if self.round_uuid:  # a table for which nothing is planned is walked when it is asked for
-            return RUNNING & Q(round__uuid=self.round_uuid) & ~Q(planned_way=Round.Way.CALL)
-        return RUNNING & Q(planned_way=Round.Way.VISIT)
+        is_visited = RUNNING & Q(hand_out__way=Table.Way.VISIT)
+        return is_visited & Q(table__uuid=self.table_uuid) if self.table_uuid else is_visited
 
     @cached_property
-    def _is_open(self) -> Q:
-        if self.chosen is None:
-            return UNREACHED
-        return ~Q(pk__in=_select_attempts_since(self.chosen).exclude(outcome=Attempt.Outcome.MISSED).values("stop"))
+    def _everybodys_open_rows(self) -> QuerySet[Row]:
+        return self._visible_rows.filter(self._is_on_walk, UNREACHED)
 
     @cached_property
-    def _is_missed(self) -> Q:
-        if self.chosen is None:  # the rows of earlier versions have only an `outcome`
-            return Q(turn_outcome=Stop.Outcome.MISSED) | Q(hand_out=None, outcome=Stop.Outcome.MISSED)
-        return Q(pk__in=_select_attempts_since(self.chosen).values("stop"))
-
-    @cached_property
-    def _everybodys_open_stops(self) -> QuerySet[Stop]:
-        return self._visible_stops.filter(self._is_on_walk, self._is_open)
-
-    @cached_property
-    def _own_open_stop_ids(self) -> list[int]:
-        return list_own_stop_ids(self._everybodys_open_stops, self.viewer, timezone.now())
+    def _own_open_row_ids(self) -> list[int]:
+        return list_own_row_ids(self._everybodys_open_rows, self.viewer, timezone.now())
 
     @cached_property
     def scope(self) -> str:
         """`MINE`, `EVERYBODYS` or a grid's value; the default is `MINE` if the viewer has any doors."""
         if chosen_scope := self.query.get("grid"):
             return chosen_scope
-        return MINE if self.chosen is None and self._own_open_stop_ids else EVERYBODYS
+        return MINE if self._own_open_row_ids else EVERYBODYS
 
-    def _filter_by_grid(self, stops: QuerySet[Stop]) -> QuerySet[Stop]:
-        return stops if self.scope == EVERYBODYS else stops.filter(GridMap().build_condition(self.scope, "path"))
+    def _filter_by_grid(self, rows: QuerySet[Row]) -> QuerySet[Row]:
+        return rows if self.scope == EVERYBODYS else rows.filter(GridMap().build_condition(self.scope, "path"))
 
     @cached_property
-    def open_stops(self) -> QuerySet[Stop]:
-        """The stops of this walk that are still to be visited."""
+    def open_rows(self) -> QuerySet[Row]:
+        """The rows of this walk that are still to be visited."""
         if self.scope == MINE:
-            return self._everybodys_open_stops.filter(pk__in=self._own_open_stop_ids)
-        return self._filter_by_grid(self._everybodys_open_stops)
+            return self._everybodys_open_rows.filter(pk__in=self._own_open_row_ids)
+        return self._filter_by_grid(self._everybodys_open_rows)
 
-    def is_call(self, stop: Stop) -> bool:
-        """Return whether a stop's page is for a call, and thus no part of the walk."""
-        return self.is_dialled or (stop.way == Round.Way.CALL and self.chosen is None)
+    def is_call(self, row: Row) -> bool:
+        """Return whether a row's page is for a call, and thus no part of the walk."""
+        return self.is_dialled or row.way == Table.Way.CALL
 
-    def _build_asked_filter(self, way: str) -> Q:
-        """Match the stops to ask about at a door: this walk's, and all others that wait to be contacted in a way."""
-        is_waiting = RUNNING & UNREACHED & Q(planned_way=way)
-        if self.chosen or self.round_uuid:
-            return is_waiting | (self._is_on_walk & self._is_open)
-        return is_waiting
+    def select_asked_rows(self) -> QuerySet[Row]:
+        """Return the rows that a visit to their door serves, whoever handles them."""
+        return self._visible_rows.filter(_build_waiting_filter(Table.Way.VISIT))
 
-    def select_asked_stops(self) -> QuerySet[Stop]:
-        """Return the stops that a visit to their door serves, whoever handles them."""
-        return self._visible_stops.filter(self._build_asked_filter(Round.Way.VISIT))
-
-    def list_stops_at_door(self, stop: Stop) -> list[Stop]:
-        """Return this stop and those of all running tables at its door, annotated with `is_asked`."""
-        is_this_stop = Q(pk=stop.pk)
-        stops = self._visible_stops.filter((build_door_filter(stop) & RUNNING) | is_this_stop)
-        is_asked = self._build_asked_filter(Round.Way.CALL if self.is_call(stop) else Round.Way.VISIT)
+    def list_rows_at_door(self, row: Row) -> list[Row]:
+        """Return this row and those of all running tables at its door, annotated with `is_asked`."""
+        is_this_row = Q(pk=row.pk)
+        rows = self._visible_rows.filter((build_door_filter(row) & RUNNING) | is_this_row)
+        is_asked = _build_waiting_filter(Table.Way.CALL if self.is_call(row) else Table.Way.VISIT)
         if self.is_dialled:  # her unanswered telephone says nothing about the others at her door
-            is_asked &= Q(person=stop.person_id)
-        is_asked |= is_this_stop & RUNNING  # the stop that was opened is asked again even if it is done
-        return sort_stops_at_door(stops.annotate(is_asked=_to_flag(is_asked)).select_related(*RELATED))
+            is_asked &= Q(person=row.person_id)
+
+        # The row that was opened is asked again even if it is done, and a plain one only on the telephone.
+        is_asked |= is_this_row & RUNNING & (Q() if self.is_dialled else HANDED_OUT)
+        return sort_rows_at_door(rows.annotate(is_asked=_to_flag(is_asked)).select_related(*RELATED))
 
     def list_doors(self) -> list[Door]:
-        """Return the doors, open or done, of the rounds that are under way."""
-        stops = self._visible_stops.filter(self._is_on_walk)
-        if not (self.chosen or self.round_uuid):
-            round_ids = self._everybodys_open_stops.values_list("round", flat=True).distinct()
-            stops = stops.filter(round__in=list(round_ids))
+        """Return the doors, open or done, of the tables that are under way."""
+        rows = self._visible_rows.filter(self._is_on_walk)
+        if not self.table_uuid:
+            table_ids = self._everybodys_open_rows.values_list("table", flat=True).distinct()
+            rows = rows.filter(table__in=list(table_ids))
 
         if self.query.get("grid", "") not in {"", MINE}:
-            return self._load_doors(self._filter_by_grid(stops))
+            return self._load_doors(self._filter_by_grid(rows))
 
-        own_stops = stops.filter(pk__in=list_own_stop_ids(stops, self.viewer, timezone.now()))
+        own_rows = rows.filter(pk__in=list_own_row_ids(rows, self.viewer, timezone.now()))
         # The open ones are among these, so `scope` need not look up the handlers again.
-        self._own_open_stop_ids = list(own_stops.filter(self._is_open).values_list("pk", flat=True))
-        return self._load_doors(own_stops if self.scope == MINE else stops)
+        self._own_open_row_ids = list(own_rows.filter(UNREACHED).values_list("pk", flat=True))
+        return self._load_doors(own_rows if self.scope == MINE else rows)
 
     def list_open_doors(self) -> list[Door]:
         """Return the doors that are still to be visited."""
-        return self._load_doors(self.open_stops)
+        return self._load_doors(self.open_rows)
 
-    def _load_doors(self, stops: QuerySet[Stop]) -> list[Door]:
-        flags = [_to_flag(self._is_missed), _to_flag(self._is_open)]
-        due_on = Coalesce("hand_out__due_on", "round__due_on")
-        columns: list[Any] = ["path", _DOORLESS_ID, "pk", "uuid", "round_id", *flags, due_on]
+    def _load_doors(self, rows: QuerySet[Row]) -> list[Door]:
+        flags = [_to_flag(_IS_MISSED), _to_flag(UNREACHED)]
+        columns: list[Any] = ["path", _DOORLESS_ID, "pk", "uuid", "table_id", *flags, "hand_out__due_on"]
 
         doors: dict[tuple[str, int | None], Door] = {}
-        for path, doorless_id, *stop_values in stops.order_by("pk").values_list(*columns):
+        for path, doorless_id, *row_values in rows.order_by("pk").values_list(*columns):
             door = doors.setdefault((path, doorless_id), Door(path, doorless_id))
-            door.stops.append(DoorStop(*stop_values))
+            door.rows.append(DoorRow(*row_values))
         return sorted(doors.values(), key=lambda door: door.walking_key)
 
     def count_waiting_doors(self) -> int:
         """Count the doors that nobody has knocked on yet."""
         columns: list[Any] = ["path", _DOORLESS_ID]
-        return self.open_stops.exclude(self._is_missed).values_list(*columns).distinct().count()
+        return self.open_rows.exclude(_IS_MISSED).values_list(*columns).distinct().count()
 
-    def find_next_door(self, after: Stop) -> Door | None:
+    def find_next_door(self, after: Row) -> Door | None:
         """Return the next door on the way that is in the state being worked through."""
         position = _get_walking_key(after)
         state = MISSED if self.state == MISSED else WAITING  # a finished door leads on to a waiting one
@@ -260,49 +240,45 @@ class Walk:
         """Return the address of this walk's list of doors."""
         return reverse("rounds:doors", query=self.build_query(**changes))
 
-    def build_table_url(self, stop: Stop) -> str:
+    def build_table_url(self, row: Row) -> str:
         """Return the address to which a call leads back: the view that it was made from, or the rows that wait."""
         table_query = QueryDict(self.query.get(DIALLED_FROM, f"state={WAITING}"))
-        return reverse("rounds:round", args=[self.round_uuid or stop.round.uuid], query=table_query)
+        return reverse("rounds:round", args=[self.table_uuid or row.table.uuid], query=table_query)
 
-    def build_door_url(self, stop_uuid: UUID, **changes: object) -> str:
+    def build_door_url(self, row_uuid: UUID, **changes: object) -> str:
         """Return the address of a door on this walk."""
-        return reverse("rounds:door", args=[stop_uuid], query=self.build_query(**changes))
+        return reverse("rounds:door", args=[row_uuid], query=self.build_query(**changes))
 
 
-def _select_attempts_since(chosen: ChosenRows) -> QuerySet[Attempt]:
-    return Attempt.objects.filter(pk__gt=chosen.last_attempt_id, from_table=False)
+def build_door_filter(row: Row) -> Q:
+    """Return a `Q` for the rows at the same door as this one."""
+    if row.is_unmatched:
+        return Q(pk=row.pk)
 
-
-def build_door_filter(stop: Stop) -> Q:
-    """Return a `Q` for the stops at the same door as this one."""
-    if stop.is_unmatched:
-        return Q(pk=stop.pk)
-
-    place_id, doorless_person_id = stop.door_key
+    place_id, doorless_person_id = row.door_key
     if doorless_person_id:
         return Q(person=doorless_person_id)
-    if stop.home.kind == Kind.DOOR:
-        return Q(place=place_id) | Q(person__in=stop.home.people.values("pk"))
+    if row.home.kind == Kind.DOOR:
+        return Q(place=place_id) | Q(person__in=row.home.people.values("pk"))
     return Q(place=place_id)  # a building
 
 
-def sort_stops_at_door(stops: Iterable[Stop]) -> list[Stop]:
-    """Sort one door's stops: the eldest person first, then the door itself, each by the round's deadline."""
+def sort_rows_at_door(rows: Iterable[Row]) -> list[Row]:
+    """Sort one door's rows: the eldest person first, then the door itself, each by its deadline."""
 
-    def get_position(stop: Stop) -> tuple[object, ...]:
-        is_of_place = stop.person is None
+    def get_position(row: Row) -> tuple[object, ...]:
+        is_of_place = row.person is None
         age_order: tuple[int, ...] = ()
-        if stop.person:
-            age_order = (stop.person.birth_year or date.max.year, stop.person.pk)  # an unknown year last
-        return is_of_place, age_order, stop.due_on or date.max, stop.pk
+        if row.person:
+            age_order = (row.person.birth_year or date.max.year, row.person.pk)  # an unknown year last
+        return is_of_place, age_order, row.due_on or date.max, row.pk
 
-    return sorted(stops, key=get_position)
+    return sorted(rows, key=get_position)
 
 
-def group_stops_by_door(stops: Iterable[Stop]) -> list[list[Stop]]:
-    """Group stops by their door, in walking order."""
-    stops_by_door = defaultdict[tuple[int, int | None], list[Stop]](list)
-    for stop in sorted(stops, key=_get_walking_key):
-        stops_by_door[stop.door_key].append(stop)
-    return [sort_stops_at_door(door_stops) for door_stops in stops_by_door.values()]
+def group_rows_by_door(rows: Iterable[Row]) -> list[list[Row]]:
+    """Group rows by their door, in walking order."""
+    rows_by_door = defaultdict[tuple[int, int | None], list[Row]](list)
+    for row in sorted(rows, key=_get_walking_key):
+        rows_by_door[row.door_key].append(row)
+    return [sort_rows_at_door(door_rows) for door_rows in rows_by_door.values()]

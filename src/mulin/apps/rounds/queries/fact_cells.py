@@ -11,7 +11,7 @@ from django.db.models import Case, Exists, F, OuterRef, Q, QuerySet, Subquery, T
 from django.db.models.functions import Coalesce, NullIf
 from django.db.models.lookups import In
 
-from mulin.apps.rounds.models import Answer, Round, Stop
+from mulin.apps.rounds.models import Answer, Row, Table
 from mulin.apps.rounds.queries.cells import (
     Cells,
     ComputedCells,
@@ -23,7 +23,7 @@ from mulin.apps.rounds.queries.cells import (
 )
 from mulin.apps.rounds.queries.roll_values import load_roll_values
 from mulin.apps.rounds.rules.column_types import DATE, compute_number
-from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, NOTHING, RoundQuestion
+from mulin.apps.rounds.rules.columns import DECLINED_OR_UNSURE, NOTHING, Column
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
@@ -45,25 +45,25 @@ COLUMN_TYPES = {
 
 @dataclass(frozen=True)
 class FactReader:
-    """The reader of facts for all `stops` of some `rounds`. It logs nothing: the rows that are then shown do."""
+    """The reader of facts for all `rows` of some `tables`. It logs nothing: the rows that are then shown do."""
 
-    stops: QuerySet[Stop]
-    rounds: dict[int, Round]
+    rows: QuerySet[Row]
+    tables: dict[int, Table]
     viewer: Viewer
     now: datetime
 
-    def build_cells(self, question: RoundQuestion, fact: Fact) -> Cells:
+    def build_cells(self, column: Column, fact: Fact) -> Cells:
         """Return a fact's cells: stored ones for a tag or a stored choice, and else computed ones."""
         stored_text = self._find_stored_text(fact)
         if stored_text is None:
-            typed_question = replace(question, kind=COLUMN_TYPES[fact.type])
-            return ComputedCells(partial(self._load_values, question), partial(compute_number, typed_question))
+            typed_column = replace(column, kind=COLUMN_TYPES[fact.type])
+            return ComputedCells(partial(self._load_values, column), partial(compute_number, typed_column))
 
         if fact.verb and (is_permitted := self.viewer.build_scope_filter(fact.verb, "person__place_path")):
             stored_text = Case(When(is_permitted, then=stored_text), output_field=TextField())
 
-        answer = read_shown_answer(question)
-        has_moved_away = Q(person__isnull=False) & ~Q(person__place_path__startswith=F("round__place_path"))
+        answer = read_shown_answer(column)
+        has_moved_away = Q(person__isnull=False) & ~Q(person__place_path__startswith=F("table__place_path"))
         negative_answer = Case(When(In(answer, [NO, NOTHING]), then=answer))
         roll_text = NullIf(stored_text, Value(""), output_field=TextField())
         value = Case(
@@ -90,16 +90,16 @@ class FactReader:
         )
 
     @cached_property
-    def _loaded_stops(self) -> list[Stop]:
-        require_computable(self.stops)
-        stops = list(self.stops.select_related("person"))
-        for stop in stops:
-            stop.round = self.rounds[stop.round_id]
-        return stops
+    def _loaded_rows(self) -> list[Row]:
+        require_computable(self.rows)
+        rows = list(self.rows.select_related("person"))
+        for row in rows:
+            row.table = self.tables[row.table_id]
+        return rows
 
-    def _load_values(self, question: RoundQuestion) -> dict[int, str]:
-        stops = self._loaded_stops
-        roll = load_roll_values(stops, self.viewer, self.now, log=False, questions=[question])
-        shown_answers = Answer.objects.filter(shown_in__round__in=self.rounds, question=question.key)
+    def _load_values(self, column: Column) -> dict[int, str]:
+        rows = self._loaded_rows
+        roll = load_roll_values(rows, self.viewer, self.now, log=False, columns=[column])
+        shown_answers = Answer.objects.filter(shown_in__table__in=self.tables, column=column.key)
         answers = {answer.shown_in_id: answer for answer in shown_answers.only("shown_in", "value")}
-        return {stop.pk: roll.get_cell_value(stop, question, answers.get(stop.pk)) for stop in stops}
+        return {row.pk: roll.get_cell_value(row, column, answers.get(row.pk)) for row in rows}

@@ -10,6 +10,7 @@ from functools import cached_property
 
 from django.utils.translation import gettext as _
 
+from mulin.apps.rounds.rules.cell_extras import add_extra_columns
 from mulin.apps.rounds.rules.imported_cells import MOST_ROWS, require_row_count
 from mulin.apps.rounds.rules.sheet_layout import flatten_sheet, join_sheets
 from mulin.core import spreadsheet
@@ -24,7 +25,7 @@ from mulin.core.spreadsheet.cells import EMPTY, build_text_cell
 from mulin.core.spreadsheet.data_rows import is_section_title
 from mulin.core.spreadsheet.fields import get_known_headings
 from mulin.core.spreadsheet.headings import build_column_names, list_filled_columns
-from mulin.core.spreadsheet.reading import read_sheet_rows
+from mulin.core.spreadsheet.reading import read_held_text, read_unheaded_sheet
 from mulin.core.spreadsheet.table import NoHeadings
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
@@ -68,6 +69,11 @@ class ImportSource:
     def sheet_names(self) -> tuple[str, ...]:
         """The names of the sheets among which the user can choose."""
         return spreadsheet.list_importable_sheets(self.data)
+
+    @cached_property
+    def held_text(self) -> str:
+        """What the file says that it held at first, if it is a table's own export."""
+        return read_held_text(self.data)
 
     @property
     def proposed_sheet(self) -> str:
@@ -120,7 +126,7 @@ def _read_list_of_names(text: str, within: str) -> Sheet:
 def _read_headed_sheet(source: ImportSource, sheet_name: str, scope: Scope) -> Sheet | None:
     """Read a sheet below the headings that the reader finds, or return None if it begins with data."""
     try:
-        sheet = spreadsheet.read_spreadsheet(source.data, sheet=sheet_name, most_rows=MOST_ROWS)
+        sheet = spreadsheet.read_spreadsheet(source.data, sheet=sheet_name, most_rows=MOST_ROWS, with_extras=True)
     except NoHeadings:
         return None
 
@@ -147,9 +153,9 @@ def _read_sheet(source: ImportSource, sheet_name: str, headings: str, scope: Sco
         if sheet := _read_headed_sheet(source, sheet_name, scope):
             return sheet
 
-    lines = read_sheet_rows(source.data, sheet=sheet_name, most_rows=MOST_ROWS + len(HEADING_LINES) + 1)
-    sheet = _build_sheet(lines, int(headings) if headings in HEADING_LINES else 0)
-    notices = [_("所有行均按原样读取，包括合计行和隐藏的行、列。")]
+    raw_sheet = read_unheaded_sheet(source.data, sheet=sheet_name, most_rows=MOST_ROWS + len(HEADING_LINES) + 1)
+    sheet = _build_sheet(raw_sheet.lines, int(headings) if headings in HEADING_LINES else 0)
+    notices = [_("所有行均按原样读取，包括合计行和隐藏的行、列。"), *raw_sheet.told]
     if not headings:
         notices.insert(0, _("未找到列名，第一行已作为内容读取。"))
     return replace(sheet, told=tuple(notices))
@@ -180,4 +186,4 @@ def read_source(source: ImportSource, scope: Scope, *, sheet_name: str, headings
     column_count = sum(map(bool, sheet.head))
     require(column_count, _("未读取到内容，请核对后重试。"))
     require(column_count <= MOST_FILE_COLUMNS, _("文件超过 %(n)s 列，请先删除不需要的列。") % {"n": MOST_FILE_COLUMNS})
-    return sheet
+    return add_extra_columns(sheet)

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.models import Round
+from mulin.apps.rounds.models import Table
 from mulin.apps.rounds.queries.targets import Target, TargetList
 from mulin.apps.rounds.rules.imported_cells import clean_row_label, require_row_count
 from mulin.core.dates import to_local_date
@@ -26,7 +26,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.gazetteer import load_gazetteer
 from mulin.core.places.models import Kind, Place
 
-PLACE_TARGETS = (Round.Target.DOORS, Round.Target.SHOPS, Round.Target.BUILDINGS)
+PLACE_TARGETS = (Table.Target.DOORS, Table.Target.SHOPS, Table.Target.BUILDINGS)
 MOST_CANDIDATES = 8
 _BETWEEN_ADDRESSES = re.compile("[、，,；;]")
 
@@ -101,7 +101,7 @@ def _list_candidates(people: Sequence[Person], target_kind: str, within: str) ->
         if not person.place_path.startswith(within):
             continue
 
-        if target_kind != Round.Target.HOUSEHOLDS:
+        if target_kind != Table.Target.HOUSEHOLDS:
             target = Target(person.place_path, person_id=person.pk)
         elif person.place.kind == Kind.DOOR:
             target = Target(person.place_path, place_id=person.place_id, household_id=person.household_id)
@@ -126,7 +126,7 @@ def find_written_places(mentions: Sequence[Mention], kind: str, within: str) -> 
 
 
 def _match_places(mentions: Sequence[Mention], target_kind: str, within: str) -> list[ListedRow]:
-    kind = Kind.BUILDING if target_kind == Round.Target.BUILDINGS else Kind.DOOR
+    kind = Kind.BUILDING if target_kind == Table.Target.BUILDINGS else Kind.DOOR
     places_by_address = find_written_places(mentions, kind, within)
 
     rows = []
@@ -147,14 +147,14 @@ def _match_households_by_door(mentions: Sequence[Mention], scope: Scope) -> dict
     rows = {}
     for mention in mentions:
         people = [person for door in doors_by_address[mention.address] for person in residents_by_door[door.pk]]
-        rows[mention] = _build_row(mention, _list_candidates(people, Round.Target.HOUSEHOLDS, scope.within))
+        rows[mention] = _build_row(mention, _list_candidates(people, Table.Target.HOUSEHOLDS, scope.within))
     return rows
 
 
 def _match_residents(answers: Sequence[tuple[Mention, Resolution]], target_kind: str, scope: Scope) -> list[ListedRow]:
     """Turn the resolver's answers into rows. A door alone names no resident, but it may name a household."""
     rows_of_bare_doors = {}
-    if target_kind == Round.Target.HOUSEHOLDS:
+    if target_kind == Table.Target.HOUSEHOLDS:
         bare_doors = [mention for mention, _resolution in answers if mention.address and not mention.name]
         rows_of_bare_doors = _match_households_by_door(bare_doors, scope)
 

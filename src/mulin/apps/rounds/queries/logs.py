@@ -9,18 +9,18 @@ from collections import defaultdict
 
 from django.db.models import Q, QuerySet
 
-from mulin.apps.rounds.models import Answer, Round
+from mulin.apps.rounds.models import Answer, Table
 from mulin.apps.rounds.rules.column_types import DATE
 
 
-def select_day_cells(rounds: QuerySet[Round]) -> QuerySet[Answer]:
+def select_day_cells(tables: QuerySet[Table]) -> QuerySet[Answer]:
     """Return the cells that date the rows of the logs among some tables; their `number` is the day's ordinal."""
-    round_ids_by_key = defaultdict(list)
-    for round_ in rounds.filter(target=Round.Target.FREE):
-        if round_.questions and round_.questions[0].kind == DATE:
-            round_ids_by_key[round_.questions[0].key].append(round_.pk)
+    table_ids_by_key = defaultdict(list)
+    for table in tables.filter(target=Table.Target.FREE):
+        if table.columns and table.columns[0].kind == DATE:
+            table_ids_by_key[table.columns[0].key].append(table.pk)
 
     is_day_cell = Q(pk__in=[])
-    for key, round_ids in round_ids_by_key.items():
-        is_day_cell |= Q(question=key, shown_in__round__in=round_ids)
+    for key, table_ids in table_ids_by_key.items():
+        is_day_cell |= Q(column=key, shown_in__table__in=table_ids)
     return Answer.objects.filter(is_day_cell, shown_in__isnull=False, number__isnull=False)

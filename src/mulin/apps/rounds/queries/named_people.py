@@ -8,7 +8,7 @@ from datetime import date
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.models import Round
+from mulin.apps.rounds.models import Table
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.gate import Viewer
 from mulin.core.people.matching.reader import read_lines
@@ -45,9 +45,9 @@ def _build_named_person(text: str, resolution: Resolution | None, *, is_colleagu
     return NamedPerson(text, remark=f"{remark} {resolution.question} {advice}", is_doubtful=True)
 
 
-def find_named_people(round_: Round, texts: Iterable[str], viewer: Viewer, day: date) -> dict[str, NamedPerson]:
+def find_named_people(table: Table, texts: Iterable[str], viewer: Viewer, day: date) -> dict[str, NamedPerson]:
     """Return whom each text means on a day. One that names several people stays a text."""
-    path = round_.place_path
+    path = table.place_path
     distinct_texts = list(dict.fromkeys(texts))
     lines = zip(distinct_texts, read_lines(distinct_texts, path, on=day), strict=True)
     mentions = {text: line.mentions[0] for text, line in lines if len(line.mentions) == 1}

@@ -1,7 +1,7 @@
-"""A resident's own stops: the questions asked, and what was noted.
+"""A resident's own rows: the columns asked, and what was noted.
 
-A stop is a resident's entry on the list of a round of visits. A reply holds answers that were sent in instead of
-waiting for the visit, either while signed in with a resident's card (`by_card`) or through an open link.
+A row is a resident's entry in a table. A reply holds answers that were sent in instead of waiting for the visit, either
+while signed in with a resident's card (`by_card`) or through an open link.
 """
 
 from __future__ import annotations
@@ -10,51 +10,53 @@ from dataclasses import dataclass
 
 from django.db.models import QuerySet
 
-from mulin.apps.rounds.models import Attempt, Reply, Stop
+from mulin.apps.rounds.models import Attempt, Reply, Row
 from mulin.apps.rounds.policies import OWN
 from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
-from mulin.apps.rounds.queries.stops import SETTLED, STAYING, WAITING, load_progress
+from mulin.apps.rounds.queries.rows import SETTLED, STAYING, WAITING, load_progress
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
 
 @dataclass(frozen=True)
-class OwnStop:
-    """A stop as its resident reads it, with each attempt and its answers in words."""
+class OwnRow:
+    """A row as its resident reads it, with each attempt and its answers in words."""
 
-    stop: Stop
+    row: Row
     attempts: list[tuple[Attempt, str]]
     has_reply: bool
 
     @property
     def can_answer(self) -> bool:
         """Whether the resident's own answers would save a visit."""
-        return self.stop.round.takes_replies and self.stop.outcome not in SETTLED and self.stop.change in STAYING
+        row = self.row
+        is_waiting = row.hand_out_id is not None and row.turn_outcome not in SETTLED and row.change in STAYING
+        return is_waiting and row.table.takes_replies
 
 
-def _select_own_stops(viewer: Viewer) -> QuerySet[Stop]:
-    return gate.filter_visible(Stop.objects.select_related("round"), viewer, OWN).order_by("-round__made_at", "-pk")
+def _select_own_rows(viewer: Viewer) -> QuerySet[Row]:
+    return gate.filter_visible(Row.objects.select_related("table"), viewer, OWN).order_by("-table__made_at", "-pk")
 
 
-def list_own_stops(viewer: Viewer) -> list[OwnStop]:
-    """Return the viewer's stops, the latest first."""
-    stops = list(_select_own_stops(viewer))
-    facts = get_asked_facts(question for stop in stops for question in stop.round.questions)
+def list_own_rows(viewer: Viewer) -> list[OwnRow]:
+    """Return the viewer's rows, the latest first."""
+    rows = list(_select_own_rows(viewer))
+    facts = get_asked_facts(column for row in rows for column in row.table.columns)
     # Anybody can send a reply through the link under any name, so only one sent by card is known to be the viewer's.
-    replied_stop_ids = set(Reply.objects.filter(stop__in=stops, by_card=True).values_list("stop", flat=True))
+    replied_row_ids = set(Reply.objects.filter(row__in=rows, by_card=True).values_list("row", flat=True))
 
-    own_stops = []
-    for progress in load_progress(stops).values():
-        stop = progress.stop
+    own_rows = []
+    for progress in load_progress(rows).values():
+        row = progress.row
         attempts = [
-            (attempt, describe_answers(stop.round, progress.list_answers(attempt), facts))
+            (attempt, describe_answers(row.table, progress.list_answers(attempt), facts))
             for attempt in progress.attempts
         ]
-        own_stops.append(OwnStop(stop, attempts, stop.pk in replied_stop_ids))
-    return own_stops
+        own_rows.append(OwnRow(row, attempts, row.pk in replied_row_ids))
+    return own_rows
 
 
-def find_stop_to_answer(viewer: Viewer) -> Stop | None:
-    """Return a stop at which the viewer's answers would save a visit or call, and for which no reply is waiting."""
-    waiting_stops = _select_own_stops(viewer).filter(WAITING, replies=None).exclude(outcome__in=SETTLED)
-    return next((stop for stop in waiting_stops if stop.round.takes_replies), None)
+def find_row_to_answer(viewer: Viewer) -> Row | None:
+    """Return a row at which the viewer's answers would save a visit or call, and for which no reply is waiting."""
+    waiting_rows = _select_own_rows(viewer).filter(WAITING, replies=None)
+    return next((row for row in waiting_rows if row.table.takes_replies), None)

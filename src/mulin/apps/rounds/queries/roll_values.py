@@ -1,4 +1,4 @@
-"""What the roll (the residents' records) says to the questions of a round that ask for its facts."""
+"""What the roll (the residents' records) says to the columns of a table that ask for its facts."""
 
 from __future__ import annotations
 
@@ -10,11 +10,11 @@ from datetime import datetime
 from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.models import Answer, Round, Stop
-from mulin.apps.rounds.queries.stops import PURPOSE
+from mulin.apps.rounds.models import Answer, Row, Table
+from mulin.apps.rounds.queries.rows import PURPOSE
 from mulin.apps.rounds.rules.column_types import PHOTO, YES_NO
+from mulin.apps.rounds.rules.columns import DECLINED_OR_UNSURE, NOTHING, Column, translate_wording
 from mulin.apps.rounds.rules.option_lists import SEPARATOR
-from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, NOTHING, RoundQuestion, translate_wording
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.fact_editing import format_fact_text, list_fact_choices, mask_fact_text
@@ -31,9 +31,9 @@ SALT_LENGTH = 8
 _MAC_LENGTH = 12
 
 
-def get_asked_facts(questions: Iterable[RoundQuestion]) -> dict[str, Fact]:
-    """Return the facts that questions ask for, by key; a column that was retired since is left out."""
-    return get_facts({question.fact for question in questions if question.fact})
+def get_asked_facts(columns: Iterable[Column]) -> dict[str, Fact]:
+    """Return the facts that columns ask for, by key; a fact that was retired since is left out."""
+    return get_facts({column.fact for column in columns if column.fact})
 
 
 def compute_value_digest(fact_key: str, text: str, salt: str = "") -> str:
@@ -54,7 +54,7 @@ def is_shown_value(digest: str, fact_key: str, text: str) -> bool:
     return digest == compute_value_digest(fact_key, text, salt=digest[:SALT_LENGTH])
 
 
-def describe_value(question: RoundQuestion, fact: Fact | None, value: str) -> str:
+def describe_value(column: Column, fact: Fact | None, value: str) -> str:
     """Return an answer's value, or a masked text of the roll, in the reader's language.
 
     `translate_wording` translates the wordings that come with the product, and returns any other text, such as a masked
@@ -63,58 +63,58 @@ def describe_value(question: RoundQuestion, fact: Fact | None, value: str) -> st
     choices = dict(list_fact_choices(fact)) if fact else {}
     if value in choices:
         return str(choices[value])
-    if question.kind == MANY:
+    if column.kind == MANY:
         return SEPARATOR.join(map(translate_wording, value.split(SEPARATOR)))
     is_declined_or_unsure = value in DECLINED_OR_UNSURE
-    may_be_built_in_wording = question.kind in {ONE, YES_NO, PHOTO} or question.fact or is_declined_or_unsure
+    may_be_built_in_wording = column.kind in {ONE, YES_NO, PHOTO} or column.fact or is_declined_or_unsure
     return translate_wording(value) if may_be_built_in_wording else value
 
 
-def describe_answers(round_: Round, answers: Iterable[Answer], facts: Mapping[str, Fact]) -> str:
-    """Return some answers of a round as one line, each after its question."""
-    questions = {question.key: question for question in round_.questions}
+def describe_answers(table: Table, answers: Iterable[Answer], facts: Mapping[str, Fact]) -> str:
+    """Return some answers of a table as one line, each after its column."""
+    columns = {column.key: column for column in table.columns}
     parts = []
     for answer in answers:
-        question = questions[answer.question]
-        value = describe_value(question, facts.get(question.fact), answer.value)
+        column = columns[answer.column]
+        value = describe_value(column, facts.get(column.fact), answer.value)
         details = " ".join(filter(None, (answer.note, answer.report_number)))
         if details:
             value = _("%(name)s（%(title)s）") % {"name": value, "title": details}
-        parts.append(_("%(act)s：%(subject)s") % {"act": question.title.rstrip("？?"), "subject": value})
+        parts.append(_("%(act)s：%(subject)s") % {"act": column.title.rstrip("？?"), "subject": value})
 
     return _("；").join(parts)
 
 
 @dataclass(frozen=True)
 class RollValues:
-    """The asked facts by key, and their texts by stop and key."""
+    """The asked facts by key, and their texts by row and key."""
 
     facts: dict[str, Fact]
     texts: dict[int, dict[str, str]]
 
-    def get_text(self, stop: Stop, question: RoundQuestion) -> str:
-        """Return the roll's whole text for a question at a stop; "" if it has none."""
-        return self.texts.get(stop.pk, {}).get(question.fact, "")
+    def get_text(self, row: Row, column: Column) -> str:
+        """Return the roll's whole text for a column in a row; "" if it has none."""
+        return self.texts.get(row.pk, {}).get(column.fact, "")
 
-    def get_masked_text(self, stop: Stop, question: RoundQuestion) -> str:
-        """Return the roll's text for a question at a stop as a page may show it."""
-        fact = self.facts.get(question.fact)
-        return mask_fact_text(fact, self.get_text(stop, question)) if fact else ""
+    def get_masked_text(self, row: Row, column: Column) -> str:
+        """Return the roll's text for a column in a row as a page may show it."""
+        fact = self.facts.get(column.fact)
+        return mask_fact_text(fact, self.get_text(row, column)) if fact else ""
 
-    def get_cell_value(self, stop: Stop, question: RoundQuestion, answer: Answer | None) -> str:
-        """Return what the round's table shows for a question at a stop.
+    def get_cell_value(self, row: Row, column: Column, answer: Answer | None) -> str:
+        """Return what the table shows for a column in a row.
 
-        An answer to a question about a fact is written to the roll, so the table shows the roll's current value
+        An answer to a column about a fact is written to the roll, so the table shows the roll's current value
         rather than the answer. It shows the answer only where the roll cannot hold it, or is now another community's.
         """
         value = answer.value if answer else ""
-        if question.fact not in self.facts or stop.has_moved_away or stop.is_unmatched:
+        if column.fact not in self.facts or row.has_moved_away or row.is_unmatched:
             return value
 
         is_declined_or_unsure = value in DECLINED_OR_UNSURE
         if is_declined_or_unsure:
             return value
-        if roll_text := self.get_masked_text(stop, question):
+        if roll_text := self.get_masked_text(row, column):
             return roll_text
 
         # A negative answer is stored as an empty value in the roll, so it is shown from the answer. Any other answer
@@ -123,20 +123,20 @@ class RollValues:
         said_there_is_none = value == NOTHING  # to a text fact, such as a telephone number
         return value if said_no or said_there_is_none else ""
 
-    def describe(self, question: RoundQuestion, value: str) -> str:
-        """Return a question's value in the reader's language."""
-        return describe_value(question, self.facts.get(question.fact), value)
+    def describe(self, column: Column, value: str) -> str:
+        """Return a column's value in the reader's language."""
+        return describe_value(column, self.facts.get(column.fact), value)
 
 
 def _load_person_texts(
-    stops: Sequence[Stop], facts: dict[str, Fact], viewer: Viewer, now: datetime, *, log: bool
+    rows: Sequence[Row], facts: dict[str, Fact], viewer: Viewer, now: datetime, *, log: bool, purpose: str
 ) -> dict[int, dict[str, str]]:
-    """Return the texts of `facts` for the stops whose target is a person, by stop id and fact key."""
-    people = {stop.person.pk: stop.person for stop in stops if stop.person and not stop.has_moved_away}
+    """Return the texts of `facts` for the rows whose target is a person, by row id and fact key."""
+    people = {row.person.pk: row.person for row in rows if row.person and not row.has_moved_away}
     if not people:
         return {}
 
-    values_by_person = load_fact_values(people.values(), facts, viewer=viewer, now=now, purpose=PURPOSE, log=log)
+    values_by_person = load_fact_values(people.values(), facts, viewer=viewer, now=now, purpose=purpose, log=log)
     if "age" in facts:
         # A superior's form leaves out an age that may be a year too high. A table agrees with the residents' list.
         for person in people.values():
@@ -144,32 +144,32 @@ def _load_person_texts(
                 values_by_person[person.pk]["age"] = compute_age(person, to_local_date(now))
 
     return {
-        stop.pk: {key: format_fact_text(value) for key, value in values_by_person[stop.person_id].items()}
-        for stop in stops
-        if stop.person_id and not stop.has_moved_away
+        row.pk: {key: format_fact_text(value) for key, value in values_by_person[row.person_id].items()}
+        for row in rows
+        if row.person_id and not row.has_moved_away
     }
 
 
-def _load_door_texts(stops: Sequence[Stop]) -> dict[int, dict[str, str]]:
-    """Return the texts for the stops whose target is a place, by stop id and fact key.
+def _load_door_texts(rows: Sequence[Row]) -> dict[int, dict[str, str]]:
+    """Return the texts for the rows whose target is a place, by row id and fact key.
 
-    The only fact that a round may ask about a place is `DOOR_USE`, which says how a dwelling is used.
+    The only fact that a table may ask about a place is `DOOR_USE`, which says how a dwelling is used.
     """
-    door_id_by_stop = {stop.pk: stop.place_id for stop in stops if stop.place_id}
-    if not door_id_by_stop:
+    door_id_by_row = {row.pk: row.place_id for row in rows if row.place_id}
+    if not door_id_by_row:
         return {}
 
-    use_by_door = dict(Dwelling.objects.filter(door__in=door_id_by_stop.values()).values_list("door", "use"))
-    return {stop_id: {DOOR_USE.key: use_by_door.get(door_id, "")} for stop_id, door_id in door_id_by_stop.items()}
+    use_by_door = dict(Dwelling.objects.filter(door__in=door_id_by_row.values()).values_list("door", "use"))
+    return {row_id: {DOOR_USE.key: use_by_door.get(door_id, "")} for row_id, door_id in door_id_by_row.items()}
 
 
-def read_roll_text(stop: Stop, fact: Fact, viewer: Viewer, now: datetime) -> str:
+def read_roll_text(row: Row, fact: Fact, viewer: Viewer, now: datetime) -> str:
     """Return one fact's whole text for an action that is about to write it; no look is logged."""
-    if stop.person is None:
-        return _load_door_texts([stop])[stop.pk].get(fact.key, "")
+    if row.person is None:
+        return _load_door_texts([row])[row.pk].get(fact.key, "")
 
-    values = load_fact_values([stop.person], [fact.key], viewer=viewer, now=now, purpose=PURPOSE, log=False)
-    return format_fact_text(values[stop.person.pk].get(fact.key))
+    values = load_fact_values([row.person], [fact.key], viewer=viewer, now=now, purpose=PURPOSE, log=False)
+    return format_fact_text(values[row.person.pk].get(fact.key))
 
 
 def list_remarks(people: Sequence[Person], viewer: Viewer, now: datetime) -> list[tuple[Person, str]]:
@@ -182,18 +182,24 @@ def list_remarks(people: Sequence[Person], viewer: Viewer, now: datetime) -> lis
 
 
 def load_roll_values(
-    stops: Sequence[Stop], viewer: Viewer, now: datetime, *, log: bool = True, questions: Iterable[RoundQuestion] = ()
+    rows: Sequence[Row],
+    viewer: Viewer,
+    now: datetime,
+    *,
+    log: bool = True,
+    columns: Iterable[Column] = (),
+    purpose: str = PURPOSE,
 ) -> RollValues:
-    """Load the roll's values of the facts that these stops ask for, or only those of some `questions`.
+    """Load the roll's values of the facts that these rows ask for, or only those of some `columns`.
 
-    Reading a sensitive fact is recorded in the person's access log, unless `log` is False.
+    Reading a sensitive fact is recorded in the person's access log with the `purpose`, unless `log` is False.
     """
-    rounds = {stop.round for stop in stops}
-    rounds_with_facts = {round_ for round_ in rounds if any(question.fact for question in round_.questions)}
-    stops_with_facts = [stop for stop in stops if stop.round in rounds_with_facts]
-    facts = get_asked_facts(questions or (question for round_ in rounds for question in round_.questions))
+    tables = {row.table for row in rows}
+    tables_with_facts = {table for table in tables if any(column.fact for column in table.columns)}
+    rows_with_facts = [row for row in rows if row.table in tables_with_facts]
+    facts = get_asked_facts(columns or (column for table in tables for column in table.columns))
 
-    # A stop's target is either a person or a place, so no stop is in both dictionaries.
-    person_texts = _load_person_texts(stops_with_facts, facts, viewer, now, log=log)
-    door_texts = _load_door_texts(stops_with_facts)
+    # A row's target is either a person or a place, so no row is in both dictionaries.
+    person_texts = _load_person_texts(rows_with_facts, facts, viewer, now, log=log, purpose=purpose)
+    door_texts = _load_door_texts(rows_with_facts)
     return RollValues(facts, person_texts | door_texts)

@@ -8,7 +8,7 @@ from django.db.models.lookups import IsNull
 
 from mulin.apps.rounds.models import Attempt, Channel
 from mulin.apps.rounds.queries.cells import StoredCells, blank_if_null, order_by_text
-from mulin.apps.rounds.queries.stops import GONE_HOUSEHOLD
+from mulin.apps.rounds.queries.rows import GONE_HOUSEHOLD
 from mulin.core.people.models import Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.places.gazetteer import load_gazetteer
@@ -59,6 +59,6 @@ def is_contact(attempt: Attempt) -> bool:
 
 def build_contact_cells() -> StoredCells:
     """Return the outcome of each row's latest contact, in the order of its time."""
-    attempts = Attempt.objects.filter(stop=OuterRef("pk")).order_by("-at", "-pk")
+    attempts = Attempt.objects.filter(row=OuterRef("pk")).order_by("-at", "-pk")
     contacts = attempts.exclude(channel=Channel.NOTED).exclude(outcome=Attempt.Outcome.SKIPPED)
     return StoredCells(blank_if_null(Subquery(contacts.values("outcome")[:1])), Subquery(contacts.values("at")[:1]))

@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from django.db.models import Q
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.models import ROUND_PERMISSION
+from mulin.apps.rounds.models import TABLE_PERMISSION
 from mulin.apps.rounds.rules.conditions import AT_LEAST, AT_MOST, BOUNDED_DAYS, BOUNDED_NUMBERS, split_condition
 from mulin.core.people.facts import NO, Condition, Fact, FactContext, FactType, Selection
 from mulin.core.people.facts.marks import PREFIX
@@ -37,7 +37,7 @@ def _list_fact_conditions(fact: Fact, context: FactContext) -> dict[str, str]:
         labels[fact.key + AT_LEAST] = _join_labels(fact, _("不早于…"))
         labels[fact.key + AT_MOST] = _join_labels(fact, _("不晚于…"))
     elif fact.key == "grid":
-        for grid in list_grids(context.viewer, ROUND_PERMISSION):
+        for grid in list_grids(context.viewer, TABLE_PERMISSION):
             labels[f"grid:{grid.uuid}"] = _join_labels(fact, get_grid_title(grid))
 
     for value in fact.criterion.offered:

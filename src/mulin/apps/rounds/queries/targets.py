@@ -1,4 +1,4 @@
-"""Finding the targets of a new round: people, households, doors, shops or buildings."""
+"""Finding the targets of a new table: people, households, doors, shops or buildings."""
 
 from __future__ import annotations
 
@@ -12,9 +12,9 @@ from typing import Any, NamedTuple
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.models import ROUND_PERMISSION, Round, Stop
-from mulin.apps.rounds.queries.stops import LISTED
-from mulin.apps.rounds.rules.questions import require_no_ethnic_group
+from mulin.apps.rounds.models import TABLE_PERMISSION, Row, Table
+from mulin.apps.rounds.queries.rows import LISTED
+from mulin.apps.rounds.rules.columns import require_no_ethnic_group
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Selection, SelectionResult
@@ -27,11 +27,11 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import find_latest_successor
 from mulin.core.refusals import Refusal, require
 
-RESIDENT_TARGETS = (Round.Target.PEOPLE, Round.Target.HOUSEHOLDS)  # those that conditions on residents choose
+RESIDENT_TARGETS = (Table.Target.PEOPLE, Table.Target.HOUSEHOLDS)  # those that conditions on residents choose
 
 
 class Target(NamedTuple):
-    """A target that is about to become a stop; `prefilled` are the keys of the questions that it need not be asked.
+    """A target that is about to become a row; `prefilled` are the keys of the columns that it need not be asked.
 
     One with neither a person nor a place is a free row, or a typed line that matched nothing.
     """
@@ -61,14 +61,14 @@ class RowRule:
 
 @dataclass(frozen=True)
 class TargetList:
-    """The targets of a new round, and how they were chosen; see `Round`."""
+    """The targets of a new table, and how they were chosen; see `Table`."""
 
     target: str
     targets: Sequence[Target]
     selection: str | None = None
     areas: Sequence[str] = ()
     matches_any: bool = False
-    communities: Sequence[str] = ()  # the paths of those that get a round even if they have no target
+    communities: Sequence[str] = ()  # the paths of those that get a table even if they have no target
     keeps_order: bool = False  # the targets are not sorted by their addresses
 
 
@@ -100,7 +100,7 @@ def _build_area_filter(viewer: Viewer, areas: Sequence[str], column: str) -> Q:
     within_areas = Q()
     for path in areas:
         within_areas |= Q(**{f"{column}__below": path})
-    return viewer.build_scope_filter(ROUND_PERMISSION, column) & within_areas
+    return viewer.build_scope_filter(TABLE_PERMISSION, column) & within_areas
 
 
 def _run_alternatives(rule: RowRule, viewer: Viewer, now: datetime) -> list[SelectionResult]:
@@ -122,7 +122,7 @@ def _select_people(rule: RowRule, viewer: Viewer, now: datetime, *, logged: bool
 
 def count_undecided_people(rule: RowRule, viewer: Viewer, now: datetime) -> int:
     """Count those whom a rule leaves out only because their records lack something, such as a date of birth."""
-    if rule.target != Round.Target.PEOPLE:
+    if rule.target != Table.Target.PEOPLE:
         return 0
 
     results = _run_alternatives(rule, viewer, now)
@@ -132,7 +132,7 @@ def count_undecided_people(rule: RowRule, viewer: Viewer, now: datetime) -> int:
 
 
 def _select_places(target: str, use: str, areas: Sequence[str], viewer: Viewer) -> QuerySet[Place]:
-    kind = Kind.BUILDING if target == Round.Target.BUILDINGS else Kind.DOOR
+    kind = Kind.BUILDING if target == Table.Target.BUILDINGS else Kind.DOOR
     places = Place.objects.standing().filter(_build_area_filter(viewer, areas, "path"), kind=kind)
     if use:
         places = places.filter(dwelling__use=use)
@@ -151,7 +151,7 @@ def count_targets(rule: RowRule, viewer: Viewer, now: datetime) -> int:
         return _select_places(rule.target, rule.selection, rule.areas, viewer).count()
 
     people = _select_people(rule, viewer, now, logged=False)
-    if rule.target == Round.Target.PEOPLE:
+    if rule.target == Table.Target.PEOPLE:
         return people.count()
     return _select_households(people).count()
 
@@ -167,7 +167,7 @@ def _list_targets(rule: RowRule, viewer: Viewer, now: datetime, *, logged: bool)
         return [Target(path, place_id=place_id) for path, place_id in places]
 
     people = _select_people(rule, viewer, now, logged=logged)
-    if rule.target == Round.Target.PEOPLE:
+    if rule.target == Table.Target.PEOPLE:
         return list_person_targets(people)
     households = _select_households(people)
     return [Target(path, place_id=door_id, household_id=household_id) for path, door_id, household_id in households]
@@ -181,33 +181,33 @@ def find_targets(
     return TargetList(target, targets, selection, areas, matches_any)
 
 
-def find_rule_targets(round_: Round, viewer: Viewer, now: datetime) -> list[Target]:
-    """Find the targets that a round's rule gives today in its community, without logging a look.
+def find_rule_targets(table: Table, viewer: Viewer, now: datetime) -> list[Target]:
+    """Find the targets that a table's rule gives today in its community, without logging a look.
 
     Raises a `Refusal` if a condition is no longer understood, such as a tag that was deleted.
     """
-    if round_.selection is None:
+    if table.selection is None:
         return []
 
-    areas = follow_places(round_.areas.split()) or [round_.place_path]
-    rule = RowRule(round_.target, round_.selection, areas, round_.matches_any)
+    areas = follow_places(table.areas.split()) or [table.place_path]
+    rule = RowRule(table.target, table.selection, areas, table.matches_any)
     targets = _list_targets(rule, viewer, now, logged=False)
-    return [target for target in targets if target.path.startswith(round_.place_path)]
+    return [target for target in targets if target.path.startswith(table.place_path)]
 
 
-def describe_rule(round_: Round, viewer: Viewer, now: datetime) -> str:
-    """Return the conditions of a round's rule in words, or "" if it has none."""
-    if not round_.selection:
+def describe_rule(table: Table, viewer: Viewer, now: datetime) -> str:
+    """Return the conditions of a table's rule in words, or "" if it has none."""
+    if not table.selection:
         return ""
-    if round_.target not in RESIDENT_TARGETS:
-        return str(DoorUse(round_.selection).label)
+    if table.target not in RESIDENT_TARGETS:
+        return str(DoorUse(table.selection).label)
 
-    conditions = Selection.from_query(round_.selection).conditions
+    conditions = Selection.from_query(table.selection).conditions
     try:
         texts = [Selection((condition,)).run(viewer, now).describe() for condition in conditions]
     except Refusal as refusal:
         return str(refusal)
-    conjunction = _("或") if round_.matches_any else _("且")
+    conjunction = _("或") if table.matches_any else _("且")
     return f" {conjunction} ".join(texts)
 
 
@@ -218,21 +218,19 @@ def follow_places(paths: Sequence[str]) -> list[str]:
     return list(dict.fromkeys(new_paths.get(path, path) for path in paths))
 
 
-def find_repeated_targets(earlier: Round, viewer: Viewer, now: datetime) -> TargetList:
-    """Return an earlier round's hand-picked targets as far as they are still here, and its unmatched lines."""
+def find_repeated_targets(earlier: Table, viewer: Viewer, now: datetime) -> TargetList:
+    """Return an earlier table's hand-picked targets as far as they are still here, and its unmatched lines."""
     (community_path,) = follow_places([earlier.place_path])
-    stops = list(earlier.stops.filter(LISTED).order_by("pk"))
+    rows = list(earlier.rows.filter(LISTED).order_by("pk"))
 
     # A household is the same one wherever it lives now.
-    def identify(row: Stop | Target) -> tuple[int | None, ...]:
-        return row.person_id, row.household_id, None if row.household_id else row.place_id
+    def identify(subject: Row | Target) -> tuple[int | None, ...]:
+        return subject.person_id, subject.household_id, None if subject.household_id else subject.place_id
 
-    earlier_identities = set(map(identify, stops))
+    earlier_identities = set(map(identify, rows))
     candidates = _list_targets(RowRule(earlier.target, "", [community_path]), viewer, now, logged=False)
     targets = [target for target in candidates if identify(target) in earlier_identities]
     unmatched_targets = [
-        Target(community_path, typed_name=stop.typed_name, typed_door=stop.typed_door)
-        for stop in stops
-        if stop.is_unmatched
+        Target(community_path, typed_name=row.typed_name, typed_door=row.typed_door) for row in rows if row.is_unmatched
     ]
     return TargetList(earlier.target, [*targets, *unmatched_targets])

@@ -1,1 +1,1 @@
-"""The rules of rounds, as pure functions."""
+"""The rules of tables, as pure functions."""

@@ -27,6 +27,7 @@ TYPE_LABELS = {
     PERSON: gettext_lazy("人员"),
     PHOTO: gettext_lazy("照片"),
 }
+NUMBER_TYPES = (NUMBER, MONEY)
 CHOICE_TYPES = (ONE, MANY, YES_NO)
 YES_NO_OPTIONS = (gettext_noop("是"), gettext_noop("否"))
 TICKS = frozenset("√✓✔☑✅") | {"✔\ufe0f", "☑\ufe0f"}
@@ -39,11 +40,11 @@ NUMBER_LIMIT = 10**11  # below it, the sum of a full table fits into 64 bits
 _STORED_NUMBER = re.compile(r"-?[0-9]{1,11}(?:\.[0-9]{1,4})?")
 
 
-def compute_number(question: Question, value: str) -> int | None:
+def compute_number(column: Question, value: str) -> int | None:
     """Return the `Answer.number` of a stored value, or None if it is no number, amount or date."""
-    if question.kind in {NUMBER, MONEY} and _STORED_NUMBER.fullmatch(value):
+    if column.kind in {NUMBER, MONEY} and _STORED_NUMBER.fullmatch(value):
         return int(Decimal(value) * NUMBER_SCALE)
-    if question.kind != DATE:
+    if column.kind != DATE:
         return None
 
     try:
@@ -52,10 +53,10 @@ def compute_number(question: Question, value: str) -> int | None:
         return None
 
 
-def format_number(question: Question, number: int) -> str:
+def format_number(column: Question, number: int) -> str:
     """Return an `Answer.number`, or a sum of them, as the column stores its values."""
-    if question.kind == DATE:
+    if column.kind == DATE:
         return date.fromordinal(number).isoformat()
 
     value = Decimal(number) / NUMBER_SCALE
-    return f"{value:.2f}" if question.kind == MONEY else f"{value:f}"
+    return f"{value:.2f}" if column.kind == MONEY else f"{value:f}"

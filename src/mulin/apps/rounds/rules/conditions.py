@@ -43,5 +43,5 @@ def parse_condition(choice: str, typed_bound: str) -> Condition:
 
 
 def dump_conditions(conditions: Iterable[Condition]) -> str:
-    """Return conditions as the query string that a round stores."""
+    """Return conditions as the query string that a table stores."""
     return Selection().with_conditions(*conditions).to_query().urlencode()

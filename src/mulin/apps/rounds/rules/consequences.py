@@ -10,14 +10,10 @@ class Consequence(StrEnum):
 
     HELP = "help"  # the resident needs help, which becomes an urgent task
     FAULT = "fault"  # something has to be dealt with, which becomes a request
-    UNFINISHED = "unfinished"  # the row stays open
-    RECEIPT = "receipt"  # something was handed over, which is counted so that a second handover shows
 
 
-# The field of a `RoundQuestion` that lists the options with each consequence.
+# The field of a `Column` that lists the options with each consequence.
 TICK_FIELDS = {
     Consequence.HELP: "urgent",
     Consequence.FAULT: "reported",
-    Consequence.UNFINISHED: "unfinished",
-    Consequence.RECEIPT: "receipts",
 }

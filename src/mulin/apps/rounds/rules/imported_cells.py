@@ -11,6 +11,7 @@ from typing import NamedTuple
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER, asks_for_birth, parse_answer
+from mulin.apps.rounds.rules.cell_extras import is_uncomputed, round_figure
 from mulin.apps.rounds.rules.column_types import (
     CHOICE_TYPES,
     DATE,
@@ -21,8 +22,9 @@ from mulin.apps.rounds.rules.column_types import (
     YES_NO,
     YES_NO_OPTIONS,
 )
+from mulin.apps.rounds.rules.columns import DECLINED_OR_UNSURE, Column
 from mulin.apps.rounds.rules.option_lists import SEPARATOR, find_spelled_out_options, split_options
-from mulin.apps.rounds.rules.questions import DECLINED_OR_UNSURE, RoundQuestion
+from mulin.apps.rounds.rules.secret_numbers import is_masked_secret, mask_secret
 from mulin.apps.rounds.rules.typed_texts import explain_refused_value, mask_secret_numbers
 from mulin.apps.rounds.rules.yearless_days import YearSpan, complete_days
 from mulin.core.parsing.days import parse_month_and_day
@@ -36,8 +38,7 @@ from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 MOST_ROWS = 5000
 LONGEST_ROW_LABEL = 120
 _SAMPLE_SIZE = 100  # cells from which a type is proposed
-_MOST_PROPOSED_OPTIONS = 10
-_LONGEST_PROPOSED_OPTION = 12
+_KEPT_DECIMALS = {MONEY: 2, NUMBER: 4}
 _CODE = re.compile(r"0\d+|\d{8,}")  # as a number it would lose its zeros, or be summed although it is a telephone
 _YEAR_AND_MONTH = re.compile(r"(?:19|20)\d\d\.(?:0?[1-9]|1[0-2])")
 _DOTTED_DAY = re.compile(r"(?:[1-9]|1[0-2])\.[1-3]?\d")
@@ -45,6 +46,7 @@ _CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f]")
 _FIRST_WORD = re.compile(r"[\w·#-]+")
 _TWO_DECIMALS = re.compile(r".*\.\d\d")
 _YUAN = re.compile("[¥￥]|(?<![单万千亿])元")
+_OTHER_MEASURE = re.compile("[万千亿]元|面积|[㎡亩率%]|平方|比例|系数|[数量长]$")
 _QUANTITY = re.compile(r"(-?[\d,.]+) ?([^\W\da-zA-Z十百千万亿多余半]{1,3}|kg|[㎡%])")  # 2袋, but not 2万
 _STAND_IN = re.compile(r"\D{1,3}")  # 免, 未交
 _TIME_OF_DAY = re.compile(r"(?<![\d:])(?!0?0:00)\d\d?[:：]\d\d|[午晚点]")
@@ -55,9 +57,13 @@ def require_row_count(count: int) -> None:
     require(count <= MOST_ROWS, _("每张登记表最多 %(n)s 行，请拆分后再导入。") % {"n": MOST_ROWS})
 
 
+def _put_on_one_line(text: str) -> str:
+    return collapse_whitespace(_CONTROL_CHARACTER.sub(" ", text))
+
+
 def clean_cell_text(text: str) -> str:
     """Return a cell's text on one line, with identity and card numbers masked."""
-    return mask_secret_numbers(collapse_whitespace(_CONTROL_CHARACTER.sub(" ", text)))
+    return mask_secret_numbers(_put_on_one_line(text))
 
 
 def clean_row_label(text: str) -> str:
@@ -72,21 +78,27 @@ def clean_row_label(text: str) -> str:
     return label
 
 
-def _parse_fitting_value(question: RoundQuestion, text: str) -> str | None:
+def show_value(column: Column, value: str) -> str:
+    """Return a value as its cell shows it: of a secret one only the ending."""
+    is_hidden = column.secret and value not in {"", *DECLINED_OR_UNSURE} and not is_masked_secret(value)
+    return mask_secret(value) if is_hidden else value
+
+
+def _parse_fitting_value(column: Column, text: str) -> str | None:
     """Return a text as its column stores it, or None if it does not fit the column's type."""
-    if question.kind in {TEXT, PERSON} or text in question.options or text in DECLINED_OR_UNSURE:
+    if column.kind in {TEXT, PERSON} or text in column.options or text in DECLINED_OR_UNSURE:
         return text
 
-    if OPTIONS_BY_MARK.get(text) in question.options:
+    if OPTIONS_BY_MARK.get(text) in column.options:
         return OPTIONS_BY_MARK[text]
 
     # A typed 2 means the second option, but a file's 2 does not.
-    if question.kind in CHOICE_TYPES:
-        options = find_spelled_out_options(text, question.options) if question.kind == MANY else None
+    if column.kind in CHOICE_TYPES:
+        options = find_spelled_out_options(text, column.options) if column.kind == MANY else None
         return SEPARATOR.join(options) if options else None
 
     try:
-        return parse_answer(question, text)
+        return parse_answer(column, text)
     except Refusal:
         return None
 
@@ -103,17 +115,17 @@ def is_true_of_most(texts: Sequence[str], test: Callable[[str], object]) -> bool
 
 
 def _fits_type(texts: Sequence[str], kind: str) -> bool:
-    question = RoundQuestion("", kind, "")
-    return is_true_of_most(texts, lambda text: any(map(str.isdecimal, text)) and _parse_fitting_value(question, text))
+    column = Column("", kind, "")
+    return is_true_of_most(texts, lambda text: any(map(str.isdecimal, text)) and _read_text(column, text).fits)
 
 
 def _are_days(heading: str, texts: Sequence[str]) -> bool:
     """Return whether most texts are days; 3.5 or 3-5 is one only if its heading says so."""
-    question = RoundQuestion("", DATE, heading)
+    column = Column("", DATE, heading)
 
     def is_day(text: str) -> bool:
         if parse_month_and_day(text):
-            return ("月" in text or "日期" in heading) and not asks_for_birth(question)
+            return ("月" in text or "日期" in heading) and not asks_for_birth(column)
         return _fits_type([text], DATE)
 
     return is_true_of_most(texts, is_day)
@@ -136,12 +148,13 @@ def _omit_stand_ins(texts: Sequence[str]) -> list[str]:
 def _may_be_dotted_dates(texts: Sequence[str]) -> bool:
     """Return whether figures may be months such as 1950.10 or days such as 3.20, whose last zero a number drops."""
     are_days = is_true_of_most(texts, _DOTTED_DAY.fullmatch)
-    has_round_day = any(text.endswith((".10", ".20", ".30")) for text in texts)
-    return (are_days and has_round_day) or is_true_of_most(texts, _YEAR_AND_MONTH.fullmatch)
+    has_table_day = any(text.endswith((".10", ".20", ".30")) for text in texts)
+    return (are_days and has_table_day) or is_true_of_most(texts, _YEAR_AND_MONTH.fullmatch)
 
 
 def propose_type(heading: str, cells: Sequence[SheetCell]) -> str:
-    """Return the type that a column's values suggest; it is text where another type would lose something."""
+    """Return the type that a column's values suggest; it is text where another would lose or shut out something."""
+    cells = [cell._replace(text="0") if is_uncomputed(cell) else cell for cell in cells]
     texts = _omit_stand_ins(sample_texts(cells))
     distinct_texts = {cell.text for cell in cells} - {"", *DECLINED_OR_UNSURE}
     if distinct_texts and distinct_texts <= {*YES_NO_OPTIONS, *OPTIONS_BY_MARK}:
@@ -153,7 +166,9 @@ def propose_type(heading: str, cells: Sequence[SheetCell]) -> str:
 
     names_yuan = any(map(_YUAN.search, {heading, *texts, *(cell.format for cell in cells)}))
     has_cents = all(map(_TWO_DECIMALS.fullmatch, texts)) and any(text.endswith(".00") for text in texts)
-    if (names_yuan or has_cents) and _fits_type(texts, MONEY):
+    shows_cents = {cell.extras.decimals for cell in cells if cell.text[-1:].isdecimal()} == {_KEPT_DECIMALS[MONEY]}
+    is_amount = (shows_cents or "金额" in heading) and not _OTHER_MEASURE.search(heading)
+    if (names_yuan or has_cents or is_amount) and (_fits_type(texts, MONEY) or not distinct_texts):
         return MONEY
 
     unit, figures = _split_off_unit(distinct_texts)
@@ -161,13 +176,7 @@ def propose_type(heading: str, cells: Sequence[SheetCell]) -> str:
         texts = [figures.get(text, text) for text in texts]
     if _fits_type(texts, NUMBER):
         return TEXT if _may_be_dotted_dates(texts) else NUMBER
-
-    filled_count = sum(bool(cell.text) for cell in cells)
-    are_repeated = len(distinct_texts) <= filled_count * 2 // 3 or bool(distinct_texts & TICKS)
-    are_few = are_repeated and 0 < len(distinct_texts) <= _MOST_PROPOSED_OPTIONS
-    are_short = all(len(text) <= _LONGEST_PROPOSED_OPTION for text in distinct_texts)
-    may_be_options = are_few and are_short and not any(map(find_forbidden_topic, distinct_texts))
-    return ONE if may_be_options else TEXT
+    return TEXT
 
 
 def list_options(kind: str, cells: Sequence[SheetCell]) -> tuple[str, ...]:
@@ -190,13 +199,29 @@ class _Reading(NamedTuple):
     warning: str = ""
 
 
-def _read_text(question: RoundQuestion, written_text: str) -> _Reading:
+def _read_secret_text(written_text: str) -> _Reading:
+    text = _put_on_one_line(written_text)
+    if is_masked_secret(text):
+        return _Reading("", warning=_("只有尾号，不导入。"))
+    if reason := explain_refused_value(text):
+        return _Reading("", warning=_("不导入。%(reason)s") % {"reason": reason})
+    return _Reading(text)
+
+
+def _read_text(column: Column, written_text: str) -> _Reading:
+    if column.secret:
+        return _read_secret_text(written_text)
+
     text = clean_cell_text(written_text)
     if not text:
         return _Reading("")
 
-    value = _parse_fitting_value(question, text)
-    is_free_text = value is None or question.kind in {TEXT, PERSON}
+    rounded_text = round_figure(text, _KEPT_DECIMALS.get(column.kind))
+    if rounded_text != text and (value := _parse_fitting_value(column, rounded_text)):
+        return _Reading(value, warning=_("已四舍五入到 %(n)s 位小数。") % {"n": _KEPT_DECIMALS[column.kind]})
+
+    value = _parse_fitting_value(column, text)
+    is_free_text = value is None or column.kind in {TEXT, PERSON}
     if is_free_text and (reason := explain_refused_value(text)):
         return _Reading("", warning=_("不导入。%(reason)s") % {"reason": reason})
 
@@ -204,16 +229,16 @@ def _read_text(question: RoundQuestion, written_text: str) -> _Reading:
     return _Reading(value or text, fits=value is not None, warning=_("证件号或卡号已遮盖。") if was_masked else "")
 
 
-def _read_texts(question: RoundQuestion, texts: Collection[str], span: YearSpan | None) -> dict[str, _Reading]:
-    readings = {text: _read_text(question, text) for text in texts}
-    if question.kind == DATE and span and not asks_for_birth(question):
+def _read_texts(column: Column, texts: Collection[str], span: YearSpan | None) -> dict[str, _Reading]:
+    readings = {text: _read_text(column, text) for text in texts}
+    if column.kind == DATE and span and not asks_for_birth(column):
         warning = _("未写年份，按 %(span)s读取。可在上方修改。") % {"span": span.label}
         readings |= {text: _Reading(str(day), warning=warning) for text, day in complete_days(texts, span).items()}
 
-    if question.kind == NUMBER:
+    if column.kind == NUMBER:
         unit, figures = _split_off_unit(texts)
         for text, figure in figures.items():
-            if not readings[text].fits and (value := _parse_fitting_value(question, figure)):
+            if not readings[text].fits and (value := _parse_fitting_value(column, figure)):
                 readings[text] = _Reading(value, warning=_("只保留数字，已去掉“%(unit)s”。") % {"unit": unit})
     return readings
 
@@ -229,25 +254,27 @@ class ColumnValues:
 
 
 def read_column(
-    question: RoundQuestion, cells: Sequence[SheetCell], line_numbers: Sequence[int], span: YearSpan | None = None
+    column: Column, cells: Sequence[SheetCell], line_numbers: Sequence[int], span: YearSpan | None = None
 ) -> ColumnValues:
-    """Read a file's cells as the answers to a question; days without a year fall into `span`."""
-    readings = _read_texts(question, {cell.text for cell in cells}, span)
+    """Read a file's cells as the answers in a column; days without a year fall into `span`."""
+    readings = _read_texts(column, {cell.text for cell in cells}, span)
 
-    column = ColumnValues()
+    content = ColumnValues()
     counted_merges = set()
     for line_number, cell in zip(line_numbers, cells, strict=True):
         reading = readings[cell.text]
         if cell.group in counted_merges:
             reading = _Reading("", warning=_("合并单元格的数值只计入第一行。"))
-        elif cell.group and question.kind in {NUMBER, MONEY}:
+        elif cell.group and column.kind in {NUMBER, MONEY}:
             counted_merges.add(cell.group)
 
-        column.values.append(reading.value)
+        content.values.append(reading.value)
         if not reading.fits:
-            column.misfits[reading.value] += 1
+            content.misfits[reading.value] += 1
         if warning := reading.warning or cell.fault:
-            column.warnings.setdefault(warning, []).append(line_number)
+            if column.secret and not reading.warning:  # a fault would quote the number
+                warning = _("号码已损坏或带删除线，请对照原件核对。")
+            content.warnings.setdefault(warning, []).append(line_number)
         if len(reading.value) > LONGEST_ANSWER:
-            column.overlong_lines.append(line_number)
-    return column
+            content.overlong_lines.append(line_number)
+    return content

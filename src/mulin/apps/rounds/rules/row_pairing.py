@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Hashable, Mapping, Sequence
+from itertools import product
 from typing import NamedTuple
+
+_MOST_COMPARISONS = 100_000
 
 
 class PairedRow(NamedTuple):
@@ -51,3 +54,32 @@ def pair_rows(lines: Sequence[PairedRow], stored_rows: Mapping[int, PairedRow]) 
         if position not in pairs and len(possible_ids) == 1:
             positions_by_id[possible_ids[0]].append(position)
     return pairs | {positions[0]: row_id for row_id, positions in positions_by_id.items() if len(positions) == 1}
+
+
+def pair_alike_rows(lines: Mapping[int, Sequence[str]], stored_rows: Mapping[int, Sequence[str]]) -> dict[int, int]:
+    """Return the ids of stored rows by the position of their line, where each is more like the other than any else.
+
+    A line must have kept at least half of its row's filled cells.
+    """
+    if len(lines) * len(stored_rows) > _MOST_COMPARISONS:
+        return {}
+
+    positions_by_id = defaultdict[int, Counter[int]](Counter)
+    ids_by_position = defaultdict[int, Counter[int]](Counter)
+    for (position, line), (row_id, row) in product(lines.items(), stored_rows.items()):
+        kept_count = sum(bool(value) and value == other for value, other in zip(row, line, strict=True))
+        if kept_count and 2 * kept_count >= sum(map(bool, row)):
+            positions_by_id[row_id][position] = kept_count
+            ids_by_position[position][row_id] = kept_count
+
+    likeliest_ids = {position: _find_sole_best(counts) for position, counts in ids_by_position.items()}
+    return {
+        position: row_id
+        for position, row_id in likeliest_ids.items()
+        if row_id is not None and _find_sole_best(positions_by_id[row_id]) == position
+    }
+
+
+def _find_sole_best(counts: Counter[int]) -> int | None:
+    (best, best_count), *others = counts.most_common(2)
+    return None if others and others[0][1] == best_count else best

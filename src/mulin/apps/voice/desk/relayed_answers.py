@@ -14,6 +14,7 @@ from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.dispatches import is_viewer_of_unit
 from mulin.apps.voice.rules.relayed_answers import UNIT_ROLES, RelayedAnswer
 from mulin.core.access.models import Login
+from mulin.core.db.natural_order import NaturalOrder
 from mulin.core.forms.fields import MomentField
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import GroupKind
@@ -28,7 +29,7 @@ def _list_unit_contact_choices(matter: Matter) -> list[tuple[str, Any]]:
     """Return the responsible unit's accounts and the generic job titles as choices, cached on the matter."""
     cache = vars(matter)  # the instance's own attributes
     if "contact_choices" not in cache:
-        logins = Login.objects.filter(group=matter.holder, is_active=True).order_by("display_name", "pk")
+        logins = Login.objects.filter(group=matter.holder, is_active=True).order_by(NaturalOrder("display_name"), "pk")
         contacts = logins.values_list("uuid", "display_name")[:MAX_LISTED_CONTACTS]
         staff = [(f"login:{uuid}", name) for uuid, name in contacts]
         cache["contact_choices"] = [("", _("请选择")), *staff, *UNIT_ROLES.items()]

@@ -7,7 +7,7 @@ from typing import NamedTuple, Self
 
 from mulin.apps.voice.queries.location import load_community_places
 from mulin.apps.voice.queries.report_place import find_place_mention
-from mulin.core.db.natural_order import pad_numbers
+from mulin.core.db.natural_order import build_text_sort_key
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.naming import join_place_names
 from mulin.core.places.queries import coarsen_place_to_building, find_place_by_address
@@ -32,7 +32,7 @@ class Area(NamedTuple):
 def list_areas(community_path: str) -> list[Area]:
     """List a community's areas as they stand today; none if it has neither estates nor buildings yet."""
     standing = Place.objects.standing().filter(path__below=community_path).exclude(kind=Kind.DOOR).defer("shape")
-    places = sorted(standing, key=lambda place: pad_numbers(place.name))
+    places = sorted(standing, key=lambda place: build_text_sort_key(place.name))
 
     areas = {place.pk: Area(place, []) for place in places if place.kind in COMPOUNDS}
     areas |= {place.pk: Area(place, []) for place in places if place.path == community_path}

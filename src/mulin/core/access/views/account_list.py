@@ -19,6 +19,7 @@ from mulin.core.access.forms import StaffLoginForm, UnitLoginForm
 from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.table import build_login_export_rows, describe_login_roles, get_workplace_name
 from mulin.core.dates import to_local_date
+from mulin.core.db.natural_order import NaturalOrder
 from mulin.core.exports.disclosure import Disclosure, iter_column_uuids, render_printout
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
@@ -56,7 +57,7 @@ def build_account_list_link() -> Link:
 
 def _list_managed_units(viewer: Viewer) -> QuerySet[Group]:
     units = Group.objects.filter(answers=True, ended_on=None)
-    return units.filter(viewer.build_scope_filter("access.manage")).order_by("place_path", "name")
+    return units.filter(viewer.build_scope_filter("access.manage")).order_by("place_path", NaturalOrder("name"))
 
 
 def _describe_roles(login: Login) -> Cell:

@@ -22,6 +22,7 @@ from mulin.core.access.capabilities import ROLES
 from mulin.core.access.forms import AbsenceForm, StandInForm
 from mulin.core.access.models import Absence, Login, RoleGrant
 from mulin.core.dates import to_local_date
+from mulin.core.db.natural_order import NaturalOrder
 from mulin.core.gate import Viewer
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Cell, Column, Link, Listing, serve_list
@@ -57,7 +58,7 @@ def _list_colleagues(viewer: Viewer) -> QuerySet[Login]:
 
     grants_at_same_place = RoleGrant.objects.filter(login=OuterRef("pk"), place__path=own_path, ended_at=None)
     colleagues = colleagues.exclude(uuid=viewer.ref.removeprefix("login:")).annotate(here=Exists(grants_at_same_place))
-    return colleagues.order_by("-here", "place__path", "display_name")
+    return colleagues.order_by("-here", "place__path", NaturalOrder("display_name"))
 
 
 def _list_stand_in_rows(viewer: Viewer, today: date) -> list[StandInRow]:

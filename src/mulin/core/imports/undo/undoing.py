@@ -16,13 +16,13 @@ from datetime import datetime
 from itertools import groupby
 from typing import Any, NamedTuple
 
-from django.apps import apps
 from django.db import transaction
 from django.db.models import Model
 from django.http import Http404
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
+from mulin.core.db.labels import get_model_by_stored_label
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.imports.journal import Values, compute_row_checksum, list_tracked_columns, to_json_value
 from mulin.core.imports.models import Changed, Import, Made
@@ -125,7 +125,7 @@ def undo_whole_import(source: Import, *, by: Viewer, now: datetime) -> Import:
 def _revert_changed_rows(changes: Sequence[Changed], by: Viewer, now: datetime) -> None:
     for label, group in groupby(changes, key=lambda change: change.model):
         model_changes = list(group)
-        model = apps.get_model(label)
+        model = get_model_by_stored_label(label)
         rows = model._base_manager.select_for_update().in_bulk([change.key for change in model_changes])
         for change in model_changes:
             row = rows.get(change.key)
@@ -156,7 +156,7 @@ def _revert_changed_row(row: Model, change: Changed, by: Viewer, now: datetime) 
     try:
         if old_values:
             with transaction.atomic():
-                get_undo_handler(change.model).restore(row, old_values, by, now)
+                get_undo_handler(row._meta.label).restore(row, old_values, by, now)
     except Http404:
         return _("您没有此处的登记权限")
     except Refusal as refusal:
@@ -169,15 +169,15 @@ def _remove_batch_of_imported_rows(batch: Made, by: Viewer, now: datetime) -> No
     # By key, a row's checksum and the reason why it could not be removed.
     recorded_rows = json.loads(batch.rows)
     checksums_by_pk: dict[int, str] = {int(pk): checksum for pk, (checksum, _reason) in recorded_rows.items()}
-    model = apps.get_model(batch.model)
-    rows = model._base_manager.in_bulk(list(checksums_by_pk))
+    model = get_model_by_stored_label(batch.model)
+    rows: dict[int, Any] = model._base_manager.in_bulk(list(checksums_by_pk))
 
-    handler = get_undo_handler(batch.model)
+    handler = get_undo_handler(model._meta.label)
     reasons_by_pk: dict[int, str] = {}
     if not handler.checks_itself:  # such a handler decides about edited rows by itself
         reasons_by_pk = _find_rows_edited_since_import(rows, checksums_by_pk)
     removable_rows = [row for pk, row in rows.items() if pk not in reasons_by_pk]
-    reasons_by_pk |= _remove_permitted_rows(batch.model, removable_rows, by, now)
+    reasons_by_pk |= _remove_permitted_rows(model._meta.label, removable_rows, by, now)
     if (batch.model, batch.source.kind) == DOORS_OF_RESIDENT_IMPORT:
         # A door that has to stay is not reported: it belongs to a resident who stays.
         reasons_by_pk = {pk: reason for pk, reason in reasons_by_pk.items() if rows[pk].kind != "door"}
@@ -268,9 +268,9 @@ def list_unreverted_rows(source: Import, most: int = 100) -> Iterator[Unreverted
     for label, reasons_by_pk in reasons_by_model.items():
         pks = list(reasons_by_pk)[:remaining_count]
         remaining_count -= len(pks)
-        model = apps.get_model(label)
+        model = get_model_by_stored_label(label)
         relations = {field.name for field in model._meta.get_fields() if field.is_relation}
-        rows = model._base_manager.prefetch_related(*relations & {"person", "login"})
+        rows: Any = model._base_manager.prefetch_related(*relations & {"person", "login"})
         for pk, row in rows.in_bulk(pks).items():
             # A row that belongs to a person or an account is shown under that name.
             subject: Model = getattr(row, "person", None) or getattr(row, "login", row)

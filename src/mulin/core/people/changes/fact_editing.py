@@ -20,6 +20,7 @@ from mulin.core.people.actions.personal_details import (
 from mulin.core.people.actions.registration import update_person
 from mulin.core.people.facts import NO, YES, Fact, FactType, Value
 from mulin.core.people.facts.dwellings import DOOR_USE
+from mulin.core.people.facts.households import HEAD_PHONE
 from mulin.core.people.facts.marks import PREFIX
 from mulin.core.people.models import Person
 from mulin.core.people.rules.phone import mask_phone, split_off_phone
@@ -45,8 +46,8 @@ def is_editable_fact(fact: Fact) -> bool:
 
 
 def is_phone_fact(fact: Fact) -> bool:
-    """Return whether a fact is a telephone number, the resident's own or one in a column."""
-    if fact.key == PHONE:
+    """Return whether a fact is a telephone number, the resident's own, her head of household's or one in a column."""
+    if fact.key in {PHONE, HEAD_PHONE}:
         return True
     # Of the custom columns, only those for telephone numbers have a `read` function.
     return bool(get_mark_code(fact) and fact.read)

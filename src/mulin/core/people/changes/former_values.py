@@ -10,6 +10,7 @@ from django.db.models.functions import Coalesce
 from django.utils.crypto import salted_hmac
 
 from mulin.core.people.models import Change, Edit
+from mulin.core.returning_files import is_outdated
 
 NAME = "name"
 HOME = Change.PLACE
@@ -76,4 +77,6 @@ def is_outdated_value(history: Sequence[FormerValue], field: str, value: object)
     changes = [row for row in history if row.field in list_outdating_fields(field)]
     if not changes:
         return False
-    return changes[-1].by_hand or encode_former_value(field, value) in {row.key for row in changes}
+
+    listed = encode_former_value(field, value)
+    return is_outdated(listed, former_values={row.key for row in changes}, is_last_change_by_hand=changes[-1].by_hand)

@@ -103,7 +103,7 @@ def _build_listing(query: ResidentQuery) -> Listing:
     viewer = request.viewer
     columns = ResidentColumns(query)
     by_door = any(request.GET.get(name) for name in ("building", "grid"))
-    order: list[Any] = [NaturalOrder(query.home_column)] if by_door else ["name_key", "place_path"]
+    order: list[Any] = [NaturalOrder(query.home_column)] if by_door else [NaturalOrder("name_key"), "place_path"]
 
     main_filters = []
     more_filters = []

@@ -169,6 +169,8 @@ class Fact:
         A text that a form gets as it is stored, without looking for it among the form's choices.
     internal
         A worker's own note or means of contact: it is imported, but never offered to another body's form.
+    load_owners
+        Returns whose value stands beside each person, where it may be somebody else's. A read is logged for the owner.
     """
 
     key: str
@@ -189,6 +191,7 @@ class Fact:
     of_anybody: bool = False
     verbatim: bool = False
     internal: bool = False
+    load_owners: Callable[[FactContext], Mapping[int, Person]] | None = None
 
     @property
     def sensitive(self) -> bool:

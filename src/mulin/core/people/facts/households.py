@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime
 
 from django.db.models import Q
@@ -14,13 +14,16 @@ from django.utils.translation import gettext_lazy
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import masks
 from mulin.core.people.facts.catalogue import MOST_KEYS, Fact, FactContext, FactType, Value
+from mulin.core.people.facts.personal import load_phones
 from mulin.core.people.facts.roll import adapt_to_day, select_residents
 from mulin.core.people.models import Person
+from mulin.core.people.queries.sensitive_reads import get_present_path
 from mulin.core.people.rules.choices import Relation
 from mulin.core.places.models import Kind
 from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.spreadsheet import vocabulary
 
+HEAD_PHONE = "head_phone"
 HouseholdKey = tuple[str, int]
 _RANKS = {relation: rank for rank, relation in enumerate(Relation.values)}
 
@@ -118,13 +121,21 @@ def group_households(
     return _build_household_rows(context)
 
 
+def _load_heads(context: FactContext) -> dict[int, Person]:
+    households = (household for household in context.load_once(_build_household_rows) if household.has_head)
+    return {person.pk: household.head for household in households for person in household.chosen}
+
+
 def _load_household_head_names(context: FactContext) -> dict[int, Value]:
-    head_names: dict[int, Value] = {}
-    for household in context.load_once(_build_household_rows):
-        if household.has_head:
-            for person in household.chosen:
-                head_names[person.pk] = household.head.name
-    return head_names
+    return {pk: head.name for pk, head in _load_heads(context).items()}
+
+
+def _load_household_head_phones(context: FactContext) -> dict[int, Value]:
+    heads = _load_heads(context)
+    # A head of an earlier day may since have moved to where the viewer reads no telephones.
+    readable_heads = {head for head in heads.values() if context.viewer.can("people.edit", get_present_path(head))}
+    phones = load_phones(replace(context, people=list(readable_heads)))
+    return {pk: phones.get(head.pk) for pk, head in heads.items()}
 
 
 def _load_household_sizes(context: FactContext) -> dict[int, Value]:
@@ -157,6 +168,19 @@ FACTS = (
         of_household=True,
         on_walls=masks.show_value,
         verbatim=True,
+    ),
+    Fact(
+        HEAD_PHONE,
+        gettext_lazy("户主电话"),
+        FactType.TEXT,
+        headings=(),  # forms and imports read 户主电话 as the head's own 电话
+        load=_load_household_head_phones,
+        verb="people.edit",
+        logged_as="phone",
+        of_household=True,
+        on_walls=masks.mask_phone,
+        internal=True,
+        load_owners=_load_heads,
     ),
     Fact(
         "household_size",

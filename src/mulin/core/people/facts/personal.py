@@ -92,7 +92,7 @@ def _build_choices(labels: type[TextChoices], spellings: Mapping[str, str]) -> t
     return tuple(FactChoice(choice.value, choice.label, tuple(spellings[choice.value].split())) for choice in labels)
 
 
-def _load_phones(context: FactContext) -> dict[int, Value]:
+def load_phones(context: FactContext) -> dict[int, Value]:
     """Return telephone numbers by person, leaving out those who withdrew their consent to be called."""
     refusing = find_people_refusing_calls(context.build_people_filter(), now=context.now)
     return {person.pk: person.phone for person in context.people if person.phone and person.pk not in refusing}
@@ -315,7 +315,7 @@ FACTS = (
         gettext_lazy("电话"),
         FactType.TEXT,
         vocabulary.PHONE,
-        _load_phones,
+        load_phones,
         read=lambda text: phone.parse_imported_phone(text) or None,
         verb="people.edit",
         logged_as="phone",

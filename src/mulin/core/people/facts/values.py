@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from datetime import date, datetime
 
@@ -32,6 +33,15 @@ def _may_see_home(person: Person, viewer: Viewer) -> bool:
     return person.place_path == get_present_path(person) or viewer.can("people.read", person.place_path)
 
 
+def _list_owners(people: Sequence[Person], fact: Fact, context: FactContext) -> Sequence[Person]:
+    """Return those whose data is read when a fact is shown beside these people."""
+    if fact.load_owners is None or not people:
+        return people
+
+    owners = fact.load_owners(context)
+    return [owners[person.pk] for person in people if person.pk in owners]
+
+
 def load_fact_values(
     people: Iterable[Person],
     keys: Iterable[str],
@@ -54,14 +64,14 @@ def load_fact_values(
     fact_keys = list(keys)
     values: dict[int, dict[str, Value]] = {person.pk: dict.fromkeys(fact_keys) for person in context.people}
 
-    people_to_log = {}
+    people_to_log = defaultdict[str, list[Person]](list)
     for key, fact in get_facts(fact_keys).items():
         readable_people = _keep_people_with_readable_attribute(context.people, fact, viewer)
         loaded = fact.load(context) if readable_people else {}
         for person in readable_people:
             values[person.pk][key] = loaded.get(person.pk)
         if fact.sensitive and log:
-            people_to_log[fact.logged_as] = readable_people
+            people_to_log[fact.logged_as] += _list_owners(readable_people, fact, context)
 
     for field, subjects in people_to_log.items():
         log_person_access(

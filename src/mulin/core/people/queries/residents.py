@@ -11,6 +11,7 @@ from django.http import Http404
 
 from mulin.core import gate
 from mulin.core.dates import to_local_date
+from mulin.core.db.natural_order import NaturalOrder
 from mulin.core.gate import Viewer
 from mulin.core.people import search as people_search
 from mulin.core.people.matching.reader import read_lines
@@ -78,7 +79,7 @@ def search_people(
     people = Person.objects.all() if include_departed else list_current_residents()
     people = gate.filter_visible(people, viewer, "search").filter(place_path__startswith=within).select_related("place")
     key = build_name_key(text.strip(_DICTATED_PUNCTUATION))
-    by_name = ("name_key", "place_path", "pk")
+    by_name = (NaturalOrder("name_key"), "place_path", "pk")
     if not key:
         return people.none() if text.strip() else people.order_by(*by_name)
 

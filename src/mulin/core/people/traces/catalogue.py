@@ -50,8 +50,7 @@ TITLES = {
     "reports.SummaryLine": _("工作总结"),
     "reports.SummaryOutline": _("工作总结"),
     "rounds": _("登记表"),
-    "rounds.Round": _("登记表的名称、列和选项"),
-    "rounds.SavedTemplate": _("登记表模板"),
+    "rounds.Table": _("登记表的名称、列和选项"),
     "sharing": _("借书借物"),
     "sheets": _("填表记录"),
     "surveys": _("问卷"),
@@ -128,9 +127,9 @@ EDITABLE = {
     "reports.Topic": ("words",),
     "rounds.Answer": ("value", "note", "problem"),
     "rounds.Reply": ("name", "door"),
-    "rounds.Round": ("title", "purpose", "selection", "stored_questions", "stored_deleted_columns"),
-    "rounds.SavedTemplate": ("title", "purpose", "selection", "stored_questions"),
-    "rounds.Stop": ("prefilled", "typed_name", "typed_door"),
+    "rounds.Table": ("title", "period_name", "purpose", "selection", "stored_columns", "stored_deleted_columns"),
+    "rounds.Reminder": ("label", "done_value"),
+    "rounds.Row": ("prefilled", "typed_name", "typed_door"),
     "sharing.Loan": ("words", "answer", "look_out", "look_back"),
     "sheets.Fill": ("answers", "file_name"),
     "surveys.SurveyAnswer": ("name",),
@@ -155,13 +154,16 @@ NAME_COPIES = (
     "meetings.Attendance.name",
 )
 # A bare name in one of these says whose the whole row is, so the row is erased with it.
-ROW_NAMES = ("rounds.Reply.name", "rounds.Stop.typed_name")
+ROW_NAMES = ("rounds.Reply.name", "rounds.Row.typed_name")
+# By model, a column that shows only the ending of a text, and the one with that text as an encrypted JSON list. The
+# text is searched in the ending's place, in the rows that meet the condition; both go together.
+ENCRYPTED = {"rounds.Answer": ("value", "sealed", {"state": ""})}
 # A row is deleted if one of these would equal another row's once the name is gone.
 UNIQUE_TITLES = ("access.SavedView.name",)
 # The tables whose traces are offered for a copy of the data; their app answers `signals.trace_lines_wanted`.
-COPIED = ("rounds.Stop", "rounds.Answer")
+COPIED = ("rounds.Row", "rounds.Answer")
 # The gate's purpose where "read" leaves out rows that the viewer could restore, or could ask a colleague about.
-READING_PURPOSES = {"access.SavedView": "erasure", "rounds.Stop": "deleted"}
+READING_PURPOSES = {"access.SavedView": "erasure", "rounds.Row": "deleted"}
 # Rows that stay, while their app erases the sealed words in them.
 REQUEST = "voice.Voice"
 OWN_WORDS = (

@@ -12,15 +12,15 @@ from typing import Any
 from django.db import IntegrityError, transaction
 from django.utils.translation import gettext as _
 
-from mulin.core.db.labels import get_stored_label
+from mulin.core.db.labels import get_stored_field_name, get_stored_label
 from mulin.core.gate import Viewer
 from mulin.core.people.changes.erasure import AppErasureResult, erase_person
 from mulin.core.people.models import Mark, Person
 from mulin.core.people.traces import catalogue, signals
 from mulin.core.people.traces.plan import TraceChoice, TracePlan, find_hideable_traces, plan_trace_erasure
 from mulin.core.people.traces.rows import load_traced_rows
-from mulin.core.people.traces.scanning import Trace, rescan_database
-from mulin.core.people.traces.terms import SearchTerms, rewrite_texts
+from mulin.core.people.traces.scanning import Trace, load_encrypted_texts, rescan_database
+from mulin.core.people.traces.terms import ERASED_MARK, SearchTerms, rewrite_texts
 from mulin.core.people.traces.wording import list_trace_lines
 from mulin.core.records import search, vacuum
 from mulin.core.records.writing import write_to_register
@@ -86,7 +86,8 @@ def parse_removed_traces(results: Iterable[str]) -> dict[str, list[str]]:
 
 
 def _format_reference(trace: Trace) -> str:
-    return f"{get_stored_label(trace.model)}.{trace.column}:{trace.pk}"
+    column = get_stored_field_name(trace.model._meta.label, trace.column)
+    return f"{get_stored_label(trace.model)}.{column}:{trace.pk}"
 
 
 def _remove_traces(plan: TracePlan, unwanted: Collection[Trace], now: datetime) -> list[Trace]:
@@ -120,6 +121,10 @@ def _edit_column(trace: Trace, terms: SearchTerms) -> None:
         return
     if trace.names_its_row(terms):
         row.delete()
+        return
+    if (trace.pk, trace.column) in load_encrypted_texts(row):
+        _column, encrypted_column, _condition = catalogue.ENCRYPTED[trace.model._meta.label]
+        row.update(**{trace.column: ERASED_MARK, encrypted_column: b""})
         return
     if trace.model is Mark and not terms.erase(value, mark="").strip():
         row.delete()  # a contact who is nothing but a mark would still count as a contact

@@ -6,8 +6,10 @@ databases' regular expressions differ.
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
@@ -17,7 +19,7 @@ from django.db import models
 from django.db.models import Model, Q, QuerySet
 
 from mulin.core.people.changes.former_values import NAME
-from mulin.core.people.encryption import decrypt_identity_number
+from mulin.core.people.encryption import decrypt_file, decrypt_identity_number
 from mulin.core.people.models import Change, IdentityNumber, Mark, Person
 from mulin.core.people.queries.mark_kinds import SECOND_PHONE
 from mulin.core.people.rules.phone import looks_like_phone_number
@@ -125,9 +127,27 @@ def _list_searched_models() -> list[type[Model]]:
     ]
 
 
+def load_encrypted_texts(rows: QuerySet[Any]) -> dict[tuple[Any, str], str]:
+    """Return by primary key and column the whole texts of which these rows show only the ending."""
+    if rows.model._meta.label not in catalogue.ENCRYPTED:
+        return {}
+
+    column, encrypted_column, condition = catalogue.ENCRYPTED[rows.model._meta.label]
+    encrypted_rows = rows.filter(**condition).exclude(**{encrypted_column: b""})
+    texts = {}
+    for pk, encrypted in encrypted_rows.values_list("pk", encrypted_column).iterator(chunk_size=2000):
+        with suppress(OSError):  # without its key, nobody can read it
+            texts[pk, column] = json.loads(decrypt_file(bytes(encrypted)))[0]
+    return texts
+
+
 def _iter_traces(rows: QuerySet[Any], terms: SearchTerms) -> Iterator[Trace]:
     columns = _list_text_columns(rows.model)
-    for pk, *values in rows.order_by("pk").values_list("pk", *columns).iterator(chunk_size=2000):
+    whole_texts = load_encrypted_texts(rows)
+    for pk, *stored_values in rows.order_by("pk").values_list("pk", *columns).iterator(chunk_size=2000):
+        values = stored_values
+        if whole_texts:
+            values = [whole_texts.get((pk, column), value) for column, value in zip(columns, values, strict=True)]
         row_text = "\n".join(map(str, values))
         if not terms.occur_in(row_text) and not _ESCAPE.search(row_text):
             continue

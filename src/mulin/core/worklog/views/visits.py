@@ -14,6 +14,7 @@ from django.utils.translation import gettext_noop
 
 from mulin.core.exports.disclosure import Disclosure, mark_as_download
 from mulin.core.exports.word import DOCX_CONTENT_TYPE
+from mulin.core.gate import Viewer
 from mulin.core.people.changes.contacts import CONTACT_PERMISSION
 from mulin.core.people.models import ContactRecord
 from mulin.core.people.note_parts import build_note_url
@@ -33,13 +34,13 @@ def _disclose_residents(contacts: Iterable[ContactRecord]) -> Disclosure:
     return Disclosure((contact.person.uuid for contact in contacts), "dealings", gettext_noop("导出工作台账"))
 
 
-def _download_visit_log(list_request: ListRequest, period: Period) -> HttpResponse:
+def _download_visit_log(list_request: ListRequest, period: Period, viewer: Viewer) -> HttpResponse:
     limit = visits.MAX_PRINTED_VISITS
     contacts = list(list_request.select_rows(list_request.listing.rows)[: limit + 1])
     require(contacts, _("没有符合条件的记录。"))
     require(len(contacts) <= limit, _("Word 台账最多 %(n)s 条，请缩短时间范围，或导出 Excel。") % {"n": limit})
 
-    response = HttpResponse(visits.render_visit_log(contacts, period), content_type=DOCX_CONTENT_TYPE)
+    response = HttpResponse(visits.render_visit_log(contacts, period, viewer), content_type=DOCX_CONTENT_TYPE)
     return mark_as_download(response, f"{period.name}走访台账.docx", discloses=_disclose_residents(contacts))
 
 
@@ -79,7 +80,7 @@ def list_visit_log(request: Request) -> HttpResponse:
     list_request = ListRequest(request, listing)
     if "word" in request.GET:
         with refusal_as_message(request):
-            return _download_visit_log(list_request, period)
+            return _download_visit_log(list_request, period, request.viewer)
         return redirect(list_request.build_url("word"))
 
     listing = replace(listing, primary=Link(_("下载台账"), list_request.build_url(word="1"), "download"))

@@ -1,4 +1,4 @@
-// Adding rows by pasting past a list's last row, or into an empty list; see core/workbench/cell_editing.py.
+// Adding rows by typing or pasting past a list's last row, or by pasting into an empty list; see core/workbench/cell_editing.py.
 // An empty list has no table to put them in, so its page is loaded anew, and then holds the undo.
 "use strict";
 class RowAdder {
@@ -11,16 +11,16 @@ class RowAdder {
 
   // Returns the changes for the entries of new rows. A blank line adds no row, and rows are numbered by the list.
   buildChanges(entries) {
-    const isRowNumber = ({ column, text }) => column === 0 && /^\d+$/.test(text);
+    const isRowNumber = ({ column, text }) => column === 0 && !this.columns[0].newRowName && /^\d+$/.test(text);
     return entries.filter((entry) => entry.text && !isRowNumber(entry)).map(({ row, column, text }) => {
-      if (!this.columns[column].name) return { row, column, error: this.settings.locked };
+      if (!getPostedName(this.columns[column])) return { row, column, error: this.settings.locked };
       return { key: `+${row}`, ...buildCellChange({ row, column, text }, "", this.columns, this.settings) };
     });
   }
 
   showSavedRows(changes, results) {
     const undoLines = results.map(({ key, value, token }, index) => (
-      [key, this.columns[changes[index].column].name, changes[index].was, value, token || ""]
+      [key, getPostedName(this.columns[changes[index].column]), changes[index].was, value, token || ""]
     ));
     const fields = { do: "cells", offer: "1", changes: JSON.stringify(undoLines.reverse()), csrfmiddlewaretoken: readCsrfToken(this.settings) };
     const form = Object.assign(document.createElement("form"), { method: "post", hidden: true });
@@ -33,14 +33,15 @@ class RowAdder {
     form.submit();
   }
 
-  // Returns why the block is refused, or "". It starts in the column after the rows' numbers.
+  // Returns why the block is refused, or "". It starts with the rows' names, or after their numbers.
   async saveFirstRows(block) {
     const { columns, settings } = this;
     const width = block.reduce((widest, line) => Math.max(widest, line.length), 0);
-    const room = columns.map(({ name }) => Boolean(name)).lastIndexOf(true);
+    const firstColumn = columns[0].newRowName ? 0 : 1;
+    const room = columns.map(({ name }) => Boolean(name)).lastIndexOf(true) + 1 - firstColumn;
     if (width > room) return fillSentence(settings.tooWide, { n: width, room });
 
-    const changes = this.buildChanges(listBlockEntries(block, { row: 0, column: 1 }));
+    const changes = this.buildChanges(listBlockEntries(block, { row: 0, column: firstColumn }));
     if (!changes.length) return settings.noChange;
     if (changes.length > settings.maxCells) return fillSentence(settings.tooMany, { most: settings.maxCells, n: changes.length });
 

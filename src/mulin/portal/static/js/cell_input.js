@@ -17,6 +17,7 @@ class CellInput {
     this.isTypedOver = false; // opened by typing; the arrow keys then leave the cell, as in Excel
     this.shownText = "";
     this.labels = [];
+    this.suggestions = []; // earlier texts of a column without choices; one is taken only if she picks it
     this.markedOption = null;
   }
 
@@ -24,11 +25,14 @@ class CellInput {
 
   get isChanged() { return this.isOpen && this.text !== this.shownText; }
 
+  get isSuggesting() { return !this.labels.length && !this.list.hidden; }
+
   // Prepares the closed field for a cell.
-  show({ text, label, labels, isLocked }) {
+  show({ text, label, labels, suggestions, isLocked }) {
     const { field } = this;
     this.shownText = text;
     this.labels = labels;
+    this.suggestions = suggestions;
     Object.assign(field, { hidden: false, readOnly: isLocked });
     if (field.value !== text) field.value = text;
     if (document.activeElement === field) field.setSelectionRange(0, text.length);
@@ -66,7 +70,8 @@ class CellInput {
     if (isTypedOver) return;
 
     if (!this.labels.length) field.setSelectionRange(field.value.length, field.value.length);
-    this.listChoices(this.labels, this.shownText);
+    const isBlankText = !this.labels.length && !this.shownText;
+    this.listChoices(isBlankText ? this.suggestions : this.labels, this.shownText);
   }
 
   close() {
@@ -78,6 +83,11 @@ class CellInput {
   // A choice is marked only if the typed text is its label, or the beginning of no other.
   filterChoices() {
     const typed = this.field.value.trim().toLowerCase();
+    if (!this.labels.length) {
+      this.listChoices(this.suggestions.filter((text) => text.toLowerCase() !== typed && text.toLowerCase().includes(typed)));
+      return;
+    }
+
     const matches = this.labels.filter((label) => label.toLowerCase().includes(typed));
     const mayComplete = typed && (this.completesMarks || !/^[a-z\d]+$/.test(typed));
     const completions = matches.filter((label) => mayComplete && label.toLowerCase().startsWith(typed));

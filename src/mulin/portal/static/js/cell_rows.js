@@ -161,7 +161,13 @@ class CellRows {
       const cell = this.findCell({ row, column });
       const isDerived = !this.isEditable({ row, column }) && cell && cell.dataset.label === freshCell.dataset.label;
       if (isDerived && cell.textContent !== freshCell.textContent) cell.replaceWith(freshCell);
+      else if (cell && this.isEditable({ row, column })) this.refreshTags(cell, freshCell);
     });
+  }
+
+  refreshTags(cell, freshCell) {
+    cell.querySelectorAll(".editable__tag").forEach((tag) => tag.remove());
+    cell.querySelector("span").after(...freshCell.querySelectorAll(".editable__tag"));
   }
 
   buildWideRow(text) {

@@ -28,13 +28,23 @@ function buildCellChange({ row, column, text }, was, columns, settings) {
   return { row, column, was, value: choice ? choice[0] : text };
 }
 
+// A column that says whom a new row stands for takes text in that row only.
+function getPostedName(column) {
+  return column.name || column.newRowName;
+}
+
+// Sets the thousands of a stored amount apart, as the server does.
+function formatAmountCell(value) {
+  return /^-?[1-9]\d{3,10}\.\d\d$/.test(value) ? value.replace(/\B(?=(\d{3})+\.)/g, ",") : value;
+}
+
 function readCsrfToken(settings) {
   const cookie = document.cookie.match(/(?:^|; )(?:__Host-)?csrf=([^;]+)/); // newer than the page's if she has signed in again
   return cookie ? cookie[1] : settings.token;
 }
 
 async function postCellChanges(changes, columns, settings, { asBlock, isFirst = false }) {
-  const lines = changes.map(({ key, column, value, was, token }) => [key, columns[column].name, value, was, token || ""]);
+  const lines = changes.map(({ key, column, value, was, token }) => [key, getPostedName(columns[column]), value, was, token || ""]);
   const headers = { "X-CSRFToken": readCsrfToken(settings), Accept: "application/json" };
   const body = new URLSearchParams({ do: "cells", changes: JSON.stringify(lines), block: asBlock ? "1" : "" });
   if (isFirst) body.set("first", "1");
@@ -94,9 +104,10 @@ class CellSaver {
 
     const cell = this.rows.findCell(position);
     const entry = this.findUnsaved(position);
-    const { choices, styles } = this.columns[position.column];
+    const { choices, styles, holdsAmounts } = this.columns[position.column];
     const { value } = cell.dataset;
-    const text = entry ? entry.text : value && (new Map(choices).get(value) || value);
+    const storedText = holdsAmounts ? formatAmountCell(value) : value && (new Map(choices).get(value) || value);
+    const text = entry ? entry.text : storedText;
     const className = (!entry && new Map(Object.entries(styles)).get(value)) || "";
     Object.assign(cell.querySelector("span"), { textContent: text, className });
     cell.classList.toggle("editable--blank", !text && !entry);
@@ -197,7 +208,7 @@ class CellSaver {
   }
 
   // Saves all changes or none, and returns those that were refused.
-  async saveChanges(allChanges) {
+  async saveChanges(allChanges, { keepsSame = false } = {}) {
     const invalidChanges = allChanges.filter((change) => change.error);
     if (invalidChanges.length) return invalidChanges;
 
@@ -208,7 +219,7 @@ class CellSaver {
       else if (twin.value !== change.value) return [{ ...change, error: this.format("shared", { cell: this.describe(twin) }) }];
     }
 
-    const changes = [...changesBySubject.values()].filter((change) => change.value !== change.was);
+    const changes = [...changesBySubject.values()].filter((change) => keepsSame || change.value !== change.was);
     if (!changes.length) {
       this.say(this.settings.noChange);
       return [];
@@ -236,7 +247,8 @@ class CellSaver {
     this.enqueue(async () => {
       try {
         await this.rows.load(entry.row, entry.row);
-        const [refusal] = await this.saveChanges([this.buildChange(entry)]);
+        const keepsSame = Boolean(entry.text && this.columns[entry.column].takesSameValue);
+        const [refusal] = await this.saveChanges([this.buildChange(entry)], { keepsSame });
         if (refusal) entry.error = refusal.error;
         else this.discard(entry);
       } catch {
@@ -257,14 +269,16 @@ class CellSaver {
   }
 
   // A pasted block may cover cells that cannot be edited, such as the names, if it agrees with them; that shows rows
-  // which are out of step. One value for a whole selection (`isFill`) passes them by.
-  saveBlock(entries, { isFill }) {
+  // which are out of step. One value for a whole selection (`isFill`) passes them by. A cell that `isTyped` into a new
+  // row leaves an earlier refusal in sight.
+  saveBlock(entries, { isFill, isTyped = false }) {
     const { rows, settings } = this;
     const firstRow = entries[0].row;
     const lastRow = entries[entries.length - 1].row;
-    const editedCount = entries.filter((entry) => this.columns[entry.column].name).length;
+    const isEdited = ({ row, column }) => (row < rows.length ? this.columns[column].name : getPostedName(this.columns[column]));
+    const editedCount = entries.filter(isEdited).length;
     const typedEarlier = [...this.unsaved];
-    this.blockRefusal = "";
+    if (!isTyped) this.blockRefusal = "";
 
     this.enqueue(async () => {
       if (!editedCount) return this.refuseBlock(settings.locked);
@@ -287,6 +301,8 @@ class CellSaver {
       const changes = entries.filter((entry) => rows.isEditable(entry)).map((entry) => this.buildChange(entry));
       if (lastRow >= rows.length) changes.push(...this.adder.buildChanges(entries.slice(oldEntries.length)));
       const refusals = await this.saveChanges(changes);
+      const followsRefusedName = isTyped && this.blockRefusal && this.columns[0].newRowName && !this.columns[entries[0].column].newRowName;
+      if (refusals.length && followsRefusedName) return this.say(""); // the question about the name stays in sight
       if (refusals.length) return this.refuseBlock(this.describeRefusals(refusals));
 
       const replacedEntries = changes.map((change) => this.findUnsaved(change)).filter((entry) => typedEarlier.includes(entry));
@@ -326,7 +342,8 @@ class CellSaver {
 
   // When she pauses, what follows from her changes is fetched: the rows' other cells, and the page's counts and sums.
   async refreshPage() {
-    for (const row of this.changedRows) this.rows.stale.add(row);
+    const hasBalance = this.rows.body.querySelector(".follows-above"); // then a change also shows in other rows
+    for (const row of hasBalance ? this.rows.numbers.values() : this.changedRows) this.rows.stale.add(row);
     this.changedRows.clear();
     this.rows.draw();
     if (!document.querySelector("[data-refreshed]")) return;

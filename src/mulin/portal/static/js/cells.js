@@ -41,7 +41,7 @@
   let corner = null; // the opposite corner of the selected block
   let returnColumn = null; // where a run of Tab began, to which Enter returns
   let isPastEnd = false; // she has tried to go on from the last cell, so her next value is not meant for it
-  let newRowStart = null; // while `isPastEnd`: the position below the last row, at which a paste adds rows
+  let newRowStart = null; // while `isPastEnd`: the position below the last row, at which typing or a paste adds rows
   let mayTabOut = false;
   let isDragging = false;
   let isComposing = false;
@@ -58,6 +58,13 @@
   function findRefused(position) {
     const entry = position && saver.findUnsaved(position);
     return entry && entry.error ? entry : null;
+  }
+
+  // She may type ahead in new rows while the earlier ones are being added, but leaves no gap.
+  function findTypingPosition() {
+    if (!isPastEnd || !newRowStart) return active;
+    if (!saver.waitingCount) newRowStart.row = Math.min(newRowStart.row, rows.length);
+    return newRowStart;
   }
 
   // Drawing
@@ -78,18 +85,23 @@
   }
 
   function paintInput() {
+    const position = findTypingPosition();
+    const isNewRow = position !== active;
     if (!input.isOpen) {
-      const { name, choices } = columns[active.column];
-      const entry = saver.findUnsaved(active);
-      const isEditable = rows.elements[active.row] ? rows.isEditable(active) : Boolean(name); // she may type ahead of the rows
+      const { name, newRowName, choices, suggestions = [] } = columns[position.column];
+      const entry = saver.findUnsaved(position);
+      const isEditable = rows.elements[position.row] ? rows.isEditable(position) : Boolean(name || (isNewRow && newRowName)); // she may type ahead of the rows
+      const storedText = isNewRow ? "" : rows.readText(position);
       input.show({
-        text: entry ? entry.text : rows.readText(active),
-        label: saver.describe(active),
+        text: entry ? entry.text : storedText,
+        label: isNewRow ? fillSentence(adder.settings.newRow, { column: columns[position.column].label }) : saver.describe(position),
         labels: choices.map(([, label]) => label),
-        isLocked: isPastEnd || !isEditable,
+        suggestions,
+        isLocked: (isPastEnd && !isNewRow) || !isEditable,
       });
     }
-    input.place(rows.measureCell(active));
+    field.classList.toggle("cells__field--new", isNewRow); // there is no cell to mark yet
+    input.place(rows.measureCell(position));
   }
 
   function paintBar() {
@@ -133,7 +145,13 @@
     if (isComposing) field.blur(); // makes the input method hand over its text
     if (!input.isOpen) return;
 
-    if (input.isChanged || (isConfirmed && findRefused(active))) saver.saveTyped({ ...active, text: input.text });
+    const position = findTypingPosition();
+    const isRetyped = input.isTypedOver && input.text && columns[position.column].takesSameValue;
+    if (position !== active) {
+      if (input.isChanged) saver.saveBlock([{ ...position, text: input.text }], { isFill: false, isTyped: true });
+    } else if (input.isChanged || isRetyped || (isConfirmed && findRefused(active))) {
+      saver.saveTyped({ ...active, text: input.text });
+    }
     input.close();
   }
 
@@ -155,7 +173,7 @@
     } else {
       finishTyping();
       isPastEnd = true;
-      newRowStart = saver.canAddRows && position.row >= rows.length ? position : null;
+      newRowStart = saver.canAddRows && position.row >= rows.length ? { row: position.row, column: clamp(position.column, columns.length) } : null;
       rows.draw();
     }
   }
@@ -164,7 +182,12 @@
   function followLastRow() {
     const lastRow = rows.length - 1;
     if (active.row > lastRow) input.close(); // its text must not land in another row
-    if (isPastEnd || active.row > lastRow) {
+    if (isPastEnd && newRowStart && newRowStart.row > lastRow) { // she has gone on to the next new row
+      active = { row: lastRow, column: newRowStart.column };
+      corner = active;
+      rows.draw();
+      rows.reveal(active);
+    } else if (isPastEnd || active.row > lastRow) {
       active = { row: lastRow, column: (isPastEnd && newRowStart ? newRowStart : active).column };
       corner = active;
       isPastEnd = false;
@@ -195,20 +218,23 @@
       return;
     }
     finishTyping({ isConfirmed: true });
-    advanceTo({ row: active.row + step, column: returnColumn === null ? active.column : returnColumn });
+    const { row, column } = findTypingPosition();
+    advanceTo({ row: row + step, column: returnColumn === null ? column : returnColumn });
   }
 
   function pressTab(step) {
     const editableColumns = [...columns.keys()].filter((column) => columns[column].name);
     if (step < 0) editableColumns.reverse();
-    const nextColumn = editableColumns.find((column) => (column - active.column) * step > 0);
+    const position = findTypingPosition();
+    const nextColumn = editableColumns.find((column) => (column - position.column) * step > 0);
     if (nextColumn === undefined) {
-      advanceTo({ row: active.row + step, column: editableColumns[0] || 0 });
+      const startsWithName = saver.canAddRows && position.row + step >= rows.length && columns[0].newRowName;
+      advanceTo({ row: position.row + step, column: startsWithName ? 0 : editableColumns[0] || 0 });
       return;
     }
 
-    const startColumn = returnColumn === null ? active.column : returnColumn;
-    select({ row: active.row, column: nextColumn });
+    const startColumn = returnColumn === null ? position.column : returnColumn;
+    advanceTo({ row: position.row, column: nextColumn });
     returnColumn = startColumn;
   }
 
@@ -249,7 +275,7 @@
   }
 
   // Each of the three handlers returns whether it has used the key.
-  function handleOpenCellKey({ key, shiftKey }) {
+  function handleOpenCellKey({ key, shiftKey, altKey }) {
     const hasChoices = input.labels.length > 0;
     if (key === "Delete" && hasChoices && !input.isTypedOver) {
       input.close();
@@ -259,9 +285,10 @@
     if (!(key in ARROWS)) return false;
 
     const [down] = ARROWS[key];
+    const reachesList = hasChoices || (!shiftKey && input.isSuggesting && (input.markedOption || !input.isTypedOver || altKey));
     if (hasChoices && shiftKey) select(findDestination(key, corner), { extend: true });
-    else if (hasChoices && down) input.markNextOption(down);
-    else if (hasChoices || (input.isTypedOver && !shiftKey)) advanceTo(findDestination(key, active));
+    else if (reachesList && down) input.markNextOption(down);
+    else if (hasChoices || (input.isTypedOver && !shiftKey)) advanceTo(findDestination(key, findTypingPosition()));
     else return false;
     return true;
   }
@@ -294,7 +321,7 @@
     const withControl = event.ctrlKey || event.metaKey;
     const step = shiftKey ? -1 : 1;
     if (key === "Tab" && mayTabOut) (shiftKey ? rows.box : bar).focus();
-    else if (key === "Tab" && isPastEnd) return true; // the next row's values would land in this one
+    else if (key === "Tab" && isPastEnd && !newRowStart) return true; // the next row's values would land in this one
     else if (key === "Tab") pressTab(step);
     else if (key === "Enter") pressEnter(step);
     else if (key === "Escape") pressEscape();
