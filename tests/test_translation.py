@@ -24,6 +24,7 @@ CONTEXT_SEPARATOR = "\x04"  # stands between context and text in a compiled cata
 HALF_WIDTH = re.compile(r"[\u3400-\u9fff][,;:!?()]|[,;:!?()][\u3400-\u9fff]")  # ASCII punctuation beside Chinese
 FULL_WIDTH = re.compile(r"[\u3000-\u3002\u3008-\u301f\uff00-\uffef]")  # Chinese punctuation
 REGEX_SYNTAX = re.compile(r"\(\?|\\")
+FORMULA_CALL = re.compile(r"(?:SUM|ROUND|IF|MIN|MAX)\([^()]*\)")  # an example of a formula is written as in Excel
 MARKUP = re.compile(r"\{#.*?#\}|\{[{%].*?[%}]\}|<[^>]*>")  # {# #}, {{ }}, {% %} and HTML tags
 # These hold nothing but parts of regular expressions.
 PATTERN_PATHS = ("src/mulin/core/danger/words.py", "src/mulin/core/danger/hints.py", "src/mulin/core/danger/signs/")
@@ -136,7 +137,7 @@ def test_punctuation_is_full_width_in_chinese_and_half_width_in_english(nodes: N
     message_ids = [("msgid", text) for text in TRANSLATIONS]
     half_width_texts = []
     for location, text in [*list_python_strings(nodes), *list_file_lines(), *message_ids]:
-        if not HALF_WIDTH.search(text) or text in HALF_WIDTH_EXCEPTIONS:
+        if not HALF_WIDTH.search(FORMULA_CALL.sub("", text)) or text in HALF_WIDTH_EXCEPTIONS:
             continue
         is_regex = REGEX_SYNTAX.search(text) or location.startswith(PATTERN_PATHS)
         if not is_regex:

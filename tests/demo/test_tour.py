@@ -10,7 +10,7 @@ from django.contrib.staticfiles import finders
 from django.db import transaction
 from django.test import Client
 
-from mulin.apps.rounds.models import Round
+from mulin.apps.rounds.models import Table
 from mulin.core.people.models import Person
 from mulin.core.records.models import Chain, Entry
 from mulin.demo import build, tamper
@@ -133,16 +133,17 @@ def test_her_excel_file_becomes_a_table_with_two_presses(visitor: Client) -> Non
         preview = spreadsheet.press("导入这份表格")
         table_page = preview.press("创建登记表")
 
-        table = Round.objects.get(title="老年助餐登记")
-        column_titles = [question.title for question in table.questions]
-        matched_count = table.stops.filter(person__place_path__contains="/GH/").count()
-        unmatched_names = [stop.typed_name for stop in table.stops.filter(person=None)]
+        table = Table.objects.get(title="老年助餐登记")
+        counted_page = table_page.open(f"?by={table.columns[0].key}")
+        column_titles = [column.title for column in table.columns]
+        matched_count = table.rows.filter(person__place_path__contains="/GH/").count()
+        unmatched_names = [row.typed_name for row in table.rows.filter(person=None)]
         transaction.set_rollback(True)  # the other tests share this demo
 
     assert column_titles == ["就餐方式", "每周餐数", "起餐日期"]
     assert matched_count == 7
     assert unmatched_names == ["邱凤仙"]
-    assert "堂食 4" in table_page.text
+    assert "堂食 4" in counted_page.text
 
 
 def test_the_excel_file_names_no_resident_to_a_passer_by(visitor: Client) -> None:

@@ -36,7 +36,7 @@ def test_a_hearing_answers_its_opinions_and_confirms_its_minutes(
     site: Installation, time_machine: TimeMachineFixture
 ) -> None:
     # The hearing is announced with its agenda, its roll and its papers.
-    form = site.open("/desk/meetings/new/", SECRETARY).submit(way="居民听证会", title="停车收费听证会")
+    form = site.open("/desk/meetings/new/", SECRETARY).submit(way="居民听证会", title="停车：收费听证会")
     hearing = form.press("保存并公布", starts_at="2026-12-10T14:00", room="会议室")
     hearing.follow("新增议题").submit(title="停车每月收费100元")
     hearing.follow("应到名单").follow("新增人员").press("加入名单", names="\n".join(RESIDENTS), affected="on")
@@ -46,7 +46,7 @@ def test_a_hearing_answers_its_opinions_and_confirms_its_minutes(
     # It is held, and one resident objects.
     site.move_to(time_machine, "2026-12-10T14:00")
     room = site.open(hearing.url, SECRETARY).follow("进入会场")
-    room = room.press("全部签到", sheet="\n".join(RESIDENTS)).press("宣布开会")
+    room = room.press("全部签到", sheet="\n".join([*RESIDENTS[:9], "周旁听"])).press("宣布开会")
     room = room.press("保存", who="贺敏", side="反对", words="老人的车应当减半。")
     room.press("保存结果", text="收费方案照意见修改").press("散会")
 
@@ -62,6 +62,14 @@ def test_a_hearing_answers_its_opinions_and_confirms_its_minutes(
 
     public_page = site.open(hearing.url.removeprefix("/desk"), PASSER_BY)
     assert "老人的车减半收费。" in public_page.text
+
+    log = site.open("/desk/worklog/?from=2026-12-01&to=2026-12-31", SECRETARY)
+    record = read_word_text(log.open_first_row().follow("下载台账").content)
+    assert record.count("老人的车应当减半") == 1
+    assert "贺敏（反对）：老人的车应当减半。" in record
+    assert "应到人数|10 人|实到人数|9 人" in record
+    assert "列　　席|1 人" in record
+    assert "收费听证会纪要" not in record
 
 
 @pytest.mark.main_path("meetings")

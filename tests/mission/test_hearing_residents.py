@@ -100,4 +100,4 @@ def test_the_four_distances_count_an_activity_that_was_written_up(
     queue_due_nightly_jobs(timezone.now())
     run_jobs()
 
-    assert "每 100 位居民中，有 100 位一年内至少参加过一次活动。" in site.open("/distances/", PASSER_BY).text
+    assert "每 100 位居民中，有 100 位一年内在活动中实名签到过。" in site.open("/distances/", PASSER_BY).text

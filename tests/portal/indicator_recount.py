@@ -256,6 +256,12 @@ class Recount:
         room_positions = {
             (occasion.room.lon_e7, occasion.room.lat_e7) for occasion in occasions if occasion.came and occasion.room
         }
+        # A venue that is only typed in words may be next door to anybody in its community.
+        unsure_communities = {
+            tuple(occasion.activity.place_path.split("/")[:2])
+            for occasion in occasions
+            if occasion.came and not occasion.room
+        }
         points = np.array(list(room_positions))
         entrances = walking_map.doors  # one for each building, as a point on the network of ways
 
@@ -276,7 +282,8 @@ class Recount:
             is_on_the_network = building_index is not None and entrances.edge[building_index] >= 0
             if is_on_the_network:
                 reaches_a_room = seconds[building_index].max() >= 0  # at least one walk is not -1
-                self.add("nearby", door, reaches_a_room)
+                if reaches_a_room or tuple(building_codes[:2]) not in unsure_communities:
+                    self.add("nearby", door, reaches_a_room)
 
     def _count_participation(self):
         attendee_ids = {

@@ -577,6 +577,13 @@ def test_a_changed_definition_holds_from_the_next_month_and_is_never_joined(worl
     assert "以下采用第 1 版统计方法" in fetch_page("probe")
 
 
+def test_a_figure_that_is_never_recounted_says_of_which_day_it_is(world: World, probe) -> None:
+    probe({"BG/GH/": (10, 20)}, recounted=False)
+    store_month(days=8)
+
+    assert "本项按2026年4月9日统计时的记录计算，此后不再重新统计。" in fetch_page("probe")
+
+
 def test_after_an_upgrade_a_figure_is_neither_shown_nor_recounted_under_the_new_definition(world: World, probe) -> None:
     probe({"BG/GH/": (10, 20)})
     store_month()

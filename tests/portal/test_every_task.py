@@ -239,15 +239,17 @@ CASES = {
     "rounds.help": Case("apps.rounds:replying", Step("do=confirm")),
     "rounds.new": Case("apps.rounds:seeing_a_new_table", Step("do=seen")),
     "rounds.pairing": Case("", Step("outcome="), then=partial(situations.plan_round, "pairing")),
+    "rounds.reminder": Case("", Step("do=close"), then=situations.let_date_remind),
     "rounds.renewal": Case("", Step("do=renew"), then=situations.let_table_run_for_a_year),
     "rounds.reply": Case("apps.rounds:replying", Step("do=discard")),
-    "rounds.table": Case("", Step("do=close"), then=situations.keep_table_without_contacts),
+    "rounds.table": Case("", Step("do=close"), then=situations.hand_out_empty_table),
     # The visitor presses the button `do=unchanged`. The form also has buttons named `call`, which telephone a resident
     # instead of saving; the empty list keeps them from being sent.
     "rounds.visit": Case(
         "", Step("do=.*unchanged", do="unchanged", call=[]), then=partial(situations.plan_round, "visit")
     ),
     "sharing.asked": Case("apps.sharing:reserving_a_tool", Step(ROW, "do=agree")),
+    "sharing.borrowed": Case("", Step("do=give_up"), then=situations.borrow_in_the_committees_name),
     "sharing.box": Case("apps.sharing:keeping_a_station", Step(ROW, "do=move")),
     "sharing.late": Case("apps.sharing:lending_a_book", Step(ROW, "do=look"), days=45),
     "sharing.setback": build_setback_case("sharing.setback"),

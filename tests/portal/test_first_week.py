@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
-from mulin.apps.rounds.models import Round
+from mulin.apps.rounds.models import Table
 from mulin.apps.timebank.models import Help
 from mulin.apps.voice.actions.intake import record_voice
 from mulin.core.access import actions as access
@@ -48,13 +48,13 @@ def test_after_a_week_with_two_tables_a_worker_has_three_rows(
     mark_as_alone(*RESIDENTS)
     payments = create_table(due_on=date(2027, 1, 8), handler=worker.ref, way="call")
     create_table(title="燃气检查", due_on=date(2027, 1, 15), handler=worker.ref)
-    seals = create_table(title="用印登记", due_on=None)
-    Round.objects.filter(pk=seals.pk).update(target="free", selection=None)
+    seals = create_table(title="用印登记", way="none")
+    Table.objects.filter(pk=seals.pk).update(target="free", selection=None)
     open_reviews(street, "no_head", "高立群", "贺敏")
-    stops = list(payments.stops.all())
-    for day, stop in enumerate(stops[:7], start=1):
+    rows = list(payments.rows.all())
+    for day, row in enumerate(rows[:7], start=1):
         time_machine.move_to(NOW + timedelta(days=day))
-        type_payment(stop, "已缴费")
+        type_payment(row, "已缴费")
     for words in ("楼道灯不亮", "北门路面积水"):
         record_voice(words=words, channel="counter", place=street.community, by=worker, now=timezone.now())
 
@@ -71,8 +71,8 @@ def test_after_a_week_with_two_tables_a_worker_has_three_rows(
     assert page.follow("新增：用印登记").url == f"/desk/rounds/{seals.uuid}/row/"
     assert "我的 0 本社区 3" in street.open("/desk/", "colleague").text
 
-    for stop in stops[7:]:
-        type_payment(stop, "已缴费")
+    for row in rows[7:]:
+        type_payment(row, "已缴费")
     assert page.client.get("/desk/menu/counts/").json() == {"desk": 2}
 
 

@@ -72,6 +72,8 @@ def test_the_day_of_an_import_is_no_opening_or_closing(world: World) -> None:
     assert [facility.name for facility in changed_facilities] == ["新食堂"]
 
     period = NewsPeriod("BG/GH/", now - timedelta(days=9), now)
+    assert list_stories("", period) == []  # it may have stood there for years
+    changed_facilities.update(opened_on=day)
     assert [piece.title for piece in list_stories("", period)] == ["生活圈新添新食堂"]
 
 

@@ -8,14 +8,13 @@ from importlib import import_module
 from typing import Any
 
 import pytest
-from django.apps import apps
 from django.db import connection
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
 from mulin.apps.care.models import Visit
 from mulin.apps.care.table import export_visit_rows
-from mulin.apps.rounds.models import Stop
+from mulin.apps.rounds.models import Row
 from mulin.apps.timebank.models import Help
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.people.actions import move_person
@@ -24,11 +23,12 @@ from mulin.core.people.changes.erasure import erase_person
 from mulin.core.people.models import ContactRecord
 from mulin.core.people.participation import count_residents_by_compound
 from mulin.core.records.indicator_definitions import MonthRange
+from tests.apps.rounds.former_names import build_former_apps
 from tests.browsing import Page
 from tests.contact_pages import add_resident
 from tests.new_street import NOW, NewStreet, list_verify_findings, read_word_text, street
 from tests.roll_pages import add_neighbouring_community, get_person, open_record
-from tests.round_pages import answer_door, open_stop_door, read_table, start_round
+from tests.round_pages import answer_door, open_row_door, read_table, start_round
 
 __all__ = ["street"]
 
@@ -49,7 +49,7 @@ def work_in_december(street: NewStreet) -> Page:
     """Record a round, a worker's visit, a helper's visit and a call; return the round's table."""
     table = start_round(street, "welfare", "高立群", "陆文华")
     for name in ("高立群", "陆文华"):
-        answer_door(open_stop_door(street, name), ALL_WELL)
+        answer_door(open_row_door(street, name), ALL_WELL)
     enter_visit(street, person="高立群", day="2026-12-10")
     enter_visit(street, person="高立群", helper="贺敏", day="2026-12-11")
     released_url = f"/desk/people/{get_person('高立群').uuid}/past-call/"
@@ -86,12 +86,12 @@ def test_last_years_visits_stay_when_the_resident_moves(street: NewStreet, time_
 
     # The round keeps his row at the old door, which leads nowhere: his record is now the other community's.
     table = street.open(table.url, "worker")
-    assert "已完成 2 未完成 0" in table.text
+    assert "完成 2 / 2" in table.text
     assert read_table(table)["高立群 已迁出"].startswith("3幢101")
-    assert open_stop_door(street, "高立群").status == 404
+    assert open_row_door(street, "高立群").status == 404
     links = table.main.xpath('.//tbody/tr[contains(., "高立群")]//a/@href')
     assert [link for link in links if not link.startswith(("?", f"{table.url}?"))] == []  # only its cells are edited
-    assert open_stop_door(street, "高立群", "office").status == 200
+    assert open_row_door(street, "高立群", "office").status == 200
 
     visits = street.open("/desk/care/visits/", "worker")
     assert "高立群 3幢101" in visits.text
@@ -187,7 +187,7 @@ def test_the_upgrade_places_old_visits_by_what_was_recorded(
     other_path = move_away_in_january(street, time_machine)
     ContactRecord.objects.update(place=None)
     Visit.objects.update(place=None)
-    Stop.objects.update(noted_place=None)
+    Row.objects.update(noted_place=None)
 
     for name in (
         "core.people.migrations.0022_fill_places_of_calls",
@@ -195,7 +195,7 @@ def test_the_upgrade_places_old_visits_by_what_was_recorded(
         "apps.diary.migrations.0008_fill_places",
         "apps.rounds.migrations.0008_fill_places",
     ):
-        import_module(f"mulin.{name}").fill_places(apps, connection.schema_editor())
+        import_module(f"mulin.{name}").fill_places(build_former_apps(), connection.schema_editor())
 
     assert sorted(ContactRecord.objects.values_list("source", "person__name", "place__path")) == [
         ("care", "高立群", other_path),  # nothing recorded another place

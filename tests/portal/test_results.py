@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from datetime import date, timedelta
+from itertools import product
 
 import pytest
 from django.db import connection
@@ -17,6 +18,7 @@ from django.test.utils import CaptureQueriesContext
 from mulin.apps.reports.queries.month import get_month_figures
 from mulin.apps.voice.actions import intake, unit_actions
 from mulin.apps.voice.models import Commitment, Matter, Voice
+from mulin.apps.voice.queries.kinds import get_all_kinds, is_matter_private, match_private_matters
 from mulin.apps.voice.rules.month import Month
 from mulin.core.places.models import Place
 from mulin.core.publications import news, results, work_summary
@@ -54,7 +56,7 @@ def test_the_summary_counts_as_the_monthly_report_and_its_problems_are_real(worl
     assert list_lines("reports", *MARCH) == ["本期共收到居民诉求3件。受理事项3件，承办单位办结1项，居民确认解决1件。"]
     assert list_lines("reports", date(2026, 3, 7)) == ["承办单位办结1项。"]
     assert list_lines("late", *MARCH)[0].startswith("截至3月31日，2件事项逾期未办结。")
-    assert list_lines("recurring", *MARCH)[0].endswith("本期受理3件，目前仍有2件未解决。")
+    assert list_lines("recurring", *MARCH)[0].endswith("本期受理3件，截至3月31日仍有2件未解决。")
 
 
 def test_a_matter_is_told_as_it_stood_at_the_end_of_the_period(world: World) -> None:
@@ -111,7 +113,11 @@ def test_a_matter_in_the_reporters_home_is_counted_but_not_named(world: World) -
     assert [story.key for story in list_stories("", news.NewsPeriod("BG/", NOON, later(days=29)))] == ["late"]
 
 
-@pytest.mark.parametrize("privacy", [{"in_home": True}, {"problem_kind": "neighbour-leak"}], ids=["flat", "quarrel"])
+@pytest.mark.parametrize(
+    "privacy",
+    [{"in_home": True}, {"problem_kind": "neighbour-leak"}, {"category": "care", "problem_kind": ""}],
+    ids=["flat", "quarrel", "category"],
+)
 def test_a_private_matter_is_in_no_paper(world: World, privacy: dict[str, object]) -> None:
     create_two_matters(world)
     assert "楼道灯" in "".join(list_lines("matter", *MARCH))
@@ -120,6 +126,20 @@ def test_a_private_matter_is_in_no_paper(world: World, privacy: dict[str, object
 
     assert list_lines("matter", *MARCH) == []
     assert [story.key for story in list_stories("", news.NewsPeriod("BG/", NOON, later(days=29)))] == ["late"]
+
+
+def test_papers_and_pages_call_the_same_matters_private(world: World) -> None:
+    open_lamp(world)
+
+    verdicts = set()
+    for category, kind, in_home in product(("shared", "safety"), ("", "deleted", *get_all_kinds()), (False, True)):
+        Matter.objects.update(category=category, problem_kind=kind, in_home=in_home)
+        is_private = is_matter_private(Matter.objects.get())
+        assert Matter.objects.filter(match_private_matters()).exists() == is_private, (category, kind, in_home)
+        if category == "safety" and not in_home:
+            verdicts.add(is_private)
+
+    assert verdicts == {True, False}  # a kind may say that a matter of a personal category is everybody's
 
 
 def test_the_table_of_commitments_names_no_resident(world: World) -> None:

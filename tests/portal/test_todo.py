@@ -288,6 +288,9 @@ def test_a_matter_raised_twice_is_a_topic_for_two_weeks(world: World, worker: Cl
 
     (matter,) = worker.get("/desk/?view=all").context["repeated_matters"]
     assert (matter.number, matter.report_count) == (first, 2)
+    overview = signed_in("office-1", "office", world.street).get("/office/").text
+    assert "反映 2 次" in overview
+    assert "暂无热点问题" not in overview
 
     time_machine.move_to(later(days=15))
     assert signed_in("gh-worker", "worker", world.gh).get("/desk/?view=all").context["repeated_matters"] == []

@@ -163,6 +163,7 @@ class FacilitySchedule:
             capacity=raw.get("capacity"),
             step_free=raw["step_free"],
             checked_on=to_local_date(now),
+            opened_on=to_local_date(now),
         )
         facilities.add_facility(said=details, by=self._get_worker(raw), now=now)
 

@@ -11,8 +11,6 @@ from django.template.loader import render_to_string
 from django.utils.html import escape
 from django.utils.safestring import SafeString
 
-from mulin.apps.voice.models import Matter
-from mulin.apps.voice.queries.kinds import is_matter_private
 from mulin.apps.voice.queries.past_places import match_matters_of_place
 from mulin.core.dates import to_local_date
 from mulin.core.publications.news import NewsPeriod
@@ -51,13 +49,7 @@ def render_latest_news(path: str, now: datetime) -> SafeString:
 
     results = list_latest_headlines(scope, _SOURCES, _MAX_RESULTS)
     threads = Thread.objects.in_bulk([result.number for result in results], field_name="number")
-    matters = Matter.objects.filter(thread__number__in=threads)
-    private_threads = {matter.thread_id for matter in matters if is_matter_private(matter)}
-    lines = [
-        _build_line(threads[result.number], result)
-        for result in results
-        if threads[result.number].pk not in private_threads  # what was done would tell whose home or quarrel it is
-    ]
+    lines = [_build_line(threads[result.number], result) for result in results]
 
     displayed = Thread.objects.filter(
         public=True, kind__in=_DISPLAYED_KINDS, place_path__below=path, changed_at__gte=scope.start

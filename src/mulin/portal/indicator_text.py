@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from dataclasses import dataclass
+from datetime import datetime
 from functools import cached_property
 
 from django.utils.html import conditional_escape, format_html
@@ -66,6 +67,11 @@ class IndicatorText:
         if not self.stored_figures:
             return set()
         return self.history.compute_suppressed_places(self.definition, self.stored_figures)
+
+    @property
+    def counted_once_at(self) -> datetime | None:
+        """When a figure was counted that never is again; it tells of that day, which may be after its month."""
+        return self.stored_figures.at if self.stored_figures and not self.definition.recounted else None
 
     def _has_data(self, count: IndicatorCount) -> bool:
         return not self.history.explain_missing_data(self.definition, count, self.place)

@@ -103,6 +103,7 @@ def test_who_may_keep_books_and_assets(s: Scene) -> None:
         amendments.withdraw_amendment: KEEPER,
         settlements.set_carried_over_arrears: NOT_THE_TENANT,
         settlements.cancel_contract_before_start: NOT_THE_TENANT,
+        settlements.correct_rent_due_day: NOT_THE_TENANT,
         settlements.refund_rent: NOT_THE_TENANT,
     }
 )
@@ -159,6 +160,7 @@ def test_who_may_handle_contracts_and_rent(s: Scene) -> None:
     do(amendments.withdraw_amendment, contract=signed_contract, why="不减了")
 
     do(settlements.set_carried_over_arrears, contract=old_contract, fen=500, why="旧账第 3 页")
+    do(settlements.correct_rent_due_day, contract=old_contract, first_due_on=today + timedelta(days=9), why="原件")
     future_contract = Contract(ground="before", signed_on=today, **terms | {"starts_on": today + timedelta(days=9)})
     contracts.create_contracts(books=account_books, contracts=[(future_contract, [west_pond])], **s.system)
     rent_payments.record_rent_payment(

@@ -47,7 +47,7 @@ def test_drafted_minutes_have_the_customary_form(story: Story) -> None:
     facts = dict(parsed_minutes.facts)
 
     assert (facts["地点"], facts["主持"], facts["应到"]) == ("二楼会议室", "沈主任（主任）", f"{PEOPLE} 人")
-    assert facts["实到"] == "11 人（任职人员 1，议事会成员 10）"
+    assert (facts["实到"], facts["列席"]) == ("10 人", "1 人")
     assert facts["缺席"] == "桂花新村物业（受邀未到会）"
     assert facts["议题"].splitlines() == ["1. 消防通道上的车", "2. 晚上外来的车", "3. 指路的牌子"]
     assert [part.heading for part in parsed_minutes.parts] == [

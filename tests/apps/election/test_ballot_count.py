@@ -121,7 +121,7 @@ def test_an_evening_from_ballots_to_offices_and_matters(hall, world):
     (story,) = (candidate for candidate in stories if candidate.key.startswith("election"))
     assert "主任丁一（30票）" in "".join(story.text)
     (summary_line,) = list_lines("election", hall.today)
-    assert summary_line.endswith("5人当选。")
+    assert "5人当选。当选人员：主任丁一（30票）" in summary_line
     assert list(checks.run_integrity_checks()) == []
     for payload in hall.row.thread.entries.values_list("payload", flat=True):
         assert "丁一" not in payload

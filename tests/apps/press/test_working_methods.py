@@ -12,8 +12,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import timedelta
+from importlib import import_module
 
 import pytest
+from django.apps import apps as django_apps
 from django.core.cache import cache
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.http import Http404
@@ -265,3 +267,29 @@ def test_method_is_written_published_and_copied_through_the_pages(world: World) 
     assert Client().get(f"/methods/{number}/sheet.pdf").content.startswith(b"%PDF-")
     assert Client().get(f"/methods/{number}/method.json")["Content-Type"] == "application/json"
     assert number in Client().get("/methods/").content.decode()
+
+
+def test_a_copy_starts_without_the_others_result_and_is_published_only_with_its_own(world: World) -> None:
+    original = working_methods.create_working_method(card=CARD, place=world.gh, by=world.worker, now=NOON)
+    working_methods.publish_working_method(number=original.thread.number, by=world.clerk, now=NOON)
+    how = {"by": world.clerk, "now": NOON}
+    copy = working_methods.copy_working_method(number=original.thread.number, place=world.yx, **how)
+    number = copy.thread.number
+    assert (copy.card.result, copy.card.steps) == ("", CARD.steps)
+
+    # As a copy was stored by earlier releases.
+    migration = import_module("mulin.apps.press.migrations.0011_copies_without_results")
+    migration.restore_copied_results(django_apps, None)
+    assert Method.objects.get(pk=copy.pk).card.result == CARD.result
+    migration.drop_copied_results(django_apps, None)
+    assert Method.objects.get(pk=copy.pk).content == copy.content
+
+    on_trial = replace(copy.card, why="先试半年")
+    working_methods.update_working_method(number=number, card=on_trial, based_on=1, **how)
+    with pytest.raises(Refusal, match="本地取得的成效"):
+        working_methods.publish_working_method(number=number, **how)
+
+    working_methods.update_working_method(number=number, card=replace(on_trial, result="办成两件"), based_on=2, **how)
+    assert working_methods.publish_working_method(number=number, **how).state == "shown"
+    with pytest.raises(Refusal, match="取得的成效"):
+        working_methods.update_working_method(number=number, card=on_trial, based_on=3, **how)

@@ -256,7 +256,8 @@ def test_the_document_holds_the_figures_of_the_page(world: World, office: Client
     ]
     assert section_headings == [
         "一、本月概要", "二、诉求情况", "三、办理情况", "四、回访评价", "五、会议议定", "六、逾期事项",
-        "七、催办和督办", "八、热点问题", "九、逾期上报", "十、会议召开", "十一、各社区",
+        "七、催办和督办", "八、热点问题", "九、逾期上报", "十、会议召开", "十一、其他各项工作", "十二、存在的问题",
+        "十三、各社区",
     ]  # fmt: skip
 
 

@@ -16,7 +16,7 @@ from tests.apps.rounds.running_tables import create_table, type_payment
 from tests.contact_pages import mark_as_alone
 from tests.new_street import NOW, NewStreet, street
 from tests.roll_pages import get_person
-from tests.round_pages import answer_door, get_stop, open_stop_door
+from tests.round_pages import answer_door, get_row, open_row_door
 
 __all__ = ["street"]
 
@@ -32,7 +32,7 @@ def download_summary(street: NewStreet) -> str:
 def test_an_erasure_and_a_late_visit_show_as_changes(street: NewStreet, time_machine: TimeMachineFixture) -> None:
     mark_as_alone("高立群", "贺敏", "段建军")
     create_table(title="“医保”贺敏等")
-    type_payment(get_stop("贺敏"), "已缴费")
+    type_payment(get_row("贺敏"), "已缴费")
     download_summary(street)
     assert not SummaryDownload.objects.exists()  # the month has days to come
 
@@ -48,7 +48,7 @@ def test_an_erasure_and_a_late_visit_show_as_changes(street: NewStreet, time_mac
     assert "下载时 ……1人……。 现为 无" in text
 
     for name in ("高立群", "段建军"):
-        answer_door(open_stop_door(street, name), {"缴费情况": "已缴费"}, day="2026-12-29")
+        answer_door(open_row_door(street, name), {"缴费情况": "已缴费"}, day="2026-12-29")
     paper = download_summary(street)
     assert "”2人" in paper
     assert NOTICE not in paper

@@ -60,6 +60,13 @@ def test_three_of_thousands_are_ticked_and_the_others_can_be_found(street: NewSt
     assert "3月，桂花社区物业装好路灯" in read_paper(street, YEAR.removesuffix("GH/"), "office")[1]
 
 
+def test_a_long_section_breaks_into_paragraphs_between_its_points(street: NewStreet, results: list[Result]) -> None:
+    long_story = "修路。" * 110
+    results[:] = [build_result(long_story), build_result("修好水管。"), build_result(LAMPS)]
+
+    assert read_paper(street) == ["主要工作", f"民生服务。{long_story}", f"修好水管。{LAMPS}"]
+
+
 def test_her_words_outlast_a_change_and_a_withdrawal(street: NewStreet, results: list[Result]) -> None:
     editor = street.open(YEAR).press(LAMPS)
     results[0] = replace(results[0], sentences=[LAMPS.replace("13", "14")])

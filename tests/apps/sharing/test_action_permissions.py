@@ -15,6 +15,7 @@ from functools import partial
 from mulin.apps.sharing.actions import (
     boxes,
     cataloguing,
+    closures,
     date_notices,
     lending,
     notices,
@@ -64,6 +65,8 @@ def open_station(s: Scene) -> Station:
     {
         stations.open_lending_station: "things.lend",
         stations.set_lending_rule: KEEPERS,
+        closures.close_station_temporarily: KEEPERS,
+        closures.reopen_station: KEEPERS,
         cataloguing.add_catalogue_item: KEEPERS,
         cataloguing.add_copies_to_catalogue: KEEPERS,
         cataloguing.update_catalogue_item: KEEPERS,
@@ -83,6 +86,8 @@ def test_keeping_a_station(s: Scene) -> None:
     other_station = do(
         stations.open_lending_station, facility=create_facility("东门书架", s.world.gh), group=s.world.committee
     )
+    do(closures.close_station_temporarily, station=station, first=s.today, last=s.today)
+    do(closures.reopen_station, station=station)
     rule = {"kind": "book", "most": 3, "days": 20, "renewals": 1, "least_age": 0, "source": "议事会"}
     do(stations.set_lending_rule, station=station, starts_on=s.today, **rule)
     street_wide = {"everywhere": True, "allowed": "rules.set at street and things.lend", "by": s.clerk}

@@ -88,13 +88,16 @@ def test_who_may_open_a_station(town):
         from the unit       resident STAFF unit
         from there          resident OTHER_STAFF office
         borrower forgotten  STAFF leader
+        the club's own      STAFF OTHER_STAFF
     visible: own
+        the club's own      STAFF
         borrower forgotten  NOBODY
         any other           resident
     visible: desk | may: lend
         from the club       STAFF leader
         from the unit       STAFF unit
         from there          OTHER_STAFF office
+        the club's own      OTHER_STAFF office
         borrower forgotten  STAFF leader
     """,
 )
@@ -104,5 +107,6 @@ def test_loan(town):
         "from the club": town.make(Loan, station=club_station, person=town.resident),
         "from the unit": town.make(Loan, station=unit_station, person=town.resident),
         "from there": town.make(Loan, station=station_elsewhere, person=town.resident),
+        "the club's own": town.make(Loan, station=station_elsewhere, group=town.club),
         "borrower forgotten": town.make(Loan, station=club_station, state="back"),
     }

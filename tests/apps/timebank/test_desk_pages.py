@@ -274,3 +274,23 @@ def test_a_resident_is_offered_a_certificate_only_for_a_year_with_hours(world: W
 
     assert "开具今年的时长证明" in page
     assert "开具去年的证明" not in page
+
+
+def test_a_kind_of_work_that_the_list_lacks_is_typed_and_credited(world: World) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+    times = {"day": later(days=1).date(), "began": "08:00", "ended": "10:00"}
+    typed = {"do": "past", "key": "k", "helpers": "李志强", "service": "other", "work": "河道巡查", **times}
+    assert worker.post(reverse("timebank:desk"), typed).status_code == 302
+
+    address = reverse("timebank:help", args=[Help.objects.get().uuid])
+    colleague = signed_in("gh-colleague", "worker", world.gh)
+    assert "河道巡查" in colleague.get(address).text
+    Page(colleague, f"{address}?do=next").send()
+    assert list(Help.objects.values_list("state", "minutes")) == [("credited", 120)]
+
+
+def test_the_sheet_keeps_the_words_of_a_kind_that_the_list_lacks(world: World) -> None:
+    row = {"helper-1": "李志强", "day-1": later(days=1).date(), "hours-1": "2", "service-1": "防汛值守"}
+    page = Page(signed_in("gh-worker", "worker", world.gh), f"{reverse('timebank:desk')}?do=sheet")
+    page.send(**row)
+    assert list(Help.objects.values_list("service", "work")) == [("other", "防汛值守")]

@@ -17,7 +17,7 @@ from django.test import Client, override_settings
 from django.utils import timezone
 
 from mulin.apps.diary.models import DiaryEntry
-from mulin.apps.rounds.models import Stop
+from mulin.apps.rounds.models import Row
 from mulin.apps.surveys.models import Survey, SurveyWords
 from mulin.apps.voice.actions import paper_forms
 from mulin.apps.voice.models import Channel, Sheet, WeChatMessage
@@ -211,9 +211,9 @@ class Inspection(Door):
 
     def say(self, words: str, name: str = "") -> Answer:
         Page(self.client, f"/desk/rounds/new/inspection/?id={self.world.wang.uuid}").submit()
-        stop_uuid = Stop.objects.latest("pk").uuid
-        fields = {"stop": stop_uuid.hex, f"{stop_uuid.hex}-exits": "有隐患", f"{stop_uuid.hex}-exits-note": words}
-        return self.send(self.client, f"/desk/rounds/doors/{stop_uuid}/", fields)
+        row_uuid = Row.objects.latest("pk").uuid
+        fields = {"stop": row_uuid.hex, f"{row_uuid.hex}-exits": "有隐患", f"{row_uuid.hex}-exits-note": words}
+        return self.send(self.client, f"/desk/rounds/doors/{row_uuid}/", fields)
 
 
 class Web(Door):

@@ -200,7 +200,7 @@ def test_the_newspaper_calls_a_promise_late_only_after_its_day(world: World) -> 
 
     assert on_the_day.table.rows[0][3:] == ("3月5日", "尚未到期")
     assert after.title.endswith("已逾期，尚未办好")
-    assert after.text[0].endswith("原定3月5日前完成：修。")
+    assert after.text[0].endswith("桂花新村物业原定3月5日前完成的“修”已逾期。")
 
 
 def test_a_version_is_refused_when_it_makes_no_sense(world: World) -> None:

@@ -87,7 +87,8 @@ def test_a_matter_that_waits_for_an_announced_meeting_is_not_called_overdue(worl
     meetings.add_agenda_item(number=meeting, title="楼道灯", about=number, **acting)
     meetings.call_meeting(number=meeting, starts_at=later(days=95), room="会议室", **acting)
 
-    assert not [story.title for story in build_stories(world, days=90).values() if "逾期" in story.title]
+    for since in (0, 60):  # with and without a story of its own
+        assert not [story for story in build_stories(world, days=90, since=since).values() if "逾期" in story.title]
 
     matter = Matter.objects.get()
     assert build_matter_standing(matter, later(days=94)).headline == "明天开会商量"

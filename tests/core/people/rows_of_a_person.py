@@ -185,9 +185,9 @@ def create_help_rows(create, person, neighbour) -> None:
     create("care.Contact", name=person.name, phone=person.phone)
     create("nearby.HomeService", name=person.name, phone=person.phone)
     columns = '[{"key": "who", "kind": "person", "label": "申请人"}]'
-    row = create("rounds.Stop", round=create("rounds.Round", target="free", stored_questions=columns))
-    create("rounds.Answer", attempt=create("rounds.Attempt", stop=row), question="who", person=person, shown_in=row)
-    create("rounds.Reply", stop=create("rounds.Stop", person=person), name=person.name)
+    row = create("rounds.Row", table=create("rounds.Table", target="free", stored_columns=columns))
+    create("rounds.Answer", attempt=create("rounds.Attempt", row=row), column="who", person=person, shown_in=row)
+    create("rounds.Reply", row=create("rounds.Row", person=person), name=person.name)
 
     for label in ("timebank.Holder", "timebank.Application", "people.Proof"):
         create(label, person=person, place_path=person.place_path)

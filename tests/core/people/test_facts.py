@@ -177,7 +177,7 @@ def test_the_number_of_queries_is_fixed(world: World, roll: Roll) -> None:
 
 
 def test_without_permission_a_fact_is_not_offered_read_or_filtered(roll: Roll) -> None:
-    keys = ["id_number", "ethnicity", "phone", "mark", "mark.alone"]
+    keys = ["id_number", "ethnicity", "phone", "head_phone", "mark", "mark.alone"]
 
     offered_keys = {fact.key for fact in facts.list_facts(STEWARD)}
     assert offered_keys.isdisjoint(keys)

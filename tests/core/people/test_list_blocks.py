@@ -14,7 +14,7 @@ from mulin.core.workbench import further_rows
 from tests.new_street import MEMBERS
 from tests.new_street import street as street  # noqa: PLC0414 - a fixture
 from tests.roll_pages import add_neighbouring_community, get_person, read_columns, save_cell
-from tests.round_pages import get_stop, start_round
+from tests.round_pages import get_row, start_round
 
 
 def save_block(page, *changes):
@@ -92,7 +92,7 @@ def test_a_row_is_fetched_outside_the_filter_but_not_from_another_community(stre
 
 def test_the_button_of_a_fetched_row_leads_back_to_the_list(street):
     table = start_round(street, "check", "贺敏")
-    key = get_stop("贺敏").uuid
+    key = get_row("贺敏").uuid
 
     row = lxml.html.fromstring(table.open(f"?state=open&do=rows&id={key}").response.json()["html"])
 

@@ -20,10 +20,11 @@ from mulin.core.people import facts
 from mulin.core.people.actions import add_person
 from mulin.core.people.actions.journal import undo_change
 from mulin.core.people.actions.marks import add_resident_mark
+from mulin.core.people.actions.merging import HOME, merge_people, unmerge_people
 from mulin.core.people.actions.moves import move_person, record_departure, undo_departure
 from mulin.core.people.actions.personal_details import update_personal_details
 from mulin.core.people.facts import Condition, Selection
-from mulin.core.people.models import Change, Person
+from mulin.core.people.models import Change, Merge, Person
 from mulin.core.people.population import Population
 from mulin.core.people.rules.population import DECREASES, INCREASES, Term
 from mulin.core.places.models import Place
@@ -215,3 +216,36 @@ def test_every_day_and_period_agrees_with_what_happened(seed: int) -> None:
             seen_terms |= {term for term, _pk in found}
 
     assert seen_terms == set(Term) - {Term.ENTERED, Term.REMOVED}
+
+
+@pytest.mark.parametrize("keeps_older", [True, False], ids=["older kept", "younger kept"])
+def test_two_records_of_somebody_who_came_back_are_merged_without_changing_a_day(*, keeps_older: bool) -> None:
+    world = build_world()
+    Person.objects.all().delete()
+    doors = add_doors(world)
+    typing = {"by": world.clerk, "now": TYPED}
+
+    older = add_person(name="居民", place=doors[2], by=world.clerk, now=ENTERED)
+    older = move_person(person=older, to=doors[0], on=DAYS[5], **typing)
+    older = record_departure(person=older, on=DAYS[10], **typing)
+    younger = add_person(name="居民", place=doors[3], arrival="moved_in", arrived_on=DAYS[15], **typing)
+    younger = move_person(person=younger, to=doors[1], on=DAYS[20], **typing)
+
+    def read_past() -> tuple[list[list[str]], list[int]]:
+        homes = [Selection((), day).run(world.clerk, TYPED).load_homes() for day in DAYS[2::5]]
+        balance = Population(world.clerk, TYPED).compute_balance(DAYS[0], DAYS[-1], ())
+        terms = (Term.OPENING, Term.MOVED_OUT, Term.MOVED_IN, Term.MOVED_WITHIN, Term.CLOSING)
+        return [[home.path for home in day.values()] for day in homes], [balance.count(term) for term in terms]
+
+    paths = [["BG/YX/9/101/"], ["BG/GH/9/101/"], [], ["BG/YX/9/102/"], ["BG/GH/9/102/"], ["BG/GH/9/102/"]]
+    past = (paths, [1, 1, 1, 2, 1])
+    assert read_past() == past
+
+    if keeps_older:
+        merge_people(keep=older, other=younger, taken=[HOME], **typing)
+    else:
+        merge_people(keep=younger, other=older, **typing)
+    assert read_past() == past
+
+    unmerge_people(merge=Merge.objects.get(), by=world.clerk, now=TYPED + DAY)
+    assert read_past() == past

@@ -95,8 +95,8 @@ def test_a_month_gives_the_record_the_archive_and_the_summary(street: NewStreet)
     visit_log = street.open("/desk/worklog/visits/")
     lines = read_word_text(visit_log.follow("下载台账").content).splitlines()
     assert lines[0] == "桂花社区2026年12月走访台账"
-    assert lines[3] == "1|2026年12月1日|钱美芳|3幢302|高立群|帮扶人走访|联系上本人"
-    assert lines[-1] == "10|2026年12月10日|孙国平|3幢303|桂明月|上门走访|联系上本人"
+    assert lines[3] == "1|2026年12月1日|钱美芳|3幢302|高立群|帮扶人走访|联系上本人|"
+    assert lines[-1] == "10|2026年12月10日|孙国平|3幢303|桂明月|上门走访|联系上本人|"
     assert "共4条记录" in read_word_text(visit_log.open("?channel=helper").follow("下载台账").content)
 
     # The archive of the talks and the party day.
@@ -128,9 +128,10 @@ def test_a_month_gives_the_record_the_archive_and_the_summary(street: NewStreet)
             "12月28日，开展主题党日活动“冬季敬老走访”，5人参加。议定：每天联系一次结对老人。"
         ),
         (
-            "（二）民生服务。本月共收到居民诉求1件。社区工作人员入户走访6户次。1名帮扶人上门走访4次，看望居民2人。"
+            "（二）民生服务。本月共收到居民诉求1件。社区工作人员入户走访6户次。"
             "召开恳谈议事会2场，35人次参加。会上反映的1个问题已登记为诉求。"
             "12月3日，召开“充电恳谈会”，23人参加。12月10日，召开“停车恳谈会”，12人参加。"
+            "1名帮扶人上门走访4次，看望居民2人。"
         ),
         (
             "（三）文化活动。举办社区活动2场，84人次参加。开展志愿服务活动1场，18人参加。"

@@ -301,6 +301,24 @@ def test_few_pieces_get_few_pages_and_larger_print(story_count, allowed_page_cou
     assert_lines_end_as_planned(layout)
 
 
+def test_a_thin_month_gets_a_half_sheet_in_large_print_unless_two_pages_are_asked_for():
+    text = [Paragraph("居民反映后，居委会用十九天修好了坡道。" * 3)]
+    stories = [replace(story, text=text, link="", photo=None) for story in ISSUE[:3]]
+
+    layout = fit_to_fewest_pages(stories, (1, 2, 4, 8), node_budget=1)
+    assert_layout_is_valid(layout, stories)
+
+    grid = layout.grid
+    assert (round(grid.width * grid.times), round(grid.height * grid.times)) == (842, 595)  # A4 on its side
+    assert grid.size * grid.times > 14
+    assert (len(layout.pages), layout.dropped) == (1, ())
+    assert layout.white_percent < 15
+    assert_lines_end_as_planned(layout)
+
+    grid = fit_to_fewest_pages(stories, (2,), node_budget=1).grid
+    assert round(grid.height * grid.times) == 1191
+
+
 def test_short_stories_fill_one_page_in_single_blocks_beside_their_photos():
     sentence = "居民反映后，居委会用十九天修好了坡道。"  # 19 characters
     texts = [[sentence * 6, "“总算能出门了。”——一位反映人"], [sentence * 3], [sentence * 10 + "反映人都说解决了。"]]

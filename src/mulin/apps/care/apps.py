@@ -26,6 +26,7 @@ class CareConfig(AppConfig):
             results,
             retention,
             tasks,
+            visit_findings,
         )
         from mulin.apps.care.actions import (
             alarms,
@@ -48,6 +49,7 @@ class CareConfig(AppConfig):
         from mulin.core.exports import pdf_response
         from mulin.core.notifications import appointments, contacts, kinds
         from mulin.core.people import availability, guests, note_parts
+        from mulin.core.worklog.signals import findings_wanted
 
         register_own_items("care", list_received_care_items)
         policies.register_policies()
@@ -69,6 +71,7 @@ class CareConfig(AppConfig):
         note_parts.note_sent.connect(call_back_part.save_call_back_parts)
         note_parts.note_retracted.connect(reopening.reopen_noted_follow_ups)
         note_parts.note_retracted.connect(reopening.reopen_noted_call_backs)
+        findings_wanted.connect(visit_findings.map_visit_findings)
         events.subscribe(events.HelpReviewed, visits.on_timebank_hours_reviewed)
         events.subscribe(events.HelpMoved, wrong_person.on_timebank_hours_corrected)
         events.subscribe(events.ContactsChanged, alarms.on_contacts_changed)

@@ -33,6 +33,7 @@ from mulin.core.people.participation import get_home_at_end
 from mulin.core.people.queries.act_places import Act, locate_acts
 from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.places.doors import group_doors_by_building
+from mulin.core.places.past_communities import LaterMoves
 from mulin.core.records import indicator_definitions
 from mulin.core.records.indicator_definitions import (
     DOORS,
@@ -246,7 +247,8 @@ def _count_households_by_answer_speed(span: MonthRange, covered_paths: tuple[str
 def _measure_contact_coverage(span: MonthRange) -> Counter[Observation]:
     """Count households for the indicator of timely answers from contacts; having no contact is a failure."""
     current_contacts = Contact.objects.filter(Q(ends_on=None) | Q(ends_on__gt=span.last), starts_on__lte=span.last)
-    covered_paths = tuple(set(current_contacts.values_list("place_path", flat=True)))
+    former_paths = LaterMoves(span.last).map_former_paths(Contact)
+    covered_paths = tuple({former_paths.get(pk, path) for pk, path in current_contacts.values_list("pk", "place_path")})
     return _count_households_by_answer_speed(span, covered_paths)
 
 
@@ -301,6 +303,7 @@ def register_distances() -> None:
             count=_measure_walking_times,
             version=2,  # version 1 guessed from addresses where a building was not on the map
             shape=Aggregation.MEDIAN,
+            recounted=False,  # a pair's walk is measured anew when either moves
             doors=UNPAIRED_LINKS,
         ),
         IndicatorDefinition(

@@ -14,6 +14,7 @@ from mulin.apps.care.actions import notices, portraits
 from mulin.apps.care.actions.care_thread import KIND
 from mulin.apps.care.actions.contact_notices import format_request_reference
 from mulin.apps.care.actions.contacts import delete_contact_photo
+from mulin.apps.care.erased_pairs import prepare_pair_count
 from mulin.apps.care.models import (
     OPEN,
     Ask,
@@ -36,7 +37,7 @@ from mulin.core.notifications.private_notices import delete_notifications_about
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.merging import MergeRules
 from mulin.core.people.models import Person
-from mulin.core.people.past.erased_counts import keep_past_figures
+from mulin.core.people.past.erased_counts import keep_counts, keep_past_figures
 from mulin.core.people.personal_data import PersonalDataRow
 from mulin.core.people.personal_models import (
     ALL_ROWS,
@@ -185,7 +186,9 @@ class PairData(PersonalModel[Pair]):
     def erase(self, rows: QuerySet[Pair], person: Person, by: Viewer, now: datetime) -> None:
         for pair in rows.filter(state=Pair.State.ACTIVE):
             notices.notify_partner_erased(pair, person.pk, now)
-        rows.delete()
+
+        with keep_counts([prepare_pair_count(rows, to_local_date(now))]):
+            rows.delete()
 
 
 @CARE.declare

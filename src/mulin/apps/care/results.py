@@ -4,16 +4,17 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from datetime import timedelta
 
-from django.db.models import Count, Q
+from django.db.models import Count, Q, QuerySet
 from django.urls import reverse
 
-from mulin.apps.care import erased_visits
+from mulin.apps.care import erased_pairs, erased_visits
 from mulin.apps.care.figures import MIN_HOUSEHOLDS
 from mulin.apps.care.models import Assessment, Pair, Visit
-from mulin.apps.care.models.pairing import OPEN
 from mulin.apps.care.rules.participants import get_actor_uuid
 from mulin.core.people.past.erased_counts import register_count_source
+from mulin.core.people.past.roll import PastRoll
 from mulin.core.publications import news, results
 from mulin.core.publications.results import (
     MIN_CARE_FIGURE,
@@ -24,14 +25,24 @@ from mulin.core.publications.results import (
     build_total,
 )
 
+LONGEST_WAIT = timedelta(days=31)  # the rarest visits are monthly
+
+
+def _select_standing_pairs(scope: ResultScope) -> QuerySet[Pair]:
+    """Return the pairs that stood at the end of the period, by where the resident lived then."""
+    people = PastRoll(scope.last_day).select_people_of_area(scope.path)
+    pairs = erased_pairs.select_lasting_pairs().filter(person__in=people, began_at__lt=scope.end)
+    return pairs.exclude(ended_at__lt=scope.end)
+
 
 def _describe_pairs(scope: ResultScope) -> tuple[int, str]:
     """Return how many residents had a helper at the end of the period, and a sentence on it."""
-    pairs = Pair.objects.filter(person__place_path__below=scope.path, began_at__lt=scope.end, covers=None)
-    pairs = pairs.exclude(ended_at__lt=scope.end).exclude(end=Pair.End.ONCE)
+    pairs = _select_standing_pairs(scope)
     totals = pairs.aggregate(residents=Count("person", distinct=True), helpers=Count("helper", distinct=True))
+    resident_count = totals["residents"] + erased_pairs.count_erased(erased_pairs.RESIDENTS, scope.path, scope.last_day)
+    helper_count = totals["helpers"] + erased_pairs.count_erased(erased_pairs.HELPERS, scope.path, scope.last_day)
     day = scope.format_day(scope.last_day)
-    return totals["residents"], f"截至{day}，{totals['helpers']}名帮扶人与{totals['residents']}名居民结对。"
+    return resident_count, f"截至{day}，{helper_count}名帮扶人与{resident_count}名居民结对。"
 
 
 def _describe_visits(scope: ResultScope) -> tuple[int, str]:
@@ -61,11 +72,27 @@ def _describe_visits(scope: ResultScope) -> tuple[int, str]:
     )
 
 
+def _describe_unvisited(scope: ResultScope) -> tuple[int, str]:
+    """Return how many paired residents had no visit in the period's last month, and a sentence on it."""
+    since = min(scope.end, scope.now) - LONGEST_WAIT
+    visits = Visit.objects.filter(state__in=erased_visits.MADE_STATES, began_at__gte=since, began_at__lt=scope.end)
+    # A pair that was entered lately may be years old, but its visits could not have been recorded.
+    pairs = _select_standing_pairs(scope).filter(began_at__lt=since, made_at__lt=since)
+    count = pairs.exclude(person__in=visits.values("pair__person")).values("person").distinct().count()
+    return count, f"截至{scope.format_day(scope.last_day)}，{count}名已结对的居民超过一个月没有帮扶人走访记录。"
+
+
 def _describe_unpaired(scope: ResultScope) -> tuple[int, str]:
-    """Return how many residents still wait for a helper, and a sentence on it."""
-    assessments = Assessment.objects.filter(ended_at=None, person__left_on=None, person__place_path__below=scope.path)
-    count = assessments.exclude(person__in=Pair.objects.filter(state__in=OPEN).values("person")).count()
-    return count, f"目前还有{count}名需要帮扶的居民尚未结对。"
+    """Return how many residents waited for a helper at the end of the period, and a sentence on it."""
+    roll = PastRoll(scope.last_day)
+    residents = roll.select_people_of_area(scope.path).filter(roll.build_resident_filter())
+    assessments = Assessment.objects.filter(person__in=residents, assessed_on__lte=scope.last_day)
+    assessments = assessments.exclude(ended_at__lt=scope.end)
+    pairs = Pair.objects.filter(Q(made_at__lt=scope.end) | Q(began_at__lt=scope.end)).exclude(ended_at__lt=scope.end)
+
+    count = assessments.exclude(person__in=pairs.values("person")).values("person").distinct().count()
+    when = f"截至{scope.format_day(scope.last_day)}，" if scope.is_closed else "目前"
+    return count, f"{when}还有{count}名需要帮扶的居民尚未结对。"
 
 
 def _build_line(key: str, figures: Sequence[tuple[int, str]], scope: ResultScope) -> Result:
@@ -87,6 +114,7 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
     visited_count, _sentence = visits
     if not scope.public:
         yield _build_line("pairs", figures, scope)
+        shortfalls.append(_describe_unvisited(scope))
         yield replace(_build_line("unpaired", shortfalls, scope), kind=ResultKind.PROBLEM, weight=1)
     elif visited_count >= MIN_HOUSEHOLDS:
         line = _build_line("pairs", [*figures, *shortfalls], scope)

@@ -127,6 +127,7 @@ def serialize_lease(
         "rise_fen": contract.rise_fen,
         "arrears": contract.arrears,
         "remitted": sum(adjustment.fen for adjustment in terms.adjustments if adjustment.kind == rent.REMISSION),
+        "first_due_on": str(contract.first_due_on or ""),
         "called_off_on": str(contract.called_off_on or ""),
     }
     return {

@@ -74,8 +74,17 @@ class LeaseDescription:
         return [(label, text) for label, text in zip(labels, texts, strict=True) if text]
 
 
+def _describe_due_day(first_due_on: date, months: int) -> str:
+    if months == rent.ONCE:
+        return _("，%(day)s前交") % {"day": format_full_date(first_due_on)}
+    return _("，首期%(day)s前交，以后各期顺延") % {"day": format_full_date(first_due_on)}
+
+
 def _describe_rent(lease: BoardData) -> str:
     text = _("每年 %(sum)s，%(how)s") % {"sum": format_yuan(lease["yearly"]), "how": MONTHS[lease["months"]]}
+    if lease.get("first_due_on"):
+        text += _describe_due_day(date.fromisoformat(lease["first_due_on"]), lease["months"])
+
     if lease["rise"]:
         every_n_years = ngettext("，每 %(n)s 年递增 %(rise)s%%", "，每 %(n)s 年递增 %(rise)s%%", lease["rise_years"])
         rise_template = _("，每年递增 %(rise)s%%") if lease["rise_years"] == 1 else every_n_years

@@ -71,7 +71,17 @@ def format_rent_due_choice_label(contract: Contract, due: rent.Instalment) -> st
     """Return a rent due date and its amount as the label of a choice."""
     is_arrears = due.day == queries.get_arrears_due_date(contract)
     day = gettext("历史欠租") if is_arrears else format_full_date(due.day)
+    if due.agreed_due_on:
+        day = gettext("%(first)s起，%(due)s应交") % {"first": day, "due": format_full_date(due.due_on)}
     return f"{day} {board_text.format_yuan(due.fen)}"
+
+
+def _build_first_due_field() -> DayField:
+    return DayField(
+        label=_("首期交租日期"),
+        required=False,
+        help_text=_("以后各期按付款周期顺延。如每年年底交租，填起租当年的12月31日；每期第一天交租的可留空"),
+    )
 
 
 class ContractTermsForm(AssetSelectionForm):
@@ -83,6 +93,7 @@ class ContractTermsForm(AssetSelectionForm):
     ends_on = DayField(label=_("到期日期"))
     yearly = AmountField(label=_("首年租金（元）"))
     months = forms.TypedChoiceField(label=_("付款周期"), coerce=int, choices=Contract.MONTHS)
+    first_due_on = _build_first_due_field()
     rise = RentIncreaseField(
         label=_("租金递增"), required=False, help_text=_("例如每年3%、每3年5%或每年500元，不递增可留空")
     )
@@ -97,7 +108,7 @@ class ContractTermsForm(AssetSelectionForm):
         """Build an unsaved contract from the cleaned data."""
         cleaned_data = self.cleaned_data
         rise, years, rise_fen = cleaned_data["rise"] or _NO_RENT_INCREASE
-        names = ("tenant", "insider", "starts_on", "ends_on", "yearly", "months", "found")
+        names = ("tenant", "insider", "starts_on", "ends_on", "yearly", "months", "first_due_on", "found")
         names_of_subclasses = ("because", "ground", "signed_on")
         filled_values = {
             name: cleaned_data[name]
@@ -232,6 +243,13 @@ class ArrearsForm(PublicReasonForm):
     field_order = ("fen",)
 
 
+class DueDayForm(PublicReasonForm):
+    """A form for the day on which a signed contract's rent is due."""
+
+    first_due_on = _build_first_due_field()
+    field_order = ("first_due_on",)
+
+
 class RemissionForm(PublicReasonForm):
     """A form for the rent that a meeting is asked to waive."""
 
@@ -241,8 +259,9 @@ class RemissionForm(PublicReasonForm):
 
     def __init__(self, *args: Any, contract: Contract, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.fields["first"].initial = str(contract.next_due or "")
-        instalments = queries.list_contract_instalments(contract)
+        instalments = list(queries.list_contract_instalments(contract))
+        unpaid_periods = (instalment.day for instalment in instalments if instalment.due_on == contract.next_due)
+        self.fields["first"].initial = str(next(unpaid_periods, ""))
         choices = [
             (str(instalment.day), format_rent_due_choice_label(contract, instalment)) for instalment in instalments
         ]

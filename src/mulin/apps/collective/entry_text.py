@@ -32,6 +32,7 @@ ENTRY_TITLES = {
     "end_corrected": _("已更正终止日期"),
     "contract_called_off": _("合同已在起租前解除"),
     "arrears_set": _("已补录历史欠租"),
+    "due_day_corrected": _("已更正交租日期"),
     "amendment_drafted": _("已拟订减免或变更草案"),
     "amendment_dropped": _("已撤回减免或变更草案"),
     "amendment_applied": _("减免或变更已生效"),
@@ -66,7 +67,7 @@ UNDECIDED = {
 
 
 def _list_phrases_describing_changes(verb: str, facts: Mapping[str, Any]) -> Iterator[str]:
-    """Yield a phrase for each fact that an entry has; "was" is the old arrears, or else the old last day."""
+    """Yield a phrase for each fact that an entry has; "was" is the old arrears, due day or the old last day."""
     if "order" in facts:
         yield _("第 %(order)s 次变更") % facts
 
@@ -79,6 +80,11 @@ def _list_phrases_describing_changes(verb: str, facts: Mapping[str, Any]) -> Ite
         yield _("由 %(was)s 改为 %(now)s") % {
             "was": format_yuan(facts["was"]),
             "now": format_yuan(facts["fen"]),
+        }
+    elif verb == "due_day_corrected":
+        yield _("首期交租日期由%(was)s改为%(now)s") % {
+            "was": format_full_date(facts["was"]),
+            "now": format_full_date(facts["first_due_on"]),
         }
     elif "was" in facts:
         yield _("原租期至%(day)s") % {"day": format_full_date(facts["was"])}

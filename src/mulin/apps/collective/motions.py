@@ -52,6 +52,8 @@ def _format_lease_motion(contract: Contract) -> str:
     # `months` is the number of months between payments. Its label reads, for example, "paid quarterly".
     with translation.override("zh-hans"):
         payment_interval = str(contract.get_months_display())
+    if contract.first_due_on:
+        payment_interval += f"，首期{format_full_chinese_date(contract.first_due_on)}前交"
 
     # Every `rise_years` years, the rent may rise by a fixed amount (`rise_fen`) or by a percentage (`rise`). The
     # percentage is stored in hundredths, so 550 is 5.5%.

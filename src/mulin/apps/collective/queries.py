@@ -43,7 +43,7 @@ def get_arrears_due_date(contract: Contract) -> date:
 
 
 def list_contract_instalments(contract: Contract, since: date | None = None) -> Iterator[rent.Instalment]:
-    """Return a contract's rent instalments that are due on or after `since`, or all of them if it is None.
+    """Return a contract's rent instalments whose periods begin on or after `since`, or all of them if it is None.
 
     Rent is tracked only from `contract.counts_from`. What the tenant still owed from before that day is
     `contract.arrears`, which becomes an extra first instalment. `terms.adjustments` are the changes of rent that
@@ -108,14 +108,17 @@ def get_rent_paid_by_thread(books: Books) -> dict[int, dict[date, int]]:
 def find_next_due_date(contract: Contract, rent_paid: Mapping[date, int]) -> date | None:
     """Return a contract's first due date that is not paid in full, or None."""
     unpaid_instalments = rent.list_unpaid_instalments(list_contract_instalments(contract), rent_paid)
-    return next((instalment.day for instalment in unpaid_instalments), None)
+    return next((instalment.due_on for instalment in unpaid_instalments), None)
 
 
 def compute_rent_owed(contract: Contract, rent_paid: Mapping[date, int], day: date) -> int:
     """Return the rent that was due by a day and is unpaid. Everything before `find_next_due_date` is paid."""
     if contract.next_due is None or contract.next_due > day:
         return 0
-    return rent.compute_rent_balance(list_contract_instalments(contract, contract.next_due), rent_paid, day).owed
+
+    # Unless the contract names a due day, `next_due` is also where the first unpaid period begins.
+    since = None if contract.first_due_on else contract.next_due
+    return rent.compute_rent_balance(list_contract_instalments(contract, since), rent_paid, day).owed
 
 
 def filter_expiring_leases(contracts: QuerySet[Contract], today: date) -> QuerySet[Contract]:

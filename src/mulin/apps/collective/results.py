@@ -7,11 +7,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 from datetime import date
 
-from django.db.models import Sum
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.collective import board_text, queries
-from mulin.apps.collective.models import OPENING, RETURNED, Payout, Statement
+from mulin.apps.collective import board_text, period_results
+from mulin.apps.collective.models import Statement
+from mulin.apps.collective.payout_results import list_payout_results
 from mulin.core.publications import news, results
 from mulin.core.publications.results import (
     Heading,
@@ -19,7 +19,6 @@ from mulin.core.publications.results import (
     ResultScope,
 )
 from mulin.core.records import figures
-from mulin.core.records.models import Money
 
 
 def _list_results(scope: ResultScope) -> Iterator[Result]:
@@ -47,9 +46,6 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
         period = board_text.format_date_range(statement.first, statement.last)
         clauses = [name + board_text.format_yuan(fen).replace(" ", "") for name, fen in sums.items() if fen]
         sentences = ["，".join([f"{thread.holder}公布{period}的账目", *clauses]) + "。"]
-        # What the accounts said of a payout that was still to be decided or paid has been overtaken since.
-        paid_payouts = [payout for payout in board["payouts"] if payout["state"] == Payout.State.PAID]
-        sentences += [text for _number, text in board_text.describe_recent_payouts({"payouts": paid_payouts[:1]})]
         yield replace(
             results.build_record_result(thread, Heading.SERVICES, sentences, "集体资产", "collective:statement"),
             key=f"account:{thread.number}",
@@ -63,16 +59,13 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
 
 
 def _compute_income_in_yuan(path: str, first: date, last: date) -> int:
-    incoming_lines = Money.objects.filter(
-        thread__kind__in=queries.THREADS, thread__place_path__startswith=path, incoming=True
-    )
-    income_lines = incoming_lines.filter(day__range=(first, last)).exclude(kind__in=(OPENING, RETURNED))
-    total_fen = income_lines.aggregate(fen=Sum("fen"))["fen"] or 0
-    return int(total_fen) // 100
+    return period_results.sum_income(path, first, last) // 100
 
 
 def register_results() -> None:
     results.register("collective", _list_results)
+    results.register("payouts", list_payout_results)
+    period_results.register_period_results()
     figures.register(
         figures.QuotableFigure("collective.income", _("集体收入和业主共有收入（元）"), _compute_income_in_yuan)
     )

@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 
 import numpy as np
+from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 from numpy.typing import NDArray
 
@@ -18,6 +19,8 @@ from mulin.core.dates import to_local_date
 from mulin.core.people import participation
 from mulin.core.people.queries.act_places import Act, locate_acts
 from mulin.core.places.doors import group_doors_by_building
+from mulin.core.places.models import Facility
+from mulin.core.places.past_communities import LaterMoves, map_present_buildings
 from mulin.core.places.queries import get_community_path
 from mulin.core.places.walking_network import WalkingMap, load_walking_map
 from mulin.core.records import indicator_definitions
@@ -53,30 +56,39 @@ def _find_buildings_near_rooms(walking_map: WalkingMap, room_points: NDArray[np.
     return room_indexes[:, 0] >= 0
 
 
+def _select_held_occasions(span: MonthRange) -> QuerySet[Occasion]:
+    return Occasion.objects.filter(**span.build_range_lookups("starts_at"), cancelled=False, came__gt=0)
+
+
 def _count_doors_near_activities(span: MonthRange) -> Counter[Observation]:
     """Count households by whether their building is within a short walk of a room in which an activity was held."""
-    held_occasions = Occasion.objects.filter(
-        **span.build_range_lookups("starts_at"), cancelled=False, came__gt=0, room__isnull=False
+    venues = set(
+        _select_held_occasions(span).values_list("room__lon_e7", "room__lat_e7", "room", "activity__place_path")
     )
-    used_rooms = set(held_occasions.values_list("room__lon_e7", "room__lat_e7", "room__place_path"))
-    mapped_rooms = sorted({(lon, lat) for lon, lat, _path in used_rooms if lon is not None})
+    mapped_rooms = sorted({(lon, lat) for lon, lat, _room_id, _path in venues if lon is not None})
     room_points = np.array(mapped_rooms, np.int64)
-    # A room that is not on the map may be next door, so buildings out of reach in its community count as unknown.
-    unsure_communities = tuple(get_community_path(path) for lon, _lat, path in used_rooms if lon is None)
+
+    # A venue that is not on the map, or only typed in words, may be next door. So buildings out of reach in its
+    # community count as unknown.
+    room_paths = dict(Facility.objects.values_list("pk", "place_path"))
+    room_paths |= LaterMoves(span.last).map_former_paths(Facility)
+    unsure_communities = tuple(
+        get_community_path(room_paths.get(room_id, path)) for lon, _lat, room_id, path in venues if lon is None
+    )
 
     walking_map = load_walking_map(span.end, day=span.last)
-    is_near_by_path = dict[str, int | None]()  # 1 or 0, or None if it is unknown
+    is_reached_by_path = {}  # of the buildings from which walks can be measured
     if walking_map:
         is_reached = _find_buildings_near_rooms(walking_map, room_points)
-        index_by_building = walking_map.number
-        for path, index in index_by_building.items():
-            is_certain = is_reached[index] or not path.startswith(unsure_communities)
-            is_known = walking_map.is_connected(path) and is_certain
-            is_near_by_path[path] = int(is_reached[index]) if is_known else None
+        connected = [(path, index) for path, index in walking_map.number.items() if walking_map.is_connected(path)]
+        is_reached_by_path = {path: int(is_reached[index]) for path, index in connected}
 
+    present_paths = map_present_buildings(span.last)  # the map knows only these
     door_counts = Counter[Observation]()
     for path, doors in group_doors_by_building(span).items():
-        is_near = is_near_by_path.get(path)  # also None for a building that is not on the map
+        is_near = is_reached_by_path.get(present_paths.get(path, path))
+        if not is_near and path.startswith(unsure_communities):
+            is_near = None
         door_counts[Observation(path, good=is_near, silent=is_near is None)] = len(doors)
     return door_counts
 
@@ -84,6 +96,14 @@ def _count_doors_near_activities(span: MonthRange) -> Counter[Observation]:
 def _list_attendee_ids(span: MonthRange) -> Iterable[int | None]:
     presences = Presence.objects.filter(**span.build_range_lookups("occasion__starts_at"), occasion__cancelled=False)
     return span.memoize("came", lambda: set(presences.values_list("person", flat=True)))
+
+
+def _count_attendees(span: MonthRange, *, older_than: int = 0) -> Counter[Observation]:
+    """Count residents by whether they came; attendances without a name are `silent`, where the activity was."""
+    observations = participation.count_residents_by_compound(span, _list_attendee_ids(span), older_than=older_than)
+    for path, unnamed_count in _select_held_occasions(span).values_list("activity__place_path", "guests"):
+        observations[Observation(path, good=None, silent=True)] += unnamed_count
+    return +observations
 
 
 def _list_seat_request_outcomes(span: MonthRange) -> Iterator[Observation]:
@@ -130,6 +150,7 @@ def register_distances() -> None:
     """
     participation.register("culture", _list_attendee_ids)
     attendance_method = _("按近十二个月的点名记录统计，同一人只计一次，计入其居住的社区。未留姓名的不计入。")
+    unnamed_note = _("另有 %(n)s 人次只记了人数、未留姓名，未计入，实际参加的人可能更多。")
     indicator_definitions.register(
         IndicatorDefinition(
             key="nearby",
@@ -142,6 +163,7 @@ def register_distances() -> None:
             nobody=_("暂无地图，或楼栋和活动场地尚未标注，无法统计。可由街道办或社区补充。"),
             how=_("按老年人的步行速度沿地图道路计算。只统计近三个月内举办过、有到场记录且场地已在地图上标注的活动。"),
             count=_count_doors_near_activities,
+            version=2,  # version 1 overlooked a venue that was typed in words
             months=3,
             rows="buildings",
             doors=WHAT_IS_ON,
@@ -150,12 +172,13 @@ def register_distances() -> None:
             key="came",
             heading="culture",
             title=_("参加过活动的居民"),
-            sentence=_("每 100 位居民中，有 %(n)s 位一年内至少参加过一次活动。"),
+            sentence=_("每 100 位居民中，有 %(n)s 位一年内在活动中实名签到过。"),
             of=PEOPLE,
             nobody=_("暂无居民档案。"),
             unrecorded=_("暂无签到记录。"),
             how=attendance_method,
-            count=lambda span: participation.count_residents_by_compound(span, _list_attendee_ids(span)),
+            count=_count_attendees,
+            silent=unnamed_note,
             caveat=True,
             months=12,
             doors=WHAT_IS_ON,
@@ -164,14 +187,13 @@ def register_distances() -> None:
             key="came-old",
             heading="culture",
             title=_("参加过活动的高龄老人"),
-            sentence=_("每 100 位 75 岁以上的居民中，有 %(n)s 位一年内至少参加过一次活动。"),
+            sentence=_("每 100 位 75 岁以上的居民中，有 %(n)s 位一年内在活动中实名签到过。"),
             of=PEOPLE,
             nobody=_("暂无 75 岁以上居民的档案。"),
             unrecorded=_("暂无签到记录。"),
             how=attendance_method,
-            count=lambda span: participation.count_residents_by_compound(
-                span, _list_attendee_ids(span), older_than=ELDERLY_AGE
-            ),
+            count=lambda span: _count_attendees(span, older_than=ELDERLY_AGE),
+            silent=unnamed_note,
             months=12,
             doors=WHAT_IS_ON,
         ),
@@ -188,6 +210,7 @@ def register_distances() -> None:
             version=2,  # version 1 counted an offer as a place
             caveat=True,
             shape=Aggregation.SUMMED,
+            recounted=False,  # a sign-up that ends later, as by a death, no longer says whether it had a place
             doors=WHAT_IS_ON,
         ),
     )

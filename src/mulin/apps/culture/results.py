@@ -1,4 +1,4 @@
-"""Activities and courses that were held, each once with its dates, parts and write-ups; and new associations."""
+"""Activities and courses that were held, each once with its dates, parts and write-ups; and lessons."""
 
 from __future__ import annotations
 
@@ -10,7 +10,8 @@ from django.db.models import Q, Sum
 from django.db.models.functions import Coalesce
 from django.urls import reverse
 
-from mulin.apps.culture.models import Activity, Association, Occasion, Presence
+from mulin.apps.culture import association_results
+from mulin.apps.culture.models import Activity, FinishedLesson, Lesson, Occasion, Presence
 from mulin.apps.culture.rules import formatting
 from mulin.core.dates import to_local_date
 from mulin.core.parsing import amounts
@@ -116,17 +117,21 @@ def _list_activities(scope: ResultScope) -> Iterator[Result]:
         yield file_as_logged(result, logged.get(held[0]))
 
 
-def _list_results(scope: ResultScope) -> Iterator[Result]:
-    yield from _list_activities(scope)
-    if not scope.own_work and not scope.public:
-        days = (scope.first_day, scope.last_day)
-        associations = Association.objects.filter(thread__place_path__below=scope.path)
-        sentences = join_counted_clauses(
-            (associations.filter(filed_on__range=days).count(), "{}个社团在街道备案"),
-            (associations.filter(registered_on__range=days).count(), "{}个社团在民政部门登记"),
-        )
-        yield build_total("associations", Heading.CULTURE, sentences, "社团", reverse("culture:associations"))
+def _list_lessons(scope: ResultScope) -> Iterator[Result]:
+    if scope.own_work or scope.public:
+        return
+
+    lessons = Lesson.objects.filter(place__path__below=scope.path)
+    finishings = FinishedLesson.objects.filter(lesson__in=lessons, finished_on__range=(scope.first_day, scope.last_day))
+    sentences = join_counted_clauses(
+        (lessons.filter(scope.match_period("published_at")).count(), "发布{}个课时"),
+        (finishings.count(), "有{}人次学完课时"),
+        opening="空中课堂",
+    )
+    yield build_total("lessons", Heading.CULTURE, sentences, "空中课堂", reverse("culture:lessons"))
 
 
 def register_results() -> None:
-    results.register("culture", _list_results)
+    results.register("culture", _list_activities)
+    results.register("associations", association_results.list_association_results)
+    results.register("lessons", _list_lessons)

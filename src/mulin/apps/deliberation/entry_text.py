@@ -111,7 +111,7 @@ _RESOLUTION_DESCRIBERS: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "duty_kept": lambda _fact: (_("决议的 1 项分工已办结"), ""),
     "matter_delivered": lambda fact: (_("决议的 1 个关联事项已办结"), fact["number"]),
     "delivery_taken_back": lambda fact: (_("更正：决议的 1 个关联事项尚未办结"), fact["number"]),
-    "matter_closed": lambda fact: (_("决议的 1 个关联事项已评议"), fact["number"]),
+    "matter_closed": lambda fact: (_("决议的 1 个关联事项已结案"), fact["number"]),
     "matter_verdict_undone": lambda fact: (_("反映人误操作，已撤回评价"), fact["number"]),
     "matter_reopened": lambda fact: (_("决议的 1 个关联事项未解决，重新办理"), fact["number"]),
     "resolution_revoked": lambda fact: (_("决议已撤销"), fact["reason"]),

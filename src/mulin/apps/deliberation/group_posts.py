@@ -64,7 +64,7 @@ def build_meeting_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
 def build_resolution_posts(thread: Thread, _now: datetime) -> Iterator[GroupPost]:
     """Yield a chat group post with a resolution's state and, unless it is revoked, its duties."""
     resolution = Resolution.objects.select_related("meeting").get(thread=thread)
-    facts = [(_("当前进度"), str(resolution.get_state_display()))]
+    facts = [(_("当前进度"), resolution.state_label)]
     if resolution.state == Resolution.State.REVOKED:
         facts.append((_("原因"), shorten_text(resolution.revoked_why)))
     else:

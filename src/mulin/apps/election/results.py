@@ -1,4 +1,4 @@
-"""Finished elections as results. The winners, their votes and their pledges are for the newspaper."""
+"""Finished elections as results. The winners are named; their pledges are for the newspaper."""
 
 from __future__ import annotations
 
@@ -12,6 +12,7 @@ from mulin.apps.election.rules.state import ElectionState
 from mulin.core.dates import to_local_date
 from mulin.core.groups.models import GroupKind
 from mulin.core.publications import news, results
+from mulin.core.publications.result_states import ResultState
 from mulin.core.publications.result_text import join_recorded_texts
 from mulin.core.publications.results import (
     Heading,
@@ -24,8 +25,8 @@ from mulin.core.records.models import Entry
 from mulin.core.records.writing import group_entries_by_thread
 
 
-def _describe_winners(winners: Sequence[Candidate], state: ElectionState) -> Iterator[str]:
-    """Yield the post, name and votes of everyone who took office, then their pledges."""
+def _describe_winners(winners: Sequence[Candidate], state: ElectionState) -> str:
+    """Give the post, name and votes of everyone who took office."""
     votes: dict[str, str] = {}
     for vote in state.decided_votes:
         outcomes = vote.result.outcomes if vote.result else ()
@@ -33,7 +34,10 @@ def _describe_winners(winners: Sequence[Candidate], state: ElectionState) -> Ite
         votes |= {line.name: f"（{line.yes}票）" for line in vote.sums.lines if (line.post, line.name) in elected}
 
     names = [f"{winner.office.title}{winner}{votes.get(str(winner.order), '')}" for winner in winners if winner.office]
-    yield f"当选人员：{'、'.join(names)}。"
+    return f"当选人员：{'、'.join(names)}。"
+
+
+def _list_pledges(winners: Sequence[Candidate]) -> Iterator[str]:
     for winner in winners:
         if pledges := join_recorded_texts(pledge.text for pledge in winner.pledges.all()):
             yield f"{winner}承诺：{pledges}"
@@ -72,15 +76,19 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
             opening=f"{scope.format_day(state.day)}，{election.group.name}举行选举，",
         )
         heading = Heading.PARTY if election.group.kind == GroupKind.BRANCH else Heading.SERVICES
+        naming = [_describe_winners(winners, state)] if winners else []
         yield replace(
-            results.build_record_result(election.thread, heading, sentences, "选举", "election:election"),
+            results.build_record_result(election.thread, heading, [*sentences, *naming], "选举", "election:election"),
+            state=ResultState.DONE,
+            naming=naming,
+            material="".join(sentences),
             category=f"election:{election.group.kind}",
             day=state.day,
             weight=vote.papers.returned,
             is_decision=True,
             covers=[election.meeting.thread.number] if election.meeting else [],
             headline=f"{election.group.name}完成选举，{len(winners)}人当选",
-            details=list(_describe_winners(winners, state)),
+            details=list(_list_pledges(winners)),
             section=news.TALKS,
             news_weight=8,
         )

@@ -13,6 +13,7 @@ from mulin.apps.governance.queries import list_demanded_meetings
 from mulin.core.dates import to_local_date
 from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.publications import results
+from mulin.core.publications.result_states import ResultState
 from mulin.core.publications.results import (
     PEOPLE_PER_WEIGHT,
     Heading,
@@ -49,7 +50,7 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
         deadline = f"于{scope.format_day(demand.due_on)}前" if demand.due_on else ""
         sentence = f"根据居民联名提议，应{deadline}召开{demand.get_body_display()}，商议{quote_title(demand.topic)}。"
         result = results.build_record_result(demand.thread, Heading.PARTY, [sentence], "联名提议", "governance:demand")
-        yield replace(result, kind=ResultKind.NEXT_STEP, day=demand.due_on, weight=1)
+        yield replace(result, kind=ResultKind.NEXT_STEP, state=ResultState.PROPOSED, day=demand.due_on, weight=1)
 
 
 def register_results() -> None:

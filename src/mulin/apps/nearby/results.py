@@ -1,4 +1,4 @@
-"""Facilities that were added or closed, as results."""
+"""Facilities that were opened or closed, as results."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from datetime import timedelta
 
+from django.db.models import Q
 from django.urls import reverse
 
 from mulin.apps.nearby.queries.coverage import LISTED_AS_CLOSED
@@ -21,6 +22,7 @@ from mulin.core.publications.results import (
 )
 
 MAX_NAMED = 10
+_NEW_FOR = timedelta(days=60)
 
 
 def _describe_new_facility(facility: Facility) -> str:
@@ -39,14 +41,18 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
 
     first_day = scope.first_day + timedelta(days=1) if scope.public else scope.first_day  # the last issue had that day
     days = (first_day, scope.last_day)
-    facilities = Facility.objects.filter(place_path__below=scope.path).order_by("starts_on", "pk")
+    is_local = scope.match_past_place(Facility)
+    facilities = Facility.objects.filter(is_local).order_by("starts_on", "pk")
     link = reverse("nearby:where")
 
-    # An import knows neither when a facility opened nor when it closed.
-    if added := list(facilities.filter(key="", starts_on__range=days).exclude(ends_on__range=days)):
+    # The day on which a facility was listed says nothing of its age. An opening that was listed late is news then.
+    is_new = Q(opened_on__range=days)
+    if scope.public:
+        is_new |= Q(opened_on__range=(first_day - _NEW_FOR, scope.last_day), starts_on__range=days)
+    if added := list(facilities.filter(is_new).exclude(ends_on__range=days)):
         names = list(dict.fromkeys(facility.name for facility in added))  # a centre has a row for each need
         ending = "等。" if len(names) > MAX_NAMED else "。"
-        sentence = f"新登记便民设施{len(names)}处：{'、'.join(names[:MAX_NAMED])}{ending}"
+        sentence = f"新开放便民设施{len(names)}处：{'、'.join(names[:MAX_NAMED])}{ending}"
         yield replace(
             build_total("facilities", Heading.SERVICES, [sentence], "生活圈", link),
             public=True,

@@ -22,6 +22,7 @@ class PressConfig(AppConfig):
             news,
             policies,
             public_texts,
+            results,
             search,
             tasks,
             working_methods,
@@ -37,6 +38,7 @@ class PressConfig(AppConfig):
         working_methods.register_working_methods()
         branding.register_branding()
         news.register_news()
+        results.register_results()
         event_reports.register_event_reports()
         tasks.register_tasks()
         issues.register_layout_job()

@@ -38,7 +38,7 @@ def render_working_method_pdf(
         typeset.Heading(_("所需条件")),
         typeset.Facts(requirements),
         typeset.Heading(_("取得的成效")),
-        typeset.Paragraph(card.result),
+        typeset.Paragraph(card.result or _("暂无")),
     ]
 
     figure_texts = [f"{figure.title} {figure.value}" for figure in figures if figure.value]

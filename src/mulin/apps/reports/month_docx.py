@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import io
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from django.urls import reverse
 from django.utils.http import urlencode
@@ -15,6 +15,7 @@ from docx.shared import Mm, Pt
 
 from mulin.apps.reports import bar_picture
 from mulin.apps.reports import month_summary as summary
+from mulin.apps.reports.month_practices import PracticeLine
 from mulin.apps.reports.queries.month_report import MonthReport, ReportLine
 from mulin.apps.reports.queries.submissions import Correction, list_month_corrections
 from mulin.apps.voice.models import Matter
@@ -37,6 +38,8 @@ from mulin.core.i18n.language import is_english_active
 from mulin.core.i18n.numerals import format_chinese_numeral
 from mulin.core.places.queries import get_community_title
 from mulin.engines.typeset import NoFont
+
+PracticeLines = Mapping[str, Sequence[PracticeLine]]  # by the code of their section
 
 
 def _add_numbered_heading(document: Document, title: str, number: int) -> None:
@@ -77,12 +80,14 @@ def _add_summary_section(document: Document, report: MonthReport, place_name: st
         caption.paragraph_format.space_after = Pt(12)
 
 
-def render_month_report_docx(report: MonthReport, *, place_name: str, site: str) -> bytes:
+def render_month_report_docx(
+    report: MonthReport, practice_lines: PracticeLines, *, place_name: str, site: str
+) -> bytes:
     """Render the monthly report as a .docx file; `place_name` names the place and `site` prefixes the links."""
     document = create_official_document(
         _format_report_title(report, place_name), author=place_name, made_at=report.made_at
     )
-    _add_month_report(document, report, place_name=place_name, site=site)
+    _add_month_report(document, report, practice_lines, place_name=place_name, site=site)
     return save_document(document)
 
 
@@ -119,7 +124,9 @@ def _add_community_table(document: Document, report: MonthReport, site: str) -> 
     add_table(document, [_("社区"), *report.community_headings], community_rows, widths=(3, *figure_widths))
 
 
-def _add_month_report(document: Document, report: MonthReport, *, place_name: str, site: str) -> None:
+def _add_month_report(
+    document: Document, report: MonthReport, practice_lines: PracticeLines, *, place_name: str, site: str
+) -> None:
     """Add the monthly report, from its title on, to a document."""
     document.add_heading(_format_report_title(report, place_name), level=0)
     placeholders = {"day": format_full_date(report.made_at)}
@@ -141,6 +148,8 @@ def _add_month_report(document: Document, report: MonthReport, *, place_name: st
             ]
             add_table(document, [_("指标"), *summary.get_comparison_headings(report)], rows, widths=(7, 2, 2, 2))
         _add_report_section_details(document, report, section.code, site)
+        if section.code in practice_lines:
+            _add_practice_lines(document, practice_lines[section.code])
 
     if report.community_rows:
         heading = summary.mark_report_month(_("各社区"), report)
@@ -150,6 +159,13 @@ def _add_month_report(document: Document, report: MonthReport, *, place_name: st
     for correction in list_month_corrections(report.month, report.made_at):
         if correction.changes:
             _add_correction_table(document, correction)
+
+
+def _add_practice_lines(document: Document, lines: Sequence[PracticeLine]) -> None:
+    for number, line in enumerate(lines, 1):
+        add_body_paragraph(document, f"{number}. {line.text}")
+    if not lines:
+        add_body_paragraph(document, _("暂无。"))
 
 
 def _add_correction_table(document: Document, correction: Correction) -> None:
@@ -209,11 +225,13 @@ def _add_rates_table(document: Document, report: MonthReport, site: str) -> None
 
 
 def _add_meeting_decisions(document: Document, report: MonthReport) -> None:
-    for item in report.decided_items:
+    for item, progress in report.decided_items:
         day = format_full_date(item.meeting.starts_at or report.made_at)
         placeholders = {"day": day, "where": get_community_title(item.meeting.place_path), "title": item.title}
         opening = _("%(day)s，%(where)s商议“%(title)s”：") % placeholders
         add_body_paragraph(document, opening + " ".join(item.disposition.split()))
+        if progress:
+            add_body_paragraph(document, progress)
 
 
 def _add_overdue_table(document: Document, late: Sequence[Matter], site: str) -> None:

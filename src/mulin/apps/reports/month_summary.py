@@ -160,7 +160,7 @@ def build_summary_sentences(report: MonthReport, place_name: str) -> list[str]:
     if report.has_month_ended and not any(line.n for _section, line in report.iter_lines()):
         heard += _("本月无任何记录，0 仅表示未登记。")
 
-    judged = _("居民确认解决%(solved)s件，评为未解决%(not_solved)s件。") % get_totals("solved", "not_solved")
+    judged = _("居民确认解决%(solved)s件，未解决或无法办理%(not_solved)s件。") % get_totals("solved", "not_solved")
     if report.get_total_line("unjudged").n:
         judged += _("另有%(unjudged)s件未评价，不计入解决。") % get_totals("unjudged")
     if report.get_total_line("withdrawn").n:

@@ -15,15 +15,20 @@ from django.urls import reverse
 from mulin.apps.reports.models import Brief
 from mulin.apps.reports.queries.month import FIGURE_TYPES
 from mulin.apps.voice.models import Matter, Voice
-from mulin.apps.voice.queries.as_of import rewind_overdue_matters_in_memory
+from mulin.apps.voice.queries.as_of import (
+    rewind_matters_in_memory,
+    rewind_overdue_matters_in_memory,
+    select_matters_running_at,
+)
 from mulin.apps.voice.queries.categories import get_category_name
-from mulin.apps.voice.results import select_tellable_matters
-from mulin.apps.voice.rules.matter import LIVE, Outcome
+from mulin.apps.voice.results import select_tellable_matters, waits_for_meeting
+from mulin.apps.voice.rules.matter import Outcome, Phase
 from mulin.apps.voice.rules.month import Month
 from mulin.core.dates import end_of_day, start_of_day, to_deadline_day, to_local_date
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.paths import get_community_path
 from mulin.core.publications import results
+from mulin.core.publications.result_states import ResultState
 from mulin.core.publications.result_text import join_recorded_texts
 from mulin.core.publications.results import (
     Heading,
@@ -109,7 +114,7 @@ def _count_reports(scope: ResultScope) -> Result:
             "opened": "受理事项{}件",
             "delivered": "承办单位办结{}项",
             "solved": "居民确认解决{}件",
-            "not_solved": "评为未解决{}件",
+            "not_solved": "未解决或无法办理{}件",
             "withdrawn": "因反映人撤回结案{}件",
         }
         sentences += join_counted_clauses(*((_select_counted(name, scope).count(), clauses[name]) for name in clauses))
@@ -128,7 +133,11 @@ def _list_overdue_problem(scope: ResultScope) -> Iterator[Result]:
         matters = rewind_overdue_matters_in_memory(matters, scope.end)
 
     tellable = select_tellable_matters(scope).filter(pk__in=[matter.pk for matter in matters])
-    tellable_numbers = set(tellable.values_list("thread__number", flat=True))
+    tellable_numbers = {matter.thread.number for matter in tellable}
+    if scope.public:  # as on its own page, the meeting is then its next step
+        on_agenda = {matter for matter in tellable if waits_for_meeting(matter)}
+        matters = [matter for matter in matters if matter not in on_agenda]
+
     untold_matters = [matter for matter in matters if matter.thread.number not in scope.told]
     delays = [_describe_delay(matter, scope) for matter in untold_matters if matter.thread.number in tellable_numbers]
     if delays and len(matters) > 1:
@@ -149,18 +158,28 @@ def _list_recurring_problems(scope: ResultScope) -> Iterator[Result]:
     estates = Place.objects.filter(path__below=scope.path, kind__in=(Kind.COMPOUND, Kind.HAMLET))
     estate_names = dict(estates.values_list("path", "name"))
 
+    # What was still running or had been given up on the last day, whatever became of it since.
+    given_up = Q(outcome=Outcome.EXPLAINED, closed_at__lt=scope.end)
+    running = Q(pk__in=select_matters_running_at(scope.end))
+    opened = list(_select_counted("opened", scope).exclude(category="other").order_by("pk"))
+    unsolved = list(
+        Matter.objects.filter(given_up | running, pk__in=[matter.pk for matter in opened]).select_related("holder")
+    )
+    rewind_matters_in_memory(unsolved, scope.end)
+    unsolved_keys = {matter.pk for matter in unsolved if matter.phase not in (Phase.DONE, Phase.MERGED)}
+
     groups = defaultdict(list)
-    for matter in _select_counted("opened", scope).exclude(category="other").order_by("pk"):
+    for matter in opened:
         estate_paths = (path for path in estate_names if matter.counted_in.startswith(path))
         groups[next(estate_paths, get_community_path(matter.counted_in)), matter.category].append(matter)
 
     for (path, category), matters in groups.items():
         if len(matters) < MIN_RECURRENCES:
             continue
-        unsolved_count = sum(matter.phase in LIVE or matter.outcome == Outcome.EXPLAINED for matter in matters)
+        unsolved_count = sum(matter.pk in unsolved_keys for matter in matters)
         sentences = join_counted_clauses(
             (len(matters), f"{estate_names.get(path, '')}{scope.period_word}受理{{}}件"),
-            (unsolved_count, "目前仍有{}件未解决"),
+            (unsolved_count, f"截至{scope.format_day(scope.last_day)}仍有{{}}件未解决"),
             opening=f"{get_category_name(category)}方面的问题多次出现，",
         )
         link = _link_matters(place=get_community_path(path), category=category)
@@ -181,7 +200,7 @@ def _list_proposals(scope: ResultScope) -> Iterator[Result]:
             sentences.append(f"{scope.format_day(day)}收到答复：{join_recorded_texts([brief.answer])}")
 
         result = results.build_record_result(brief.thread, Heading.SERVICES, sentences, "建议", "reports:brief")
-        yield replace(result, day=day, headline=headline, weight=1)
+        yield replace(result, state=ResultState.PROPOSED, day=day, headline=headline, weight=1)
 
 
 def _list_results(scope: ResultScope) -> Iterator[Result]:

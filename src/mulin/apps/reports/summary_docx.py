@@ -27,6 +27,7 @@ _LETTERHEAD_WIDTH_POINTS = 400
 _CHARACTER_POINTS = 16
 _CHARACTERS_IN_LINE = 28
 _MOST_COUNTED_POINTS = 99
+_FULL_PARAGRAPH = 300  # characters, about half a page; the next point begins a new one
 _ANNEX_LABELS = {"meetings": "各类会议合计（含党组织会议）"}  # the text counts each kind apart
 
 
@@ -94,6 +95,8 @@ def _add_section(document: Document, section: DraftSection) -> None:
 
     paragraph = _start_paragraph(document)
     for lead, text in _list_points(section):
+        if len(paragraph.text) > _FULL_PARAGRAPH:
+            paragraph = _start_paragraph(document)
         if lead:
             run = paragraph.add_run(word.clean_document_text(lead))
             run.bold = True

@@ -14,6 +14,7 @@ from functools import cache
 
 from mulin.apps.reports.models import SummaryLine
 from mulin.apps.reports.queries.summary import SummarySubject, get_default_signature, list_stored_lines, load_outline
+from mulin.apps.reports.result_order import sort_by_practice
 from mulin.apps.reports.rules.outline import NEXT_STEPS, PROBLEMS, Outline, OutlineHeading, number_headings
 from mulin.apps.reports.rules.rewriting import name_community
 from mulin.apps.reports.summary_lines import DraftLine, DraftSection, compute_key
@@ -30,8 +31,8 @@ PERIOD_WORDS = {
     QUARTER: ("本季度", "上季度"),
     YEAR: ("全年", "上年"),
 }
-PROPOSED_RESULTS = 3  # under each heading, and as many decisions
-_STANDING_PAIRS = compute_key("pairs")  # a total that every period has
+PROPOSED_RESULTS = 3  # under each heading, and as many decisions; besides, each kind of record has its first
+_STANDING_TOTALS = (compute_key("pairs"), compute_key("clubs"))  # every period has them
 _CLOSING_TITLES = {ResultKind.PROBLEM: PROBLEMS, ResultKind.NEXT_STEP: NEXT_STEPS}
 
 
@@ -54,7 +55,7 @@ class WorkSummary:
     @property
     def has_work(self) -> bool:
         """Whether anything was done in the period; what is still open from earlier ones does not count."""
-        lines = [line for line in self.lines if line.heading and line.key != _STANDING_PAIRS]
+        lines = [line for line in self.lines if line.heading and line.key not in _STANDING_TOTALS]
         return any(line.category or line.stored.text for line in lines)
 
     @property
@@ -69,7 +70,7 @@ class WorkSummary:
         return next((line for line in self.lines if line.key == key), None)
 
 
-def _build_scope(subject: SummarySubject, viewer: Viewer, now: datetime) -> SummaryScope:
+def build_summary_scope(subject: SummarySubject, viewer: Viewer, now: datetime) -> SummaryScope:
     """Return the scope of a period so far; one that is not over is compared with as many days of the one before."""
     period = subject.period
     last_day = min(period.last, to_local_date(now))
@@ -113,27 +114,45 @@ def word_for_subject(text: str, result: Result, subject: SummarySubject) -> str:
     return name_community(text, result.community) if is_streets else text
 
 
+def _choose_proposed_keys(results: Iterable[Result], titles: Mapping[str, str]) -> set[str]:
+    """Return the keys of the totals and, under each title, of the weightiest results and of each source's first."""
+    ranks: Counter[tuple[str, ResultKind, bool, bool]] = Counter()
+    told_sources = set()
+
+    keys = set()
+    for result in results:
+        # Problems that are only counted must not push out the work that slipped or failed.
+        is_counted_problem = result.kind == ResultKind.PROBLEM and result.state is None
+        group = (titles[result.key], result.kind, result.is_decision, is_counted_problem)
+        ranks[group] += 1
+        source = (titles[result.key], result.kind, result.source)
+        if result.kind == ResultKind.COUNT or ranks[group] <= PROPOSED_RESULTS or source not in told_sources:
+            keys.add(result.key)
+        told_sources.add(source)
+    return keys
+
+
 def _build_lines(
-    results: Iterable[Result], rows: Iterable[SummaryLine], outline: Outline, subject: SummarySubject
+    results: Sequence[Result], rows: Iterable[SummaryLine], outline: Outline, subject: SummarySubject
 ) -> list[DraftLine]:
-    """Return a line for each result, weightiest first, and then for each text without one."""
+    """Return a line for each result, by practice and there the weightiest first, and then for each text without one."""
     rows_by_key = {row.key: row for row in rows}
     untouched_row = SummaryLine()
     follow_title = cache(outline.follow_title)
-    ranks: Counter[tuple[str, ResultKind, bool]] = Counter()
+
+    usual_titles = {}
+    for result in results:
+        taught_title = outline.categories.get(compute_key(result.category), result.heading.value)
+        usual_titles[result.key] = follow_title(_CLOSING_TITLES.get(result.kind, taught_title))
+    proposed_keys = _choose_proposed_keys(results, usual_titles)
 
     lines = []
-    for result in results:
+    for result in sort_by_practice(results):
         key = compute_key(result.key)
         row = rows_by_key.pop(key, untouched_row)
-        taught_title = outline.categories.get(compute_key(result.category), result.heading.value)
-        usual_title = follow_title(_CLOSING_TITLES.get(result.kind, taught_title))
-
-        group = (usual_title, result.kind, result.is_decision)
-        ranks[group] += 1
-        is_proposed = result.kind == ResultKind.COUNT or ranks[group] <= PROPOSED_RESULTS
+        title = follow_title(row.heading or usual_titles[result.key])
         wording = word_for_subject(result.text, result, subject)
-        lines.append(DraftLine(key, row, follow_title(row.heading or usual_title), result, wording, is_proposed))
+        lines.append(DraftLine(key, row, title, result, wording, result.key in proposed_keys))
 
     return lines + [DraftLine(row.key, row, follow_title(row.heading)) for row in rows_by_key.values() if row.text]
 
@@ -190,7 +209,7 @@ def _build_sections(lines: Iterable[DraftLine], outline: Outline, period: Period
 
 def compose_work_summary(subject: SummarySubject, viewer: Viewer, now: datetime) -> WorkSummary:
     """Compose a summary from the records that the viewer may see."""
-    scope = _build_scope(subject, viewer, now)
+    scope = build_summary_scope(subject, viewer, now)
     results = list_results(scope)
     opening = _build_opening(results, scope, subject.period)
     results = [opening, *(result for result in results if result.heading != Heading.OPENING)]

@@ -25,6 +25,7 @@ from mulin.apps.sharing.rules.lending_terms import (
     count_spare_copies,
     get_item_unavailable_period,
     get_requested_loan_period,
+    is_room_closed_for,
 )
 from mulin.core.dates import end_of_day, to_local_date
 from mulin.core.groups.models import Group, GroupKind, Office
@@ -278,7 +279,7 @@ def _list_book_arrangements(stock: _ItemStock, today: date) -> Iterator[Arrangem
 
 def _list_loans_out_with_expected_return(stock: _ItemStock, loan: Loan, today: date, open_days: OpenDays) -> list[Loan]:
     """Return unsaved clones of other people's loans that are out; an overdue one gets an assumed day of return."""
-    lent_to_others = [clone(lent) for lent in stock.loans_out if lent.person_id != loan.person_id]
+    lent_to_others = [clone(lent) for lent in stock.loans_out if lent.borrower != loan.borrower]
     for lent in lent_to_others:
         if lent.due_on < today:
             lent.due_on = open_days.calendar.add_working_days(today, WARNING_WORKING_DAYS)
@@ -312,7 +313,7 @@ def _find_reservation_obstacle(
     needed_from, needed_until = get_item_unavailable_period(loan)
 
     def is_copy_left_after(other_loans: list[Loan]) -> bool:
-        return count_spare_copies(lendable_count, other_loans, needed_from, needed_until, now) > 0
+        return count_spare_copies(lendable_count, other_loans, needed_from, needed_until, now) >= loan.quantity
 
     # A reservation is accepted only while a copy is spare, so a shortage now is put down to a damaged or lost copy.
     if not is_copy_left_after(loans_ahead):
@@ -326,6 +327,10 @@ def _find_reservation_obstacle(
             "前来领取前请先电话确认。"
         )
         return Obstacle(Cause.NOT_BACK, _build_obstacle_message(text, "他人尚未归还，请先来电确认", title))
+
+    if is_room_closed_for(loan):
+        text = f"{station_name}{format_chinese_date(first_day)}暂停开放，您预约的“{title}”无法使用，请来电改约。"
+        return Obstacle(Cause.STATION_SHUT, _build_obstacle_message(text, "当天不开放，请来电改约", title))
 
     if _is_station_shut_on_pickup_day(loan, first_day, today, open_days):
         text = f"{station_name}截至{format_chinese_date(first_day)}均不开放，您预约的“{title}”无法领取，请来电改约。"

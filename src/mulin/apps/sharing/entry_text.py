@@ -6,6 +6,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.sharing.actions.stations import KIND
 from mulin.core.groups.queries import NAMES
+from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.places.queries import FACILITY_NAMES
 from mulin.core.records import entry_text
 from mulin.core.records.day_corrections import describe_late_entry
@@ -14,6 +15,8 @@ from mulin.core.records.writing import EntryData
 TRANSLATED_NAMES = {"name": FACILITY_NAMES, "source": FACILITY_NAMES, "target": FACILITY_NAMES, "group": NAMES}
 ENTRY_TEXTS = {
     "station_kept": _("%(name)s已开设借用点，由%(group)s管理"),
+    "station_closed": _("%(name)s于%(first)s至%(last)s暂停开放"),
+    "station_reopened": _("%(name)s已取消暂停开放"),
     "lending_ruled": _("已设定借用规则：每次最多 %(most)s 件，借期 %(days)s 天"),
     "thing_photographed": _("%(name)s已上传物品照片"),
     "box_sent": _("%(source)s已向%(target)s发出书箱，共 %(count)s 册"),
@@ -30,7 +33,8 @@ def describe_station_entry(line: EntryData) -> tuple[str, str]:
         for key, known_names in TRANSLATED_NAMES.items()
         if key in line.payload
     }
-    sentence = str(ENTRY_TEXTS[line.verb]) % {**line.payload, **names}
+    days = {key: format_full_date(line.payload[key]) for key in ("first", "last") if key in line.payload}
+    sentence = str(ENTRY_TEXTS[line.verb]) % {**line.payload, **names, **days}
     return sentence, describe_late_entry(line)
 
 

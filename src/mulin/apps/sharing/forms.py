@@ -23,6 +23,7 @@ from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.records.attachments import BYTES
 
 MOST_SCANS = 300
+MOST_PIECES = 999
 CHOOSE = _("请选择")
 COPY_STATES = {
     Copy.State.KEPT: _("正常"),
@@ -202,6 +203,7 @@ class LoanRequestForm(QuerysetChoiceForm):
     reader = PersonField(label=_("借用人"), required=False, help_text=_("扫描邻里卡，或填写姓名和门牌；本人借用可留空"))
     station = _build_uuid_choice_field(_("领取地点"), empty=None)
     to_door = forms.BooleanField(label=_("出行不便，请邻居送上门"), required=False)
+    quantity = WholeNumberField(label=_("数量"), initial=1, required=False, min_value=1, max_value=MOST_PIECES)
     first = DayField(label=_("开始日期"))
     last = DayField(label=_("结束日期"), required=False, help_text=_("只用一天可留空"))
     begins = ClockField(label=_("开始时间"), required=False)
@@ -213,7 +215,7 @@ class LoanRequestForm(QuerysetChoiceForm):
     words = ParsedTextField(_("用途"), most=200, help_text=_("仅借用点管理员可见"))
     anyway = forms.BooleanField(label=_("超出规则，仍然借出"), required=False)
 
-    def __init__(self, *args: Any, item: Item, keeper: bool, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, item: Item, keeper: bool, has_several: bool = False, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
 
         if item.is_book:
@@ -222,6 +224,8 @@ class LoanRequestForm(QuerysetChoiceForm):
             used_fields = {"key", "first", "last", "weeks", "group", "words"}
             if item.facility_id:  # a room, which is booked by the hour
                 used_fields |= {"begins", "ends"}
+            elif has_several:
+                used_fields.add("quantity")
             if keeper and self.is_bound:  # overriding the rules is offered only after a first submission
                 used_fields.add("anyway")
         if keeper:
@@ -243,9 +247,10 @@ class LoanRequestForm(QuerysetChoiceForm):
 
 
 class HandOverForm(QuerysetChoiceForm):
-    """The form for handing over a reserved item: the copy and a note on its condition."""
+    """The form for handing over a reserved item: the copy or a number of pieces, and a note on its condition."""
 
     copy = _build_uuid_choice_field(_("条码"), empty=None)
+    count = WholeNumberField(label=_("数量"), min_value=1, max_value=MOST_PIECES, help_text=_("未领走的部分继续保留"))
     look = ParsedTextField(_("交接记录"), most=200)
     on = ActDayField(label=_("借出日期"))
 
@@ -258,13 +263,28 @@ class ReturnConditionForm(forms.Form):
     broken = forms.BooleanField(label=_("已损坏，修好前暂停外借"), required=False)
 
 
-class ReturnForm(ReturnConditionForm):
+class PiecesForm(forms.Form):
+    """A base form that asks for a number if several pieces are out."""
+
+    count = WholeNumberField(label=_("数量"), min_value=1, max_value=MOST_PIECES)
+    field_order = ("count",)
+
+    def __init__(self, *args: Any, piece_count: int = 1, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if piece_count == 1:
+            del self.fields["count"]
+        else:
+            self.fields["count"].initial = piece_count
+            self.fields["count"].help_text = _("尚有 %(n)s 件未还。情况不同的请分次登记") % {"n": piece_count}
+
+
+class ReturnForm(PiecesForm, ReturnConditionForm):
     """The form for an item that is still recorded as on loan."""
 
     on = ActDayField(label=_("归还日期"))
 
 
-class LossForm(forms.Form):
+class LossForm(PiecesForm):
     """The form for the day on which a borrowed item was lost."""
 
     on = ActDayField(label=_("遗失日期"))
@@ -323,6 +343,13 @@ class LendingRuleForm(QuerysetChoiceForm):
     starts_on = DayField(label=_("生效日期"))
     source = ParsedTextField(_("依据"), most=200, required=True)
     everywhere = forms.BooleanField(label=_("适用于所有借用点"), required=False)
+
+
+class ClosureForm(forms.Form):
+    """The form for the days on which a station stays closed."""
+
+    first = DayField(label=_("暂停开放起始日期"))
+    last = DayField(label=_("暂停开放截止日期"), help_text=_("最后一个不开放的日子"))
 
 
 class LabelsForm(forms.Form):

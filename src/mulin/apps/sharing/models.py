@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from uuid import uuid4
+from datetime import date
+from functools import cached_property
+from uuid import UUID, uuid4
 
 from django.db import models
 from django.utils.translation import gettext, pgettext_lazy
@@ -121,6 +123,9 @@ class Loan(models.Model):
     reserved from `starts_at` to `ends_at`, and the dates of one request share a `series`. `due_on` is the
     last day of the current stage: queueing, collection or loan. `from_path` and `to_path` are the lending
     and the borrowing community, which stay when `person` is erased.
+
+    A request may be for a `quantity` of a thing. Each piece that is handed over becomes a loan of its own in the
+    `series`, with its copy. Without a `person`, an open loan is in the name of its `group`.
     """
 
     class State(models.TextChoices):
@@ -161,6 +166,7 @@ class Loan(models.Model):
     station = models.ForeignKey(Station, on_delete=models.PROTECT, related_name="+")
     person = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="+")
     group = models.ForeignKey("groups.Group", on_delete=models.SET_NULL, null=True, related_name="+")
+    quantity = models.PositiveSmallIntegerField(_("数量"), default=1, db_default=1)
     from_path = models.CharField(max_length=120)
     to_path = models.CharField(max_length=120)
     state = models.CharField(max_length=8, choices=CurrentChoices(State))
@@ -189,6 +195,25 @@ class Loan(models.Model):
     class Meta:
         indexes = [models.Index(fields=["state", "due_on"], name="loan_due")]
         constraints = [models.UniqueConstraint(fields=["copy"], condition=models.Q(state="out"), name="copy_out_once")]
+
+    @cached_property
+    def piece_count(self) -> int:
+        """Return how many pieces it stands for in a list; `merge_pieces` adds those that went out with it."""
+        return self.quantity
+
+    def describe_pieces(self) -> str:
+        """Return the item's title, with the number of pieces if there are several."""
+        return f"{self.item} ×{self.piece_count}" if self.piece_count > 1 else str(self.item)
+
+    @property
+    def borrower(self) -> tuple[str, int | None]:
+        """Return who answers for this loan: the person if any, else the group."""
+        return ("person", self.person_id) if self.person_id else ("group", self.group_id)
+
+    @property
+    def occasion(self) -> tuple[UUID, date | None]:
+        """Return what the pieces of one use have in common: the request and the day."""
+        return self.series, to_local_date(self.starts_at) if self.starts_at else None
 
     @property
     def has_other_days(self) -> bool:

@@ -24,6 +24,7 @@ from mulin.core.i18n.language import is_english_active
 from mulin.core.people.changes.departures import annotate_deaths
 from mulin.core.people.models import Person
 from mulin.core.places import opening_hours
+from mulin.core.places.open_days import describe_closure
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, get_community_title
 from mulin.core.refusals import require
@@ -69,13 +70,18 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
         if loan.person:
             loans_by_person.setdefault(loan.person, []).append(loan)
 
-    require(loans_by_person, _("暂无逾期未还的记录。"))
+    group_loans = overdue_loans.filter(person=None, group__isnull=False).select_related("group")
+    group_rows = [
+        (str(loan.group), loans.get_group_phone(loan), loan.describe_pieces(), format_short_date(loan.due_on), "")
+        for loan in loans.merge_pieces(group_loans.order_by("due_on", "pk")[:MOST_ROWS])
+    ]
+    require(loans_by_person or group_rows, _("暂无逾期未还的记录。"))
     shows_phones = viewer.can(stations.LEND_PERMISSION, station.place_path)
     table = []
     for person, person_loans in loans_by_person.items():
         borrower = " ".join([person.name, get_community_title(person.place_path), person.departure_label])
         phone = _describe_borrower_phone(person) if shows_phones and not person.died else ""
-        titles = " ".join(str(loan.item) for loan in person_loans)[:_LONGEST_TITLES_CELL]
+        titles = " ".join(loan.describe_pieces() for loan in loans.merge_pieces(person_loans))[:_LONGEST_TITLES_CELL]
         earliest_due_day = format_short_date(person_loans[0].due_on)
         table.append((borrower, phone, titles, earliest_due_day, ""))  # the last column is filled in by hand
 
@@ -102,7 +108,7 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
         discloses=disclosure,
         title=_("催还名单"),
         columns=columns,
-        rows=table,
+        rows=[*table, *group_rows],
         intro=intro,
         row_mm=12,
         lying=True,  # landscape
@@ -112,7 +118,7 @@ def render_overdue_list(station: Station, viewer: Viewer, now: datetime) -> Http
 def _build_receipt_line(loan: Loan, times: int) -> typeset.Step:
     if loan.state == Loan.State.OUT:
         status = _("%(day)s前归还") % {"day": format_short_date(loan.due_on)}
-        return typeset.Step(str(loan.item), when=status, state="line")
+        return typeset.Step(loan.describe_pieces(), when=status, state="line")
 
     day = ""
     if not loan.item.is_book:
@@ -120,7 +126,7 @@ def _build_receipt_line(loan: Loan, times: int) -> typeset.Step:
         day = format_short_date(to_local_date(starts_at))
     repeats = f"×{times}" if times > 1 else ""
     status = " ".join([day, str(loan.get_state_display()), repeats]).strip()
-    return typeset.Step(str(loan.item), when=status, state="line")
+    return typeset.Step(loan.describe_pieces(), when=status, state="line")
 
 
 def render_loan_receipt(person: Person, rows: Sequence[Loan], now: datetime) -> HttpResponse:
@@ -133,6 +139,8 @@ def render_loan_receipt(person: Person, rows: Sequence[Loan], now: datetime) -> 
     for station, steps in steps_by_station.items():
         hours = opening_hours.describe_opening_hours(parse_opening_hours(station.facility.hours))
         blocks += [typeset.Heading(str(station)), typeset.Steps(steps), typeset.Paragraph(hours)]
+        if closure := describe_closure(station.facility, to_local_date(now)):
+            blocks.append(typeset.Paragraph(closure))
 
     closing_text = _("如不能按时归还，可来电续借。") if steps_by_station else _("暂无在借的图书或物品。")
     blocks.append(typeset.Paragraph(closing_text))

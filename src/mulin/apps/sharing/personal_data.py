@@ -39,14 +39,14 @@ def _save_this_years_turns(rows: Sequence[Loan], this_year: int) -> None:
     Priority among requests depends on how often each person has had the item this year. A `Turn` keeps that count
     once the loan no longer names anybody.
     """
-    turns = []
+    turns = {}  # the pieces of one use make one turn
     for loan in rows:
         is_personal_use = loan.state in LENT_STATES and not loan.group_id
         # A book is not reserved for a period, so its loan has no `starts_at` and leaves no turn.
         is_reservation_of_this_year = loan.starts_at and to_local_date(loan.starts_at).year == this_year
         if loan.person_id and is_personal_use and is_reservation_of_this_year:
-            turns.append(Turn(item_id=loan.item_id, person_id=loan.person_id, year=this_year))
-    Turn.objects.bulk_create(turns)
+            turns[loan.occasion] = Turn(item_id=loan.item_id, person_id=loan.person_id, year=this_year)
+    Turn.objects.bulk_create(turns.values())
 
 
 def _anonymize_loans(rows: Sequence[Loan], now: datetime) -> int:

@@ -6,7 +6,7 @@ from django.db.models import Q, QuerySet
 from django.utils import timezone
 
 from mulin.apps.sharing.models import Box, Copy, Item, Loan, Rule, Station
-from mulin.apps.sharing.queries.stations import list_managed_stations
+from mulin.apps.sharing.queries.stations import build_group_borrower_filter, list_managed_stations
 from mulin.core import gate
 from mulin.core.gate import Viewer
 
@@ -18,6 +18,7 @@ class LoanPolicy:
         """Return the loans at the viewer's stations, the viewer's own loans, or both, depending on the purpose."""
         at_own_stations = Q(station__in=list_managed_stations(viewer, timezone.localdate()).values("pk"))
         own_loans = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
+        own_loans |= build_group_borrower_filter(viewer)
 
         if purpose == "desk":
             return rows.filter(at_own_stations)

@@ -7,13 +7,14 @@ from datetime import datetime, timedelta
 from typing import Any
 from uuid import UUID
 
-from django.db.models import Min, Q, QuerySet
+from django.db.models import Exists, Min, OuterRef, Q, QuerySet
+from django.db.models.functions import Coalesce
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.sharing.models import Box, ItemKind, Loan
+from mulin.apps.sharing.models import HOLDING_STATES, Box, ItemKind, Loan
 from mulin.apps.sharing.queries.loans import build_overdue_filter
-from mulin.apps.sharing.queries.stations import LEND_PERMISSION
+from mulin.apps.sharing.queries.stations import LEND_PERMISSION, build_group_borrower_filter
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import tasks
@@ -28,6 +29,26 @@ def _group_loans_by_station(viewer: Viewer, condition: Q) -> QuerySet[Any]:
         .values("station")
         .annotate(Min("pk"))  # an aggregate makes the query group by station
     )
+
+
+def _list_stations_with_overdue_loans(viewer: Viewer, now: datetime) -> QuerySet[Any]:
+    """Return the stations with overdue loans, except those that are closed today and can take nothing back."""
+    today = to_local_date(now)
+    is_closed = Q(station__facility__closed_from__lte=today, station__facility__closed_to__gte=today)
+    return _group_loans_by_station(viewer, build_overdue_filter(today) & ~is_closed)
+
+
+def _list_requests_of_groups(viewer: Viewer, now: datetime) -> QuerySet[Any]:
+    """Return a row for each request in a group's own name that was approved, is on loan, or has failed for now.
+
+    No resident gets the messages about such a request, so the group's community follows it here.
+    """
+    later_requests = Loan.objects.filter(item=OuterRef("item"), group=OuterRef("group"), pk__gt=OuterRef("pk"))
+    has_failed = Q(state=Loan.State.MISSED, ends_at__gt=now) & ~Exists(
+        later_requests.exclude(series=OuterRef("series"))
+    )
+    loans = Loan.objects.filter(build_group_borrower_filter(viewer), Q(state__in=HOLDING_STATES) | has_failed)
+    return loans.values("series").annotate(visit_on=Min(Coalesce("fetch_on", "due_on")))
 
 
 def _list_incoming_boxes(viewer: Viewer, _now: datetime) -> QuerySet[Box]:
@@ -59,12 +80,23 @@ def register_tasks() -> None:
             "sharing.late",
             _("催还"),
             LEND_PERMISSION,
-            lambda viewer, now: _group_loans_by_station(viewer, build_overdue_filter(to_local_date(now))),
+            _list_stations_with_overdue_loans,
             day=Min("due_on"),
             due=lambda day: day + timedelta(days=14),
             url=_make_station_url_builder("loans", "?pile=late"),
             covers=("sharing.Loan.due_on", "sharing.Loan.ends_at"),
             **station_columns,
+        ),
+        tasks.TaskType(
+            "sharing.borrowed",
+            _("跟进以组织名义借用的物品"),
+            LEND_PERMISSION,
+            _list_requests_of_groups,
+            day="visit_on",
+            text="item__title",
+            key="series",
+            url=lambda _key: reverse("sharing:mine"),
+            place="group__place_path",
         ),
         tasks.TaskType(
             "sharing.box",

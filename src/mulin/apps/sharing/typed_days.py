@@ -80,12 +80,22 @@ def _apply_date_correction(loan: Loan, old_dates: Mapping[str, Any], writer: Reg
     loan.save()
 
 
+def _correct_dates_of_pieces(loan: Loan, old_dates: Mapping[str, Any], writer: RegisterWriter) -> None:
+    """Apply a correction to a loan, and to the pieces that went out or came back together with it."""
+    _apply_date_correction(loan, old_dates, writer)
+    for name in sorted({"out_at", "closed_at"} & old_dates.keys()):
+        pieces = Loan.objects.filter(series=loan.series, state__in=LENT_STATES, **{name: old_dates[name]})
+        for piece in pieces.exclude(pk=loan.pk):
+            setattr(piece, name, getattr(loan, name))
+            _apply_date_correction(piece, {name: old_dates[name]}, writer)
+
+
 register(
     Loan,
     CorrectableDateSource(
         may_correct=lambda loan, by: is_station_keeper(by, loan.station, timezone.now()),
         list_days=_list_correctable_days,
-        follow=_apply_date_correction,
+        follow=_correct_dates_of_pieces,
         note=_("如图书未续借过，到期日将按更正后的借出时间重新计算。"),
         parent=attrgetter("item"),
     ),

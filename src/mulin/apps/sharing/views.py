@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from datetime import date, datetime, timedelta
 from typing import Any
 from uuid import UUID
@@ -17,11 +18,11 @@ from django.utils.translation import gettext as _
 from mulin.apps.sharing import paper
 from mulin.apps.sharing.actions import renewals, reservations, waiting_list
 from mulin.apps.sharing.forms import LoanRequestForm
-from mulin.apps.sharing.models import HOLDING_STATES, OPEN_STATES, Item, ItemKind, Loan, Station
+from mulin.apps.sharing.models import HOLDING_STATES, OPEN_STATES, Copy, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.queries import catalogue as catalogue_queries
 from mulin.apps.sharing.queries import loans, scanning, stations, yearly_totals
 from mulin.apps.sharing.rules.call_numbers import CLASSES
-from mulin.apps.sharing.rules.lending_terms import get_requested_loan_period
+from mulin.apps.sharing.rules.lending_terms import format_piece_count, get_requested_loan_period
 from mulin.core import gate
 from mulin.core.dates import choose_default_year, to_local_date
 from mulin.core.groups.models import Group, GroupKind
@@ -30,6 +31,7 @@ from mulin.core.i18n.begun_periods import mark_begun_year
 from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.models import Person
 from mulin.core.places import bookings, opening_hours
+from mulin.core.places.open_days import describe_closure
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import get_community_title
 from mulin.core.records import retention
@@ -45,10 +47,15 @@ _YEARS_OF_TOTALS = 50  # how far back a year may be asked for
 State = Loan.State
 
 
-def _describe_station_hours(station: Station, now: datetime) -> tuple[Station, str, bool | None]:
+def _describe_station_hours(station: Station, now: datetime) -> tuple[Station, str, bool | None, str]:
     hours = opening_hours.describe_opening_hours(parse_opening_hours(station.facility.hours))
     is_open = stations.is_station_open(station, now)
-    return station, hours, is_open
+    return station, hours, is_open, describe_closure(station.facility, to_local_date(now))
+
+
+def _may_borrow(viewer: gate.Viewer) -> bool:
+    """Return whether the viewer can have loans: as a resident, or as a worker in the name of a group."""
+    return bool(viewer.person) or viewer.can_somewhere(stations.LEND_PERMISSION)
 
 
 @declare_page_access(everybody=True)
@@ -79,12 +86,13 @@ def show_catalogue(request: Request) -> HttpResponse:
         "asked": {"words": words, "kind": kind, "letter": class_letter, "at": chosen_station},
         "more": "+" if is_cut_short else "",
         "filtered": words or kind or class_letter or chosen_station,
+        "may_borrow": _may_borrow(viewer),
         "keeper": bool(viewer.ref) and stations.list_managed_stations(viewer, to_local_date(now)).exists(),
     }
     return render(request, "sharing/catalogue.html", context)
 
 
-def _list_upcoming_bookings(item: Item, now: datetime) -> list[bookings.Booking]:
+def _list_upcoming_bookings(item: Item, now: datetime, *, has_several: bool) -> list[bookings.Booking]:
     """Return the periods in the next two months for which an item is already reserved."""
     if item.facility_id:
         return bookings.group_bookings_by_room([item.facility_id], now, now + BOOKINGS_SHOWN_AHEAD)[item.facility_id]
@@ -94,14 +102,21 @@ def _list_upcoming_bookings(item: Item, now: datetime) -> list[bookings.Booking]
     upcoming_loans = item.loans.filter(
         state__in=HOLDING_STATES, starts_at__lt=now + BOOKINGS_SHOWN_AHEAD, ends_at__gt=now
     )
-    periods = map(get_requested_loan_period, upcoming_loans.order_by("starts_at"))
-    return [bookings.Booking(room=0, starts=starts, ends=ends) for starts, ends in periods]  # a thing is no room
+    piece_counts = Counter[tuple[datetime, datetime]]()
+    for loan in upcoming_loans.order_by("starts_at"):
+        piece_counts[get_requested_loan_period(loan)] += loan.quantity
+
+    # A thing is no room, and the place of the booker's name says how many pieces are taken.
+    return [
+        bookings.Booking(room=0, starts=starts, ends=ends, who=format_piece_count(count) if has_several else "")
+        for (starts, ends), count in piece_counts.items()
+    ]
 
 
 def _build_request_form(
-    request: Request, item: Item, station_ids: set[int], *, keeper: bool, now: datetime
+    request: Request, item: Item, station_ids: set[int], *, keeper: bool, has_several: bool, now: datetime
 ) -> LoanRequestForm:
-    form = LoanRequestForm(request.POST or None, item=item, keeper=keeper)
+    form = LoanRequestForm(request.POST or None, item=item, keeper=keeper, has_several=has_several)
     if item.is_book:
         form.set_queryset("station", stations.list_active_stations(to_local_date(now)).filter(pk__in=station_ids))
     else:
@@ -113,8 +128,12 @@ def _build_request_form(
         form.set_queryset("group", groups.order_by("place_path", "name"))
 
     if keeper and not request.viewer.person:
-        form.fields["reader"].required = True
-        form.fields["reader"].help_text = _("扫描邻里卡，或输入姓名和门牌")
+        form.fields["reader"].required = item.is_book
+        form.fields["reader"].help_text = (
+            _("扫描邻里卡，或输入姓名和门牌")
+            if item.is_book
+            else _("以居委会等组织的名义借用时可留空，并在下方选择借用组织")
+        )
 
     return form
 
@@ -154,7 +173,9 @@ def _describe_missed_dates(item: Item, missed_loans: list[Loan]) -> str:
     return message
 
 
-def _submit_reservation(request: Request, item: Item, person: Person, form: LoanRequestForm, now: datetime) -> bool:
+def _submit_reservation(
+    request: Request, item: Item, person: Person | None, form: LoanRequestForm, now: datetime
+) -> bool:
     """Reserve a thing or room and report the result; return whether any requested date was available."""
     cleaned = form.cleaned_data
     requested_loans = reservations.reserve_item(
@@ -162,6 +183,7 @@ def _submit_reservation(request: Request, item: Item, person: Person, form: Loan
         person=person,
         wish=form.to_requested_period(),
         group=cleaned.get("group"),
+        quantity=cleaned.get("quantity") or 1,
         words=cleaned.get("words", ""),  # what the item is wanted for
         override=cleaned.get("anyway", False),  # a keeper may lend although the lending rules object
         key=cleaned.get("key", ""),  # the form's hidden token
@@ -186,15 +208,20 @@ def _submit_reservation(request: Request, item: Item, person: Person, form: Loan
     return True
 
 
-def _submit_loan_request(request: Request, item: Item, form: LoanRequestForm, now: datetime) -> bool:
-    """Request an item for the reader named in the form, else for the viewer; return whether a request was made."""
+def _find_borrowing_person(form: LoanRequestForm, viewer: gate.Viewer) -> Person | None:
+    """Return the reader named in the form, else the viewer; None if a worker who is no resident asks for a group."""
     typed_reader = form.cleaned_data.get("reader")
-    if typed_reader:
-        person = scanning.identify_reader(typed_reader, request.viewer)
-    else:
-        person = Person.objects.get(uuid=request.viewer.person)
+    is_own_name_for_group = typed_reader == viewer.name and form.cleaned_data.get("group")
+    if typed_reader and not is_own_name_for_group:
+        return scanning.identify_reader(typed_reader, viewer)
+    return Person.objects.get(uuid=viewer.person) if viewer.person else None
 
-    if item.is_book:
+
+def _submit_loan_request(
+    request: Request, item: Item, person: Person | None, form: LoanRequestForm, now: datetime
+) -> bool:
+    """Request an item; return whether a request was made."""
+    if item.is_book and person:
         _submit_book_request(request, item, person, form.cleaned_data, now)
         return True
     return _submit_reservation(request, item, person, form, now)
@@ -217,28 +244,37 @@ def show_catalogue_item(request: Request, uuid: UUID) -> HttpResponse:
     keeps_a_copy = any(copy.station in managed_stations for copy in copies)
     is_keeper = viewer.can_somewhere(stations.LEND_PERMISSION) or keeps_a_copy
 
+    has_several = len(copies) > 1 and not item.is_book and not item.facility_id
     form = None
     if copies and (is_keeper or viewer.person):
-        form = _build_request_form(request, item, {copy.station_id for copy in copies}, keeper=is_keeper, now=now)
+        form = _build_request_form(
+            request, item, {copy.station_id for copy in copies}, keeper=is_keeper, has_several=has_several, now=now
+        )
     if request.method == "POST" and form is None:
         raise Http404
 
     if form and form.is_valid():
         with refusal_as_form_error(form):
-            is_submitted = _submit_loan_request(request, item, form, now)
+            person = _find_borrowing_person(form, viewer)
+            is_submitted = _submit_loan_request(request, item, person, form, now)
             if is_submitted:
-                is_for_named_reader = bool(form.cleaned_data.get("reader"))
+                is_for_named_reader = person and form.cleaned_data.get("reader")
                 return redirect(request.path if is_for_named_reader else "sharing:mine")
 
     lending_station = copies[0].station if copies else item.station
+    closures = {copy.station: describe_closure(copy.station.facility, to_local_date(now)) for copy in copies}
     main_class_letter = item.call_number[:1]
     context = {
         "item": item,
         "copies": copies,
+        "has_several": has_several,
+        "listed_copies": copies[:1] if has_several else copies,
+        "shelved_count": sum(copy.state == Copy.State.KEPT and not copy.until for copy in copies),
+        "closures": [(station, text) for station, text in closures.items() if text],
         "form": form,
         "main_class_name": CLASSES.get(main_class_letter, ""),
         "owner": get_community_title(item.place_path),
-        "taken": _list_upcoming_bookings(item, now),
+        "taken": _list_upcoming_bookings(item, now, has_several=has_several),
         "terms": stations.get_lending_terms(item, lending_station, to_local_date(now)),
         "may_edit": any(copy.home in managed_stations for copy in all_copies),
     }
@@ -250,13 +286,13 @@ def list_my_loans(request: Request) -> HttpResponse:
     """List the viewer's current loans, pending requests and recently ended loans."""
     viewer = request.viewer
     now = timezone.now()
-    if not viewer.person:
+    if not _may_borrow(viewer):
         raise Http404
 
     own_loans = list(
         gate.filter_visible(Loan.objects.select_related(*loans.JOINS), viewer, "own").order_by("due_on", "pk")
     )
-    if "print" in request.GET:
+    if "print" in request.GET and viewer.person:
         return paper.render_loan_receipt(Person.objects.get(uuid=viewer.person), own_loans, now)
 
     queued_book_ids = {loan.item_id for loan in own_loans if loan.state == State.ASKED and loan.item.is_book}

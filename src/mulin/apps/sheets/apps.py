@@ -12,13 +12,14 @@ class SheetsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the policies, retention, tasks, job, event handler and resident's link."""
-        from mulin.apps.sheets import event_forms, policies, profile, retention, tasks, visit_rows
+        from mulin.apps.sheets import event_forms, policies, profile, results, retention, tasks, visit_rows
         from mulin.apps.sheets.actions import fills, uploads
         from mulin.core import events
 
         policies.register_policies()
         uploads.register_conversion_job()
         retention.register_retention()
+        results.register_results()
         tasks.register_tasks()
         profile.register_resident_profile_section()
         event_forms.register_event_forms()

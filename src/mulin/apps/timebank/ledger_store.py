@@ -10,7 +10,7 @@ from typing import Any
 
 from django.db import connection, transaction
 
-from mulin.apps.timebank.models import RuleSet
+from mulin.apps.timebank.models import RuleSet, Service
 from mulin.apps.timebank.rules.durations import MOST_HOURS
 from mulin.core.records import appendonly
 from mulin.engines import ledger
@@ -56,6 +56,8 @@ def build_ledger_policy(rule_set: RuleSet) -> Policy:
     """Convert a stored rule set into the ledger engine's policy."""
     figures: dict[str, Any] = json.loads(rule_set.figures)
     rates = {service: (numerator, denominator) for service, (numerator, denominator) in figures.pop("rates").items()}
+    if Service.ACTIVITY in rates:
+        rates.setdefault(Service.OTHER.value, rates[Service.ACTIVITY])
     relatives = frozenset(figures.pop("relatives"))
     return Policy(
         id=rule_set.code,

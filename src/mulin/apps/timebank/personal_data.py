@@ -150,7 +150,7 @@ class HelpData(PersonalModel[Help]):
         EndingLink("served", "her helper is told", running=life_events.select_upcoming_help, open_to_guests=True),
     )
     uuid_fields = ("arranger", "recorder", "confirmer", "approver")
-    blanked = {"words": "", "objection_words": "", "objected_at": None, "answer": "", "late_why": ""}
+    blanked = {"work": "", "words": "", "objection_words": "", "objected_at": None, "answer": "", "late_why": ""}
     retention = (
         Retention(
             "timebank.words",

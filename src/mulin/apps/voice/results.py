@@ -13,8 +13,9 @@ from django.urls import reverse
 
 from mulin.apps.voice.models import Commitment, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.act_days import match_done_after, match_done_before, select_given_day
-from mulin.apps.voice.queries.kinds import get_all_kinds
-from mulin.apps.voice.queries.past_places import annotate_step_place
+from mulin.apps.voice.queries.as_of import rewind_matters_in_memory, select_matters_running_at
+from mulin.apps.voice.queries.kinds import match_private_matters
+from mulin.apps.voice.queries.past_places import annotate_step_place, select_place_before
 from mulin.apps.voice.queries.standing import can_wait_for_meeting
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.act_times import get_act_time
@@ -27,7 +28,13 @@ from mulin.core.meetings.queries.upcoming import list_coming_agenda_items
 from mulin.core.places.models import Kind
 from mulin.core.publications import results
 from mulin.core.publications.news import ensure_full_stop
-from mulin.core.publications.result_text import describe_item_result, join_recorded_texts, write_decision_headline
+from mulin.core.publications.result_states import ResultState, Work, describe_work
+from mulin.core.publications.result_text import (
+    describe_item_result,
+    join_recorded_texts,
+    name_question,
+    write_decision_headline,
+)
 from mulin.core.publications.results import (
     Heading,
     Result,
@@ -35,6 +42,7 @@ from mulin.core.publications.results import (
     ResultScope,
 )
 from mulin.core.publications.summary_titles import quote_title
+from mulin.core.records.act_days import read_day_fact
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.records.writing import group_entries_by_thread, parse_entry_rows
 
@@ -88,8 +96,7 @@ def select_tellable_matters(scope: ResultScope) -> QuerySet[Matter]:
         links = links.filter(voice__recorded_by=scope.viewer.ref)
 
     matters = Matter.objects.filter(pk__in=links.values("matter"), thread__public=True, opened_at__lt=scope.end)
-    private_kinds = [code for code, kind in get_all_kinds().items() if kind.is_private]
-    matters = matters.exclude(in_home=True).exclude(problem_kind__in=private_kinds)
+    matters = matters.exclude(match_private_matters())
 
     agenda_items = list_coming_agenda_items(to_local_date(scope.now)).filter(about=OuterRef("thread__number"))
     matters = matters.annotate(is_on_agenda=Exists(agenda_items))
@@ -127,16 +134,34 @@ def map_matter_stories(matters: Sequence[Matter], scope: ResultScope) -> dict[Ma
     return stories
 
 
+def _map_resolutions(scope: ResultScope) -> dict[tuple[str, str], dict[str, str]]:
+    """Return the resolutions' texts by meeting and matter, and then by number; one revoked by then has none."""
+    verbs = ("resolution_passed", "resolution_revoked")
+    rows = Entry.objects.filter(thread__kind="resolution", verb__in=verbs).select_related("thread").order_by("seq")
+    steps = [(row.thread.number, entry) for row, entry in zip(rows, parse_entry_rows(rows), strict=True)]
+    revoked_on = {
+        number: read_day_fact(entry.payload) or to_local_date(entry.at)
+        for number, entry in steps
+        if entry.verb == "resolution_revoked"
+    }
+
+    resolutions: dict[tuple[str, str], dict[str, str]] = defaultdict(dict)
+    for number, entry in steps:
+        is_revoked = revoked_on.get(number, date.max) <= scope.last_day
+        if entry.verb == "resolution_passed":
+            for matter_number in entry.payload["matters"]:
+                resolutions[entry.payload["meeting"], matter_number][number] = (
+                    "" if is_revoked else entry.payload["text"]
+                )
+    return resolutions
+
+
 def _map_decisions(matters: Sequence[Matter], scope: ResultScope) -> dict[str, list[_Decision]]:
     """Return what public meetings settled, by the matter's number; a resolution's text replaces the item's result."""
-    passings = Entry.objects.filter(thread__kind="resolution", verb="resolution_passed").select_related("thread")
-    resolutions = defaultdict(list)
-    for row, passing in zip(passings, parse_entry_rows(passings), strict=True):
-        for number in passing.payload["matters"]:
-            resolutions[passing.payload["meeting"], number].append((row.thread, passing.payload["text"]))
-
+    resolutions = _map_resolutions(scope)
+    titles = {matter.thread.number: matter.title for matter in matters}
     items = AgendaItem.objects.filter(
-        about__in=[matter.thread.number for matter in matters],
+        about__in=titles,
         postponed=False,
         meeting__thread__public=True,
         meeting__state__in=HELD_STATES,
@@ -148,14 +173,15 @@ def _map_decisions(matters: Sequence[Matter], scope: ResultScope) -> dict[str, l
     for item in items.select_related("meeting__thread").order_by("meeting__starts_at", "pk"):
         meeting = item.meeting
         passed = resolutions[meeting.thread.number, item.about]
-        in_force = {thread.number: text for thread, text in passed if thread.state != "revoked"}
+        in_force = {number: text for number, text in passed.items() if text}
         if passed and not in_force:
             continue
 
         words = f"通过：{join_recorded_texts(in_force.values())}" if in_force else item.disposition
         day = to_local_date(meeting.starts_at or scope.now)
+        question = name_question(item.title, titles[item.about], words)
         decision = _Decision(
-            sentence=f"{scope.format_day(day)}，{meeting.get_kind_display()}{describe_item_result(words)}",
+            sentence=f"{scope.format_day(day)}，{meeting.get_kind_display()}{question}{describe_item_result(words)}",
             numbers=(meeting.thread.number, *in_force),
             rank=_RESOLVED if in_force else int(meeting.kind not in (Meeting.Kind.TALK, Meeting.Kind.APPRAISAL)),
             day=day,
@@ -166,11 +192,16 @@ def _map_decisions(matters: Sequence[Matter], scope: ResultScope) -> dict[str, l
     return decisions
 
 
+def waits_for_meeting(matter: Matter) -> bool:
+    """Return whether a matter from `select_tellable_matters` has an announced meeting as its next step."""
+    return getattr(matter, "is_on_agenda", False) and can_wait_for_meeting(matter)
+
+
 def is_overdue(matter: Matter, scope: ResultScope) -> bool:
-    """Return whether a matter is overdue now, which is not told of a period long past, nor before its meeting."""
-    if getattr(matter, "is_on_agenda", False) and can_wait_for_meeting(matter):
+    """Return whether a matter was overdue at the period's end; not in a late newspaper, nor before its meeting."""
+    if scope.past or (scope.public and waits_for_meeting(matter)):
         return False
-    return not scope.past and matter.phase in LIVE and matter.due_at is not None and matter.due_at <= scope.now
+    return matter.phase in LIVE and matter.due_at is not None and matter.due_at <= min(scope.now, scope.end)
 
 
 def _build_line(matter: Matter, key: str, kind: ResultKind, sentences: Sequence[str]) -> Result:
@@ -187,8 +218,32 @@ def _build_line(matter: Matter, key: str, kind: ResultKind, sentences: Sequence[
     )
 
 
+def _describe_open_work(open_work: Sequence[Work], said: str, scope: ResultScope) -> list[str]:
+    """Return a sentence on each piece of work, without the words with which `said`, a resolution, has just ended."""
+    sentences = []
+    for work in open_work:
+        sentence = describe_work(work, scope.last_day)
+        who_and_when, _colon, what = sentence.partition("：")
+        sentences.append(f"{who_and_when}。" if what and said.endswith(f"：{what}") else sentence)
+    return sentences
+
+
+def _describe_delay(matter: Matter, open_work: Sequence[Work], scope: ResultScope) -> str:
+    """Say who missed which day, unless the sentence on a promise or milestone does."""
+    due_on = to_deadline_day(matter.due_at or scope.now)
+    if any(work.is_late(scope.last_day) or work.due_on == due_on for work in open_work):
+        return ""
+    return f"此事由{matter.holder.name}承办，办理期限为{scope.format_day(due_on)}，已逾期。"
+
+
 def _build_matter_result(
-    matter: Matter, story: MatterStory, decisions: Sequence[_Decision], photos: Sequence[Attachment], scope: ResultScope
+    matter: Matter,
+    story: MatterStory,
+    scope: ResultScope,
+    *,
+    decisions: Sequence[_Decision],
+    open_work: Sequence[Work],
+    photos: Sequence[Attachment],
 ) -> Result:
     main_decisions = sorted(decisions, key=lambda decision: decision.rank)[-1:]
     # An earlier resolution is left to its meeting.
@@ -201,22 +256,29 @@ def _build_matter_result(
         story.describe_verdict(),
     ]
 
-    state = "已开会商议，正在办理" if story.stage == Stage.RUNNING else story.stage.value
-    kind = ResultKind.PROBLEM if story.stage in (Stage.EXPLAINED, Stage.REOPENED) else ResultKind.RESULT
-    if kind == ResultKind.PROBLEM and not scope.public:
-        sentences = [f"{quote_title(matter.title)}{state}。", *story.describe_work()]
+    is_late = is_overdue(matter, scope)
+    status = "已开会商议，正在办理" if story.stage == Stage.RUNNING else story.stage.value
+    if is_late:
+        status = "已逾期，尚未办好"
+    is_problem = is_late or story.stage in (Stage.EXPLAINED, Stage.REOPENED)
+    kind = ResultKind.PROBLEM if is_problem else ResultKind.RESULT
+    if is_problem and not scope.public:
+        sentences = [f"{quote_title(matter.title)}{status}。", *story.describe_work()]
         told_decisions = []
-    if scope.public and matter.due_at and is_overdue(matter, scope):
-        state = "已逾期，尚未办好"
-        kind = ResultKind.PROBLEM
-        sentences.append(
-            f"此事由{matter.holder.name}承办，期限为{scope.format_day(to_deadline_day(matter.due_at))}，现已逾期。"
-        )
 
+    # A summary has what is owed and not late among its next steps.
+    told_work = open_work if scope.public or is_late else ()
+    if not any(work.state == ResultState.PLANNED for work in told_work):
+        sentences.append(story.describe_planning())
+    sentences += _describe_open_work(told_work, "".join(sentences), scope)
+    if is_late:
+        sentences.append(_describe_delay(matter, open_work, scope))
+
+    is_resolved = any(decision.rank == _RESOLVED for decision in decisions)
     standing_digests = {digest for line in story.lines for digest in line.payload.get("photos", ())}
     photos = [photo for photo in photos if photo.sha256 in standing_digests]
     decided = main_decisions[0].headline if main_decisions and kind == ResultKind.RESULT else ""
-    headline, deck = story.write_headline(state, decided)
+    headline, deck = story.write_headline(status, decided)
     base_weight = 6 if story.stage == Stage.SOLVED or kind == ResultKind.PROBLEM else 4
     return replace(
         _build_line(matter, "matter", kind, sentences),
@@ -229,68 +291,86 @@ def _build_matter_result(
         headline=headline,
         deck=deck,
         news_weight=base_weight + (matter.speaker_count > 2) + bool(photos),
-        state=state,
+        state=ResultState.DECIDED if is_resolved and story.state == ResultState.PROPOSED else story.state,
+        status=status,
         photos=photos,
     )
 
 
-def _map_next_steps(running: Sequence[Matter], scope: ResultScope) -> dict[int, list[str]]:
-    """Return, by the matter's key, a clause on each commitment of the period or before that is still open."""
-    commitments = Commitment.objects.filter(
-        matter__in=running, round=F("matter__round"), promised_at__lt=scope.end, delivered_at=None, dropped_at=None
-    )
-    clauses = defaultdict(list)
-    for commitment in commitments.select_related("owner").order_by("due_on", "pk"):
-        verb = "原定" if commitment.due_on < to_local_date(scope.now) else "承诺"
-        due = scope.format_day(commitment.due_on)
-        clauses[commitment.matter_id].append(f"{commitment.owner.name}{verb}{due}前完成：{commitment.what}")
+def _load_matters(thread_ids: Sequence[int], scope: ResultScope) -> tuple[list[Matter], list[Matter]]:
+    """Return the matters of these threads, the most raised first, and those that were running at the period's end."""
+    tellable = select_tellable_matters(scope)
+    with_news = list(tellable.filter(thread__in=thread_ids).order_by("-speaker_count", "-pk"))
+    if scope.past:
+        return with_news, []
 
-    for matter in running:
-        if matter.phase == Phase.PLANNED and matter.due_at and not clauses[matter.pk]:
-            due = scope.format_day(to_deadline_day(matter.due_at))
-            clauses[matter.pk].append(f"{matter.holder.name}已列入计划，下一节点为{due}：{matter.milestone}")
-    return clauses
+    running = tellable.filter(pk__in=select_matters_running_at(scope.end))
+    running = running.alias(counted_in=select_place_before(scope.end)).filter(counted_in__below=scope.path)
+    loaded = {matter.pk: matter for matter in with_news}
+    return with_news, [loaded.get(matter.pk, matter) for matter in running.order_by("pk")]
+
+
+def _build_next_step(matter: Matter, open_work: Sequence[Work], scope: ResultScope, *, is_told: bool) -> Result:
+    """Return what a summary plans for a matter; one that `is_told` among its problems is only named."""
+    clauses = join_recorded_texts(describe_work(work, scope.last_day) for work in open_work)
+    title = quote_title(matter.title)
+    sentence = f"继续跟进{title}。" if is_told else f"跟进{title}，{clauses}"
+    return replace(
+        _build_line(matter, "owed", ResultKind.NEXT_STEP, [sentence]),
+        state=open_work[0].state,
+        is_decision=any(work.state == ResultState.DECIDED for work in open_work),
+    )
 
 
 def _list_results(scope: ResultScope) -> Iterator[Result]:
     latest_news = _map_latest_news(scope)
-    running_matters = select_tellable_matters(scope).filter(place_path__below=scope.path, phase__in=[*LIVE])
-    running = [] if scope.past else list(running_matters.order_by("due_at", "pk"))
-    next_steps = _map_next_steps(running, scope)
-
     thread_ids = sorted(latest_news, key=lambda thread_id: latest_news[thread_id], reverse=True)[: scope.latest]
-    matters = list(select_tellable_matters(scope).filter(thread__in=thread_ids).order_by("-speaker_count", "-pk"))
+    matters, running = _load_matters(thread_ids, scope)
+
+    changed_since = [matter for matter in matters if matter.thread.changed_at >= scope.end]
+    states = rewind_matters_in_memory([*running, *changed_since], scope.end)
+    running = [matter for matter in running if matter.pk in states and matter.phase in LIVE]
+    running.sort(key=lambda matter: matter.due_at or scope.end)
     longest_overdue = next((matter for matter in running if is_overdue(matter, scope)), None) if scope.public else None
     if longest_overdue:
-        matters.insert(0, longest_overdue)
+        matters = list(dict.fromkeys([longest_overdue, *matters]))
 
+    owing = [matter for matter in running if not states[matter.pk].is_held_back]
+    if scope.public:  # a newspaper has no next steps
+        owing = [matter for matter in owing if matter in matters]
+    stories = map_matter_stories(list({*matters, *owing}), scope)
+    open_work = {matter: stories[matter].list_open_work(states[matter.pk]) for matter in owing}
     decisions = _map_decisions(matters, scope)
     photos = results.map_public_photos(matter.thread for matter in matters)
-    stories = [
-        (matter, story)
-        for matter, story in map_matter_stories(matters, scope).items()
-        if story.stage != Stage.WITHDRAWN
-        and (story.stage != Stage.RUNNING or decisions[matter.thread.number] or matter == longest_overdue)
+
+    matters = [
+        matter
+        for matter in matters
+        if stories[matter].stage != Stage.WITHDRAWN
+        and (stories[matter].stage != Stage.RUNNING or decisions[matter.thread.number] or matter == longest_overdue)
     ]
-    offered_matters = {matter for matter, _story in stories[:MAX_STORIES]}
-    stories.sort(key=lambda told: told[1].stage != Stage.SOLVED)  # among equal weights, what is confirmed comes first
-    for matter, story in stories:
-        if scope.public and matter not in offered_matters and not decisions[matter.thread.number]:
+    offered_matters = set(matters[:MAX_STORIES])
+    matters.sort(key=lambda matter: stories[matter].stage != Stage.SOLVED)  # of equal weights, the confirmed first
+    for matter in matters:
+        own_decisions = decisions[matter.thread.number]
+        if scope.public and matter not in offered_matters and not own_decisions:
             continue
 
-        result = _build_matter_result(matter, story, decisions[matter.thread.number], photos[matter.thread_id], scope)
+        result = _build_matter_result(
+            matter,
+            stories[matter],
+            scope,
+            decisions=own_decisions,
+            open_work=open_work.get(matter, ()),
+            photos=photos[matter.thread_id],
+        )
         day, path = latest_news.get(matter.thread_id, (scope.last_day, matter.place_path))
-        promises = join_recorded_texts(next_steps[matter.pk]) if scope.public and story.stage != Stage.PLANNED else ""
-        who_and_when, _colon, what = promises.partition("：")
-        if what and result.text.endswith(f"：{what}"):  # the resolution has just said it
-            promises = f"{who_and_when}。"
-        yield replace(result, day=result.day or day, place_path=path, sentences=[*result.sentences, promises])
+        yield replace(result, day=result.day or day, place_path=path)
 
-    for matter in running:
-        if clauses := next_steps[matter.pk]:
-            sentence = f"跟进{quote_title(matter.title)}，{join_recorded_texts(clauses)}"
-            is_resolved = any(decision.rank == _RESOLVED for decision in decisions[matter.thread.number])
-            yield replace(_build_line(matter, "owed", ResultKind.NEXT_STEP, [sentence]), is_decision=is_resolved)
+    told_as_late = {matter for matter in matters if is_overdue(matter, scope)}
+    for matter, work in open_work.items():
+        if work and not scope.public:
+            yield _build_next_step(matter, work, scope, is_told=matter in told_as_late)
 
 
 def register_results() -> None:

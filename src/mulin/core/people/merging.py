@@ -22,7 +22,12 @@ from django.db import IntegrityError, transaction
 from django.db.models import Field, Model, QuerySet
 from django.utils.functional import Promise
 
-from mulin.core.db.labels import get_model_by_stored_label, get_stored_label
+from mulin.core.db.labels import (
+    get_current_field_name,
+    get_model_by_stored_label,
+    get_stored_field_name,
+    get_stored_label,
+)
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Person
 from mulin.core.registry import Registry
@@ -127,7 +132,8 @@ def update_with_undo(steps: list[UndoStep], rows: QuerySet[Any], values: Mapping
         if keys_by_old_value:
             new_value = value.pk if isinstance(value, Model) else value
             new_text = _serialize_value(new_value)
-            steps.append((get_stored_label(model), field_name, new_text, list(keys_by_old_value.items())))
+            stored_name = get_stored_field_name(model._meta.label, field_name)
+            steps.append((get_stored_label(model), stored_name, new_text, list(keys_by_old_value.items())))
 
 
 def apply_merge_rules(merging: MergeContext) -> None:
@@ -170,8 +176,9 @@ def undo_stored_steps(text: str) -> None:
 
 def undo_recorded_steps(steps: list[UndoStep]) -> None:
     """Restore the old values of recorded steps, last first; values that changed again since are kept."""
-    for label, field_name, new_text, keys_by_old_text in reversed(steps):
+    for label, stored_name, new_text, keys_by_old_text in reversed(steps):
         model = get_model_by_stored_label(label)
+        field_name = get_current_field_name(model._meta.label, stored_name)
         model_field = _get_model_field(model, field_name)
         for old_text, keys in keys_by_old_text:
             new_value = _deserialize_value(model_field, new_text)

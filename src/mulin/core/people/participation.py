@@ -30,8 +30,7 @@ def get_home_at_end(span: MonthRange, person_id: int, present_path: str) -> str:
 
 
 def _map_residents_to_compounds(span: MonthRange, older_than: int) -> dict[int, str]:
-    is_known_by_then = Q(added_at__lt=span.end) | Q(arrived_on__isnull=False)
-    residents = Person.objects.filter(PastRoll(span.last).build_resident_filter(), is_known_by_then)
+    residents = Person.objects.filter(PastRoll(span.last).build_known_resident_filter())
     if older_than:
         by_year = Q(birth_date=None, birth_year__lt=span.last.year - older_than)
         residents = residents.filter(by_year | Q(birth_date__lte=compute_latest_birth_date(older_than, span.last)))

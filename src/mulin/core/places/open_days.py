@@ -1,4 +1,4 @@
-"""The days on which a facility is open, by its hours and the public holidays."""
+"""The days on which a facility is open, by its hours, its closures and the public holidays."""
 
 from __future__ import annotations
 
@@ -7,7 +7,10 @@ from collections.abc import Iterable
 from datetime import date, datetime, timedelta
 from functools import cached_property, lru_cache
 
+from django.utils.translation import gettext as _
+
 from mulin.core.dates import ZONE
+from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.places.models import Facility, FormerHours
 from mulin.core.places.opening_hours import OpeningHours, minute_of_week
 from mulin.core.places.opening_hours_parser import parse_opening_hours
@@ -29,7 +32,7 @@ class OpenDays:
 
     def is_open_on(self, facility: Facility, day: date) -> bool:
         """Return whether a facility opens on a day; with unknown hours, on every day except public holidays."""
-        if is_permanently_closed(facility, day):
+        if is_permanently_closed(facility, day) or facility.is_temporarily_closed(day):
             return False
         hours = _parse_hours(facility.hours)
         if hours is None:
@@ -40,8 +43,9 @@ class OpenDays:
         return opens_on_holidays or not self.calendar.is_holiday(day)
 
     def find_next_open_day(self, facility: Facility, day: date) -> date | None:
-        """Return a facility's first open day from the given day on, or None if there is none within 60 days."""
-        days = (day + timedelta(days=offset) for offset in range(MAX_SEARCH_DAYS))
+        """Return a facility's first open day from the given day on, or None if it stays shut for 60 more days."""
+        closed_days = max(0, (facility.closed_to - day).days) if facility.closed_to else 0
+        days = (day + timedelta(days=offset) for offset in range(closed_days + MAX_SEARCH_DAYS))
         return next((candidate for candidate in days if self.is_open_on(facility, candidate)), None)
 
     def find_last_open_day(self, facility: Facility, first: date, last: date) -> date | None:
@@ -53,6 +57,14 @@ class OpenDays:
 def is_permanently_closed(facility: Facility, day: date) -> bool:
     """Return whether the facility has closed for good before the day."""
     return facility.ends_on is not None and facility.ends_on < day
+
+
+def describe_closure(facility: Facility, today: date) -> str:
+    """Return the sentence for a temporary closure that is running or still to come, or an empty string."""
+    if facility.closed_from is None or facility.closed_to is None or facility.closed_to < today:
+        return ""
+    days = {"first": format_short_date(facility.closed_from), "last": format_short_date(facility.closed_to)}
+    return _("%(first)s至%(last)s暂停开放。") % days
 
 
 def _is_within_opening_hours(hours: OpeningHours | None, starts: datetime, ends: datetime) -> bool:

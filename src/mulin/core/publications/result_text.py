@@ -6,6 +6,7 @@ import re
 from collections.abc import Iterable
 
 from mulin.core.publications.news import ensure_full_stop
+from mulin.core.publications.summary_titles import quote_title
 
 _REFERENCE = re.compile(r"（[A-Z0-9]+-\d{4}-\d{6,}-\d）")
 _LONGEST_HEADLINE = 22
@@ -45,6 +46,15 @@ def write_decision_headline(disposition: str) -> str:
     label, words = ("议定", motion) if verdict in ("通过", "定了") else ("商议结果", disposition)
     gist = extract_headline(join_recorded_texts([words]), shortest=_SHORTEST_DECISION)
     return f"{label}：{gist}" if gist else ""
+
+
+def name_question(question: str, *told: str) -> str:
+    """Return the words that say what a meeting decided on, or "" if one of the `told` texts has them.
+
+    >>> name_question("停车收费方案", "照此执行"), name_question("修村道", "同意修村道")
+    ('就“停车收费方案”', '')
+    """
+    return "" if any(question in text for text in told) else f"就{quote_title(question)}"
 
 
 def describe_item_result(disposition: str) -> str:

@@ -14,7 +14,7 @@ from datetime import date, datetime, timedelta
 from enum import Enum
 from typing import Any
 
-from django.db.models import Q
+from django.db.models import Model, Q
 from django.urls import reverse
 from django.utils import translation
 
@@ -24,8 +24,10 @@ from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.parsing.personal_details import remove_details
 from mulin.core.people.queries.details_in_text import find_details_of_texts
 from mulin.core.places.models import Place
+from mulin.core.places.past_communities import LaterMoves
 from mulin.core.places.paths import get_community_path
 from mulin.core.publications import news, work_summary
+from mulin.core.publications.result_states import ResultState
 from mulin.core.publications.work_summary import SummaryScope, SummaryTopic
 from mulin.core.records.models import Attachment, Thread
 from mulin.core.registry import Registry
@@ -83,6 +85,14 @@ class ResultScope(SummaryScope):
         condition = self.match_period(at) & Q((f"{path}__startswith", self.path))
         return condition & actor if self.own_work else condition
 
+    def match_past_place(self, model: type[Model]) -> Q:
+        """Return the condition that a row lay in the scope's area on the period's last day."""
+        if "later_moves" not in self.loaded:
+            self.loaded["later_moves"] = LaterMoves(self.last_day)
+
+        moves: LaterMoves = self.loaded["later_moves"]
+        return moves.build_place_filter(model, self.path)
+
     def format_day(self, day: date) -> str:
         """Format a day, with its year unless the period ends in that year."""
         return format_chinese_date(day, self.last_day)
@@ -97,6 +107,7 @@ class Result:
     category: str  # lines of one category go under one heading
     heading: Heading
     sentences: Sequence[str]
+    state: ResultState | None = None  # on the period's last day; a total has none
     link: str = ""
     source: str = ""  # the link's text, such as 事项、会议
     day: date | None = None
@@ -106,6 +117,7 @@ class Result:
     is_decision: bool = False  # of a vote or a hearing, which concerns more residents than raised it
     material: str | None = None  # the text that may leave Mulin, where that is less than all
     number: str = ""
+    naming: Sequence[str] = ()  # those of its sentences whose names are public, as of the elected
     covers: Sequence[str] = ()  # the numbers of other records that it tells of
 
     public: bool = False
@@ -114,7 +126,7 @@ class Result:
     details: Sequence[str] = ()  # further paragraphs, for residents only
     section: str = news.DEEDS
     news_weight: int = 5
-    state: str = ""  # of a matter, in words
+    status: str = ""  # the state of a matter, in words
     table: news.StoryTable | None = None
     photos: Sequence[Attachment] = ()  # that may be published, the best first
 
@@ -154,10 +166,11 @@ def build_total(key: str, heading: Heading, sentences: Sequence[str], source: st
 
 
 def build_record_result(thread: Thread, heading: Heading, sentences: Sequence[str], source: str, page: str) -> Result:
-    """Return the result of one numbered record; `page` names the URL that takes its number."""
+    """Return a numbered record as something done; `page` names the URL that takes its number."""
     return Result(
         key=f"{thread.kind}:{thread.number}",
         kind=ResultKind.RESULT,
+        state=ResultState.DONE,
         category=thread.kind,
         heading=heading,
         sentences=sentences,
@@ -203,12 +216,13 @@ def _remove_unprintable_words(results: Sequence[Result]) -> Iterator[Result]:
         if not printable[result.sentences[0]]:
             continue
 
+        kept = {text: text for text in result.naming if TAKEN_DOWN not in text}
         table = result.table
         if table:
             table = replace(table, rows=tuple(tuple(printable[cell] or "—" for cell in row) for row in table.rows))
         yield replace(
             result,
-            sentences=[printable[text] for text in result.sentences if printable[text]],
+            sentences=[kept.get(text, printable[text]) for text in result.sentences if printable[text]],
             headline=printable[result.headline] or printable[result.deck],
             deck=printable[result.deck] if printable[result.headline] else "",
             details=[text for text in result.details if TAKEN_DOWN not in text],  # their names may be printed
@@ -306,7 +320,7 @@ def list_result_stories(span: news.NewsPeriod) -> Iterator[ResultStory]:
             number=result.number,
             link=result.link,
             photo=str(result.photos[0].uuid) if result.photos else "",
-            state=result.state,
+            state=result.status,
             table=result.table,
             must=result.table is not None,
             result=result,

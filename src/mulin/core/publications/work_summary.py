@@ -9,7 +9,7 @@ from enum import Enum
 
 from django.db.models import Q
 
-from mulin.core.dates import end_of_day, start_of_day
+from mulin.core.dates import end_of_day, start_of_day, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.registry import Registry
 
@@ -40,6 +40,11 @@ class SummaryScope:
     period_word: str
     own_work: bool = False
     earlier: tuple[date, date, str] | None = None
+
+    @property
+    def is_closed(self) -> bool:
+        """Whether the last day is over, so that what holds today says nothing about it."""
+        return self.last_day < to_local_date(self.now)
 
     def build_filter(self, *, at: str, path: str, actor: Q) -> Q:
         """Return the conditions on a row's time and place; `actor` says that the viewer recorded it."""

@@ -12,7 +12,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 
-from mulin.apps.voice.queries import voices
+from mulin.apps.voice.queries import repeated_matters, voices
 from mulin.core.dates import to_local_time
 from mulin.core.gate import Viewer
 from mulin.core.places.grid_filters import GridListing
@@ -20,7 +20,7 @@ from mulin.core.places.grids import build_grid_choices
 from mulin.core.records.restores import list_recent_restores
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.tasks import get_all_tasks_tab_label, works_in_several_communities
-from mulin.portal.todo import agenda, assigning, repeated_matters, suggestions, tables
+from mulin.portal.todo import agenda, assigning, suggestions, tables
 from mulin.portal.todo.rows import (
     TaskItem,
     TaskRow,

@@ -16,6 +16,7 @@ from mulin.apps.voice.actions import (
 )
 from mulin.apps.voice.models import Dispatch, Matter
 from mulin.core.dates import to_local_date
+from mulin.core.refusals import Refusal
 from tests.apps.voice.histories import reading
 from tests.apps.voice.histories.cast import (
     CORRECTED_PLACE,
@@ -183,7 +184,12 @@ def _can_be_absorbed(scene: Scene, sight: Sight) -> bool:
 @event("it is merged into another firm's matter", when=_can_be_absorbed, kind=Kind.CHANGE)
 def merges_away(scene: Scene) -> None:
     other = _open_neighbours_matter(scene, _choose_other_firm(scene))
-    matter_merging.merge_matters(number=scene.matter.number, into=other, reason="同一处", **scene.as_staff(WORKER))
+    try:
+        matter_merging.merge_matters(number=scene.matter.number, into=other, reason="同一处", **scene.as_staff(WORKER))
+    except Refusal as refusal:
+        # A matter that was given away keeps its promised day, which a merge must not put off. Both then stay open.
+        if "合并后时限会推迟" not in str(refusal):
+            raise
 
 
 def _can_absorb(scene: Scene, sight: Sight) -> bool:

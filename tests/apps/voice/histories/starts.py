@@ -81,6 +81,9 @@ STARTS = {
         (for_firm, unit.commits, unit.asks_for_time, unit.takes_back), [(staff.merges_away,)], (staff.merges_away,)
     ),
     "planned at night": Start((for_firm, clock.night_falls, unit.plans), [(staff.merges_away,)], (staff.merges_away,)),
+    "given away after a promise": Start(
+        (for_committee, unit.commits, staff.reassigns), [(staff.merges_away,)], (staff.merges_away,)
+    ),
     "done, and no text": Start((for_firm, clock.texts_fail, unit.completes), [(she.rejects,)], she.SPEAKER_EVENTS),
     "assisted": Start((for_firm, staff.adds_assistant, unit.commits), [(staff.releases_assistant,)]),
 }

@@ -31,7 +31,7 @@ def test_no_history_of_three_events_breaks_a_rule(scene: Scene, name: str) -> No
 
 
 @pytest.mark.soak
-@pytest.mark.once  # half an hour, and no rule depends on the database
+@pytest.mark.once  # up to an hour, and no rule depends on the database
 @pytest.mark.parametrize("name", STARTS)
 def test_no_history_of_four_events_breaks_a_rule(scene: Scene, name: str) -> None:
     require_no_violation(scene, name, more_events=1)

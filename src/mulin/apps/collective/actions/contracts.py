@@ -56,6 +56,7 @@ class ContractValidator:
             rent.compute_yearly_rent(contract.terms, contract.ends_on) < MOST_FEN,
             _("按此递增方式计算的租金过高，请核对。"),
         )
+        require_plausible_first_due_date(contract)
         self._validate_legal_basis(contract, assets)
 
         # An import may enter an old contract as void (`DROPPED`) from the start. That leaves its assets free.
@@ -107,6 +108,19 @@ class ContractValidator:
             require(all(asset.state != Asset.State.GONE for asset in assets), _("已处置的资产不能出租。"))
 
 
+def require_plausible_first_due_date(contract: Contract) -> None:
+    """Refuse a day that cannot be the first period's, as when this year's was typed for an old contract."""
+    if contract.first_due_on is None:
+        return
+
+    earliest = add_months(contract.starts_on, -12)
+    period_end = rent.get_first_period_end(contract.starts_on, contract.ends_on, contract.months)
+    latest = add_months(period_end + rent.DAY, 1) - rent.DAY
+    message = _("首期交租日期须在%(first)s至%(last)s之间。请填写合同第一期租金的应交日期，以后各期会自动顺延。")
+    limits = {"first": format_full_date(earliest), "last": format_full_date(latest)}
+    require(earliest <= contract.first_due_on <= latest, message % limits)
+
+
 def truncate_text(text: str, most: int) -> str:
     return text if len(text) <= most else f"{text[: most - 1]}…"
 
@@ -129,18 +143,24 @@ def _describe_lease_overlap(asset: Asset, contract: Contract, other_contract: Co
 
 
 def compute_rent_tracking_start(contract: Contract, paid_through: date | None, today: date) -> date:
-    """Return the day from which an old contract's rent is tracked: `paid_through`, or today if that is unknown."""
-    if paid_through is None:
+    """Return the day from which an old contract's rent is tracked: `paid_through`, if that is known.
+
+    Otherwise, only the rent that falls due from today on is tracked, which may be that of a period that has begun.
+    """
+    if paid_through is not None:
+        _require_period_boundary(contract, paid_through)
+        return paid_through
+    if contract.first_due_on is None:
         return today
 
-    _require_period_boundary(contract, paid_through)
-    return paid_through
+    instalments = rent.list_instalments(contract.terms)
+    return next((instalment.day for instalment in instalments if instalment.due_on >= today), today)
 
 
 def _require_period_boundary(contract: Contract, paid_through: date) -> None:
     """Refuse a `paid_through` in the middle of a rent period.
 
-    An instalment is due on its period's first day (`day`), and is tracked only if that is on or after `paid_through`.
+    An instalment is tracked only if its period's first day (`day`) is on or after `paid_through`.
     So with quarterly rent, 31 March and 1 April both make the second quarter the first one owed. 2 April is refused,
     because the unpaid rest of that quarter would never be tracked.
     """
@@ -170,6 +190,8 @@ def _build_contract_terms_payload(contract: Contract) -> dict[str, int | str]:
     amounts = {
         name: getattr(contract, name) for name in ("yearly", "months", "rise", "rise_years", "rise_fen", "arrears")
     }
+    if contract.first_due_on:
+        days["first_due_on"] = contract.first_due_on.isoformat()
     return days | amounts
 
 

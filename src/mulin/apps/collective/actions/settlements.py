@@ -1,4 +1,4 @@
-"""Exceptional settlements with a tenant: cancellation before the start, old arrears and rent refunds."""
+"""Exceptional settlements with a tenant: cancellation before the start, old arrears, the due day and refunds."""
 
 from __future__ import annotations
 
@@ -11,14 +11,17 @@ from mulin.apps.collective import queries
 from mulin.apps.collective.actions.contracts import (
     Ground,
     State,
+    compute_rent_tracking_start,
     drop_pending_amendment,
     require_actor_not_tenant,
+    require_plausible_first_due_date,
     update_next_rent_due_date,
 )
 from mulin.apps.collective.actions.transaction import books_transaction
 from mulin.apps.collective.board_text import format_yuan
 from mulin.apps.collective.models import REFUND, Contract
 from mulin.apps.collective.rules import law, rent
+from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.records import money
 from mulin.core.refusals import require
@@ -94,6 +97,67 @@ def set_carried_over_arrears(
 
         update_next_rent_due_date(contract, queries.get_rent_paid(contract))
         locked.save_with_entry(contract, "arrears_set", was=old_arrears, fen=fen, why=why)
+
+
+def require_due_day_correctable(contract: Contract) -> None:
+    """Refuse to correct the due day of a contract under which no rent is tracked."""
+    require(contract.earns_rent, _("只有已签订的租赁合同才能更正交租日期。"))
+
+
+def _compute_default_tracking_start(contract: Contract) -> date:
+    """Return where tracking begins for an old contract that was entered without saying how far it was paid."""
+    entered_on = to_local_date(contract.thread.opened_at)
+    return min(entered_on, compute_rent_tracking_start(contract, None, entered_on))
+
+
+def _move_default_tracking_start(contract: Contract, paid: dict[date, int], today: date) -> None:
+    """Track the period that was running when the contract was entered, if its rent is in fact still to come."""
+    start = _compute_default_tracking_start(contract)
+    would_drop_payment = any(fen and period < start for period, fen in paid.items())
+
+    # Rent whose day has passed untracked may well have been paid, so it must not turn into arrears.
+    added = (
+        instalment
+        for instalment in rent.list_instalments(contract.terms, start)
+        if instalment.day < (contract.counts_from or start)
+    )
+    would_invent_arrears = any(instalment.due_on < today for instalment in added)
+
+    # Old arrears are booked on the day before the start, which must then stay.
+    if not (would_drop_payment or would_invent_arrears or contract.arrears_on):
+        contract.counts_from = start
+
+
+def correct_rent_due_day(
+    *, contract: Contract, first_due_on: date | None, why: str, by: Viewer, now: datetime, key: str = ""
+) -> None:
+    """Record, in public, the due day that a signed contract names; None means each period's first day."""
+    with books_transaction(contract.books, contract, by=by, now=now, key=key) as locked:
+        if locked.is_replay:
+            return
+
+        require_actor_not_tenant(contract, by)
+        require_due_day_correctable(contract)
+        old_due_on = contract.first_due_on or contract.starts_on
+        new_due_on = first_due_on or contract.starts_on
+        require(new_due_on != old_due_on, _("内容与原来相同，未作修改。"))
+
+        has_default_start = contract.counts_from == _compute_default_tracking_start(contract)
+        contract.first_due_on = None if new_due_on == contract.starts_on else new_due_on
+        require_plausible_first_due_date(contract)
+
+        paid = queries.get_rent_paid(contract)
+        if has_default_start:
+            _move_default_tracking_start(contract, paid, locked.today)
+        update_next_rent_due_date(contract, paid)
+        locked.save_with_entry(
+            contract,
+            "due_day_corrected",
+            was=old_due_on.isoformat(),
+            first_due_on=new_due_on.isoformat(),
+            counts_from=str(contract.counts_from or ""),
+            why=why,
+        )
 
 
 def require_rent_overpaid(overpaid_fen: int) -> None:

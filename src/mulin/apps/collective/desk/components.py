@@ -72,6 +72,7 @@ ENTRIES = {
     "end_corrected": (_("更正终止日期"), "pencil-line"),
     "contract_called_off": (_("起租前解除"), "circle-x"),
     "arrears_set": (_("补录旧欠"), "file-text"),
+    "due_day_corrected": (_("更正交租日期"), "pencil-line"),
     "amendment_drafted": (_("拟订减免或变更"), "pencil-line"),
     "amendment_dropped": (_("撤回减免或变更"), "undo-2"),
     "amendment_applied": (_("减免或变更生效"), "vote"),

@@ -147,6 +147,14 @@ def build_contract_change_actions(
             note=_("退款将记为支出并公开，原收款记录不变。如这笔退款已记为其他支出，请先冲销。"),
             icon="undo-2",
         ),
+        "due_day": build_action(
+            _("更正交租日期"),
+            partial(contract_forms.DueDayForm, initial={"first_due_on": contract.first_due_on}),
+            partial(settlements.correct_rent_due_day, contract=contract),
+            guard=partial(settlements.require_due_day_correctable, contract),
+            note=_("请按合同原件填写，欠租将重新计算。更正前后的日期和原因都会公开。"),
+            icon="calendar-days",
+        ),
         "arrears": build_action(
             _("补录旧欠"),
             partial(contract_forms.ArrearsForm, initial={"fen": contract.arrears or None}),

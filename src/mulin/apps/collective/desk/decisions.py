@@ -20,7 +20,7 @@ from mulin.core.workbench import Link
 COMING = {Meeting.State.WANTED, Meeting.State.NOTICED, Meeting.State.OPEN, Meeting.State.INQUORATE}
 CHANGES = (
     *("contract_ended", "end_corrected", "contract_called_off", "arrears_set", "left_undecided", "payout_returned"),
-    *("amendment_drafted", "amendment_dropped", "amendment_applied", "amendment_revoked"),
+    *("amendment_drafted", "amendment_dropped", "amendment_applied", "amendment_revoked", "due_day_corrected"),
 )
 
 

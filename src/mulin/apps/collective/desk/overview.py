@@ -91,11 +91,12 @@ def _build_initial_from_contract(books: Books, number: str) -> dict[str, Any]:
             "yearly": final_yearly_rent or None,
             "starts_on": contract.ends_on + rent.DAY,
             "ends_on": None,
+            "first_due_on": rent.find_first_due_date_of_renewal(contract.terms),
             "found": "",
             "because": number,
         }
 
-    return initial | {"yearly": contract.yearly, "because": contract.because}
+    return initial | {"yearly": contract.yearly, "because": contract.because, "first_due_on": contract.first_due_on}
 
 
 def _build_initial_from_asset(books: Books, uuid: str) -> dict[str, Any]:

@@ -76,6 +76,23 @@ CONTRACTS: tuple[ImportField, ...] = (
     ImportField("term", _("租期"), _TERMS, offered=False),
     QuantityField("yearly", _("年租金"), _RENTS, measure=MONEY, join_rows=join_rows_sharing_rent),
     ImportField("months", _("付款方式"), ("付款方式", "支付方式", "缴费方式", "交租方式", "缴纳方式")),
+    ImportField(
+        "first_due_on",
+        _("交租日期"),
+        (
+            "交租日期",
+            "交租时间",
+            "交租日",
+            "首期交租日期",
+            "付款日期",
+            "付款时间",
+            "缴费时间",
+            "缴款时间",
+            "租金缴纳时间",
+            "租金支付时间",
+            "应交日期",
+        ),
+    ),
     ImportField("rise", _("递增"), ("递增", "递增方式", "租金递增", "递增比例", "rise")),
     ImportField("paid_through", _("租金已交至"), ("租金已交至", "已交至", "已缴至", "已付至", "租金缴至")),
     QuantityField(

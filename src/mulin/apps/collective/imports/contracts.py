@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.collective import board_text
 from mulin.apps.collective.actions import assets, contracts
-from mulin.apps.collective.imports import terms
+from mulin.apps.collective.imports import due_days, terms
 from mulin.apps.collective.imports.books import CollectiveImport
 from mulin.apps.collective.imports.columns import CONTRACTS
 from mulin.apps.collective.models import Asset, Books, Contract
@@ -132,6 +132,25 @@ class ContractsImport(CollectiveImport):
             contract.state = Contract.State.DROPPED
             row.values["ends_on"] = _("已结束，不再收租")
 
+    def _read_payment_terms(self, row: ImportRow, starts_on: date, ends_on: date) -> tuple[int, date | None]:
+        """Read the months between payments and the first due day. One cell, such as 每年12月底前, may say both."""
+        due_text = row.text("first_due_on")
+        if months := due_days.find_named_interval(row.text("months")):
+            row.values["months"] = months
+            due_text = due_text or row.text("months")
+        else:
+            implied_months = due_days.find_named_interval(due_text) or 12
+            months = row.parse_optional("months", implied_months, terms.parse_payment_interval)
+
+        if not due_text or row.faults:
+            return months, None
+
+        code = "first_due_on" if row.text("first_due_on") else "months"
+        first_due_on = row.parse_field(code, None, due_days.parse_first_due_date, due_text, starts_on, ends_on, months)
+        row.values["months"] = months
+        row.values["first_due_on"] = first_due_on
+        return months, None if first_due_on == starts_on else first_due_on
+
     def _build_contract(self, row: ImportRow) -> Contract:
         """Return an unsaved contract with the row's terms."""
         is_household_contract = row.parse_optional("ground", None, terms.is_household_land_contract)
@@ -144,6 +163,7 @@ class ContractsImport(CollectiveImport):
         if not (is_household_contract or row.text("yearly")):
             row.faults.setdefault("yearly", _("不能为空。"))
 
+        months, first_due_on = self._read_payment_terms(row, starts_on, ends_on)
         return Contract(
             ground=Contract.Ground.HOUSEHOLDS if is_household_contract else Contract.Ground.BEFORE,
             code=row.parse_text("code", _MAX_CODE_LENGTH),
@@ -152,7 +172,8 @@ class ContractsImport(CollectiveImport):
             ends_on=ends_on,
             signed_on=row.parse_optional("signed_on", None, self.day),
             yearly=row.parse_optional("yearly", 0, measures.parse_yearly_rent, self.headings.get("yearly"), unit),
-            months=row.parse_optional("months", 12, terms.parse_payment_interval),
+            months=months,
+            first_due_on=first_due_on,
             # `found` is how the tenant was selected, such as by tender.
             found=row.parse_optional("found", "", terms.parse_tenant_selection),
             rise=increase.percent_hundredths,
@@ -182,6 +203,9 @@ class ContractsImport(CollectiveImport):
         has_same_terms = all(getattr(stored_contract, name) == getattr(contract, name) for name in term_names)
         message = _("该合同已登记为 %(number)s，条款与本行不一致。合同不能通过导入修改，请核对，或先作废原合同。")
         require(has_same_terms and has_same_assets, message % message_values)
+
+        message = _("该合同已登记为 %(number)s，交租日期与本行不一致。请在合同页面“更正交租日期”。")
+        require(contract.first_due_on in {None, stored_contract.first_due_on}, message % message_values)
 
     def validate_and_queue_row(self, row: ImportRow, books: Books) -> str:
         """Validate one contract row; return "same" if its contract is already stored, or else queue it as "new".

@@ -29,6 +29,7 @@ def _build_contract_import_column_hints() -> Hints:
     return {
         "assets": _("资产编号或名称，多项用顿号分隔"),
         "months": format_choices_hint(label for _months, label in Contract.MONTHS),
+        "first_due_on": _("例如每年12月31日前、每月10日前或期末；每期第一天交租的可留空"),
         "rise": _("例如每年3%、每3年5%或每年500元，不递增可留空"),
         "paid_through": _("留空则只跟踪今天以后到期的租金"),
         "found": format_enum_hint(Contract.Found),

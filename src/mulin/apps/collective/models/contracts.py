@@ -14,17 +14,17 @@ from mulin.apps.collective.rules import rent
 from mulin.core.db.choices import CurrentChoices
 from mulin.core.records.models import Thread
 
-TERMS = ("starts_on", "ends_on", "yearly", "months", "rise", "rise_years", "rise_fen", "adjustments")
+TERMS = ("starts_on", "ends_on", "yearly", "months", "rise", "rise_years", "rise_fen", "adjustments", "first_due_on")
 
 
 def build_rent_terms(*columns: Any) -> rent.RentTerms:
     """Build `rent.RentTerms` from the values of a contract's `TERMS` columns."""
-    starts_on, ends_on, yearly, months, rise, rise_years, rise_fen, adjustments_json = columns
+    starts_on, ends_on, yearly, months, rise, rise_years, rise_fen, adjustments_json, first_due_on = columns
     stored_adjustments = json.loads(adjustments_json) if adjustments_json else ()
     adjustments = tuple(
         rent.RentAdjustment(kind, date.fromisoformat(day), fen) for kind, day, fen in stored_adjustments
     )
-    return rent.RentTerms(starts_on, ends_on, yearly, months, rise, rise_years, rise_fen, adjustments)
+    return rent.RentTerms(starts_on, ends_on, yearly, months, rise, rise_years, rise_fen, adjustments, first_due_on)
 
 
 class Contract(Decided):
@@ -42,7 +42,7 @@ class Contract(Decided):
         "books_id state ground code what kind area tenant insider found because starts_on ends_on yearly months rise "
         f"rise_years signed_on counts_from minutes why proposed_on {Decided.DECISION}"
     )
-    OPTIONAL = "rise_fen adjustments agreed_until called_off_on arrears arrears_on"
+    OPTIONAL = "rise_fen adjustments agreed_until called_off_on arrears arrears_on first_due_on"
 
     class State(models.TextChoices):
         """The state of a contract."""
@@ -104,6 +104,8 @@ class Contract(Decided):
     called_off_on = models.DateField(null=True)
     arrears = models.PositiveBigIntegerField(default=0)
     arrears_on = models.DateField(null=True)
+    # When the first period's rent is due. Empty if rent is due on each period's first day.
+    first_due_on = models.DateField(_("首期交租日期"), null=True)
 
     def __str__(self) -> str:
         return self.what

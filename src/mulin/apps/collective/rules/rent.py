@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, timedelta
 from itertools import count, takewhile
 from statistics import median_high, median_low
@@ -31,10 +31,11 @@ class RentAdjustment:
 
 @dataclass(frozen=True)
 class RentTerms:
-    """A lease's dates and first-year rent, paid in advance every `months` months.
+    """A lease's dates and first-year rent, paid every `months` months.
 
-    Every `rise_years` the rent goes up by the percentage `rise` or the amount `rise_fen`. `adjustments`
-    are in the order in which they were decided.
+    The first period's rent is due on `first_due_on`, and the others follow at that interval. Without it, rent is due
+    on each period's first day. Every `rise_years` the rent goes up by the percentage `rise` or the amount
+    `rise_fen`. `adjustments` are in the order in which they were decided.
     """
 
     starts_on: date
@@ -45,15 +46,25 @@ class RentTerms:
     rise_years: int = 1
     rise_fen: int = 0
     adjustments: tuple[RentAdjustment, ...] = ()
+    first_due_on: date | None = None
 
 
 @dataclass(frozen=True)
 class Instalment:
-    """A rent instalment: its due date, the last day it covers and its amount."""
+    """A rent instalment: the first and last day that it covers, and its amount.
+
+    Payments and amendments name it by `day`, so that they stay with it when the due day is corrected.
+    """
 
     day: date
     last_day: date
     fen: int
+    agreed_due_on: date | None = None
+
+    @property
+    def due_on(self) -> date:
+        """Return the day on which it must be paid: the one that the contract names, or else its first."""
+        return self.agreed_due_on or self.day
 
 
 @dataclass(frozen=True)
@@ -76,6 +87,29 @@ def get_accounting_period(day: date, months: int) -> tuple[date, date]:
 def compute_term_end(starts_on: date, years: int) -> date:
     """Return the last day of a term of the given number of years."""
     return add_months(starts_on, 12 * years) - DAY
+
+
+def get_first_period_end(starts_on: date, ends_on: date, months: int) -> date:
+    """Return the last day that a lease's first payment covers."""
+    return ends_on if months == ONCE else add_months(starts_on, months) - DAY
+
+
+def is_month_end(day: date) -> bool:
+    return (day + DAY).day == 1
+
+
+def _compute_agreed_due_date(terms: RentTerms, months_later: int) -> date | None:
+    """Return the due day some months after the first; the end of a month stays the end of a month."""
+    if terms.first_due_on is None:
+        return None
+    if is_month_end(terms.first_due_on):
+        return add_months(terms.first_due_on + DAY, months_later) - DAY
+    return add_months(terms.first_due_on, months_later)
+
+
+def find_first_due_date_of_renewal(terms: RentTerms) -> date | None:
+    """Return the first due day of a lease that follows this one and keeps its due day; None if that names none."""
+    return _compute_agreed_due_date(terms, _count_months_since_lease_start(terms, terms.ends_on + DAY))
 
 
 def _compute_rent_for_year(terms: RentTerms, lease_year: int, day: date) -> int:
@@ -121,23 +155,24 @@ def _generate_instalments(terms: RentTerms, months: int, since: date) -> Iterato
     parts_per_year = 12 // months
     first_index = _count_months_since_lease_start(terms, since) // months
     for index in count(first_index):
-        due_on = add_months(terms.starts_on, index * months)
-        next_due_on = add_months(terms.starts_on, (index + 1) * months)
+        begins_on = add_months(terms.starts_on, index * months)
+        next_begins_on = add_months(terms.starts_on, (index + 1) * months)
         # A lease from 1 May to 1 May means whole years: its last day begins no further instalment.
-        is_only_last_day = index > 0 and due_on == terms.ends_on
-        if due_on > terms.ends_on or is_only_last_day:
+        is_only_last_day = index > 0 and begins_on == terms.ends_on
+        if begins_on > terms.ends_on or is_only_last_day:
             return
 
         lease_year, part = divmod(index, parts_per_year)
-        yearly_rent = _compute_rent_for_year(terms, lease_year, due_on)
+        yearly_rent = _compute_rent_for_year(terms, lease_year, begins_on)
         # A difference of cumulative amounts, so that a year's instalments add up to its rent exactly.
         full_fen = yearly_rent * (part + 1) // parts_per_year - yearly_rent * part // parts_per_year
 
         # If the lease ends within this period, only the days up to then are paid for.
-        until = min(next_due_on - DAY, terms.ends_on)
-        days_covered = (until - due_on).days + 1
-        days_in_period = (next_due_on - due_on).days
-        yield Instalment(due_on, until, divide_half_up(full_fen * days_covered, days_in_period))
+        until = min(next_begins_on - DAY, terms.ends_on)
+        days_covered = (until - begins_on).days + 1
+        days_in_period = (next_begins_on - begins_on).days
+        fen = divide_half_up(full_fen * days_covered, days_in_period)
+        yield Instalment(begins_on, until, fen, _compute_agreed_due_date(terms, index * months))
 
 
 def list_instalments(terms: RentTerms, since: date | None = None) -> Iterator[Instalment]:
@@ -151,7 +186,7 @@ def list_instalments(terms: RentTerms, since: date | None = None) -> Iterator[In
     if terms.months == ONCE:
         yearly_instalments = _generate_instalments(terms, months=12, since=terms.starts_on)
         total_fen = sum(instalment.fen for instalment in yearly_instalments)
-        instalments: Iterable[Instalment] = [Instalment(terms.starts_on, terms.ends_on, total_fen)]
+        instalments: Iterable[Instalment] = [Instalment(terms.starts_on, terms.ends_on, total_fen, terms.first_due_on)]
     else:
         instalments = _generate_instalments(terms, terms.months, first_day)
     return (instalment for instalment in instalments if instalment.day >= first_day and instalment.fen)
@@ -166,7 +201,7 @@ def apply_rent_waivers(instalments: Iterable[Instalment], terms: RentTerms) -> I
         pending_waivers = [waiver for waiver in pending_waivers if waiver.first_due > instalment.day]
         waived_fen = min(waivable_fen, instalment.fen)
         waivable_fen -= waived_fen
-        yield Instalment(instalment.day, instalment.last_day, instalment.fen - waived_fen) if waived_fen else instalment
+        yield replace(instalment, fen=instalment.fen - waived_fen) if waived_fen else instalment
 
 
 def allocate_to_instalments(instalments: Iterable[Instalment], fen: int) -> list[Instalment]:
@@ -175,7 +210,7 @@ def allocate_to_instalments(instalments: Iterable[Instalment], fen: int) -> list
     for instalment in instalments:
         if fen <= 0:
             break
-        parts.append(Instalment(instalment.day, instalment.last_day, min(fen, instalment.fen)))
+        parts.append(replace(instalment, fen=min(fen, instalment.fen)))
         fen -= instalment.fen
     return parts
 
@@ -194,7 +229,7 @@ def list_overpayments(instalments: Iterable[Instalment], paid: Mapping[date, int
 def compute_rent_balance(instalments: Iterable[Instalment], paid: Mapping[date, int], day: date) -> RentBalance:
     """Return the rent due, paid and owed on a day, given the payments for each due date."""
     due = settled = owed = 0
-    for instalment in takewhile(lambda instalment: instalment.day <= day, instalments):
+    for instalment in takewhile(lambda instalment: instalment.due_on <= day, instalments):
         received = paid.get(instalment.day, 0)
         due += instalment.fen
         settled += min(received, instalment.fen)
@@ -207,7 +242,7 @@ def list_unpaid_instalments(instalments: Iterable[Instalment], paid: Mapping[dat
     for instalment in instalments:
         unpaid_fen = instalment.fen - paid.get(instalment.day, 0)
         if unpaid_fen > 0:
-            yield Instalment(instalment.day, instalment.last_day, unpaid_fen)
+            yield replace(instalment, fen=unpaid_fen)
 
 
 def get_public_arrears_cutoff(today: date) -> date:

@@ -42,7 +42,7 @@ def _build_instalment_rows(
     """Return table rows for recent, overdue and upcoming rent. The public sees arrears only after a month."""
     instalments = list(queries.list_contract_instalments(contract))
     arrears_cutoff = today if is_bookkeeper else rent.get_public_arrears_cutoff(today)
-    past_instalments = [instalment for instalment in instalments if instalment.day <= today]
+    past_instalments = [instalment for instalment in instalments if instalment.due_on <= today]
     recent_instalments = past_instalments[-PAST:]
     upcoming_instalments = instalments[len(past_instalments) : len(past_instalments) + AHEAD]
 
@@ -50,8 +50,8 @@ def _build_instalment_rows(
     for instalment in (*past_instalments, *upcoming_instalments):
         paid_fen = paid.get(instalment.day, 0)
         unpaid_fen = instalment.fen - paid_fen
-        is_in_arrears = unpaid_fen > 0 and instalment.day <= arrears_cutoff
-        is_long_past = instalment.day <= today and instalment not in recent_instalments
+        is_in_arrears = unpaid_fen > 0 and instalment.due_on <= arrears_cutoff
+        is_long_past = instalment.due_on <= today and instalment not in recent_instalments
         if is_long_past and not is_in_arrears:
             continue
 
@@ -63,7 +63,7 @@ def _build_instalment_rows(
             status = _("已交清") if instalment.fen else _("已减免")
 
         is_old_arrears = instalment.day == queries.get_arrears_due_date(contract)
-        due_label = _("历史欠租") if is_old_arrears else format_full_date(instalment.day)
+        due_label = _("历史欠租") if is_old_arrears else format_full_date(instalment.due_on)
         rows.append([due_label, board_text.format_yuan(instalment.fen), board_text.format_yuan(paid_fen), status])
 
     return rows

@@ -49,7 +49,7 @@ STATUS: dict[str, tuple[Text, str]] = {
 
 def build_resolution_status_cell(resolution: Resolution) -> Cell:
     """Build the table cell that shows a resolution's state."""
-    text, style = STATUS[resolution.state]
+    text, style = (resolution.state_label, "state") if resolution.has_failed else STATUS[resolution.state]
     return Cell(text, style=style)
 
 

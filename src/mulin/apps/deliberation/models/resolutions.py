@@ -40,6 +40,22 @@ class Resolution(models.Model):
     def __str__(self) -> str:
         return self.text
 
+    @property
+    def question(self) -> str:
+        """The title of the agenda item under which it was passed; its own text may be no more than 照此执行."""
+        return next((item.title for item in self.meeting.agenda.all() if item.order == self.motion.order), "")
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether it has ended although a matter of it was given up."""
+        has_ended = self.state in (self.State.DELIVERED, self.State.EVALUATED)
+        return has_ended and any(matter.state == "explained" for matter in self.matters.all())
+
+    @property
+    def state_label(self) -> str:
+        """Its state in words, which never call finished what was given up."""
+        return str(_("有事项未能办成") if self.has_failed else self.get_state_display())
+
 
 class ResolvedMatter(models.Model):
     """A link from a resolution to a matter that it settles, identified by its register number."""

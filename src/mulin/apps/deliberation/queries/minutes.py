@@ -47,6 +47,34 @@ def _format_minute_taker_names(record: MeetingRecord) -> str:
     return _("、").join(names[actor] for actor, _count in entry_counts.most_common(2) if actor in names)
 
 
+def _format_headcount(count: int) -> str:
+    return ngettext("%(n)s 人", "%(n)s 人", count) % {"n": count}
+
+
+def _list_attendance_lines(page: MeetingPage) -> Iterator[tuple[str, str]]:
+    """Yield how many were to come and how many of those came; others who were there are counted apart."""
+    state = page.state
+    entitled = rules.count_entitled_voters(state)
+    if entitled:
+        yield _("应到"), _format_headcount(entitled)
+
+    counts = _("，").join(f"{name} {count}" for name, count in page.present)
+    everybody = _("%(n)s 人（%(counts)s）") % {"n": page.total, "counts": counts}
+    procedure = state.procedure or rules.NO_PROCEDURE
+    seats = [state.seats[seat_id] for seat_id in state.sitting_seats]
+    member_count = sum(seat.listed in state.roll and rules.has_voting_right(procedure, state, seat) for seat in seats)
+
+    # Somebody who was only counted may be on the roll.
+    are_members_known = member_count == entitled or not page.meeting.unnamed
+    if are_members_known and 0 < member_count < page.total:
+        yield _("实到"), _format_headcount(member_count)
+        yield _("列席"), _format_headcount(page.total - member_count)
+    elif 0 < entitled < page.total:
+        yield _("实到"), _("%(present)s，含列席人员") % {"present": everybody}
+    else:
+        yield _("实到"), everybody
+
+
 def _list_minutes_header_lines(record: MeetingRecord, page: MeetingPage) -> Iterator[tuple[str, str]]:
     meeting = page.meeting
     state = page.state
@@ -58,12 +86,7 @@ def _list_minutes_header_lines(record: MeetingRecord, page: MeetingPage) -> Iter
         yield _("主持"), chair
 
     yield _("记录"), _format_minute_taker_names(record)
-    entitled = rules.count_entitled_voters(state)
-    if entitled:
-        yield _("应到"), ngettext("%(n)s 人", "%(n)s 人", entitled) % {"n": entitled}
-
-    counts = _("，").join(f"{name} {count}" for name, count in page.present)
-    yield _("实到"), _("%(n)s 人（%(counts)s）") % {"n": page.total, "counts": counts}
+    yield from _list_attendance_lines(page)
     officials = page.powers  # units and office holders: `asked` were invited, `came` attended
     present_names = [official.name for official in officials if official.came]
     if present_names:

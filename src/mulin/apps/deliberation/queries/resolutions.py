@@ -86,18 +86,29 @@ def list_visible_resolutions(
     elif state:
         resolutions = resolutions.filter(state=state)
 
-    return resolutions.select_related("thread", "meeting__place").order_by("-passed_at", "-pk")
+    resolutions = resolutions.select_related("thread", "meeting__place", "motion")
+    return resolutions.prefetch_related("matters", "meeting__agenda").order_by("-passed_at", "-pk")
 
 
 def _format_optional_day(at: datetime | None) -> str:
     return format_short_date(to_local_date(at)) if at else ""
 
 
-def list_resolution_steps(resolution: Resolution, *, undone: bool = False) -> list[ResolutionStep]:
-    """Return a resolution's stages, marking the current one; `undone` is set if a duty proved unfeasible."""
-    stages = [State.PASSED, State.POSTED, State.IN_FORCE, State.DELIVERED, State.EVALUATED]
-    delivery_label = _("均有结果，部分无法办理") if undone else _("全部办结")
+def _name_delivery_step(resolution: Resolution, duties: Sequence[DutyProgress], matters: Sequence[Thread]) -> str:
+    """Name the step at which a resolution's duties end; they can all be done while their matter is not."""
+    is_given_up = resolution.has_failed or any(thread.state == rules.EXPLAINED for thread in matters)
+    if is_given_up or any(progress.standing == "closed" for progress in duties):
+        return _("均有结果，部分无法办理")
 
+    has_running_matter = any(thread.kind == "matter" and thread.due for thread in matters)
+    if resolution.state == State.DELIVERED and has_running_matter:
+        return _("分工已办结，相关事项仍在办理")
+    return _("全部办结")
+
+
+def list_resolution_steps(resolution: Resolution, delivery_label: str) -> list[ResolutionStep]:
+    """Return a resolution's stages, marking the current one."""
+    stages = [State.PASSED, State.POSTED, State.IN_FORCE, State.DELIVERED, State.EVALUATED]
     passed_note = _format_optional_day(resolution.passed_at)
     if resolution.state == State.REVOKED:
         return [
@@ -116,7 +127,7 @@ def list_resolution_steps(resolution: Resolution, *, undone: bool = False) -> li
         (_("张贴公示"), posting_note),
         (_("生效办理"), _format_optional_day(resolution.in_force_at)),
         (delivery_label, ""),
-        (_("居民评议"), ""),
+        (_("评议期结束") if resolution.state == State.EVALUATED else _("居民评议"), ""),  # perhaps nobody rated it
     ]
 
     last_done_index = stages.index(State(resolution.state))
@@ -182,10 +193,9 @@ def build_resolution_page(resolution: Resolution, viewer: Viewer, *, now: dateti
     ]
 
     duties = list_duty_progress(list_duties_with_appraisals(Q(resolution=resolution)), to_local_date(now))
-    has_unfeasible_duty = any(progress.standing == "closed" for progress in duties)
     return ResolutionPage(
         resolution=resolution,
-        steps=list_resolution_steps(resolution, undone=has_unfeasible_duty),
+        steps=list_resolution_steps(resolution, _name_delivery_step(resolution, duties, list(matters.values()))),
         votes=describe_resolution_vote(resolution),
         duties=duties,
         matters=list(matters.values()),

@@ -58,7 +58,7 @@ def parse_minutes(text: str) -> ParsedMinutes:
     """
     lines = [line.strip() for line in text.splitlines() if line.strip()]
     title = ""
-    if lines and not FACT.fullmatch(lines[0]):
+    if lines and (lines[0].endswith("纪要") or not FACT.fullmatch(lines[0])):  # a title may have a colon
         title = lines.pop(0)
 
     facts, body_lines = _split_off_header(lines)

@@ -41,6 +41,7 @@ class FacilityDetails:
     capacity: int | None = None
     step_free: str = ""
     checked_on: date | None = None
+    opened_on: date | None = None
 
 
 EDITABLE_FIELDS = tuple(field.name for field in fields(FacilityDetails))

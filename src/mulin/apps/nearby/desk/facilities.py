@@ -165,6 +165,7 @@ def parse_facility_form(data: dict[str, Any]) -> FacilityDetails:
         capacity=data["capacity"],
         step_free=data["step_free"],
         checked_on=to_local_date(timezone.now()),
+        opened_on=data["opened_on"],
     )
 
 

@@ -104,10 +104,14 @@ class FacilityForm(MapItemForm):
     capacity = WholeNumberField(
         label=_("容纳人数"), required=False, min_value=1, max_value=100_000, help_text=_("不清楚可留空")
     )
+    opened_on = DayField(
+        label=_("新开放日期"), required=False, help_text=_("新建、新开的设施才填写，会写入总结和社区报。原有设施请留空")
+    )
     points = PointsField(required=False)
     based_on = forms.CharField(widget=forms.HiddenInput, max_length=16, required=False)
     field_order = [
-        "need", "name", "name_en", "community", "hours", "phone", "step_free", "capacity", "source", "points",
+        "need", "name", "name_en", "community", "hours", "phone", "step_free", "capacity", "opened_on", "source",
+        "points",
     ]  # fmt: skip
 
     def __init__(self, *args: Any, needs: list[tuple[str, str]], mapped: bool = True, **kwargs: Any) -> None:

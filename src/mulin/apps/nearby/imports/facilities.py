@@ -146,6 +146,7 @@ class FacilitiesImport(RowImporter):
             capacity=earlier.capacity,
             step_free=str(step_free or earlier.step_free),
             checked_on=earlier.checked_on,
+            opened_on=earlier.opened_on,
         )
 
     def _plan_row(self, row: ImportRow) -> str:

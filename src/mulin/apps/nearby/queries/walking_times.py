@@ -95,6 +95,9 @@ class FacilityRoute:
 
 def is_facility_open(facility: Facility, local_time: datetime, *, holiday: bool) -> bool | None:
     """Return whether a facility is open at a local time, or None if its hours are unknown."""
+    if facility.is_temporarily_closed(local_time.date()):
+        return False
+
     hours = parse_opening_hours(facility.hours)
     return None if hours is None else hours.is_open_at(local_time, holiday=holiday)
 

@@ -17,6 +17,7 @@ from mulin.apps.nearby.queries.walking_times import is_facility_open, is_public_
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.places.models import Facility, Need
+from mulin.core.places.open_days import describe_closure
 from mulin.core.places.opening_hours import describe_opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import get_community_title
@@ -44,6 +45,7 @@ def show_public_facility(request: Request, uuid: UUID) -> HttpResponse:
         "facility": facility,
         "need": Need.objects.filter(build_in_force_filter(to_local_date(now)), code=facility.need).first(),
         "where": get_community_title(facility.place_path),
+        "closure": describe_closure(facility, timezone.localdate()),
         "hours": describe_opening_hours(parse_opening_hours(facility.hours)),
         "open": is_facility_open(facility, local_now, holiday=is_public_holiday(local_now)),
         "errands": facility.errands.all(),

@@ -86,7 +86,7 @@ def create_working_method(*, card: MethodCard, place: Place, by: Viewer, now: da
 
 
 def copy_working_method(*, number: str, place: Place, by: Viewer, now: datetime) -> Method:
-    """Copy a working method to a place for adaptation; a second call returns the first copy."""
+    """Copy a working method to a place for adaptation, without its results; a second call returns the first copy."""
     require_permission_at(by, WRITE, place.path)
     original = gate.get_visible_or_404(
         Method.objects.select_related("thread", "place"), by, "list", thread__number=number
@@ -101,7 +101,7 @@ def copy_working_method(*, number: str, place: Place, by: Viewer, now: datetime)
         if earlier_copy is not None:
             return earlier_copy
 
-        content = canon.to_canonical_json(replace(original.card, why="").to_dict())
+        content = canon.to_canonical_json(replace(original.card, result="", why="").to_dict())
         method = Method(place=place, came_from=original, content=content, copied=original.content)
         return _open_working_method_thread(writer, method, "method_copied", {"from": number})
 
@@ -129,10 +129,10 @@ def update_working_method(*, number: str, card: MethodCard, based_on: int, by: V
     Changed
         Somebody else edited it after the form was opened; `based_on` is the revision the form showed.
     """
-    rules.require_valid_working_method(card)
     with write_to_register(by=by, now=now) as writer:
         method = lock_working_method(number, by, WRITE)
         require_own_working_method(method)
+        rules.require_valid_working_method(card, may_lack_result=method.is_on_trial)
         content = canon.to_canonical_json(card.to_dict())
         if content == method.content:
             return method
@@ -158,6 +158,7 @@ def publish_working_method(*, number: str, by: Viewer, now: datetime) -> Method:
     with write_to_register(by=by, now=now) as writer:
         method = lock_working_method(number, by, PUBLISH)
         if method.state != SHOWN:
+            require(method.card.result, _("请先填写本地取得的成效，再公开。"))
             _apply_working_method_transition(
                 writer, method, "method_shown", _build_working_method_revision_payload(method)
             )

@@ -6,6 +6,7 @@ from functools import partial
 from typing import Any
 
 from django.contrib import messages
+from django.db import transaction
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
@@ -176,6 +177,7 @@ def _build_working_method_actions(viewer: Viewer, method: Method) -> dict[str, A
     may_publish = gate.has_permission(viewer, PUBLISH, method)
     is_public = method.state == rules.SHOWN
 
+    @transaction.atomic
     def save_working_method_changes(form: MethodForm) -> None:
         actions.update_working_method(
             card=form.to_method_card(), based_on=form.cleaned_data["based_on"] or 0, **action_kwargs
@@ -233,10 +235,10 @@ def show_working_method_record(request: Request, number: str) -> HttpResponse:
         Link(_("打印"), reverse("press:method_pdf", args=[number]), "printer"),
     ]
 
-    # A copied method should say why it was changed before it is published.
-    lacks_reason = method.copied and not method.card.why
+    # A copied method should say why it was changed, and what came of it, before it is published.
+    is_incomplete = method.copied and not (method.card.why and method.card.result)
     can_publish = "show" in method_actions and method_actions["show"].is_offered
-    is_ready_to_publish = can_publish and not lacks_reason
+    is_ready_to_publish = can_publish and not is_incomplete
     next_step = "show" if is_ready_to_publish else "edit"
     return serve_record(
         request, _build_working_method_staff_page(method), method_actions, next_step=next_step, links=links
@@ -256,7 +258,7 @@ def adopt_working_method(request: Request, number: str) -> HttpResponse:
         method = actions.copy_working_method(
             number=number, place=form.cleaned_data["place"], by=viewer, now=timezone.now()
         )
-        messages.success(request, _("已借鉴。请按本地情况调整，填写调整原因后再公开。"))
+        messages.success(request, _("已借鉴。请按本地情况调整，填写调整原因和本地成效后再公开。"))
         return redirect("press:method_desk", method.thread.number)
 
     return redirect("press:method", number)

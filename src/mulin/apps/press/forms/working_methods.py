@@ -60,7 +60,10 @@ class MethodForm(forms.Form):
         figure_choices = [(figure.key, figure.title) for figure in figures.list_quotable_figures()]
         self.fields["figures"].choices = figure_choices  # type: ignore[attr-defined]
         self.fields["why"].required = copied
-        if not copied:
+        if copied:
+            self.fields["result"].required = False
+            self.fields["result"].help_text = _("只写本地取得的成效。还在试行的可先留空，公开前再填写")
+        else:
             del self.fields["why"]
 
     @staticmethod

@@ -48,6 +48,11 @@ class Method(models.Model):
         return rules.parse_working_method_card(json.loads(self.copied)) if self.copied else None
 
     @property
+    def is_on_trial(self) -> bool:
+        """Return whether this is an unpublished copy, which need not have a result of its own yet."""
+        return bool(self.copied) and self.state == rules.DRAFT
+
+    @property
     def figures(self) -> tuple[working_method_file.ExportedFigure, ...]:
         """Return the statistics that came with a working method imported from another installation."""
         return tuple(working_method_file.ExportedFigure(**values) for values in json.loads(self.brought or "[]"))

@@ -24,7 +24,8 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path
 from mulin.core.publications import news
 from mulin.core.publications.news import HELP, NewsPeriod, Story, ensure_full_stop
-from mulin.core.publications.results import ResultKind, ResultStory
+from mulin.core.publications.result_states import ResultState
+from mulin.core.publications.results import ResultStory
 from mulin.core.records.models import Attachment, Day, Entry
 from mulin.engines.typeset.newspaper import Newspaper
 
@@ -101,7 +102,7 @@ def _apply_chosen_photos(stories: Sequence[Story], slots: Sequence[Slot]) -> lis
 def _count_reporters_if_solved(story: Story) -> int:
     if not isinstance(story, ResultStory) or not story.key.startswith("matter:"):
         return 0
-    is_solved = story.result.kind == ResultKind.RESULT and story.state.startswith("已解决")
+    is_solved = story.result.state == ResultState.CONFIRMED
     return story.result.weight if is_solved else 0
 
 

@@ -68,11 +68,12 @@ def parse_working_method_card(stored: Mapping[str, Any]) -> MethodCard:
     return MethodCard(**values)
 
 
-def list_working_method_errors(card: MethodCard) -> Iterator[str]:
+def list_working_method_errors(card: MethodCard, *, may_lack_result: bool = False) -> Iterator[str]:
     """Yield a sentence for each validation error in a working method's content."""
+    required_parts = set(REQUIRED_PARTS) - {"result"} if may_lack_result else set(REQUIRED_PARTS)
     for name, (title, max_length) in PARTS.items():
         text = getattr(card, name)
-        if name in REQUIRED_PARTS and not text.strip():
+        if name in required_parts and not text.strip():
             yield _("请填写“%(part)s”。") % {"part": title}
         if len(text) > max_length:
             yield _("“%(part)s”不能超过 %(most)s 字。") % {"part": title, "most": max_length}
@@ -90,8 +91,8 @@ def list_working_method_errors(card: MethodCard) -> Iterator[str]:
         yield _("数据最多选择 %(most)s 项，且不能重复。") % {"most": MAX_FIGURES}
 
 
-def require_valid_working_method(card: MethodCard) -> None:
-    errors = list(list_working_method_errors(card))
+def require_valid_working_method(card: MethodCard, *, may_lack_result: bool = False) -> None:
+    errors = list(list_working_method_errors(card, may_lack_result=may_lack_result))
     require(not errors, " ".join(errors))
 
 

@@ -26,6 +26,7 @@ from mulin.apps.reports.queries.overview import COMMUNITY, OFFICE
 from mulin.apps.voice.models import Commitment, Round
 from mulin.apps.voice.queries import categories
 from mulin.core.dates import to_local_date
+from mulin.core.db.natural_order import NaturalOrder
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
@@ -65,7 +66,7 @@ def _build_drill_down_filters(request: Request, figure: FigureQuery) -> list[Fil
     unit_rounds = Round.objects.filter(unit=OuterRef("pk"))
     unit_commitments = Commitment.with_unpromised.filter(owner=OuterRef("pk"))
     # The same on every tab, so that a chosen unit stays a valid choice.
-    units = Group.objects.filter(Q(Exists(unit_rounds)) | Q(Exists(unit_commitments))).order_by("name")
+    units = Group.objects.filter(Q(Exists(unit_rounds)) | Q(Exists(unit_commitments))).order_by(NaturalOrder("name"))
     return [
         build_place_filter(list_permitted_communities(request.viewer, COMMUNITY, ended=True), "counted_in"),
         ChoiceFilter(

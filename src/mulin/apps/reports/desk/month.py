@@ -27,6 +27,7 @@ from mulin.apps.reports.desk.figure_rows import build_overview_link
 from mulin.apps.reports.desk.row_columns import ROW_KINDS
 from mulin.apps.reports.forms import MonthNoteForm
 from mulin.apps.reports.models import MonthNote
+from mulin.apps.reports.month_practices import map_practice_lines
 from mulin.apps.reports.queries import month as figures
 from mulin.apps.reports.queries.month_report import (
     TITLES,
@@ -228,9 +229,16 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
 
     subdistrict_path, *_lower_paths = list_path_prefixes(place.path)
     decided_rows = [
-        (item, place_titles.get(get_community_path(item.meeting.place_path), "")) for item in report.decided_items
+        (item, progress, place_titles.get(get_community_path(item.meeting.place_path), ""))
+        for item, progress in report.decided_items
     ]
     following_month = Month(month.following) if month.end <= timezone.now() else None
+
+    practice_lines = map_practice_lines(month, place, viewer, report.made_at)
+    sections = [
+        (section, _render_report_section_rows(section.lines, report), practice_lines.get(section.code))
+        for section in report.sections
+    ]
 
     context = {
         "title": build_month_report_link(month, place).label,
@@ -242,7 +250,7 @@ def show_month_report(request: Request, text: str) -> HttpResponse:
         "sees_street": viewer.can(COMMUNITY, subdistrict_path),
         "ten": summary.build_summary_sentences(report, place.title),  # the summary's ten sentences
         "pictures": charts,
-        "sections": [(section, _render_report_section_rows(section.lines, report)) for section in report.sections],
+        "sections": sections,
         "heads": summary.get_comparison_headings(report),
         "communities_title": summary.mark_report_month(_("各社区"), report),
         "shares": rate_rows,
@@ -300,8 +308,9 @@ def download_month_docx(request: Request, text: str) -> HttpResponse:
     """Return the monthly report as an editable Word document."""
     report, place = _build_requested_report(request, text)
     site = request.build_absolute_uri("/").rstrip("/")
+    practice_lines = map_practice_lines(report.month, place, request.viewer, report.made_at)
     return _build_download_response(
-        month_docx.render_month_report_docx(report, place_name=place.title, site=site),
+        month_docx.render_month_report_docx(report, practice_lines, place_name=place.title, site=site),
         DOCX_CONTENT_TYPE,
         f"month-{text}.docx",
     )

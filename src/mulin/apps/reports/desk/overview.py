@@ -22,7 +22,7 @@ from mulin.apps.reports.queries.overview import COMMUNITY, OFFICE, STATES, STEER
 from mulin.apps.reports.queries.topics import annotate_public_title
 from mulin.apps.reports.rules.map_drawing import shorten_community_name
 from mulin.apps.voice.models import Matter
-from mulin.apps.voice.queries import categories, rates
+from mulin.apps.voice.queries import categories, rates, repeated_matters
 from mulin.apps.voice.queries.matter_filters import match_matter_state
 from mulin.apps.voice.queries.public_data import format_local_timestamp
 from mulin.apps.voice.views.rates import build_recent_months_scope
@@ -184,6 +184,9 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
         "channels": panels.build_channel_counts(),
         "heard": overview.counts["heard", TOTAL],
         "topics": topics,
+        # Topics are found at night and need three people; until there is one, the panel says what 待办 says.
+        "repeated_matters": [] if topics else repeated_matters.list_repeatedly_reported_matters(viewer, now, path),
+        "recent_days": repeated_matters.RECENT_DAYS,
         "grids": _count_open_matters_by_grid(viewer, path, now),
         "may_steer": viewer.can_somewhere(STEER),
         "is_office": viewer.can_somewhere(OFFICE),

@@ -26,10 +26,11 @@ from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.apps.voice.queries.rates import RateScope, RateSet
 from mulin.apps.voice.rules.month import Month
 from mulin.core import gate
-from mulin.core.dates import to_local_date
+from mulin.core.dates import last_day_of_month, to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.meetings.models import AgendaItem
 from mulin.core.places.models import Place
+from mulin.core.publications.resolution_progress import ItemKey, map_resolution_progress
 from mulin.core.records import queries as register_queries
 from mulin.core.records.models import Entry
 
@@ -46,6 +47,8 @@ TITLES: dict[str, str | Promise] = {
     "topics": _("热点问题"),
     "raised": _("逾期上报"),
     "meetings": _("会议召开"),
+    "work": _("其他各项工作"),
+    "problems": _("存在的问题"),
 }
 NAMES: dict[str, str | Promise] = {
     "heard": _("收到诉求"),
@@ -54,7 +57,7 @@ NAMES: dict[str, str | Promise] = {
     "promised": _("单位承诺"),
     "delivered": _("单位办结"),
     "solved": _("居民确认解决"),
-    "not_solved": _("居民评为未解决"),
+    "not_solved": _("未解决或无法办理"),
     "unjudged": _("未评价"),
     "withdrawn": _("撤回结案"),
     "reopened": _("重办"),
@@ -135,6 +138,13 @@ class OverdueUnit(NamedTuple):
     longest_overdue: Matter
 
 
+class DecidedItem(NamedTuple):
+    """An agenda item with a result, and how far its resolution had come on the month's last day, in Chinese."""
+
+    item: AgendaItem
+    progress: str
+
+
 @dataclass(frozen=True)
 class MonthReport:
     """The complete monthly report of one community or of the whole sub-district."""
@@ -150,7 +160,7 @@ class MonthReport:
     community_headings: list[str]  # the headings of the per-community table
     compared_rates: list[RateSet]  # of last month and of a year ago
     overdue_units: list[OverdueUnit]
-    decided_items: list[AgendaItem]
+    decided_items: list[DecidedItem]
 
     @property
     def has_month_ended(self) -> bool:
@@ -243,6 +253,8 @@ def _build_report_lines_by_section(
         "topics": [],
         "raised": build_total_lines("raised"),
         "meetings": build_total_lines("meetings"),
+        "work": [],
+        "problems": [],
     }
 
 
@@ -300,6 +312,12 @@ def _list_decided_items(report_month: Month, now: datetime) -> list[AgendaItem]:
     items = list(newest_first.select_related("meeting__thread")[:DECIDED])
     items.reverse()
     return items
+
+
+def _add_progress(items: list[AgendaItem], report_month: Month, now: datetime) -> list[DecidedItem]:
+    last_day = min(last_day_of_month(report_month.first), to_local_date(now))
+    progress = map_resolution_progress({item.meeting_id for item in items}, last_day)
+    return [DecidedItem(item, progress.get(ItemKey(item.meeting_id, item.order), "")) for item in items]
 
 
 def _count_figures_and_rates(
@@ -366,5 +384,5 @@ def build_month_report(report_month: Month, places: list[Place], viewer: Viewer,
         community_headings=headings,
         compared_rates=compared_rates,
         overdue_units=_group_overdue_by_unit(late),
-        decided_items=decided,
+        decided_items=_add_progress(decided, report_month, now),
     )

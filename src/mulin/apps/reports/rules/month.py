@@ -1,4 +1,4 @@
 """The section codes and comment length limit of the monthly report."""
 
-SECTIONS = ("heard", "doing", "judged", "decided", "late", "urged", "topics", "raised", "meetings")
+SECTIONS = ("heard", "doing", "judged", "decided", "late", "urged", "topics", "raised", "meetings", "work", "problems")
 LONGEST_NOTE = 2000

@@ -76,7 +76,7 @@ def notify_reservation_date_outcomes(
         "station__facility"
     )
     with override("zh-hans"):
-        subject = AppointmentSubject(about, STYLE, str(loan.item), reverse("sharing:mine"))
+        subject = AppointmentSubject(about, STYLE, loan.describe_pieces(), reverse("sharing:mine"))
         changes = [
             _build_reservation_date_change(changed_loan, remark) for changed_loan in changed_loans.order_by("starts_at")
         ]

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from copy import copy as clone
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from typing import NamedTuple
+from uuid import uuid4
 
 from django.db import transaction
 from django.db.models import Max, Q
@@ -25,6 +27,7 @@ from mulin.apps.sharing.actions.waiting_list import (
 from mulin.apps.sharing.models import OPEN_STATES, WAITING_STATES, Copy, Item, ItemKind, Loan, Station
 from mulin.apps.sharing.queries import loans
 from mulin.apps.sharing.queries.due_dates import compute_due_date, fit_due_date_around_reservations
+from mulin.apps.sharing.queries.scanning import is_out
 from mulin.apps.sharing.queries.stations import get_lending_terms, require_station_keeper
 from mulin.apps.sharing.rules.lending_terms import LendingTerms, get_requested_loan_period
 from mulin.core.access.second_person import require_second_person
@@ -170,7 +173,14 @@ def _is_renewal_scan(current_loan: Loan, item: Item, person: Person, open_loans:
     It does if `person` is the one who has the copy. The exception is a borrower whose next reservation of the item is
     due: they get a new loan for that reservation.
     """
-    return current_loan.person_id == person.pk and not _find_due_reservation(item, person, open_loans, now)
+    if current_loan.person_id != person.pk:
+        return False
+
+    reservation = _find_due_reservation(item, person, open_loans, now)
+    if reservation is None:
+        return True
+    # A piece that is scanned twice must not use up the rest of its own reservation.
+    return reservation.series == current_loan.series and _get_last_reserved_day(reservation) <= current_loan.due_on
 
 
 def _is_recorded_in_stock_at(copy: Copy, station: Station) -> bool:
@@ -260,21 +270,44 @@ def _find_due_reservation(item: Item, person: Person, open_loans: list[Loan], no
         for loan in _list_borrower_requests(item, person, open_loans)
         if loan.state == State.READY and not item.is_book
     ]
-    if not reservations:
-        return None
+    due_reservations = [reservation for reservation in reservations if _may_collect(item, reservation, now)]
+    return min(due_reservations, key=get_requested_loan_period, default=None)
 
+
+def _may_collect(item: Item, reservation: Loan, now: datetime) -> bool:
     tomorrow = to_local_date(now) + DAY
     next_open_day = OpenDays().find_next_open_day(item.station.facility, tomorrow) or tomorrow
     # For example, on a Friday this covers reservations that start by Saturday, or by Sunday if the station is shut
     # until Monday.
     latest_start = max(end_of_day(tomorrow), start_of_day(next_open_day))
 
-    due_reservations = []
-    for reservation in reservations:
-        starts_at, ends_at = get_requested_loan_period(reservation)
-        if starts_at < latest_start and now < ends_at:
-            due_reservations.append(reservation)
-    return min(due_reservations, key=get_requested_loan_period, default=None)
+    starts_at, ends_at = get_requested_loan_period(reservation)
+    return starts_at < latest_start and now < ends_at
+
+
+def _take_piece(reservation: Loan) -> Loan:
+    """Return the unsaved loan for one piece of a reservation, which keeps the rest; its last piece is itself."""
+    if reservation.quantity == 1:
+        return reservation
+
+    piece = clone(reservation)
+    piece.pk = None
+    piece.uuid = uuid4()
+    piece.quantity = 1
+    reservation.quantity -= 1
+    reservation.save(update_fields=["quantity"])
+    return piece
+
+
+def _list_loans_beside_piece(item: Item, request: Loan | None, open_loans: list[Loan]) -> list[Loan]:
+    """Return the item's open loans that one piece of a request must leave room for, such as its other pieces."""
+    other_loans = [other for other in open_loans if other.item_id == item.pk and other != request]
+    if request is None or request.quantity == 1:
+        return other_loans
+
+    rest = clone(request)
+    rest.quantity -= 1
+    return [*other_loans, rest]
 
 
 def _handle_simultaneous_scan(
@@ -295,10 +328,8 @@ def _list_reasons_against_lending(
     copy: Copy, person: Person, terms: LendingTerms, open_loans: list[Loan], *, has_reservation: bool
 ) -> list[str]:
     """Return the reasons against lending a copy that a keeper may override."""
-    borrowed_count = sum(
-        loan.person_id == person.pk and loan.state == State.OUT and loan.item.kind == copy.item.kind
-        for loan in open_loans
-    )
+    own_loans = [loan for loan in open_loans if loan.person_id == person.pk and loan.state == State.OUT]
+    borrowed_count = len({loan.occasion for loan in own_loans if loan.item.kind == copy.item.kind})
     held_for_another = any(loan.copy_id == copy.pk and loan.person_id != person.pk for loan in open_loans)
     held_for_borrower = any(loan.copy_id == copy.pk and loan.person_id == person.pk for loan in open_loans)
     home_request = None
@@ -422,14 +453,14 @@ def _check_out_copy(
     )
 
     fulfilled_request = _find_request_to_fulfil(item, person, open_loans, reservation)
-    other_loans = [other for other in open_loans if other.item_id == item.pk and other is not fulfilled_request]
+    other_loans = _list_loans_beside_piece(item, fulfilled_request, open_loans)
     period = _plan_loan_period(item, station, terms, lent_at, reservation=reservation, other_loans=other_loans)
     if period.is_taken_today:
         objections.append(_("今天已被他人预约。"))
     if objections and not override:
         return LendResult(objections=objections)
 
-    loan = fulfilled_request or build_loan_request(item, person, station, now)
+    loan = _take_piece(fulfilled_request) if fulfilled_request else build_loan_request(item, person, station, now)
     loan.asked_at = min(loan.asked_at, lent_at)
     if item.kind in _KINDS_RESERVED_BY_DAY:
         loan.starts_at = lent_at
@@ -450,23 +481,76 @@ def _check_out_copy(
 
 def require_loan_ready(loan: Loan) -> None:
     """Refuse to hand over what is not waiting for its borrower."""
-    require(loan.state == State.READY and loan.person_id, _("当前不能办理借出。"))
+    require(loan.state == State.READY and (loan.person_id or loan.group_id), _("当前不能办理借出。"))
+
+
+def _hand_over_pieces(
+    reservation: Loan, copies: list[Copy], by: Viewer, now: datetime, *, on: date | None, condition_note: str
+) -> None:
+    """Lend copies from the shelf against an approved reservation, which needs no second check of its borrower."""
+    item = reservation.item
+    station = reservation.station
+    lent_at = max(_compute_lending_time(copy, on, now) for copy in copies)
+    terms = get_lending_terms(item, station, to_local_date(lent_at))
+    other_loans = _list_loans_beside_piece(item, reservation, loans.list_open_loans(item))
+    period = _plan_loan_period(item, station, terms, lent_at, reservation=reservation, other_loans=other_loans)
+
+    for copy in copies:
+        piece = _take_piece(reservation)
+        piece.asked_at = min(piece.asked_at, lent_at)
+        if item.kind in _KINDS_RESERVED_BY_DAY:
+            piece.starts_at = lent_at
+            piece.ends_at = end_of_day(period.last_day)
+        _save_as_checked_out(
+            piece,
+            copy,
+            station,
+            lent_at,
+            due_on=period.due_on,
+            condition_note=condition_note,
+            overruled=period.is_taken_today,
+        )
+        record_date_correction(piece, gettext_noop("借出时间"), now, lent_at, ref=by.ref, now=now)
+
+    recheck_item_reservations(item, now)
+
+
+def _choose_shelved_copies(loan: Loan, copy: Copy | None, count: int) -> list[Copy]:
+    require(1 <= count <= loan.quantity, _("数量须在 1 至 %(n)s 之间。") % {"n": loan.quantity})
+    shelved_copies = Copy.objects.filter(~is_out, item=loan.item, station=loan.station, state=Copy.State.KEPT)
+    if copy:
+        shelved_copies = shelved_copies.filter(pk=copy.pk)
+
+    copies = list(shelved_copies.order_by("pk")[:count])
+    require(len(copies) == count, _("目前在架的只有 %(n)s 件。") % {"n": len(copies)})
+    return copies
 
 
 def hand_over_reservation(
-    *, loan: Loan, copy: Copy, by: Viewer, now: datetime, on: date | None = None, condition_note: str = ""
+    *,
+    loan: Loan,
+    by: Viewer,
+    now: datetime,
+    copy: Copy | None = None,
+    count: int = 1,
+    on: date | None = None,
+    condition_note: str = "",
 ) -> None:
-    """Lend a reserved copy to the borrower or to whoever delivers it, without the borrower's card."""
+    """Lend a reserved `copy`, or any `count` copies, to the borrower or to whoever fetches them, without a card."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now)
         if loan.state == State.OUT:
             return
 
         require_loan_ready(loan)
-        require(copy.item_id == loan.item_id, _("当前不能办理借出。"))
-        assert loan.person  # noqa: S101 - checked above; narrows the type
-        may_collect = loan.item.is_book or _find_due_reservation(loan.item, loan.person, [loan], to_act_moment(on, now))
+        require(copy.item_id == loan.item_id if copy else not loan.item.is_book, _("当前不能办理借出。"))
+        may_collect = loan.item.is_book or _may_collect(loan.item, loan, to_act_moment(on, now))
         require(may_collect, _("今天不在预约的借用时间内，最早可在借用前一天领取。"))
+        if copy is None or loan.person is None:
+            copies = _choose_shelved_copies(loan, copy, count)
+            _hand_over_pieces(loan, copies, by, now, on=on, condition_note=condition_note)
+            return
+
         lend_result = lend_copy(
             copy=copy,
             person=loan.person,
@@ -478,6 +562,16 @@ def hand_over_reservation(
             condition_note=condition_note,
         )
         require(lend_result.loan, " ".join(lend_result.objections))
+
+
+def _choose_pieces(loan: Loan, count: int | None) -> list[Loan]:
+    """Return `count` of the pieces that are out with a loan, or all; its own comes last, to keep its page open."""
+    pieces = [*loans.list_pieces_out_with(loan), loan]
+    if count is None:
+        return pieces
+
+    require(1 <= count <= len(pieces), _("数量须在 1 至 %(n)s 之间。") % {"n": len(pieces)})
+    return pieces[:count]
 
 
 def _date_loan_end_back(loan: Loan, label: str, ended_at: datetime, by: Viewer, now: datetime) -> None:
@@ -501,13 +595,14 @@ def record_return_condition(
     condition_note: str = "",
     photo: bytes = b"",
     broken: bool = False,
+    count: int | None = None,
     on: date | None = None,
 ) -> None:
-    """Return a copy, today or `on` a day, if it is out; record its condition; a `broken` copy is no longer lent."""
+    """Take back a loan's pieces, or `count` of them, and record their condition; `broken` ones are no longer lent."""
     with open_lending_register_transaction(loan.station.place_path, by=by, now=now) as entries:
         loan = lock_loan(loan, by, now)
         require_copy_handed_over(loan)
-        assert loan.copy  # noqa: S101 - checked above; narrows the type
+        pieces = _choose_pieces(loan, count)
         condition_note = collapse_whitespace(condition_note)
         require(not broken or condition_note or photo, _("请填写损坏情况，或上传照片。"))
 
@@ -518,11 +613,13 @@ def record_return_condition(
             changes["photo"] = attachment
             entries.add_entry("thing_photographed", name=loan.station.facility.name, file=attachment.sha256)
         if broken:  # a copy in good order is KEPT even while on loan; a lost or withdrawn one keeps its state
-            Copy.objects.filter(pk=loan.copy.pk, state=Copy.State.KEPT).update(state=Copy.State.BROKEN)
-        if loan.state == State.OUT:
-            return_copy(copy=loan.copy, station=loan.station, by=by, now=now, on=on)
+            copies = Copy.objects.filter(pk__in=[piece.copy_id for piece in pieces], state=Copy.State.KEPT)
+            copies.update(state=Copy.State.BROKEN)
+        for piece in pieces:
+            if piece.state == State.OUT and piece.copy:
+                return_copy(copy=piece.copy, station=loan.station, by=by, now=now, on=on)
 
-        Loan.objects.filter(pk=loan.pk).update(**changes)
+        Loan.objects.filter(pk__in=[piece.pk for piece in pieces]).update(**changes)
         assign_free_copies(loan.item, now)
         recheck_item_reservations(loan.item, now)
 
@@ -532,8 +629,8 @@ def require_loan_losable(loan: Loan) -> None:
     require(loan.state == State.OUT, _("当前未借出，不能登记遗失。"))
 
 
-def mark_loan_lost(*, loan: Loan, by: Viewer, now: datetime, on: date | None = None) -> None:
-    """Record a borrowed copy as lost; the loss is counted but has no consequence for the borrower."""
+def mark_loan_lost(*, loan: Loan, by: Viewer, now: datetime, on: date | None = None, count: int | None = None) -> None:
+    """Record a loan's pieces, or `count` of them, as lost; that is counted but has no consequence for the borrower."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now)
         if loan.state == State.LOST:
@@ -541,9 +638,11 @@ def mark_loan_lost(*, loan: Loan, by: Viewer, now: datetime, on: date | None = N
         require_loan_losable(loan)
 
         lost_at = compute_act_moment(on, since=loan.out_at or now, now=now)
-        copy_id = loan.copy_id or 0  # the 0 only satisfies the type checker, and matches no copy
-        Copy.objects.filter(pk=copy_id).update(state=Copy.State.LOST, box=None)
-        close_loan(loan, State.LOST, now)
-        _date_loan_end_back(loan, gettext_noop("遗失日期"), lost_at, by, now)
-        reminders.withdraw_loan_reminder(loan, now)
+        pieces = _choose_pieces(loan, count)
+        Copy.objects.filter(pk__in=[piece.copy_id for piece in pieces]).update(state=Copy.State.LOST, box=None)
+        for piece in pieces:
+            close_loan(piece, State.LOST, now)
+            _date_loan_end_back(piece, gettext_noop("遗失日期"), lost_at, by, now)
+            reminders.withdraw_loan_reminder(piece, now)
+
         recheck_item_reservations(loan.item, now)

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import date, datetime, timedelta
 from uuid import uuid5
 
 from django.db import transaction
-from django.db.models import Q, QuerySet
+from django.db.models import F, Q, QuerySet
 from django.urls import reverse
+from django.utils.translation import override
 
 from mulin.apps.sharing.actions import notices, response_deadlines
 from mulin.apps.sharing.models import OPEN_STATES, Item, ItemKind, Loan, Station
@@ -21,7 +22,7 @@ from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.models import Notification
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 from mulin.core.places.models import Facility
-from mulin.core.places.open_days import OpenDays, is_permanently_closed
+from mulin.core.places.open_days import OpenDays, describe_closure, is_permanently_closed
 from mulin.core.records import calendar
 
 State = Loan.State
@@ -46,16 +47,21 @@ def _group_loans_by_reminder(loans: Iterable[Loan]) -> dict[tuple[str, int | Non
     return groups
 
 
+def _describe_closure_in_chinese(station: Station, today: date) -> str:
+    with override("zh-hans"):
+        return describe_closure(station.facility, today)
+
+
 def _build_reminder_wording(loans: Sequence[Loan], today: date) -> MessageWording:
     """Return the reminder for loans that share a borrower, a station and a due day."""
     due_on = loans[0].due_on
     station_name = loans[0].station.facility.name
     book_count = sum(loan.item.is_book for loan in loans)
     thing_names = []
-    for loan in loans:
-        if not loan.item.is_book:
-            key_suffix = "的钥匙" if loan.item.kind == ItemKind.ROOM else ""
-            thing_names.append(f"“{loan.item.title}”{key_suffix}")
+    for thing, count in Counter(loan.item for loan in loans if not loan.item.is_book).items():
+        key_suffix = "的钥匙" if thing.kind == ItemKind.ROOM else ""
+        count_suffix = f"{count}件" if count > 1 and not key_suffix else ""
+        thing_names.append(f"“{thing.title}”{key_suffix}{count_suffix}")
 
     book_names = [f"{book_count}本书"] if book_count else []
     borrowed_text = "、".join([*book_names, *dict.fromkeys(thing_names)])
@@ -75,6 +81,7 @@ def _build_reminder_wording(loans: Sequence[Loan], today: date) -> MessageWordin
 
     moved_remark = "因原定日期不开放，改为" if any(loan.reminder == Reminder.MOVED for loan in loans) else ""
     text = f"您在{station_name}借的{borrowed_text}，{moved_remark}{due_day}到期，请在当天关门前归还。"
+    text += _describe_closure_in_chinese(loans[0].station, today)
     short_message = ShortMessage(
         f"请在{due_day}前归还",
         form=TemplateKind.DUE,
@@ -167,6 +174,9 @@ def delete_loan_reminders(loans: Sequence[Loan]) -> None:
 
 def _get_due_reminder_stage(loan: Loan, today: date, open_days: OpenDays) -> int:
     if loan.due_on < today:
+        if loan.station.facility.is_temporarily_closed(today):  # nobody is sent to a locked door
+            return Reminder.NONE
+
         is_long_overdue = loan.due_on + SECOND_REMINDER_AFTER < today
         return Reminder.AGAIN if is_long_overdue else Reminder.AFTER
 
@@ -221,6 +231,8 @@ def _should_move_day(facility: Facility, day: date, today: date, open_days: Open
     """
     if open_days.is_open_on(facility, day):
         return False
+    if facility.is_temporarily_closed(day):  # also one that was entered afterwards
+        return True
 
     next_open_day = open_days.find_next_open_day(facility, day)
     if next_open_day is None:
@@ -241,7 +253,8 @@ def _list_loans_with_station_visits(today: date) -> QuerySet[Loan]:
     # A held book has no deadline while the reader has yet to be told (`untold`), or if it is delivered (`to_door`).
     held_books = Q(state=State.READY, item__kind=ItemKind.BOOK, untold=False, to_door=False)
     # A day that has just passed counts too: the hours may have been put right only afterwards.
-    current_loans = Loan.objects.filter(state__in=OPEN_STATES, due_on__gte=today - LONGEST_BREAK)
+    is_in_closure = Q(due_on__range=(F("station__facility__closed_from"), F("station__facility__closed_to")))
+    current_loans = Loan.objects.filter(Q(due_on__gte=today - LONGEST_BREAK) | is_in_closure, state__in=OPEN_STATES)
     return current_loans.filter(Q(state=State.OUT) | held_books | DAILY_RESERVATIONS)
 
 

@@ -128,10 +128,11 @@ def require_loan_out(loan: Loan) -> None:
 
 
 def renew_loan(*, loan: Loan, by: Viewer, now: datetime, on: date | None = None, override: bool = False) -> Loan:
-    """Extend a loan; only a keeper may `override` the objections."""
+    """Extend a loan, with the pieces that went out with it; only a keeper may `override` the objections."""
     with transaction.atomic():
         loan = lock_loan(loan, by, now, allow_borrower=not override)
         require_loan_out(loan)
-        objections = try_loan_renewal(loan, by, now, on, override=override)
-        require(not objections, " ".join(objections))
+        for piece in (*loans.list_pieces_out_with(loan), loan):
+            objections = try_loan_renewal(piece, by, now, on, override=override)
+            require(not objections, " ".join(objections))
     return loan

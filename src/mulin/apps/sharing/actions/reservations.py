@@ -8,7 +8,7 @@ from functools import partial
 from uuid import uuid4
 
 from django.db import transaction
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 from django.utils import translation
 from django.utils.translation import gettext as _
 
@@ -31,6 +31,7 @@ from mulin.apps.sharing.rules.lending_terms import (
     count_spare_copies,
     get_item_unavailable_period,
     get_requested_loan_period,
+    is_room_closed_for,
 )
 from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import ZONE, end_of_day, start_of_day, to_local_date
@@ -42,7 +43,7 @@ from mulin.core.people.life_events import fill_vacancy
 from mulin.core.people.models import Person
 from mulin.core.places import bookings
 from mulin.core.places.normalization import collapse_whitespace
-from mulin.core.places.open_days import OpenDays
+from mulin.core.places.open_days import OpenDays, describe_closure
 from mulin.core.places.queries import get_community_path
 from mulin.core.records import idempotency
 from mulin.core.refusals import Refusal, require
@@ -98,19 +99,29 @@ def _ends_in_future(loan: Loan, now: datetime) -> bool:
     return ends_at > now
 
 
+def _describe_pieces_left(count: int) -> str:
+    with translation.override("zh-hans"):  # it is stored as the loan's answer
+        return _("该时段只剩 %(n)s 件。") % {"n": count} if count > 0 else ""
+
+
 def list_unavailable_reservation_dates(
     item: Item, requested_loans: list[Loan], open_loans: list[Loan], now: datetime
 ) -> list[tuple[Loan, str]]:
     """Return the requested dates that are taken; for a room, each with the clashing booking from any app."""
     if item.facility_id is None:
         stock = loans.count_lendable_copies(item)
-        return [(loan, "") for loan in requested_loans if _count_copies_left_for(loan, stock, open_loans, now) <= 0]
+        counts_left = [(loan, _count_copies_left_for(loan, stock, open_loans, now)) for loan in requested_loans]
+        return [(loan, _describe_pieces_left(left)) for loan, left in counts_left if left < loan.quantity]
 
+    closed_dates = [loan for loan in requested_loans if is_room_closed_for(loan)]
     loan_by_booking = {
-        bookings.Booking(item.facility_id, *get_requested_loan_period(loan)): loan for loan in requested_loans
+        bookings.Booking(item.facility_id, *get_requested_loan_period(loan)): loan
+        for loan in requested_loans
+        if not is_room_closed_for(loan)
     }
     with translation.override("zh-hans"):  # the description is stored as the loan's answer
-        return [
+        closure = describe_closure(item.station.facility, to_local_date(now)) if closed_dates else ""
+        return [(loan, closure) for loan in closed_dates] + [
             (loan_by_booking[booking], bookings.describe_booking(clashing_booking)[:_MAX_ANSWER_LENGTH])
             for booking, clashing_booking in bookings.find_booking_conflicts(list(loan_by_booking)).items()
         ]
@@ -144,28 +155,32 @@ def _require_may_borrow_for_group(group: Group | None, by: Viewer, today: date, 
     require(may_act_for_group, _("只有在该组织任职的人员才能代其借用。"))
 
 
-def _require_item_reservable_until(item: Item, last_end: datetime) -> None:
-    require(not item.is_book and loans.count_lendable_copies(item), _("目前暂不可借。"))
+def _require_item_reservable_until(item: Item, quantity: int, last_end: datetime) -> None:
+    stock = loans.count_lendable_copies(item)
+    require(not item.is_book and stock, _("目前暂不可借。"))
+    most = 1 if item.kind == ItemKind.ROOM else stock
+    require(1 <= quantity <= most, _("最多可借 %(n)s 件。") % {"n": most})
     closing_day = item.facility.ends_on if item.facility else None
     require(closing_day is None or last_end <= end_of_day(closing_day), str(notices.CLOSED))
 
 
-def _count_open_requests(person: Person, kind: str) -> int:
-    """Count a person's open requests for one kind of item; a weekly request counts once."""
+def _count_open_requests(person: Person | None, kind: str) -> int:
+    """Count a person's open requests for one kind of item; a weekly request counts once, and a group has no limit."""
+    if person is None:
+        return 0
+
     open_loans = Loan.objects.filter(person=person, item__kind=kind, state__in=OPEN_STATES)
     return open_loans.values("series").distinct().count()
 
 
 def _list_spans_not_yet_requested(
-    spans: list[tuple[datetime, datetime]], person: Person, open_loans: list[Loan]
+    spans: list[tuple[datetime, datetime]], request: Loan, open_loans: list[Loan]
 ) -> list[tuple[datetime, datetime]]:
-    own_periods = {get_requested_loan_period(loan) for loan in open_loans if loan.person_id == person.pk}
+    own_periods = {get_requested_loan_period(loan) for loan in open_loans if loan.borrower == request.borrower}
     return [span for span in spans if span not in own_periods]
 
 
-def _save_requested_dates(
-    new_loans: list[Loan], item: Item, person: Person, open_loans: list[Loan], now: datetime
-) -> None:
+def _save_requested_dates(new_loans: list[Loan], item: Item, open_loans: list[Loan], now: datetime) -> None:
     """Save the dates of a new request; those that are already taken are saved as missed."""
     for loan, clash in list_unavailable_reservation_dates(item, new_loans, open_loans, now):
         loan.state = State.MISSED
@@ -175,30 +190,37 @@ def _save_requested_dates(
 
     # Asking again for a day that is taken must not count as a second missed day.
     start_times = [loan.starts_at for loan in new_loans]
-    Loan.objects.filter(item=item, person=person, why=Why.TAKEN, starts_at__in=start_times).delete()
+    request = new_loans[0]
+    same_borrower = Q(person=request.person) if request.person else Q(person=None, group=request.group)
+    Loan.objects.filter(same_borrower, item=item, why=Why.TAKEN, starts_at__in=start_times).delete()
     Loan.objects.bulk_create(new_loans)
 
 
 def reserve_item(
     *,
     item: Item,
-    person: Person,
+    person: Person | None,
     wish: RequestedPeriod,
     by: Viewer,
     now: datetime,
     group: Group | None = None,
+    quantity: int = 1,
     words: str = "",
     override: bool = False,
     key: str = "",
 ) -> list[Loan]:
-    """Request a tool, vehicle or room, and return one loan for each date.
+    """Request a tool, vehicle or room, and return one loan for each date. Without a `person`, the `group` borrows.
 
     Dates that are already taken are saved as MISSED at once, so that the yearly totals count them as unmet requests.
     With `override`, a keeper sets aside objections to the borrower's age, the length or the number of requests.
     """
     station = item.station
     today = to_local_date(now)
-    require_may_request_loan(person, station, by, now)
+    borrower = person or group
+    if borrower is None:
+        raise Refusal(_("请填写借用人，或选择借用组织。"))
+
+    require_may_request_loan(borrower, station, by, now)
     is_keeper = is_station_keeper(by, station, now)
     spans = wish.list_spans(now)
     _require_may_borrow_for_group(group, by, today, is_keeper=is_keeper)
@@ -209,15 +231,15 @@ def reserve_item(
 
         item = lock_item(item.pk)
         _last_start, last_end = spans[-1]
-        _require_item_reservable_until(item, last_end)
+        _require_item_reservable_until(item, quantity, last_end)
 
         terms = get_lending_terms(item, station, today)
         open_loans = loans.list_open_loans(item)
-        age_objection = terms.describe_age_objection(person.birth_year, today, person.birth_date)
+        age_objection = terms.describe_age_objection(person.birth_year, today, person.birth_date) if person else ""
         if item.kind == ItemKind.VEHICLE:  # for a vehicle, not even a keeper may override the age limit
             require(not age_objection, age_objection)
 
-        new_spans = _list_spans_not_yet_requested(spans, person, open_loans)
+        new_spans = _list_spans_not_yet_requested(spans, build_loan_request(item, borrower, station, now), open_loans)
         require(new_spans, _("该时段已预约过，请勿重复提交。"))
 
         day_count = (wish.last - wish.first).days + 1
@@ -234,7 +256,8 @@ def reserve_item(
         new_loans = []
         open_days = OpenDays()
         for starts_at, ends_at in new_spans:
-            loan = build_loan_request(item, person, station, now)
+            loan = build_loan_request(item, borrower, station, now)
+            loan.quantity = quantity
             loan.series = series
             loan.group = group
             loan.words = collapse_whitespace(words)
@@ -247,7 +270,7 @@ def reserve_item(
             _fit_loan_to_opening_days(loan, open_days, today, at_counter=is_keeper)
             new_loans.append(loan)
 
-        _save_requested_dates(new_loans, item, person, open_loans, now)
+        _save_requested_dates(new_loans, item, open_loans, now)
         # When the person who borrowed for a group leaves, staff are asked to find another. This request settles that.
         if group:
             fill_vacancy(format_replacement_borrower_key(group.pk, item.pk))
@@ -280,13 +303,16 @@ def _list_dates_to_approve(loan: Loan, open_loans: list[Loan], now: datetime) ->
 def _is_outranked(
     requested: Loan, stock: int, open_loans: list[Loan], use_counts: loans.TurnCounts, now: datetime
 ) -> bool:
-    """Return whether competing requests that go first would take all the copies left on a date."""
+    """Return whether competing requests that go first would leave too few copies on a date."""
     rank = loans.compute_request_priority(requested, use_counts)  # the lower one goes first
     ahead_count = sum(
-        loans.compute_request_priority(competitor, use_counts) < rank
+        competitor.quantity
         for competitor in loans.list_competing_requests(requested, open_loans, now)
+        if loans.compute_request_priority(competitor, use_counts) < rank
     )
-    return ahead_count > 0 and ahead_count >= _count_copies_left_for(requested, stock, open_loans, now)
+    if not ahead_count:
+        return False
+    return ahead_count + requested.quantity > _count_copies_left_for(requested, stock, open_loans, now)
 
 
 def _notify_of_approval(loan: Loan, approval: ApprovalResult, now: datetime) -> None:
@@ -344,14 +370,14 @@ def approve_reservation(*, loan: Loan, by: Viewer, now: datetime) -> ApprovalRes
                 requested.save()
                 approval.approved.append(requested)
 
-        # Close the competing requests for which no copy is left now.
+        # Close the competing requests for which too few copies are left now.
         competitors = {
             competitor
             for approved in approval.approved
             for competitor in loans.list_competing_requests(approved, open_loans, now)
         }
         for competitor in competitors:
-            if _count_copies_left_for(competitor, stock, open_loans, now) <= 0:
+            if _count_copies_left_for(competitor, stock, open_loans, now) < competitor.quantity:
                 # Tell the competitor which rule it lost by: more uses this year (TURN), or a later request (EARLIER).
                 # A loan's `taker` is whose use it counts as: its group if it has one, else its person.
                 had_more_turns = use_counts[competitor.taker] > use_counts[loan.taker]

@@ -10,11 +10,12 @@ with a series of its own.
 from __future__ import annotations
 
 from collections.abc import Sequence
-from datetime import date, datetime
+from datetime import date, datetime, timedelta
 
 from django.db import transaction
 from django.db.models import QuerySet
 from django.urls import reverse
+from django.utils.translation import override
 
 from mulin.apps.sharing.actions.notices import format_loan_reference
 from mulin.apps.sharing.models import Item, ItemKind, Loan
@@ -26,7 +27,8 @@ from mulin.core.notifications import deadlines, kinds, private_notices
 from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.models import Notification
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
-from mulin.core.places.open_days import OpenDays, is_permanently_closed
+from mulin.core.places.models import Facility
+from mulin.core.places.open_days import OpenDays, describe_closure, is_permanently_closed
 
 State = Loan.State
 FETCH = "sharing.fetch"
@@ -52,12 +54,22 @@ def compute_response_deadline(
     return max(last_day, loan.confirm_by) if loan.confirm_by else last_day
 
 
+def _describe_closure_before(facility: Facility, last_day: date) -> str:
+    """Return the sentence for a closure that takes some of the time to collect, or an empty string."""
+    first_day = last_day - timedelta(days=COLLECTION_ALLOWANCE.days)
+    if not facility.is_temporarily_closed(first_day, last_day):
+        return ""
+    with override("zh-hans"):
+        return describe_closure(facility, first_day)
+
+
 def build_deadline_wording(loan: Loan, last_day: date) -> MessageWording:
     """Build the message that says by when to collect or confirm; it never names a book's title."""
     station_name = loan.station.facility.name
     deadline = format_chinese_date(last_day)
     if loan.confirm_by is None:
         text = f"您预约的书已在{station_name}留好，请在{deadline}前领取。"
+        closure = _describe_closure_before(loan.station.facility, last_day)
         short_message = ShortMessage(
             f"书已留好，请{deadline}前领取",
             form=TemplateKind.ANSWER,
@@ -65,8 +77,9 @@ def build_deadline_wording(loan: Loan, last_day: date) -> MessageWording:
             event="请领取",
             when=last_day,
             place=station_name,
+            note=closure,
         )
-        return MessageWording(text, short_message)
+        return MessageWording(text + closure, short_message)
 
     text = f"您每周预约的“{loan.item.title}”如需继续使用，请在{deadline}前告知{station_name}，否则将让给他人。"
     short_message = ShortMessage(

@@ -28,6 +28,7 @@ from mulin.core.access.second_person import require_second_person
 from mulin.core.dates import to_local_date
 from mulin.core.events import BringingCalledOff, BringingWanted, publish_event
 from mulin.core.gate import SYSTEM, Viewer
+from mulin.core.groups.models import Group
 from mulin.core.notifications import arrangement_checks
 from mulin.core.people.models import Person
 from mulin.core.people.rules.presence import require_not_departed
@@ -48,7 +49,7 @@ def lock_loan(loan: Loan, by: Viewer, now: datetime, *, allow_borrower: bool = F
     """Lock a loan's item and reload the loan; 404 unless the actor is a keeper or, if allowed, the borrower."""
     lock_item(loan.item_id)
     locked_loan = Loan.objects.select_related(*loans.JOINS).get(pk=loan.pk)
-    is_allowed_borrower = allow_borrower and is_actor_this_person(locked_loan.person, by)
+    is_allowed_borrower = allow_borrower and _is_actor_borrower(locked_loan, by)
     if not (is_allowed_borrower or is_station_keeper(by, locked_loan.station, now)):
         raise Http404
     return locked_loan
@@ -59,32 +60,42 @@ def is_actor_this_person(person: Person | None, by: Viewer) -> bool:
     return person is not None and str(person.uuid) == by.person
 
 
-def build_loan_request(item: Item, person: Person, station: Station, now: datetime) -> Loan:
+def _is_actor_borrower(loan: Loan, by: Viewer) -> bool:
+    """Return whether the actor is a loan's borrower or, for a loan in a group's name, a worker of the group's place."""
+    if loan.person is None and loan.group is not None:
+        return by.can(LEND_PERMISSION, loan.group.place_path)
+    return is_actor_this_person(loan.person, by)
+
+
+def build_loan_request(item: Item, borrower: Person | Group, station: Station, now: datetime) -> Loan:
     """Build an unsaved loan in the requested state."""
     return Loan(
         item=item,
-        person=person,
+        person=borrower if isinstance(borrower, Person) else None,
+        group=borrower if isinstance(borrower, Group) else None,
         station=station,
         from_path=station.place_path,
-        to_path=get_community_path(person.place_path),
+        to_path=get_community_path(borrower.place_path),
         state=State.ASKED,
         asked_at=now,
         due_on=to_local_date(now) + QUEUE_PERIOD,
     )
 
 
-def require_may_request_loan(person: Person, station: Station, by: Viewer, now: datetime) -> None:
+def require_may_request_loan(borrower: Person | Group, station: Station, by: Viewer, now: datetime) -> None:
     """Refuse a loan request by a former resident, at a closed station, or by an actor without permission.
 
     The actor must be the borrower, a worker of the borrower's place, or a keeper of the station.
     """
+    person = borrower if isinstance(borrower, Person) else None
     is_allowed = (
         is_actor_this_person(person, by)
-        or by.can(LEND_PERMISSION, person.place_path)
+        or by.can(LEND_PERMISSION, borrower.place_path)
         or is_station_keeper(by, station, now)
     )
     require(is_allowed, _("代其他社区的居民借用时，只能选择您管理的借用点。"))
-    require_not_departed(person)
+    if person:
+        require_not_departed(person)
     require(
         not is_permanently_closed(station.facility, to_local_date(now)),
         _("%(station)s已停用，请到其他借用点借用。") % {"station": station},

@@ -18,6 +18,7 @@ from mulin.apps.sharing.actions import renewals
 from mulin.apps.sharing.desk.links import build_lending_counter_link, build_station_pdf_link
 from mulin.apps.sharing.models import ItemKind, Loan
 from mulin.apps.sharing.queries import loans, stations
+from mulin.apps.sharing.rules.lending_terms import format_piece_count
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
@@ -80,6 +81,8 @@ def _build_item_cell(row: LoanRow) -> Cell:
         note = collapse_whitespace(span)
 
     tags = []
+    if loan.piece_count > 1:
+        tags.append((format_piece_count(loan.piece_count), "lake"))
     if row.date_count > 1:
         tags.append((_("每周一次，%(times)s 次") % {"times": row.date_count}, "lake"))
     if loan.to_door:
@@ -90,6 +93,9 @@ def _build_item_cell(row: LoanRow) -> Cell:
 def _build_borrower_cell(row: LoanRow) -> Cell:
     person = row.loan.person
     group = row.loan.group
+    if group and not person:
+        return Cell(group.title)
+
     name = person.name if person else _("已匿名")
     has_left = person and person.left_on
     tags = ((_("已迁出或去世"), "gold"),) if has_left else ()

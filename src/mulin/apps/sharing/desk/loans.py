@@ -167,6 +167,12 @@ def _list_loan_history(loan: Loan) -> list[TimelineItem]:
 
 def _build_hand_over_form(loan: Loan, *form_args: Any) -> HandOverForm:
     form = HandOverForm(*form_args)
+    if loan.quantity > 1:
+        del form.fields["copy"]
+        form.fields["count"].initial = loan.quantity
+        return form
+
+    del form.fields["count"]
     copies = Copy.objects.filter(item=loan.item, station=loan.station, state=Copy.State.KEPT).select_related("item")
     if loan.copy_id:
         form.set_queryset("copy", copies.filter(pk=loan.copy_id))
@@ -185,7 +191,11 @@ def _build_request_actions(request: Request, loan: Loan, now: datetime, *, weekl
     def hand_over_reserved_item(form: HandOverForm) -> None:
         values = form.cleaned_data
         lending.hand_over_reservation(
-            copy=values["copy"], condition_note=values["look"], on=values["on"], **action_kwargs
+            copy=values.get("copy"),
+            count=values.get("count", 1),
+            condition_note=values["look"],
+            on=values["on"],
+            **action_kwargs,
         )
 
     def confirm_reservation(_form: object) -> None:
@@ -252,6 +262,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
     """Build the actions available on a loan once the item is out."""
     action_kwargs: dict[str, Any] = {"loan": loan, "by": request.viewer, "now": now}
     is_out = loan.state == State.OUT
+    piece_count = loan.piece_count
 
     def renew_and_flash_due_date(*, override: bool, on: date | None = None) -> None:
         day = format_short_date(renewals.renew_loan(override=override, on=on, **action_kwargs).due_on)
@@ -263,6 +274,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
             condition_note=values["look"],
             photo=values["photo"],
             broken=values["broken"],
+            count=values.get("count"),
             on=values.get("on"),
             **action_kwargs,
         )
@@ -271,7 +283,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
         "look": Action(
             _("办理归还") if is_out else _("登记验收情况"),
             record_returned_item_condition,
-            ReturnForm if is_out else ReturnConditionForm,
+            partial(ReturnForm, piece_count=piece_count) if is_out else ReturnConditionForm,
             guard=partial(lending.require_copy_handed_over, loan),
             note=_("验收记录和照片仅借用点管理员可见。"),
             icon="log-in",
@@ -299,7 +311,7 @@ def _build_loan_actions(request: Request, loan: Loan, now: datetime) -> dict[str
         "lose": Action(
             _("登记遗失"),
             lambda form: lending.mark_loan_lost(**action_kwargs, **form.cleaned_data),
-            LossForm,
+            partial(LossForm, piece_count=piece_count),
             guard=partial(lending.require_loan_losable, loan),
             icon="circle-help",
             note=_("登记遗失仅用于统计，不要求赔偿。找回后扫码即可恢复。"),
@@ -320,9 +332,14 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
 
     series: list[Loan] = []
     if not loan.item.is_book:
-        series = list(Loan.objects.filter(series=loan.series).select_related("item").order_by("starts_at"))
+        series = list(Loan.objects.filter(series=loan.series).select_related("item").order_by("starts_at", "pk"))
+    if loan.state == State.OUT:
+        loan.piece_count = max(1, sum(piece.state == State.OUT and piece.due_on == loan.due_on for piece in series))
 
-    actions = _build_request_actions(request, loan, now, weekly=len(series) > 1)
+    # The pieces that were handed over share the series too, without making it weekly.
+    requested_date_count = sum(other.copy_id is None for other in series)
+    is_weekly = requested_date_count > 1 or any(other.confirm_by for other in series)
+    actions = _build_request_actions(request, loan, now, weekly=is_weekly)
     actions |= _build_loan_actions(request, loan, now)
 
     # Renewing an item, losing it or finding it broken on return ("look") can leave other people's reservations without
@@ -349,7 +366,9 @@ def show_loan(request: Request, uuid: UUID) -> HttpResponse:
             "state": build_loan_state_cell(loan),
             "due": None if loan.closed_at else build_due_cell(loan.due_on, to_local_date(now)),
             "home": get_community_title(loan.to_path),
-            "series": [(series_loan, build_loan_state_cell(series_loan)) for series_loan in series],
+            "series": [(series_loan, build_loan_state_cell(series_loan)) for series_loan in loans.merge_pieces(series)],
+            "weekly": is_weekly,
+            "group_phone": loans.get_group_phone(loan) if loan.group and not loan.person else "",
             "rivals": _rank_competing_requests(loan, now),
             "stranded": _list_reservations_of_unusable_item(loan),
             "history": _list_loan_history(loan),

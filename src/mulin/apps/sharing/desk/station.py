@@ -18,10 +18,11 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.sharing import paper
+from mulin.apps.sharing.actions import closures
 from mulin.apps.sharing.actions import stations as stations_actions
 from mulin.apps.sharing.desk.counter import find_scanned_reader
 from mulin.apps.sharing.desk.links import build_lending_counter_link
-from mulin.apps.sharing.forms import LabelsForm, LendingRuleForm, StationForm
+from mulin.apps.sharing.forms import ClosureForm, LabelsForm, LendingRuleForm, StationForm
 from mulin.apps.sharing.models import Copy, Loan, Station
 from mulin.apps.sharing.queries import scanning, stations, stocktaking
 from mulin.apps.sharing.queries.catalogue import GONE_STATES
@@ -33,6 +34,7 @@ from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.groups.queries import list_office_holders
 from mulin.core.places.normalization import collapse_whitespace
+from mulin.core.places.open_days import describe_closure
 from mulin.core.refusals import Refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
@@ -107,6 +109,30 @@ def _build_set_lending_rule_action(viewer: Viewer, station: Station, now: dateti
     return Action(_("新增借用规则"), save_lending_rule, build_form, note=note, icon="plus")
 
 
+def _build_closure_actions(viewer: Viewer, station: Station, now: datetime) -> dict[str, Action]:
+    arguments: dict[str, Any] = {"station": station, "by": viewer, "now": now}
+    today = to_local_date(now)
+    facility = station.facility
+    entered_days = {"first": facility.closed_from, "last": facility.closed_to}
+    has_closure = bool(describe_closure(facility, today))
+    return {
+        "close": Action(
+            _("修改暂停开放日期") if has_closure else _("暂停开放"),
+            lambda form: closures.close_station_temporarily(**form.cleaned_data, **arguments),
+            partial(ClosureForm, initial=entered_days if has_closure else {"first": today}),
+            note=_("日期将公开。其间到期的借用和预留顺延到恢复开放之日，并通知借用人；暂停期间不催还。"),
+            icon="calendar-days",
+        ),
+        "reopen": Action(
+            _("取消暂停开放"),
+            lambda _form: closures.reopen_station(**arguments),
+            guard=partial(closures.require_closure_ahead, station, today),
+            note=_("从今天起照常开放。已顺延的到期日不变。"),
+            icon="undo-2",
+        ),
+    }
+
+
 def _list_lending_rule_history(station: Station) -> list[TimelineItem]:
     rules = list(stations.list_station_rules(station).select_related("item")[:20])
     names = actor_names.get_public_actor_names(rule.set_by for rule in rules)
@@ -143,6 +169,7 @@ def show_station_rules(request: Request, uuid: UUID) -> HttpResponse:
         default_post="rule",
         context=lambda: {
             "station": station,
+            "closure": describe_closure(station.facility, today),
             "terms": stations.get_terms_by_kind(station, today).items(),
             "history": partial(_list_lending_rule_history, station),
             "keepers": list_office_holders(station.group, today),
@@ -156,6 +183,7 @@ def show_station_rules(request: Request, uuid: UUID) -> HttpResponse:
         links.append(Link(_("开设借用点"), reverse("sharing:open"), "plus"))
 
     actions = {"rule": _build_set_lending_rule_action(viewer, station, now)}
+    actions |= _build_closure_actions(viewer, station, now)
     return serve_record(request, record, actions, next_step="rule", links=links)
 
 

@@ -29,6 +29,7 @@ from mulin.apps.sharing.rules.lending_terms import (
     is_loan_overlapping_period,
 )
 from mulin.core.places.bookings import Booking
+from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
 from mulin.core.records.indicator_definitions import MonthRange
 
 State = Loan.State
@@ -71,10 +72,37 @@ def list_open_loans(*items: Item) -> list[Loan]:
     return list(open_loans.order_by("asked_at", "pk"))
 
 
-def group_loans_by_request(loans: Iterable[Loan]) -> list[tuple[Loan, int]]:
-    """Return the first loan of each request with its number of loans, split by state and reason."""
-    groups: dict[object, list[Loan]] = {}
+def merge_pieces(loans: Iterable[Loan]) -> list[Loan]:
+    """Return the first of each set of pieces that went out together and share their state, with its `piece_count`."""
+    first_pieces: dict[object, Loan] = {}
     for loan in loans:
+        key = (loan.occasion, loan.state, loan.why, loan.due_on)
+        loan.piece_count = loan.quantity
+        first_piece = first_pieces.setdefault(key, loan)
+        if first_piece is not loan:
+            first_piece.piece_count += loan.quantity
+    return list(first_pieces.values())
+
+
+def list_pieces_out_with(loan: Loan) -> list[Loan]:
+    """Return the other pieces of a loan's request that are out and due on the same day."""
+    if loan.item.is_book or loan.state != State.OUT:
+        return []
+    pieces = Loan.objects.filter(series=loan.series, state=State.OUT, due_on=loan.due_on).exclude(pk=loan.pk)
+    return list(pieces.select_related(*JOINS).order_by("pk"))
+
+
+def get_group_phone(loan: Loan) -> str:
+    """Return the number to ring about a loan in a group's name: the group's, else its community's."""
+    if loan.group and loan.group.phone:
+        return loan.group.phone
+    return choose_duty_phone(find_community_of_path(loan.to_path), find_subdistrict())
+
+
+def group_loans_by_request(loans: Iterable[Loan]) -> list[tuple[Loan, int]]:
+    """Return the first loan of each request with its number of dates, split by state and reason."""
+    groups: dict[object, list[Loan]] = {}
+    for loan in merge_pieces(loans):
         groups.setdefault((loan.series, loan.state, loan.why), []).append(loan)
     return [(group[0], len(group)) for group in groups.values()]
 
@@ -106,7 +134,8 @@ def count_lendable_copies(item: Item) -> int:
 def count_item_uses_per_borrower(item: Item, year: int) -> TurnCounts:
     """Count how often each person or group had an item in a year, including approved reservations."""
     uses = Loan.objects.filter(item=item, state__in=(State.READY, *LENT_STATES), starts_at__year=year)
-    takers = [loan.taker for loan in uses.only("person", "group")]
+    taker_by_occasion = {loan.occasion: loan.taker for loan in uses.only("person", "group", "series", "starts_at")}
+    takers = list(taker_by_occasion.values())
 
     # Loans that were anonymised have left a `Turn` each.
     turns = Turn.objects.filter(item=item, year=year)

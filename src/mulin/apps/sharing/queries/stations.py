@@ -64,6 +64,11 @@ def require_station_keeper(by: Viewer, station: Station, now: datetime) -> None:
         raise Http404
 
 
+def build_group_borrower_filter(viewer: Viewer) -> Q:
+    """Build the filter for the loans that a group of the viewer's places has in its own name."""
+    return Q(person=None, group__isnull=False) & viewer.build_scope_filter(LEND_PERMISSION, "group__place_path")
+
+
 def list_eligible_facilities(viewer: Viewer, today: date) -> QuerySet[Facility]:
     """Return the facilities at which a worker could open a lending station."""
     facilities = Facility.objects.filter(
@@ -76,8 +81,11 @@ def list_eligible_facilities(viewer: Viewer, today: date) -> QuerySet[Facility]:
 
 def is_station_open(station: Station, now: datetime) -> bool | None:
     """Return whether a station is open at a moment, or None if its hours are unknown."""
-    hours = parse_opening_hours(station.facility.hours)
     local_now = now.astimezone(ZONE)
+    if station.facility.is_temporarily_closed(local_now.date()):
+        return False
+
+    hours = parse_opening_hours(station.facility.hours)
     is_holiday = get_cached_calendar().is_holiday(local_now.date())
     return hours.is_open_at(local_now, holiday=is_holiday) if hours else None
 

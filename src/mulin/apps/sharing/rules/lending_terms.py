@@ -8,9 +8,10 @@ from datetime import date, datetime, timedelta
 from typing import NamedTuple
 
 from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
 
 from mulin.apps.sharing.models import HOLDING_STATES, ItemKind, Loan, Rule
-from mulin.core.dates import end_of_day, start_of_day, to_local_date
+from mulin.core.dates import end_of_day, start_of_day, to_deadline_day, to_local_date
 from mulin.core.notifications.deadlines import TimeAllowance
 
 QUEUE_PERIOD = timedelta(days=90)
@@ -107,9 +108,21 @@ def select_lending_terms(rules: Iterable[Rule], kind: str) -> LendingTerms:
     return LendingTerms(rule.most, rule.days, rule.renewals, rule.least_age, source_label)
 
 
+def format_piece_count(count: int) -> str:
+    return ngettext("%(n)s 件", "%(n)s 件", count) % {"n": count}
+
+
 def get_requested_loan_period(loan: Loan) -> tuple[datetime, datetime]:
     """Return the start and end of the period for which a loan was requested."""
     return loan.starts_at or loan.asked_at, loan.ends_at or end_of_day(loan.due_on)
+
+
+def is_room_closed_for(loan: Loan) -> bool:
+    """Return whether a room is requested for a day on which its station, which has the key, is temporarily closed."""
+    if loan.item.kind != ItemKind.ROOM:
+        return False
+    starts_at, ends_at = get_requested_loan_period(loan)
+    return loan.station.facility.is_temporarily_closed(to_local_date(starts_at), to_deadline_day(ends_at))
 
 
 def get_item_unavailable_period(loan: Loan) -> tuple[datetime, datetime]:
@@ -146,7 +159,7 @@ def count_spare_copies(stock: int, loans: Iterable[Loan], starts: datetime, ends
     moments = {max(starts, blocked_from) for blocked_from, _blocked_until in periods}
     instant = timedelta(microseconds=1)
     loan_counts = (
-        sum(is_loan_overlapping_period(loan, moment, moment + instant, now) for loan in blocking_loans)
+        sum(loan.quantity for loan in blocking_loans if is_loan_overlapping_period(loan, moment, moment + instant, now))
         for moment in moments
     )
     return stock - max(loan_counts, default=0)

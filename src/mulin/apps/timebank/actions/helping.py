@@ -52,6 +52,7 @@ class HelpPlan:
     from_card: bool = False
     risky: bool = False
     insurance: str = ""
+    work: str = ""
 
 
 def lock_help_session(help_session: Help, by: Viewer, permission: str = "read") -> Help:
@@ -194,6 +195,7 @@ def schedule_help_session(
         row.insurance = collapse_whitespace(plan.insurance)[:120]
         row.state = State.PLANNED
         row.service = plan.service
+        row.work = plan.work
         row.helper = plan.helper
         row.served = plan.recipient
         row.place_path = place_path

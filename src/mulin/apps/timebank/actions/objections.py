@@ -150,7 +150,7 @@ def _renew_help_request(help_session: Help, now: datetime) -> None:
     if recipient is None or recipient.left_on is not None:
         return
 
-    copied_names = ("service", "served", "words", "from_card", "redeemed", "risky")
+    copied_names = ("service", "work", "served", "words", "from_card", "redeemed", "risky")
     copied_fields = {name: getattr(help_session, name) for name in copied_names}
     Help.objects.create(
         state=State.ASKED, place_path=recipient.place_path, asked_at=now, requested=True, **copied_fields

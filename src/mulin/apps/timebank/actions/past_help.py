@@ -41,6 +41,7 @@ class PastHelp:
     ended: datetime
     place_path: str
     recipient: Person | None = None
+    work: str = ""
 
 
 def _require_free_helpers(past: PastHelp) -> None:
@@ -70,6 +71,7 @@ def _create_unbooked_helps(past: PastHelp, by: Viewer, now: datetime, occasion: 
         Help(
             state=State.GIVEN,
             service=past.service,
+            work=past.work,
             place_path=past.place_path,
             helper=helper,
             served=past.recipient,

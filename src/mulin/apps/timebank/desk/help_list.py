@@ -233,7 +233,7 @@ def _build_initial_plan(source_help: Help | None) -> dict[str, Any]:
     if source_help is None:
         return initial
 
-    initial |= {name: getattr(source_help, name) for name in ("service", "from_card", "risky", "insurance")}
+    initial |= {name: getattr(source_help, name) for name in ("service", "work", "from_card", "risky", "insurance")}
     if source_help.helper:
         initial["helper"] = source_help.helper.name
     if source_help.served:
@@ -280,6 +280,7 @@ def schedule_help_session(request: Request) -> HttpResponse:
         starts, ends = form.get_start_and_end()
         plan = helping.HelpPlan(
             service=cleaned["service"],
+            work=cleaned["work"],
             helper=helper,
             recipient=recipient,
             starts=starts,

@@ -26,6 +26,7 @@ def _record_line(line: HoursLine, viewer: Viewer, now: datetime) -> list[Help]:
     place_path = locate_past_help(line.helpers, recipient, line.began.date(), viewer)
     past = PastHelp(
         service=line.service,
+        work=line.work,
         helpers=line.helpers.get_or_create_people(place_path),
         began=line.began,
         ended=line.ended,

@@ -18,6 +18,7 @@ from django.utils.translation import gettext_lazy, pgettext_lazy
 from mulin.apps.timebank.actions.accounts import MANAGE_HOURS_PERMISSION
 from mulin.apps.timebank.actions.claims import is_barred_from_approving
 from mulin.apps.timebank.actions.past_help import PastHelp, record_past_help
+from mulin.apps.timebank.forms.helps import WorkField
 from mulin.apps.timebank.models import Help, Service
 from mulin.core.access.participants import ParticipantQuestions
 from mulin.core.access.second_person import describe_second_person
@@ -44,6 +45,7 @@ class PastHelpForm(TokenForm):
         help_text=gettext_lazy("可粘贴名单；新来宾请在姓名后加电话"),
     )
     service = forms.ChoiceField(label=gettext_lazy("服务项目"), choices=Service.choices, initial=Service.ACTIVITY)
+    work = WorkField()
     day = DayField(label=gettext_lazy("日期"))
     began = ClockField(label=gettext_lazy("开始时间"))
     ended = ClockField(label=gettext_lazy("结束时间"))
@@ -102,6 +104,7 @@ def build_past_help_action(request: Request) -> Action:
 
         past = PastHelp(
             service=cleaned["service"],
+            work=cleaned["work"],
             helpers=helpers,
             began=datetime.combine(cleaned["day"], cleaned["began"], ZONE),
             ended=datetime.combine(cleaned["day"], cleaned["ended"], ZONE),

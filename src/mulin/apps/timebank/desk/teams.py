@@ -22,6 +22,7 @@ from mulin.apps.timebank.table import export_team_rows
 from mulin.core import gate
 from mulin.core.access.participants import resolve_participant_field
 from mulin.core.dates import to_local_date
+from mulin.core.db.natural_order import NaturalOrder
 from mulin.core.exports.disclosure import NOBODY, Disclosure, iter_column_uuids
 from mulin.core.gate import Viewer
 from mulin.core.groups import actions as groups
@@ -38,7 +39,7 @@ from mulin.core.workbench import Action, BulkAction, Cell, Column, Export, Link,
 
 def _select_volunteer_teams(viewer: Viewer) -> QuerySet[Group]:
     teams = Group.objects.filter(viewer.build_scope_filter(MANAGE_HOURS_PERMISSION), kind=GroupKind.TEAM, ended_on=None)
-    return teams.select_related("place").order_by("place_path", "name", "pk")
+    return teams.select_related("place").order_by("place_path", NaturalOrder("name"), "pk")
 
 
 @declare_page_access(verb=MANAGE_HOURS_PERMISSION)

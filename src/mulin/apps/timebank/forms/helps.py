@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from datetime import datetime, time, timedelta
-from typing import Self
+from typing import Any, Self
 
 from django import forms
 from django.http import QueryDict
@@ -12,11 +12,13 @@ from django.utils.translation import pgettext_lazy
 
 from mulin.apps.timebank.actions.helping import MAX_HELP_DURATION
 from mulin.apps.timebank.models import Help, Service
+from mulin.apps.timebank.models.helps import MAX_WORK_LENGTH
 from mulin.core.access.person_lookup import AnybodyField
 from mulin.core.dates import ZONE
 from mulin.core.forms.act_day import ActDayField
 from mulin.core.forms.fields import ClockField, DayField, PlannedDayField, TokenField
 from mulin.core.people.forms.person_field import PersonField
+from mulin.core.places.normalization import collapse_whitespace
 
 
 class HelpRequestForm(forms.Form):
@@ -32,6 +34,22 @@ class HelpRequestForm(forms.Form):
     service = forms.ChoiceField(label=_("服务内容"), choices=Service.choices)
     words = forms.CharField(label=_("方便的时间及其他说明"), required=False, max_length=200, help_text=_("仅社工可见"))
     from_card = forms.BooleanField(label=_("使用我卡内的时长"), required=False)
+
+
+class WorkField(forms.CharField):
+    """An optional field for a kind of voluntary work that the list of services does not have."""
+
+    def __init__(self) -> None:
+        super().__init__(
+            label=_("具体项目"),
+            required=False,
+            max_length=MAX_WORK_LENGTH,
+            help_text=_("上面没有合适的，请选“其他服务”并在此填写，如：河道巡查。请勿填写姓名"),
+        )
+
+    def clean(self, value: Any) -> str:
+        """Return the name on one line."""
+        return collapse_whitespace(super().clean(value))
 
 
 class HelpTimesForm(forms.Form):
@@ -142,6 +160,7 @@ class PlanHelpForm(HelpTimesForm):
         label=pgettext_lazy("help", "服务对象"), day="day", required=False, help_text=_("为社区活动服务的请留空")
     )
     service = forms.ChoiceField(label=_("服务内容"), choices=Service.choices)
+    work = WorkField()
 
     from_card = forms.BooleanField(
         label=_("从服务对象卡内扣除时长"), required=False, help_text=_("须经本人同意，并在服务单上签名")
@@ -155,4 +174,4 @@ class PlanHelpForm(HelpTimesForm):
         help_text=_("保险公司和保单号；有人身危险时必填"),
     )
 
-    field_order = ("helper", "served", "service", "day", "starts", "ends", "from_card")
+    field_order = ("helper", "served", "service", "work", "day", "starts", "ends", "from_card")

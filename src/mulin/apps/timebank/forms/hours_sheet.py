@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import date, datetime, time, timedelta
 from functools import partial
 from typing import Any
@@ -13,6 +13,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.timebank.models import Service
+from mulin.apps.timebank.models.helps import MAX_WORK_LENGTH
 from mulin.apps.timebank.rules.durations import OTHER_UNITS, parse_duration
 from mulin.core import parsing
 from mulin.core.access.participants import ParticipantQuestions
@@ -44,8 +45,25 @@ class HoursLine:
     helpers: ParticipantQuestions
     recipients: NameQuestions
     service: str
+    work: str
     began: datetime
     ended: datetime
+
+
+def _build_service_column() -> PaperColumn:
+    """Return the column whose value is a kind of service and the work's name; other words name other work."""
+    column = build_choice_column(_SERVICE, Service, example=str(Service.ACTIVITY.label))
+
+    def parse_service(text: str) -> tuple[object, str]:
+        if column.parse:
+            with catch_refusal():
+                return column.parse(text), ""
+
+        message = _("“%(part)s”不能超过 %(most)s 字。") % {"part": _SERVICE.label, "most": MAX_WORK_LENGTH}
+        require(len(text) <= MAX_WORK_LENGTH, message)
+        return Service.OTHER, text
+
+    return replace(column, parse=parse_service)
 
 
 def _list_columns() -> list[PaperColumn]:
@@ -56,7 +74,7 @@ def _list_columns() -> list[PaperColumn]:
         PaperColumn(_BEGAN, example="09:00", repeats=True),
         PaperColumn(_ENDED),
         PaperColumn(_HOURS, other_units=OTHER_UNITS),
-        build_choice_column(_SERVICE, Service, example=str(Service.ACTIVITY.label)),
+        _build_service_column(),
         PaperColumn(_RECIPIENT, example=_("选填")),
     ]
 
@@ -161,8 +179,8 @@ class HoursSheetForm(PaperSheetForm):
         super().clean()
         for row in self.rows:
             times = self._read_times(row)
-            service = row.values["service"] or Service.ACTIVITY
+            service, work = row.values["service"] or (Service.ACTIVITY, "")
             if fault := self._name_faults[row.number]:
                 self.add_error(row.get_field_name("helper"), fault)
             elif times:
-                self.lines.append(HoursLine(row, *self._people[row.number], service, *times))
+                self.lines.append(HoursLine(row, *self._people[row.number], service, work, *times))

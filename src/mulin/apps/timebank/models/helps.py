@@ -11,6 +11,7 @@ from django.utils.translation import gettext_lazy as _
 from mulin.core.dates import drop_unknown_time
 from mulin.core.db.choices import CurrentChoices
 
+MAX_WORK_LENGTH = 30
 ENTERED_AFTERWARDS = "事后补记"  # the `late_why` of help that was never booked
 
 
@@ -30,6 +31,7 @@ class Service(models.TextChoices):
     MEAL = "meal", _("送饭、做饭")
     HAIR = "hair", _("理发")
     ACTIVITY = "activity", _("协助社区活动")
+    OTHER = "other", _("其他服务")  # it earns what ACTIVITY does
 
 
 class Holder(models.Model):
@@ -92,6 +94,8 @@ class Help(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     state = models.CharField(max_length=10, choices=CurrentChoices(State))
     service = models.CharField(max_length=12, choices=CurrentChoices(Service))
+    # What the work was, in a worker's words, such as 河道巡查. It is shown in place of the kind.
+    work = models.CharField(_("具体项目"), max_length=MAX_WORK_LENGTH, blank=True, default="", db_default="")
     place_path = models.CharField(max_length=120, db_index=True)
     helper = models.ForeignKey("people.Person", on_delete=models.SET_NULL, null=True, related_name="+")
     # The recipient; empty when the help is for the community itself.
@@ -137,6 +141,10 @@ class Help(models.Model):
 
     class Meta:
         indexes = [models.Index(fields=["state", "place_path"], name="help_state")]
+
+    def get_service_display(self) -> str:  # type: ignore[no-redef]  # Django lets a model override it
+        """Return the name of the work: the typed one, or else that of its kind."""
+        return self.work or str(dict(Service.choices).get(self.service, self.service))
 
     @property
     def is_denied_by_attendance(self) -> bool:

@@ -55,7 +55,8 @@ def load_city_rule_packs() -> dict[str, RulePack]:
     for path in paths:
         texts = tomllib.loads(path.read_text(encoding="utf-8"))
         own_figures = texts.pop("figures")
-        rates = dict.fromkeys(Service.values, ONE_TO_ONE_RATE) | own_figures.pop("rates", {})
+        rated_services = [code for code in Service.values if code != Service.OTHER]
+        rates = dict.fromkeys(rated_services, ONE_TO_ONE_RATE) | own_figures.pop("rates", {})
         figures = {"rates": rates, "grace": GRACE, **own_figures}
         packs.append(RulePack(path.stem, texts, figures))
     return {pack.code: pack for pack in packs}

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from datetime import datetime
 from functools import cache
+from typing import Any
 
 from django.db.models import (
     Case,
@@ -186,6 +187,29 @@ def _compute_past_state(entries: Sequence[EntryData], until: datetime) -> Matter
     except Refusal:
         # A step that was dated back rests on one that was not, which must therefore have happened by then too.
         return compute_matter_state_from_entries(entries[: positions[-1] + 1])
+
+
+def select_matters_running_at(until: datetime) -> QuerySet[Round, Any]:
+    """Return a subquery for the matters that had been opened and had not ended at a moment."""
+    return Round.objects.filter(Q(ended_at=None) | Q(ended_at__gte=until), started_at__lt=until).values("matter")
+
+
+def rewind_matters_in_memory(matters: Sequence[Matter], until: datetime) -> dict[int, MatterState]:
+    """Give matters, in memory, their unit, phase, speakers and deadline of a moment; return their states by key."""
+    entries = Entry.objects.filter(thread__in=[matter.thread_id for matter in matters])
+    states = {thread: _compute_past_state(history, until) for thread, history in group_entries_by_thread(entries)}
+    holder_uuids = {state.holder for state in states.values() if state}
+    holders = {str(group.uuid): group for group in Group.objects.filter(uuid__in=holder_uuids)}
+
+    states_by_key = {}
+    for matter in matters:
+        if state := states[matter.thread_id]:
+            matter.holder = holders.get(state.holder, matter.holder)
+            matter.phase = state.phase
+            matter.speaker_count = len(state.speakers)
+            matter.due_at = state.running_due
+            states_by_key[matter.pk] = state
+    return states_by_key
 
 
 def _compute_overdue_matters_from_entries(ends: Sequence[datetime]) -> dict[datetime, OverdueByThread]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import NamedTuple
 
 from django.core.cache import cache
+from django.db.models import Q
 
 from mulin.apps.voice.models import Channel, Matter, ProblemKind, Voice
 from mulin.apps.voice.queries.categories import get_current_category_names
@@ -97,3 +98,11 @@ def get_matter_problem(matter: Matter) -> Problem:
 def is_matter_private(matter: Matter) -> bool:
     """Return whether a matter is shown without its building, kind and pictures."""
     return get_matter_problem(matter).is_private
+
+
+def match_private_matters() -> Q:
+    """Return `is_matter_private` as a condition on matters."""
+    kinds = get_all_kinds()
+    private_codes = [code for code, kind in kinds.items() if Problem(kind.category, kind).is_private]
+    is_private_by_category = Q(category__in=sorted(PERSONAL_CATEGORIES)) & ~Q(problem_kind__in=list(kinds))
+    return Q(in_home=True) | Q(problem_kind__in=private_codes) | is_private_by_category

@@ -19,13 +19,14 @@ from mulin.apps.voice.queries.past_places import select_place_at
 from mulin.apps.voice.queries.public_photos import list_released_photos
 from mulin.apps.voice.queries.standing import Standing, map_matter_standings, name_unit_briefly
 from mulin.apps.voice.results import map_matter_stories
-from mulin.apps.voice.rules.news_text import MatterStory
-from mulin.apps.voice.rules.state import LIVE, Outcome
+from mulin.apps.voice.rules.news_text import MatterStory, Stage
+from mulin.apps.voice.rules.state import LIVE, Outcome, Phase
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS
 from mulin.core.places.paths import get_community_path
 from mulin.core.places.queries import get_community_title
 from mulin.core.publications.news import NewsPeriod
+from mulin.core.publications.result_states import describe_work
 from mulin.core.publications.results import build_public_scope, map_printable_texts
 from mulin.core.records.models import Attachment
 
@@ -99,6 +100,8 @@ def _choose_photos(
 
 
 def _get_news(matter: Matter, story: MatterStory) -> str:
+    if matter.phase == Phase.PLANNED and story.stage == Stage.PLANNED:
+        return describe_work(story.build_milestone(matter.due_at), story.last_day)
     return story.progress if matter.phase in LIVE else story.work
 
 

@@ -4,16 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
-from datetime import date
+from datetime import date, datetime
 from enum import Enum
 from functools import cached_property
 from typing import Literal, NamedTuple
 
 from mulin.apps.voice.rules.act_times import get_act_day
 from mulin.apps.voice.rules.corrections import list_steps
+from mulin.apps.voice.rules.state import MatterState, Phase, parse_entry_date
 from mulin.apps.voice.rules.withdrawals import MATTER_TAKEN_UP, MATTER_WITHDRAWN
+from mulin.core.dates import to_deadline_day
 from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.publications.news import ensure_full_stop, format_chinese_count
+from mulin.core.publications.result_states import ResultState, Work, describe_work
 from mulin.core.publications.result_text import extract_headline, join_recorded_texts
 from mulin.core.publications.summary_titles import quote_title
 from mulin.core.records.writing import EntryData
@@ -111,6 +114,14 @@ class Stage(Enum):
 
 
 FINISHED_STAGES = (Stage.SOLVED, Stage.DONE, Stage.UNJUDGED)
+_RESULT_STATES = {
+    Stage.SOLVED: ResultState.CONFIRMED,
+    Stage.DONE: ResultState.DONE,
+    Stage.UNJUDGED: ResultState.DONE,
+    Stage.EXPLAINED: ResultState.FAILED,
+    Stage.PLANNED: ResultState.PLANNED,
+}
+_LATER_MILESTONES = "；此后："
 _STAGES = {
     "opened": Stage.RUNNING,
     "milestone": Stage.PLANNED,
@@ -154,6 +165,12 @@ class MatterStory:
         return _STAGES[step.verb]
 
     @property
+    def state(self) -> ResultState:
+        """The stage as papers know it; a matter that nobody has promised to do is still only proposed."""
+        is_begun = self._list_steps("promised", "progress", "delivered", "reopened")
+        return _RESULT_STATES.get(self.stage, ResultState.UNDER_WAY if is_begun else ResultState.PROPOSED)
+
+    @property
     def raised_on(self) -> date:
         """The day on which it was first reported."""
         return min(get_act_day(line) for line in self.lines if line.verb in ("heard", "opened"))
@@ -167,7 +184,7 @@ class MatterStory:
     @property
     def progress(self) -> str:
         """What a unit last reported of work that goes on, or ""."""
-        steps = self._list_steps("progress", "milestone", "delivered")
+        steps = self._list_steps("progress", "delivered")
         return join_recorded_texts(step.payload["text"] for step in steps[-1:])
 
     @property
@@ -198,8 +215,53 @@ class MatterStory:
             )
             verb = "重新办理" if self._list_steps("reopened") else "办理"
             yield f"经{'、'.join(units) or self.holder}{verb}，历时{self.days}天办结：{self.work}"
-        elif steps := self._list_steps("progress", "milestone", "delivered"):
+        elif steps := self._list_steps("progress", "delivered"):
             yield f"{self._format_day(get_act_day(steps[-1]))}的进展：{self.progress}"
+
+    @property
+    def _planned_on(self) -> date:
+        return get_act_day(self._list_steps("milestone")[0])
+
+    def describe_planning(self) -> str:
+        """Say since when a planned matter is in the plan, without its next step."""
+        if self.stage != Stage.PLANNED:
+            return ""
+        return describe_work(
+            Work(state=ResultState.PLANNED, what="", who=self.holder, day=self._planned_on), self.last_day
+        )
+
+    def list_open_work(self, state: MatterState) -> list[Work]:
+        """Return the milestone and the promises that were open in `state`, the earliest first."""
+        due_days = {commitment.id: commitment.due for commitment in state.open_commitments}
+        promises = [
+            Work(
+                state=ResultState.DECIDED if "resolution" in step.payload else ResultState.UNDER_WAY,
+                what=step.payload["what"],
+                who=step.payload["owner_name"],
+                due_on=due_days[step.payload["id"]],
+            )
+            for step in self._list_steps("promised")
+            if step.payload["id"] in due_days
+        ]
+        promises.sort(key=lambda work: work.due_on or date.max)
+        if state.phase is Phase.PLANNED and self._list_steps("milestone"):
+            return [self.build_milestone(state.uncapped_due or state.due), *promises]
+
+        # Nothing closes a step towards a resolution, so a later report may say that it was taken.
+        reports = self._list_steps("milestone", "progress", "delivered", "discussed")
+        has_open_step = state.milestone and reports and reports[-1].verb == "milestone"
+        return [self.build_milestone(None), *promises] if has_open_step else promises
+
+    def build_milestone(self, deadline: datetime | None) -> Work:
+        """Return a plan's next step with the day that was named for it, or the `deadline` to which that was moved.
+
+        An earlier deadline is the matter's own, which stands until the named day is approved.
+        """
+        step = self._list_steps("milestone")[-1]
+        what, _separator, _later = step.payload["text"].partition(_LATER_MILESTONES)
+        named_day = parse_entry_date(step.payload["due"])
+        due_on = max(named_day, to_deadline_day(deadline)) if deadline else named_day
+        return Work(state=ResultState.PLANNED, what=what, who=self.holder, day=self._planned_on, due_on=due_on)
 
     def describe_verdict(self) -> str:
         """Say what those who raised it have confirmed; a unit's 办结 is never called solved."""

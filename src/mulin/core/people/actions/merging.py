@@ -10,6 +10,7 @@ from contextlib import contextmanager
 from datetime import date, datetime
 
 from django.db import transaction
+from django.db.models import Q
 from django.http import Http404
 from django.utils.translation import gettext as _
 
@@ -21,7 +22,8 @@ from mulin.core.people.changes import departures, reviews
 from mulin.core.people.changes.households import is_second_head, step_down_as_second_head
 from mulin.core.people.entry_text import LIST_KIND, LIST_TITLE
 from mulin.core.people.merging import MergeContext
-from mulin.core.people.models import Departure, Different, Edit, Merge, Person
+from mulin.core.people.models import Change, Departure, Different, Edit, Merge, Person
+from mulin.core.people.past.roll import list_dated_changes
 from mulin.core.people.rules.presence import has_departed
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.place_entries import PlaceEntryWriter, write_place_register_entries
@@ -29,6 +31,7 @@ from mulin.core.places.queries import get_community_path
 from mulin.core.refusals import Refusal, require
 
 HOME = "home"
+_WHEREABOUTS = (Change.PLACE, Change.HOUSEHOLD, Change.RETURN)
 
 
 def get_selectable_fields() -> dict[str, tuple[str, ...]]:
@@ -149,6 +152,8 @@ def merge_people(
         if absorbed.guest and absorbed.died and not kept_person.died:
             raise Refusal(_("该来宾已登记去世，另一份档案没有。请先补登去世，或撤销有误的登记，再合并。"))
 
+        if not two_homes:
+            _join_pasts(kept_person, absorbed, taken)
         _merge_and_settle_residence(MergeContext(kept_person, absorbed, by, now), taken, two_homes=two_homes)
 
         search.index_person(kept_person)
@@ -156,6 +161,28 @@ def merge_people(
         publish_event(PeopleMoved((str(kept_person.uuid),), now))
         writer.add_entry("people.merged", kept=str(kept_person.uuid), other=str(absorbed.uuid))
     return kept_person
+
+
+def _join_pasts(kept: Person, absorbed: Person, taken: Collection[str]) -> None:
+    """Give somebody who was registered anew one past: the earlier record's until the later one's first day."""
+    later, earlier = (absorbed, kept) if HOME in taken else (kept, absorbed)
+    moved_on = _get_first_known_day(later)
+    if earlier.guest or moved_on <= _get_first_known_day(earlier):
+        return
+
+    # An earlier record that was still being moved about after that day does not say where she came from.
+    if list_dated_changes(Change.PLACE).filter(person=earlier, on__gt=moved_on).exists():
+        return
+
+    edit = journal.get_open_edit()
+    own_days = Q(on__lte=moved_on) if absorbed == earlier else Q(on__gt=moved_on)
+    edit.copy_changes_of_merged_record(kept.pk, list_dated_changes(*_WHEREABOUTS).filter(own_days, person=absorbed))
+
+    # A death on the earlier record was a mistake, so there was no absence.
+    if earlier.left_on and earlier.left_on < moved_on and not departures.has_died(earlier):
+        edit.note_absence_between_records(kept.pk, earlier, later)
+    if earlier.place_id != later.place_id:
+        edit.note_move_between_records(kept.pk, earlier, later)
 
 
 def _copy_values_to_kept_record(context: MergeContext, taken: Collection[str]) -> None:
@@ -175,6 +202,8 @@ def _copy_values_to_kept_record(context: MergeContext, taken: Collection[str]) -
 
     if not absorbed.guest and _get_first_known_day(absorbed) < _get_first_known_day(kept_person):
         context.update_rows(kept_row, arrival=absorbed.arrival, arrived_on=absorbed.arrived_on)
+    if not absorbed.guest and absorbed.added_at < kept_person.added_at:
+        context.update_rows(kept_row, added_at=absorbed.added_at)
 
     if not kept_person.source_key and absorbed.source_key:
         context.update_rows(kept_row, source_key=absorbed.source_key, source_list=absorbed.source_list)
@@ -238,6 +267,8 @@ def unmerge_people(*, merge: Merge, by: Viewer, now: datetime, report: Callable[
             if rules.apart is not None:
                 rules.apart(context)
         merging.undo_stored_steps(current_merge.steps)
+        moves = list_dated_changes(*_WHEREABOUTS).filter(person=kept_person)
+        edit.note_undone(moves.filter(edit__source=Edit.Source.MERGE, edit__at=current_merge.made_at))
         current_merge.delete()
 
         edit.watch([absorbed.pk])

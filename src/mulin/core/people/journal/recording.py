@@ -5,11 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
+from copy import copy
 from dataclasses import replace
 from datetime import date, datetime
 from functools import cached_property
 
 from django.db import transaction
+from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import to_local_date
@@ -56,6 +58,8 @@ class EditRecorder:
         self._undone: list[Change] = []
         self._undone_dwelling_facts: set[tuple[int, str]] = set()
         self._undated_end_ids: set[int] = set()
+        self._later_record: Person | None = None  # see `note_move_between_records`
+        self._returned_id: int | None = None  # see `note_absence_between_records`
         self._is_split = False
         self._edits_by_record: dict[tuple[type, int], Edit] = {}
 
@@ -118,6 +122,33 @@ class EditRecorder:
     def note_undated_ends(self, mark_ids: Iterable[int]) -> None:
         """Note that the last day which the act gives some tags is only the latest possible one."""
         self._undated_end_ids.update(mark_ids)
+
+    def note_move_between_records(self, kept_id: int, earlier: Person, later: Person) -> None:
+        """Note that a merged resident lived at the home of one record until the first day of the other."""
+        state = self._states[kept_id]
+        earlier_home = {"place_id": earlier.place_id, "household_id": earlier.household_id}
+        self._states[kept_id] = replace(state, columns=state.columns | earlier_home)
+        self._later_record = copy(later)
+
+    def note_absence_between_records(self, kept_id: int, earlier: Person, later: Person) -> None:
+        """Note that a merged resident was away from the departure of one record until the first day of the other."""
+        absence = Change(
+            person_id=kept_id,
+            field=Change.RETURN,
+            old=str(earlier.left_on),
+            new=Change.UNDATED if earlier.left_day_unknown else Change.MOVED,
+            on=later.arrived_on or to_local_date(later.added_at),
+            day_unknown=later.arrived_on is None,
+        )
+        self._earlier_moves.append(absence)
+        self._returned_id = kept_id
+
+    def copy_changes_of_merged_record(self, kept_id: int, changes: QuerySet[Change]) -> None:
+        """Put another record's moves and absences into the past of the one that is kept; its own history stays."""
+        columns = ("field", "old", "new", "old_place_id", "new_place_id", "on", "day_unknown")
+        self._earlier_moves += [
+            Change(person_id=kept_id, **row) for row in changes.order_by("on", "pk").values(*columns)
+        ]
 
     def insert_overtaken_move(self, person: Person, place: Place, household: Household | None) -> bool:
         """Put a move into the history of a resident who has moved again since its day; return whether that is so."""
@@ -238,6 +269,8 @@ class EditRecorder:
 
     def _settle(self, change: Change, comparison: RecordComparison) -> bool:
         """Fit a change into its fact's history, and return whether it needs a row of its own."""
+        if change.field == Change.RETURN and change.person_id == self._returned_id:
+            return False
         if change.field == Change.DEPARTURE and change.old and self._correct_departure(change):
             return False
         if self.source == Edit.Source.UNDO and (undone := _find_reversed_change(change)):
@@ -247,7 +280,10 @@ class EditRecorder:
         if self._undated_end_ids and read_mark_id(change) in self._undated_end_ids:
             change.day_unknown = True
 
-        if self.source in {Edit.Source.UNDO, Edit.Source.MERGE}:  # nothing has happened in the resident's life
+        if self._later_record and change.field in {Change.PLACE, Change.HOUSEHOLD}:
+            change.on = self._later_record.arrived_on or to_local_date(self._later_record.added_at)
+            change.day_unknown = self._later_record.arrived_on is None
+        elif self.source in {Edit.Source.UNDO, Edit.Source.MERGE}:  # nothing has happened in the resident's life
             change.old_key = None
             if change.field != Change.DEPARTURE:
                 change.on = None

@@ -48,8 +48,15 @@ def keep_past_figures(person_ids: Iterable[int], *, only: str = "") -> Iterator[
     `only` names the one source whose records are deleted.
     """
     people = set(person_ids)
+    sources = [source for name, source in _SOURCES.items() if only in {"", name}]
+    with transaction.atomic(), keep_counts([source(people) for source in sources]):
+        yield
+
+
+@contextmanager
+def keep_counts(recounts: Collection[Recount]) -> Iterator[None]:
+    """Open a transaction, and store what some counts lose in it."""
     with transaction.atomic():
-        recounts = [source(people) for name, source in _SOURCES.items() if only in {"", name}]
         lost = Counter[Counted]()
         for recount in recounts:
             lost.update(recount())

@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from datetime import date, timedelta
+from functools import reduce
+from operator import or_
 
 from django.db.models import Min, Q
 from django.utils.translation import gettext as _
@@ -12,6 +14,7 @@ from mulin.core.dates import to_local_date, to_optional_local_date
 from mulin.core.people.models import Edit, Person
 from mulin.core.people.past import erased_lives
 from mulin.core.people.rules.population import Term
+from mulin.core.places.queries import list_communities
 from mulin.core.records import retention
 
 _RETENTION_CATEGORIES = ("people.former_values", "people.left")
@@ -38,9 +41,21 @@ def list_journal_limits(day: date, today: date) -> list[str]:
     return sentences
 
 
+def _list_limits_before_roll(day: date, is_in_area: Callable[[str], bool]) -> list[str]:
+    """Return a sentence if some communities' roll was begun only after a day."""
+    paths = [community.path for community in list_communities(ended=True) if is_in_area(community.path)]
+    first_day = find_first_day_of_roll(reduce(or_, (Q(place_path__below=path) for path in paths), Q(pk=None)))
+    if first_day is None or first_day <= day:
+        return []
+
+    sentence = _("居民档案自 %(first)s 起登记，%(day)s 的实际情况无法得知。以下按后来登记的档案推算，请核实后再用。")
+    return [sentence % {"first": first_day, "day": day}]
+
+
 def list_limits_of_past_roll(day: date, today: date, is_in_area: Callable[[str], bool]) -> list[str]:
     """Return sentences that say what the roll of an earlier day cannot know, in the communities that pass a test."""
     sentences = [
+        *_list_limits_before_roll(day, is_in_area),
         _("电话、户号和网格为现在的情况；房屋使用和房东按已有的变动记录推算。"),
         *list_journal_limits(day, today),
     ]

@@ -17,6 +17,7 @@ from django.db.models import Case, CharField, Exists, F, OuterRef, Q, QuerySet, 
 from django.db.models.functions import Cast, Concat
 
 from mulin.core import gate
+from mulin.core.dates import end_of_day
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Change, Household, Mark, Person
 from mulin.core.people.queries.sensitive_reads import BATCH, get_present_path
@@ -148,6 +149,15 @@ class PastRoll:
         """Return a `Q` for those who were on the roll on the day, or may have been."""
         has_arrived = Q(arrived_on=None) | Q(arrived_on__lte=self.day)
         return has_arrived & build_presence_filter(self.day) & ~build_absence_filter(self.day)
+
+    def build_known_resident_filter(self) -> Q:
+        """Return a `Q` for those known to have lived here on the day: they had been entered, or have an arrival day."""
+        is_known_by_then = Q(added_at__lt=end_of_day(self.day)) | Q(arrived_on__isnull=False)
+        return self.build_resident_filter() & is_known_by_then
+
+    def select_people_of_area(self, path: str) -> QuerySet[Person]:
+        """Return those whose home on the day lay at or below a path, even if they had left or not yet come."""
+        return Person.with_guests.filter(self.rewrite(Q(place_path__below=path)))
 
     def load_former_paths(self) -> dict[int, str]:
         """Return the homes of those who have moved since, by their keys."""

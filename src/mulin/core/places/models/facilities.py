@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import uuid
+from datetime import date
 
 from django.db import models
 from django.utils.translation import gettext_lazy as _
@@ -69,8 +70,11 @@ class Facility(models.Model):
     key = models.CharField(max_length=80, blank=True, db_index=True)
     source = models.CharField(max_length=200)  # where the data comes from
     checked_on = models.DateField(null=True, blank=True)  # when the data was last checked
+    opened_on = models.DateField(null=True, blank=True)  # only if staff say that it is new; most are merely listed
     starts_on = models.DateField()
     ends_on = models.DateField(null=True, blank=True)
+    closed_from = models.DateField(_("暂停开放起始日期"), null=True, blank=True)
+    closed_to = models.DateField(_("暂停开放截止日期"), null=True, blank=True)
 
     class Meta:
         indexes = [models.Index(fields=["need", "place_path"], name="facility_need")]
@@ -89,6 +93,12 @@ class Facility(models.Model):
         if self.lon_e7 is None or self.lat_e7 is None:
             return None
         return self.lon_e7, self.lat_e7
+
+    def is_temporarily_closed(self, first: date, last: date | None = None) -> bool:
+        """Return whether a day, or any day up to `last`, falls within its latest temporary closure."""
+        if self.closed_from is None or self.closed_to is None:
+            return False
+        return self.closed_from <= (last or first) and first <= self.closed_to
 
 
 class FormerHours(models.Model):

@@ -63,6 +63,8 @@ class Grid:
 
 
 A3: Final = Grid(width=841.89, height=1190.55, measure=14, size=10, pitch=15.5, gutter=15, rows=72)
+# The upper half of that page, which is A4 on its side, with the same columns and masthead.
+HALF_SHEET: Final = replace(A3, height=595.28, rows=34)
 
 
 def scale_grid_for_large_print(grid: Grid, measure: int) -> Grid:

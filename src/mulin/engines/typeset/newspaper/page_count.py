@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from functools import partial
+from itertools import takewhile
 from typing import Final
 
 from mulin.engines.typeset.fonts import FontBook
 from mulin.engines.typeset.newspaper.fit import fit_stories_to_pages
-from mulin.engines.typeset.newspaper.grid import A3, scale_grid_for_large_print
+from mulin.engines.typeset.newspaper.grid import A3, HALF_SHEET, Grid, scale_grid_for_large_print
 from mulin.engines.typeset.newspaper.layout import Layout
 from mulin.engines.typeset.newspaper.measuring import SHORTEST_LINE
 from mulin.engines.typeset.newspaper.search import MOST_ON_A_PAGE
 from mulin.engines.typeset.newspaper.story import Filler, Story
 
 LARGER_PRINT_MEASURES: Final = (13, 12, 11, 10, 9, 8, 7, 6)  # characters to a column
+HALF_SHEET_MEASURES: Final = (12, 11, 10, 9, 8, 7, 6)  # from 11.5 points; smaller print gets a whole page instead
+HALF_SHEET_PHOTO_COLUMNS: Final = 3  # a photo that would get fewer is worth a whole page
+_HALF_SHEET_WHITE_PER_STEP: Final = 6  # the percent of white that a half sheet accepts for each step of larger print
 WALL_MEASURE: Final = 8  # about 16 points, which suits short stories on a notice board
 _WHITE_PERCENT_PER_STEP: Final = 2.5  # the white that such stories accept for each step towards that print
 DROP_ONE_IN: Final = 10  # one piece in so many may wait for the next issue before there are more pages
@@ -32,6 +37,8 @@ def fit_to_fewest_pages(
     book: FontBook | None = None,
 ) -> Layout:
     """Lay out stories on the fewest pages that hold them, in the largest print that fits and adds no empty space.
+
+    Where one page is allowed, stories that half of it holds get a half sheet.
 
     Parameters
     ----------
@@ -62,8 +69,8 @@ def fit_to_fewest_pages(
     """
     book = book or FontBook.of_machine()
 
-    def try_newspaper_layout(pages: int, measure: int, nodes: int = TRIAL_NODE_BUDGET) -> Layout:
-        grid = scale_grid_for_large_print(A3, measure)
+    def try_newspaper_layout(pages: int, measure: int, nodes: int = TRIAL_NODE_BUDGET, paper: Grid = A3) -> Layout:
+        grid = scale_grid_for_large_print(paper, measure)
         return fit_stories_to_pages(
             items, pages, grid, pins=pins, seed=seed, node_budget=nodes, fillers=fillers, book=book
         )
@@ -72,6 +79,9 @@ def fit_to_fewest_pages(
     page_counts = [pages for pages in choices if pages >= last_pinned_page and pages * MOST_ON_A_PAGE >= len(items)]
     if not page_counts:
         page_counts = list(choices[-1:])  # none is enough, so try the most
+
+    if page_counts[0] == 1 and (half_sheet := _choose_half_sheet(partial(try_newspaper_layout, 1, paper=HALF_SHEET))):
+        return half_sheet
 
     # First find the fewest pages that hold nearly all stories, then the largest print that loses no more of them.
     layouts = []
@@ -95,6 +105,21 @@ def fit_to_fewest_pages(
 
     improved = try_newspaper_layout(len(best.pages), best.grid.measure, node_budget)
     return min(improved, best, key=_count_lost_stories)
+
+
+def _has_small_photo(layout: Layout) -> bool:
+    photo_boxes = [frame.photo for page in layout.pages for frame in page if frame.photo and frame.story.photo]
+    return any(box.columns < HALF_SHEET_PHOTO_COLUMNS for box in photo_boxes)
+
+
+def _choose_half_sheet(lay_out: Callable[[int], Layout]) -> Layout | None:
+    """Return the best half sheet that loses no story, or None. In large print a short story is not one long line."""
+    whole_layouts = takewhile(lambda layout: not layout.dropped, map(lay_out, HALF_SHEET_MEASURES))
+    return min(
+        (layout for layout in whole_layouts if not _has_small_photo(layout)),
+        key=lambda layout: layout.white_percent + _HALF_SHEET_WHITE_PER_STEP * layout.grid.measure,
+        default=None,
+    )
 
 
 def _count_lost_stories(layout: Layout) -> tuple[int, int]:

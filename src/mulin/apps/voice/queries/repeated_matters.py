@@ -1,4 +1,4 @@
-"""The to-do page's (待办) list of the matters that residents keep reporting."""
+"""The matters that residents keep reporting, for the to-do page (待办) and the overview."""
 
 from __future__ import annotations
 
@@ -24,9 +24,11 @@ class RepeatedMatter(NamedTuple):
     report_count: int
 
 
-def list_repeatedly_reported_matters(viewer: Viewer, now: datetime) -> list[RepeatedMatter]:
+def list_repeatedly_reported_matters(viewer: Viewer, now: datetime, path: str = "") -> list[RepeatedMatter]:
     """List the matters reported more than once in the last two weeks, most reported first."""
     in_viewers_places = viewer.build_scope_filter("voice.read", "matter__place_path")
+    if path:
+        in_viewers_places &= Q(matter__place_path__below=path)
     cache_key_parts = ("repeated matters", in_viewers_places)
     return get_cached_count(partial(_count_recent_reports, in_viewers_places, now), *cache_key_parts, now=now)
 
