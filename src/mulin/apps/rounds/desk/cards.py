@@ -8,8 +8,9 @@ from datetime import date
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.desk.columns import ShownRow, TableColumns
+from mulin.apps.rounds.desk.columns import TableColumns
 from mulin.apps.rounds.desk.counts import MOST_SHOWN_SUMS, choose_shown_sums, choose_tone
+from mulin.apps.rounds.desk.shown_rows import ShownRow
 from mulin.apps.rounds.rules.column_types import CHOICE_TYPES, DATE, MONEY, NUMBER_TYPES, PERSON, compute_number
 from mulin.apps.rounds.rules.columns import Column
 from mulin.core.questions import TEXT

@@ -6,24 +6,23 @@ for. It is empty if the answers stay with the table.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from dataclasses import replace
 from datetime import date
 from decimal import Decimal
 from functools import cached_property, partial
 from itertools import chain
-from typing import NamedTuple, cast
+from typing import cast
 from urllib.parse import quote
-from uuid import UUID
 
-from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, gettext_noop
+from django.utils.translation import gettext_lazy
 
 from mulin.apps.rounds.actions.locks import lock_people_at
 from mulin.apps.rounds.desk.cell_store import TableCellStore
 from mulin.apps.rounds.desk.counts import choose_tone
+from mulin.apps.rounds.desk.shown_rows import ShownRow, load_shown_rows
 from mulin.apps.rounds.desk.table_query import (
     BY_COMMUNITY,
     CONTACT,
@@ -34,19 +33,10 @@ from mulin.apps.rounds.desk.table_query import (
     TableQuery,
 )
 from mulin.apps.rounds.desk.totals import describe_left_out, format_total
-from mulin.apps.rounds.models import Answer, Attempt, HandOut, Row, Table
-from mulin.apps.rounds.queries.departures import load_row_people
+from mulin.apps.rounds.models import Attempt, HandOut, Row, Table
 from mulin.apps.rounds.queries.doors import DIALLED_FROM
-from mulin.apps.rounds.queries.held_cells import seal_held_cells
-from mulin.apps.rounds.queries.numbers import TableNumbers, Total
-from mulin.apps.rounds.queries.roll_values import RollValues, load_roll_values
+from mulin.apps.rounds.queries.numbers import Total
 from mulin.apps.rounds.queries.row_cells import is_contact
-from mulin.apps.rounds.queries.rows import (
-    PURPOSE,
-    load_progress,
-    locate_visits,
-    log_table_access,
-)
 from mulin.apps.rounds.queries.suggestions import load_suggestions
 from mulin.apps.rounds.rules.answer_parsing import LONGEST_ANSWER
 from mulin.apps.rounds.rules.column_types import (
@@ -63,31 +53,22 @@ from mulin.apps.rounds.rules.columns import DECLINED, UNSURE, Column, translate_
 from mulin.apps.rounds.rules.consequences import Consequence
 from mulin.apps.rounds.rules.formula_results import FAILED
 from mulin.apps.rounds.rules.formulas import is_running
-from mulin.apps.rounds.rules.progress import RowProgress
 from mulin.apps.rounds.secret_cells import read_whole_value
-from mulin.apps.rounds.tasks import load_handler_names
-from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.dates import to_local_date
-from mulin.core.exports.disclosure import Disclosure
 from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.changes.fact_editing import is_editable_fact, is_phone_fact, list_fact_choices
 from mulin.core.people.desk.call_button import build_call_cell
-from mulin.core.people.models import Person
-from mulin.core.people.profile import load_alarm_results
-from mulin.core.people.queries.absences import describe_absences
 from mulin.core.questions import ONE
-from mulin.core.workbench import Cell, CellEditor, Export, HeadMenu, Link
+from mulin.core.workbench import Cell, CellEditor, HeadMenu, Link
 from mulin.core.workbench import Column as ListColumn
 from mulin.core.workbench.action_pages import Text
 from mulin.core.workbench.columns import format_amount_cell
 
 Outcome = Attempt.Outcome
-MOST_NAMES = 3
 ROW_NUMBER = "row_number"
 OUTCOME = "row_outcome"
 _UNDO = ""  # posted in place of an outcome, it makes the table's view withdraw the row's last attempt
 MET = "met"  # posted in place of an outcome, it states that the resident was reached in person
-_EXPORT_PURPOSE = gettext_noop("导出走访或电话名单")
 _STYLES = {Row.Outcome.REACHED: "tag tag--brand", Row.Outcome.SKIPPED: "tag"}
 
 
@@ -108,29 +89,6 @@ def name_outcomes(table: Table, hand_out: HandOut) -> dict[str, Text]:
     outcomes[Outcome.MISSED.value] = _("未联系上") if is_call else table.missed_label
     outcomes[Outcome.SKIPPED.value] = _("无需致电") if is_call else _("无需上门")
     return outcomes
-
-
-def iter_named_people(rows: QuerySet[Row]) -> Iterator[UUID]:
-    """Yield the residents whom some rows are about, and those whom their cells name."""
-    for row_people in load_row_people(list(rows.prefetch_related("table"))).values():
-        yield from (person.uuid for person in row_people.people)
-
-    answers = Answer.objects.filter(shown_in__in=rows.order_by().values("pk"), person__isnull=False)
-    yield from filter(None, answers.values_list("person__uuid", flat=True))
-
-
-def _iter_exported_subjects(rows: QuerySet[Row]) -> Iterator[UUID]:
-    """Yield the named residents, and each table with a secret column: its rows may be of people off the roll."""
-    yield from iter_named_people(rows)
-    for table in Table.objects.filter(pk__in=rows.order_by().values("table")):
-        if any(column.secret for column in table.columns):
-            yield table.uuid
-
-
-ROW_EXPORT = Export(
-    lambda rows: Disclosure(_iter_exported_subjects(rows), "dealings", _EXPORT_PURPOSE),
-    held=seal_held_cells,
-)
 
 
 def _to_exported_value(column: Column, value: str) -> object:
@@ -154,54 +112,6 @@ def _awaits_value(column: Column, row: Row) -> bool:
     return is_waiting and not row.checks_safety and row.deciding_column == column
 
 
-class ShownRow(NamedTuple):
-    """A row as the page shows it."""
-
-    progress: RowProgress
-    people: list[Person]
-    departure: str  # the mark of a resident or household that has gone
-    roll: RollValues
-    numbers: TableNumbers
-    noted_by: str
-    handler: str
-    whereabouts: str
-
-    def get_value(self, column: Column) -> str:
-        """Return the value of one of the row's cells."""
-        if column.formula:
-            return self.numbers.get_value(self.row, column)
-        return self.roll.get_cell_value(self.row, column, self.progress.latest_answers.get(column.key))
-
-    @property
-    def names(self) -> str:
-        """The first of the row's residents, or the name of an unmatched line."""
-        return _("、").join(person.name for person in self.people[:MOST_NAMES]) or self.row.typed_name
-
-    @property
-    def tags(self) -> tuple[tuple[Text, str], ...]:
-        """What a worker must know about the row, each with its colour."""
-        tags: list[tuple[Text, str]] = []
-        if self.whereabouts:
-            tags.append((self.whereabouts, "lake"))
-        if self.row.is_unmatched:
-            tags.append((_("未匹配"), ""))
-        if self.row.receipt_count > 1:
-            tags.append((_("%(n)s 人重复登记") % {"n": self.row.receipt_count}, "urgent"))
-        if self.row.has_conflict:
-            tags.append((_("待核实"), "urgent"))
-        return tuple(tags)
-
-    @property
-    def row(self) -> Row:
-        """The stored row."""
-        return self.progress.row
-
-    @property
-    def is_open(self) -> bool:
-        """Whether something is still to be done at the row."""
-        return bool(vars(self.row)["is_open"])  # annotated by `select_rows`
-
-
 class TableColumns:
     """The builder of one table's rows and columns for a request."""
 
@@ -210,7 +120,6 @@ class TableColumns:
         self.request = table_query.request
         self.viewer = table_query.viewer
         self.table = table_query.table
-        self.now = table_query.now
         self.day = table_query.paper_day
         self.left_since = table_query.left_since
         self.facts = table_query.facts
@@ -226,73 +135,9 @@ class TableColumns:
         self.door_query = {"grid": "all", **passed_on}
 
     def build_rows(self, rows: list[Row]) -> list[ShownRow]:
-        """Look up the answers, the roll's values and the residents of some rows at once."""
-        for row in rows:
-            row.table = self.table_query.tables[row.table_id]
-        if self.day:
-            # Somebody who has moved away is shown at the door of that day, never at her new address.
-            untried_rows = [row for row in rows if row.has_moved_away and not row.noted_place_id]
-            for row, place in locate_visits(dict.fromkeys(untried_rows, self.day)).items():
-                row.noted_place = place
-
-        progress = load_progress(rows)
-        row_people = load_row_people(rows, self.day)
-        present_people = {pk: people for pk, (people, departure) in row_people.items() if not departure}
-        # A file has whole telephones, so a resident must be able to tell it from a look at the page.
-        roll = load_roll_values(rows, self.viewer, self.now, purpose=_EXPORT_PURPOSE if self._is_export else PURPOSE)
-        names = get_public_actor_names(row.noted_by for row in rows)
-        handlers = {}
-        if self.table_query.is_handed_out:
-            handlers = load_handler_names(self.table_query.rows.filter(pk__in=progress), self.viewer, self.now)
-        whereabouts = self._describe_settled_alarms(progress) | self._describe_absences(present_people)
-
-        self.built_rows = [
-            ShownRow(
-                progress[row.pk],
-                row_people[row.pk].people,
-                row_people[row.pk].departure,
-                roll,
-                self.table_query.numbers,
-                names.get(row.noted_by, ""),
-                handlers.get(row.pk, ""),
-                whereabouts.get(row.pk, ""),
-            )
-            for row in rows
-        ]
-        self._log_access(self.built_rows)
+        """Return some rows as the page shows them."""
+        self.built_rows = load_shown_rows(self.table_query, rows, is_export=self._is_export)
         return self.built_rows
-
-    def _describe_settled_alarms(self, progress: dict[int, RowProgress]) -> dict[int, str]:
-        """Return what became of the residents at whom the last attempt failed; that stays out of files."""
-        row_ids = {
-            (row_progress.attempts[-1].visit, row_progress.row.person_id): row_id
-            for row_id, row_progress in progress.items()
-            if row_progress.attempts and row_progress.attempts[-1].outcome == Outcome.MISSED
-        }
-        if self._is_export or not row_ids:
-            return {}
-
-        results = load_alarm_results([visit for visit, _person_id in row_ids], self.viewer)
-        return {row_ids[key]: text for key, text in results.items() if key in row_ids}
-
-    def _describe_absences(self, people: dict[int, list[Person]]) -> dict[int, str]:
-        """Return why nobody is at home, for the rows whose people are all away; that stays out of files."""
-        if self._is_export or self.table.closed_at:
-            return {}
-
-        absences = describe_absences(chain.from_iterable(people.values()), self.viewer, self.now)
-        return {
-            row_id: absences[residents[0].pk]
-            for row_id, residents in people.items()
-            if residents and all(person.pk in absences for person in residents)
-        }
-
-    def _log_access(self, shown_rows: list[ShownRow]) -> None:
-        named_ids = {
-            answer.person_id for shown_row in shown_rows for answer in shown_row.progress.latest_answers.values()
-        } - {None}
-        people = [person for shown_row in shown_rows for person in shown_row.people]
-        log_table_access([*people, *Person.objects.filter(pk__in=named_ids).only("uuid")], self.viewer, self.now)
 
     @property
     def takes_named_rows(self) -> bool:

@@ -14,8 +14,9 @@ from typing import NamedTuple
 from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.desk.columns import OUTCOME, ROW_NUMBER, ShownRow
+from mulin.apps.rounds.desk.columns import OUTCOME, ROW_NUMBER
 from mulin.apps.rounds.desk.counts import CountStrip, list_groups
+from mulin.apps.rounds.desk.shown_rows import ShownRow
 from mulin.apps.rounds.desk.table_query import CONTACT, HANDLER, TableQuery
 from mulin.apps.rounds.desk.totals import describe_left_out
 from mulin.apps.rounds.models import Row, Table

@@ -13,8 +13,8 @@ from typing import TYPE_CHECKING
 from django.http import HttpResponse
 from django.utils.translation import gettext as _
 
-from mulin.apps.rounds.desk.columns import ROW_EXPORT
 from mulin.apps.rounds.desk.paper_layout import PaperColumn, PaperGroup, PaperLayout
+from mulin.apps.rounds.desk.shown_rows import ROW_EXPORT
 from mulin.apps.rounds.queries.held_cells import seal_held_cells
 from mulin.apps.rounds.queries.numbers import load_input_rows
 from mulin.apps.rounds.rules.excel_formulas import build_excel_formula

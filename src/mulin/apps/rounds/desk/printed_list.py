@@ -8,9 +8,9 @@ from urllib.parse import parse_qsl
 
 from django.http import HttpResponse
 
-from mulin.apps.rounds.desk.columns import iter_named_people
 from mulin.apps.rounds.desk.paper_layout import PARTS, PaperColumn, PaperLayout
 from mulin.apps.rounds.desk.printing import PRINTED
+from mulin.apps.rounds.desk.shown_rows import iter_named_people
 from mulin.core.exports.disclosure import Disclosure, render_printout
 from mulin.core.workbench import Cell
 

@@ -23,7 +23,7 @@ from mulin.apps.rounds.actions.following import follows_roll
 from mulin.apps.rounds.actions.tables import mark_table_seen
 from mulin.apps.rounds.desk.cards import list_cards
 from mulin.apps.rounds.desk.column_menus import build_unhide_action, serve_column_menu
-from mulin.apps.rounds.desk.columns import MET, ROW_EXPORT, TableColumns, name_outcomes
+from mulin.apps.rounds.desk.columns import MET, TableColumns, name_outcomes
 from mulin.apps.rounds.desk.counts import MOST_SHOWN_SUMS, CountStrip
 from mulin.apps.rounds.desk.deleted_columns import build_deleted_column_actions
 from mulin.apps.rounds.desk.group_link import describe_opening
@@ -43,6 +43,7 @@ from mulin.apps.rounds.desk.printed_list import render_printed_list
 from mulin.apps.rounds.desk.printing import render_sheet
 from mulin.apps.rounds.desk.row_changes import describe_row_changes
 from mulin.apps.rounds.desk.row_namer import TableRowNamer
+from mulin.apps.rounds.desk.shown_rows import ROW_EXPORT
 from mulin.apps.rounds.desk.table_actions import build_table_actions
 from mulin.apps.rounds.desk.table_query import JOINED, MENU, STATE_LABELS, TableQuery
 from mulin.apps.rounds.desk.tables import TITLE
