@@ -33,7 +33,7 @@ from mulin.core.people.facts import Fact
 
 _FROM_BIRTH_DATE = ("age", "birth_year", "birthday")
 # What follows from a resident's registration or from the records, and cannot be asked at the door.
-_NOT_ASKED = (*PLACE_FACTS, "state", "lacks", "last_visit")
+_NOT_ASKED = (*PLACE_FACTS, "state", "lacks", "last_visit", "died_on", "moved_on", "left_on")
 _FOR_STAFF = re.compile(
     "备注|意见|签[字名收]|盖章|手印|金额|标准|编号|日期$|时间$|(?:填[表报]|经办|审核|录入|调查|负责)[人员]|网格员"
 )

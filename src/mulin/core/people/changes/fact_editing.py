@@ -19,7 +19,7 @@ from mulin.core.people.actions.personal_details import (
 )
 from mulin.core.people.actions.registration import update_person
 from mulin.core.people.facts import NO, YES, Fact, FactType, Value
-from mulin.core.people.facts.dwellings import DOOR_USE
+from mulin.core.people.facts.dwellings import DOOR_USE, OWNER_PHONE
 from mulin.core.people.facts.households import HEAD_PHONE
 from mulin.core.people.facts.marks import PREFIX
 from mulin.core.people.models import Person
@@ -46,8 +46,8 @@ def is_editable_fact(fact: Fact) -> bool:
 
 
 def is_phone_fact(fact: Fact) -> bool:
-    """Return whether a fact is a telephone number, the resident's own, her head of household's or one in a column."""
-    if fact.key in {PHONE, HEAD_PHONE}:
+    """Return whether a fact is a telephone number, her own, her head's, her landlord's or one in a column."""
+    if fact.key in {PHONE, HEAD_PHONE, OWNER_PHONE}:
         return True
     # Of the custom columns, only those for telephone numbers have a `read` function.
     return bool(get_mark_code(fact) and fact.read)

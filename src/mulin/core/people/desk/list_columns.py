@@ -163,6 +163,12 @@ class ResidentColumns:
                 editor=use_editor if self.may_edit else None,
             ),
             home_column(_("房东"), "dwelling__owner__name", name="owner"),
+            home_column(
+                _("房东电话"),
+                lambda row: build_call_cell(row.dwelling.owner if row.dwelling else None, self.viewer),
+                name="owner_phone",
+                exported=False,
+            ),
             home_column(_("上次走访"), lambda row: replace(row.visit, note=""), name="visit", shown=shows_visits),
         ]
 
@@ -228,7 +234,7 @@ class ResidentColumns:
         marks = read_column_values(people, kinds, viewer=viewer, now=now, on=reading.named_day)
 
         dwellings = {}
-        if self.shown_names & {"use", "owner"}:
+        if self.shown_names & {"use", "owner", "owner_phone"}:
             door_ids = {person.place_id for person in people if viewer.can("people.read", person.place_path)}
             dwellings = load_dwellings(door_ids, reading.past)
 

@@ -1,6 +1,6 @@
 """Facts (filterable attributes) of residents, their values, and selections by them. See docs/facts.md."""
 
-from mulin.core.people.facts import ages, arrivals, dwellings, homes, households, marks, personal
+from mulin.core.people.facts import ages, arrivals, departure_days, dwellings, homes, households, marks, personal
 from mulin.core.people.facts.catalogue import (
     NO,
     UNKNOWN,
@@ -65,5 +65,5 @@ __all__ = [
 def register_builtin_facts() -> None:
     """Register the filterable resident attributes (facts) that come from the residents' own records."""
     register(*personal.FACTS, *ages.FACTS, *homes.FACTS, *households.FACTS, *dwellings.FACTS, *marks.FACTS)
-    register(arrivals.FACT)
+    register(arrivals.FACT, *departure_days.FACTS)
     register_fact_source(marks.PREFIX, marks.list_mark_facts)

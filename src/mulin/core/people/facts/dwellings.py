@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
@@ -15,11 +17,14 @@ from mulin.core.people.facts.catalogue import (
     FactType,
     Value,
 )
+from mulin.core.people.facts.personal import load_phones
 from mulin.core.people.models import Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.past.dwellings import build_use_filter, load_dwellings
 from mulin.core.people.rules.choices import DoorUse
+from mulin.core.spreadsheet import vocabulary
 
+OWNER_PHONE = "owner_phone"
 _USE_SPELLINGS = {
     DoorUse.OWNER_OCCUPIED: "自住 自有 自用 自购 自有住房 自有房 自住房 业主自住",
     DoorUse.LET: "出租 租住 租赁 租房 租用 承租 合租 租户 出租房 出租屋",
@@ -38,9 +43,24 @@ def _load_door_uses(context: FactContext) -> dict[int, Value]:
     return {pk: dwelling.use or None for pk, dwelling in context.load_once(_load_dwellings).items()}
 
 
+def _load_owners(context: FactContext) -> dict[int, Person]:
+    return {pk: dwelling.owner for pk, dwelling in context.load_once(_load_dwellings).items() if dwelling.owner}
+
+
 def _load_owner_names(context: FactContext) -> dict[int, Value]:
-    dwellings = context.load_once(_load_dwellings)
-    return {pk: dwelling.owner.name for pk, dwelling in dwellings.items() if dwelling.owner}
+    return {pk: owner.name for pk, owner in _load_owners(context).items()}
+
+
+def _load_owners_with_readable_phones(context: FactContext) -> dict[int, Person]:
+    """Return the owners, without those who live where the viewer reads no telephones."""
+    owners = _load_owners(context)
+    return {pk: owner for pk, owner in owners.items() if context.viewer.can("people.edit", owner.place_path)}
+
+
+def _load_owner_phones(context: FactContext) -> dict[int, Value]:
+    owners = _load_owners_with_readable_phones(context)
+    phones = load_phones(replace(context, people=list(set(owners.values()))))
+    return {pk: phones.get(owner.pk) for pk, owner in owners.items()}
 
 
 def _load_household_numbers(context: FactContext) -> dict[int, Value]:
@@ -87,4 +107,17 @@ HOUSEHOLD_NUMBER = Fact(
     of_household=True,
     verbatim=True,
 )
-FACTS = (DOOR_USE, OWNER_NAME, HOUSEHOLD_NUMBER)
+_OWNER_PHONE = Fact(
+    OWNER_PHONE,
+    gettext_lazy("房东电话"),
+    FactType.TEXT,
+    tuple(owner + phone for owner in ("房东", "出租人") for phone in vocabulary.PHONE),
+    _load_owner_phones,
+    verb="people.edit",
+    logged_as="phone",
+    of_household=True,
+    on_walls=masks.mask_phone,
+    verbatim=True,
+    load_owners=_load_owners_with_readable_phones,
+)
+FACTS = (DOOR_USE, OWNER_NAME, _OWNER_PHONE, HOUSEHOLD_NUMBER)

@@ -22,7 +22,7 @@ from mulin.core.people.facts.catalogue import ConditionMatch, Criterion, Fact, F
 from mulin.core.people.facts.criteria import build_flag_criterion
 from mulin.core.people.models import SENSITIVE, Mark, MarkKind
 from mulin.core.people.past.roll import annotate_entry_days
-from mulin.core.people.queries import mark_kinds
+from mulin.core.people.queries import find_people_refusing_calls, mark_kinds
 from mulin.core.people.rules.phone import parse_imported_phone
 
 PREFIX = "mark"
@@ -70,7 +70,6 @@ HEADINGS = {
     ),
     mark_kinds.REMARK: ("备注信息", "备注说明"),
 }
-INTERNAL_KINDS = (mark_kinds.SECOND_PHONE, mark_kinds.REMARK)
 DISABILITY_GRADE = f"{PREFIX}.{mark_kinds.DISABLED}.detail"
 DISABILITY_GRADES = ("一级", "二级", "三级", "四级")
 DETAIL_HEADINGS = {
@@ -121,6 +120,13 @@ def _load_resident_mark_detail_texts(code: str, context: FactContext) -> dict[in
         for pk, mark in context.load_once(_load_resident_marks_by_kind)[code].items()
         if _is_resident_mark_in_force(context, mark)
     }
+
+
+def _load_second_phones(context: FactContext) -> dict[int, Value]:
+    """Return the residents' further numbers, which a refusal of calls covers as it does the first."""
+    phones = _load_resident_mark_detail_texts(mark_kinds.SECOND_PHONE, context)
+    refusing = find_people_refusing_calls(context.build_people_filter(), now=context.now) if phones else ()
+    return {pk: phone for pk, phone in phones.items() if pk not in refusing}
 
 
 def load_visible_resident_mark_kinds(reading: FactContext) -> dict[str, MarkKind]:
@@ -206,10 +212,10 @@ def build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
             label=kind.title,
             type=FactType.TEXT,
             headings=headings,
-            load=load_details,
+            load=_load_second_phones if kind.code == mark_kinds.SECOND_PHONE else load_details,
             criterion=has_mark_criterion,
             read=_read_phone if kind.type == MarkKind.Type.PHONE else None,  # parses an imported cell
-            internal=kind.code in INTERNAL_KINDS,  # never offered for another body's form
+            internal=kind.code == mark_kinds.REMARK,  # never offered for another body's form
         )
         return
 

@@ -27,14 +27,17 @@ from mulin.core.people.facts import is_fact_of_anybody
 from mulin.core.spreadsheet.column_owners import is_main_person_role
 
 _CONTACT = "contact:"
+_LANDLORD = "landlord:"
 _STRANGER = ""  # somebody of whom the roll knows nothing
 _SPECIAL_SOURCES = {
     FACT + ALL_MARKS: MARKS,
     HEAD + "name": FACT + "head_name",
     _CONTACT + "name": FACT + "mark.contact",
     _CONTACT + "phone": FACT + "mark.contact_phone",
+    _LANDLORD + "name": FACT + "owner_name",
+    _LANDLORD + "phone": FACT + "owner_phone",
 }
-_PERSON_BY_NAME_KEY = {"head_name": HEAD, "mark.contact": _CONTACT, "owner_name": _STRANGER}
+_PERSON_BY_NAME_KEY = {"head_name": HEAD, "mark.contact": _CONTACT, "owner_name": _LANDLORD}
 _HOUSEHOLD_NUMBER = re.compile("(?:家庭|户)序号|户次")
 _BESIDE_A_NAME = re.compile(".*关系|称谓|.*单位|职务|职业")
 _DETAIL = re.compile("电话|手机|方式|号|址|签[字名]|意见|单位|时间|日期|地点|原因|身份$")
@@ -94,7 +97,7 @@ def _read_slots(slots: Sequence[Slot], find_fact: FindFact) -> list[Reading]:
 
 def _identify_owners(readings: Sequence[Reading], title: str) -> dict[str, str]:
     """Return the person whom each owner means: 烈士 is a stranger beside a plain 姓名, and else the resident."""
-    relatives = {word: prefix for prefix, word in RELATIVES.items()}
+    relatives = {word: prefix for prefix, word in RELATIVES.items()} | {"房东": _LANDLORD}
     named_owners = [reading.owner for reading in readings if reading.key == "name" and reading.owner not in relatives]
     candidates = [owner for owner in named_owners if not owner or is_main_person_role(owner)]
     if not any(reading.key == "head_name" for reading in readings):
