@@ -213,7 +213,7 @@ def test_a_wrong_row_of_headings_keeps_the_preview_and_what_was_typed(small_site
 
     page = preview.send(do="store", purpose="发米油", headings="5")
 
-    assert "未读取到内容" in page.text
+    assert "第 5 行及以下没有内容" in page.text
     assert page.main.xpath('.//input[@name="purpose"]/@value') == ["发米油"]
 
 

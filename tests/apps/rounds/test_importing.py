@@ -184,7 +184,7 @@ def test_she_leaves_out_a_line_and_its_namesake_inherits_no_answer(street: NewSt
     assert "第 9 行不在" in preview.text
 
     preview = preview.send(do="store", left_out="2", **{"who-0": str(street.people["王建国"].uuid)})
-    assert "不导入：第 2 行“王建国 40”" in preview.text
+    assert "已按您的选择跳过：第 2 行“王建国”" in preview.text
 
     create(preview)
     assert read_rows() == ["?王建国|8", "贺敏3幢102|6"]

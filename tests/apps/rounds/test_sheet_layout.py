@@ -8,14 +8,14 @@ import pytest
 from openpyxl import Workbook
 
 from mulin.apps.rounds.rules.sheet_layout import flatten_sheet, join_sheets
-from mulin.apps.rounds.rules.sheet_review import check_sums, leave_out_lines
-from mulin.core.refusals import Refusal
+from mulin.apps.rounds.rules.sheet_review import check_sums
 from mulin.core.spreadsheet import Sheet, read_spreadsheet
+from mulin.core.spreadsheet.shape import RowRole, TableShape
 
 GIFTS = "序号|姓名|到场|捐款 1|贺敏|√|1000 2|高立群|√|2000"
 
 
-def read_sheet(rows: str, merges: str = "") -> Sheet:
+def read_sheet(rows: str, merges: str = "", shape: TableShape | None = None) -> Sheet:
     workbook = Workbook()
     for row in rows.split():
         workbook.worksheets[0].append(row.split("|"))
@@ -24,7 +24,7 @@ def read_sheet(rows: str, merges: str = "") -> Sheet:
 
     buffer = io.BytesIO()
     workbook.save(buffer)
-    return flatten_sheet(read_spreadsheet(buffer.getvalue()))
+    return flatten_sheet(read_spreadsheet(buffer.getvalue(), shape=shape))
 
 
 def write_rows(sheet: Sheet) -> str:
@@ -100,7 +100,7 @@ def test_a_layout_becomes_plain_rows(rows: str, merges: str, plain_rows: str) ->
 )
 def test_an_unlabelled_total_is_pointed_at_until_she_leaves_it_out(rows: str, warning: str) -> None:
     sheet = read_sheet(rows)
-    corrected_sheet = leave_out_lines(sheet, "２，")
+    corrected_sheet = read_sheet(rows, shape=TableShape(roles={2: RowRole.NOTE}))
 
     assert warning in "".join(check_sums(sheet).told)
     assert check_sums(corrected_sheet).told == corrected_sheet.told
@@ -117,12 +117,6 @@ def test_an_unlabelled_total_is_pointed_at_until_she_leaves_it_out(rows: str, wa
 def test_sums_that_agree_raise_no_warning(rows: str, merges: str) -> None:
     sheet = read_sheet(rows, merges)
     assert check_sums(sheet).told == sheet.told
-
-
-@pytest.mark.parametrize(("typed", "reason"), [("贺敏", "行号"), ("2、9", "第 9 行不在"), ("1-999999999", "至少保留")])
-def test_lines_that_cannot_be_left_out_are_refused(typed: str, reason: str) -> None:
-    with pytest.raises(Refusal, match=reason):
-        leave_out_lines(read_sheet(GIFTS), typed)
 
 
 def test_an_entry_taken_for_the_headings_is_told() -> None:

@@ -243,6 +243,19 @@ def test_only_running_tables_of_her_own_community_are_offered(street):
     assert open_table_columns("", KEEPER) == {}
 
 
+def test_a_heading_row_that_an_earlier_version_moved_stays_there(street):
+    ChoiceMemory("heading line", "", ("姓名", "电话")).remember({(): "2"}, now=timezone.now())
+    assert "表头：第 3 行" in preview_list(street, "姓名,电话\n小王,88001234\n谁,哪儿\n甄一心,3-901\n").text
+
+
+def test_the_command_ends_a_note_with_one_full_stop(street, tmp_path, capsys):
+    path = tmp_path / "名单.csv"
+    path.write_text("选手姓名,门牌\n甄一心,3-902\n")
+
+    assert run_command(path, "--dry-run") == 0
+    assert "“选手姓名”列按“姓名”导入：根据列名推测，请核对。\n" in capsys.readouterr().out
+
+
 def test_the_command_asks_about_a_possible_example(street, tmp_path):
     path = tmp_path / "名单.csv"
     path.write_text("姓名,门牌\n张三,3-901\n甄一心,3-902\n")

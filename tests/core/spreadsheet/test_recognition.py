@@ -14,6 +14,7 @@ from mulin.core.spreadsheet.recognition import (
     is_telephone,
     recognize_values,
 )
+from mulin.core.spreadsheet.shape import TableShape
 from mulin.core.spreadsheet.vocabulary import PHONE, normalize_heading
 from mulin.engines.workbook.hints import split_column_heading_and_notes
 
@@ -99,6 +100,6 @@ def test_whatever_is_not_sure_is_a_proposal(text: str, expected: str) -> None:
 
 
 def test_she_can_say_where_the_headings_are() -> None:
-    sheet = read_spreadsheet("姓名,电话\n称呼,怎么找\n贺敏,110\n".encode(), heading_line=2)
+    sheet = read_spreadsheet("姓名,电话\n称呼,怎么找\n贺敏,110\n".encode(), shape=TableShape(head_rows=(2, 0)))
 
     assert (sheet.head, sheet.heading_line, len(sheet.lines)) == (("称呼", "怎么找"), 2, 1)

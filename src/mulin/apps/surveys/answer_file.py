@@ -15,7 +15,7 @@ from mulin.core.refusals import require
 from mulin.core.spreadsheet.data_rows import is_labelled_total
 from mulin.core.spreadsheet.headings import HEADING_SEARCH_ROWS
 from mulin.core.spreadsheet.import_field import ImportField
-from mulin.core.spreadsheet.reading import WEB_ROWS, read_sheet_rows
+from mulin.core.spreadsheet.reading import WEB_ROWS, read_first_rows
 from mulin.core.spreadsheet.table import SheetRow
 
 _QUESTION_NUMBER = re.compile(r"(?:第|q|问?题)? ?(\d+(?:\.[1-9]\d?(?!\d))?)(?:\.0$)? ?题?")
@@ -67,7 +67,7 @@ def _read_row(row: SheetRow, mapped: dict[int, ImportField], width: int) -> dict
 
 def read_answer_file(content: bytes, fields: Sequence[ImportField]) -> tuple[list[dict[str, str]], list[str]]:
     """Return each questionnaire's texts by field code, and notices about what was not read."""
-    rows = read_sheet_rows(content, sheet="", most_rows=WEB_ROWS)
+    rows = read_first_rows(content, sheet="", most_rows=WEB_ROWS).lines
     heading_index, mapped = _find_headings(rows, fields)
     require(mapped, _("未找到列名。请在第一行写上题目原文，或“第1题”“第2题”。"))
     require(len({field.code for field in mapped.values()}) == len(mapped), _("同一道题占了多列，请合并为一列。"))

@@ -45,6 +45,11 @@ class ChoiceMemory:
             choices = self.same_layout_choices if layout.headings in digests else self._choices
             choices.update(json.loads(layout.choices))
 
+    @property
+    def is_empty(self) -> bool:
+        """Whether nothing has been said in the place for this purpose."""
+        return not (self._choices or self.same_layout_choices)
+
     def recall(self, *key: str, same_layout: bool = False) -> str | None:
         """Return the choice under a key; with `same_layout`, only one made for a file with these very headings."""
         sources = [self.same_layout_choices] if same_layout else [self.same_layout_choices, self._choices]

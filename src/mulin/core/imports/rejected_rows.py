@@ -34,6 +34,7 @@ from mulin.core.imports.steps.merged_cells import find_merged_row_groups
 from mulin.core.places.coordinates import CoordinateSystem
 from mulin.core.spreadsheet import Sheet, SheetCell, SheetRow, cells, read_spreadsheet
 from mulin.core.spreadsheet.import_field import ImportField
+from mulin.core.spreadsheet.shape import TableShape
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 from mulin.engines.workbook import Area
 
@@ -58,10 +59,14 @@ class RejectedRowsFile(NamedTuple):
     ending: str
 
 
-def read_staged_list(upload: StagedUpload, longest: int) -> Sheet:
-    """Read the chosen sheet of an upload, which may be a corrected file of rejected rows."""
-    sheet = read_spreadsheet(upload.data, sheet=upload.sheet, longest=longest, heading_line=upload.heading_line)
-    return strip_error_column(sheet)
+def read_staged_list(upload: StagedUpload, longest: int, shape: TableShape | None = None) -> Sheet:
+    """Read the chosen sheet of an upload, which may be a corrected file of rejected rows, by default in its shape."""
+    if shape is None:
+        has_former_choice = upload.heading_line and not upload.shape
+        shape = TableShape((upload.heading_line, 0)) if has_former_choice else TableShape.from_json(upload.shape)
+
+    sheet = read_spreadsheet(upload.data, sheet=upload.sheet, longest=longest, shape=shape)
+    return strip_error_column(replace(sheet, file_name=upload.name))
 
 
 def strip_error_column(sheet: Sheet) -> Sheet:

@@ -6,7 +6,6 @@ import hashlib
 import json
 from collections.abc import Callable
 from contextlib import suppress
-from datetime import datetime
 from typing import TYPE_CHECKING
 
 from mulin.core.imports.choice_memory import ChoiceMemory
@@ -14,10 +13,12 @@ from mulin.core.imports.models import Import
 from mulin.core.imports.questions import NEW, AnswerOrigin, ImportDraft, ImportQuestion
 from mulin.core.spreadsheet import BadTable, Sheet
 from mulin.core.spreadsheet.fields import analyze_headings
+from mulin.core.spreadsheet.shape import TableShape
 
 if TYPE_CHECKING:
     from mulin.core.gate import Viewer
     from mulin.core.imports.registry import ImportType
+    from mulin.core.imports.shape_memory import ShapeMemory
     from mulin.core.places.models import Place
 
 _ABOUT_ONE_HEADING = ("use:", "word:", "state:")  # answers with these keys hold whatever the other columns are
@@ -72,16 +73,15 @@ def remember_choices(draft: ImportDraft, source: Import) -> None:
         memory.remember({(question.memory_key,): answer for question, answer in answers}, now=source.at, source=source)
 
 
-def remember_heading_line(found_sheet: Sheet, line: int, community: Place | None, now: datetime) -> None:
-    """Keep how far the user moved the heading row from where the reader found it."""
-    distance = str(line - found_sheet.heading_line)
-    _open_memory("heading line", found_sheet.head, community).remember({(): distance}, now=now)
-
-
-def move_to_remembered_heading(found_sheet: Sheet, community: Place | None, read: Callable[[int], Sheet]) -> Sheet:
-    """Read a sheet again with another heading row, if the user moved it in a file like this one."""
-    distance = int(_open_memory("heading line", found_sheet.head, community).recall(same_layout=True) or 0)
-    if distance:
+def read_as_remembered(read: Callable[[TableShape], Sheet], memory: ShapeMemory, community: Place | None) -> Sheet:
+    """Read a sheet with the corrections that were made for a file like it, unless these do not fit this one."""
+    if memory.shape:
         with suppress(BadTable):
-            return read(found_sheet.heading_line + distance)
-    return found_sheet
+            return read(memory.shape)
+
+    sheet = read(TableShape())
+    # An earlier version kept how far the heading row was moved from where the reader finds it.
+    if distance := int(_open_memory("heading line", sheet.head, community).recall(same_layout=True) or 0):
+        with suppress(BadTable):
+            return read(TableShape(head_rows=(sheet.heading_line + distance, 0)))
+    return sheet

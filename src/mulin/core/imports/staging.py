@@ -33,7 +33,8 @@ class StagedUpload:
     at: str  # the time of the upload, in ISO format
     sheet: str = ""  # the name of the chosen worksheet
     coordinates: str = ""  # the coordinate system of the list's latitudes and longitudes, such as "gcj02"
-    heading_line: int = 0  # 0 lets the reader find it
+    shape: str = ""  # the `TableShape` that was chosen or recalled, as JSON
+    heading_line: int = 0  # in place of that, in an upload that an earlier version staged
     community: str | None = None  # the code of the one for rows that name none, once the user has chosen
     remember: bool = True  # whether the choices are kept for the next list
     answers: dict[str, str] = field(default_factory=dict)  # to the questions that the preview asked, by their keys

@@ -4,19 +4,21 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from itertools import takewhile
 from typing import NamedTuple
 
 from django.utils.translation import gettext as _
 
+from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.parsing.numerals import parse_number
 from mulin.core.spreadsheet.cells import EMPTY
 from mulin.core.spreadsheet.grid import MAX_COLUMNS, RawGrid
 from mulin.core.spreadsheet.headings import count_known_headings, iter_compact_texts, list_filled_columns
+from mulin.core.spreadsheet.shape import RowRole
 from mulin.core.spreadsheet.table import BadTable, Sheet, SheetCell, SheetRow
-from mulin.core.spreadsheet.vocabulary import normalize_heading
+from mulin.core.spreadsheet.vocabulary import NAME, normalize_heading
 from mulin.engines.workbook import row_kinds
 from mulin.engines.workbook.hints import remove_spaces_nfkc
 
@@ -54,6 +56,13 @@ _EMPTY_FORMULA_RESULT = re.compile(r"0(?:\.0+)?|[-—/]+|#[A-Z/0!?]+")  # what t
 _SECTION_TITLE = re.compile(
     r"第?[一二三四五六七八九十百\d]{1,4}(村民小组|小组|组|队|幢|栋|号楼|楼|单元|网格|片区)[:：]?"
 )
+_REASONS_BY_ROLE = {
+    RowRole.HEAD: "heads",
+    RowRole.DATA: "",
+    RowRole.NOTE: "declined",
+    RowRole.EXAMPLE: "example",
+    RowRole.TOTAL: "total",
+}
 
 
 class _DownwardMerge(NamedTuple):
@@ -108,7 +117,8 @@ class ListBody:
     """The rows below the `heads` of `grid.lines`, sorted into `entries` and `skipped` rows, each with its reason.
 
     A row is skipped if it is "hidden", "unfilled" (only a row number), an "example", a "total", a "note", the title of
-    a "part", a legend of the "columns", or a repetition of the "heads".
+    a "part", a legend of the "columns", or a repetition of the "heads". The user's `roles` come first,
+    and a row that she calls a note is "declined".
 
     Raises
     ------
@@ -116,7 +126,7 @@ class ListBody:
         Another list, with other of the `known` headings, begins further down.
     """
 
-    def __init__(self, grid: RawGrid, heads: slice, known: Collection[str]) -> None:
+    def __init__(self, grid: RawGrid, heads: slice, known: Collection[str], roles: Mapping[int, RowRole]) -> None:
         self._heads = grid.lines[heads]
         self._known = known
         self._last_number = grid.lines[-1].number
@@ -133,12 +143,21 @@ class ListBody:
         self.skipped: list[tuple[str, SheetRow]] = []
         for line in grid.lines[heads.stop :]:
             self._merged_cells.advance_to(line)
-            if reason := "hidden" if line.number in grid.hidden else self._classify_row(line):
+            if line.number in roles:
+                reason = _REASONS_BY_ROLE[roles[line.number]]
+            else:
+                reason = "hidden" if line.number in grid.hidden else self._classify_row(line)
+
+            if reason:
                 self.skipped.append((reason, line))
             else:
                 self.entries.append(self._merged_cells.copy_into(line))
 
         self._skip_foot()
+        wanted_lines = [line for _reason, line in self.skipped if roles.get(line.number) == RowRole.DATA]
+        if wanted_lines:
+            self.entries = sorted([*self.entries, *wanted_lines])
+            self.skipped = [(reason, line) for reason, line in self.skipped if line not in wanted_lines]
         self.skipped.sort(key=lambda skipped_row: skipped_row[1].number)
 
     def list_skipped(self, *reasons: str) -> list[SheetRow]:
@@ -306,15 +325,40 @@ def _adds_up(line: SheetRow, entries: Sequence[SheetRow]) -> bool:
 
 def list_doubtful_examples(sheet: Sheet) -> list[SheetRow]:
     """Return the first entries if they hold made-up values, as a template's unmarked examples do."""
-    first_lines = sheet.lines[: row_kinds.MOST_EXAMPLES]
-    return list(takewhile(lambda line: any(map(row_kinds.is_made_up_value, iter_compact_texts(line))), first_lines))
+    name_columns = [column for column, heading in enumerate(sheet.head) if normalize_heading(heading) in NAME]
+
+    def is_doubtful(line: SheetRow) -> bool:
+        explains_name = any("姓名" in line.cells[column].text for column in name_columns)  # 真实姓名
+        return explains_name or any(map(row_kinds.is_made_up_value, iter_compact_texts(line)))
+
+    doubtful_lines = takewhile(is_doubtful, sheet.lines[: row_kinds.MOST_EXAMPLES])
+    return [line for line in doubtful_lines if line.number not in sheet.outline.shape.roles]
+
+
+def get_skipped_role(reason: str) -> RowRole:
+    """Return what a row is that was skipped for a reason."""
+    return RowRole(reason) if reason in {"total", "example"} else RowRole.NOTE
+
+
+def skip_chosen_rows(sheet: Sheet) -> Sheet:
+    """Return a sheet that no `ListBody` has sorted without the rows that the user says are no data."""
+    roles = sheet.outline.shape.roles
+    for role in (RowRole.NOTE, RowRole.EXAMPLE, RowRole.TOTAL):
+        lines = [line for line in sheet.lines if roles.get(line.number) == role]
+        sheet = skip_rows(sheet, _REASONS_BY_ROLE[role], lines)
+    return sheet
 
 
 def skip_rows(sheet: Sheet, reason: str, lines: Sequence[SheetRow]) -> Sheet:
-    """Return a sheet without some of its entries, and with a notice that names them."""
+    """Return a sheet without some of its entries, and with a notice that names them; those called data stay."""
+    lines = [line for line in lines if sheet.outline.shape.roles.get(line.number) != RowRole.DATA]
+    if not lines:
+        return sheet
+
     numbers = {line.number for line in lines}
     return replace(
         sheet,
+        outline=sheet.outline.with_roles(dict.fromkeys(numbers, get_skipped_role(reason))),
         lines=tuple(line for line in sheet.lines if line.number not in numbers),
         totals=tuple(sorted([*sheet.totals, *lines])) if reason == "total" else sheet.totals,
         told=(*sheet.told, *describe_skipped_rows([(reason, line) for line in lines]).values()),
@@ -327,7 +371,9 @@ def describe_skipped_rows(skipped_rows: Sequence[tuple[str, SheetRow]]) -> dict[
     for reason, line in skipped_rows:
         template = _("第 %(line)s 行") if reason in {"hidden", "heads", "unfilled"} else _("第 %(line)s 行“%(text)s”")
         first_text = next(cell.text for cell in line.cells if cell.text)
-        row_names_by_reason[reason].append(template % {"line": line.number, "text": first_text[:_MAX_QUOTED_LENGTH]})
+        row_names_by_reason[reason].append(
+            template % {"line": line.number, "text": mask_identity_numbers_in_text(first_text)[:_MAX_QUOTED_LENGTH]}
+        )
     return {reason: _describe_reason(reason, row_names) for reason, row_names in row_names_by_reason.items()}
 
 
@@ -372,6 +418,7 @@ def _is_total_of_rows_above(column: int, text: str, data_rows: Sequence[SheetRow
 def _describe_reason(reason: str, lines: Sequence[str]) -> str:
     messages = {
         "hidden": _("已跳过隐藏或被筛选掉的行：%(lines)s。如需导入，请取消筛选和隐藏后重新上传。"),
+        "declined": _("已按您的选择跳过：%(lines)s。"),
         "total": _("已跳过合计行：%(lines)s。"),
         "example": _("已跳过示例：%(lines)s。"),
         "note": _("已跳过说明文字：%(lines)s。"),

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
+from itertools import takewhile
 
 from django.utils.translation import gettext as _
 
 from mulin.core.spreadsheet.column_owners import HIDDEN_SUFFIX, heading_may_mean_other_person
 from mulin.core.spreadsheet.fields import get_known_headings
 from mulin.core.spreadsheet.grid import RawGrid, format_column_letters
+from mulin.core.spreadsheet.shape import TableShape
 from mulin.core.spreadsheet.table import BadTable, NoHeadings, SheetRow
 from mulin.core.spreadsheet.vocabulary import normalize_heading, strip_heading_hint
 from mulin.engines.workbook import Area
@@ -66,7 +68,7 @@ class _FirstRows:
         return row in self._hidden
 
 
-def find_heading_rows(grid: RawGrid, known: Collection[str], heading_line: int = 0) -> tuple[int, int]:
+def find_heading_rows(grid: RawGrid, known: Collection[str], shape: TableShape) -> tuple[int, int]:
     """Return the indexes in `grid.lines` of the first heading row and of the first row below the headings.
 
     Raises
@@ -78,9 +80,14 @@ def find_heading_rows(grid: RawGrid, known: Collection[str], heading_line: int =
     def is_known(heading: str) -> bool:
         return normalize_heading(heading) in known
 
+    heading_line, last_line = shape.head_rows or (shape.label_column, shape.label_column)
     lines = [line for line in grid.lines if line.number >= heading_line][:HEADING_SEARCH_ROWS]
     if not lines:
         raise BadTable(_("第 %(line)s 行及以下没有内容，请核对列名所在行。") % {"line": heading_line})
+
+    if last_line:
+        start = grid.lines.index(lines[0])
+        return start, start + max(1, sum(line.number <= last_line for line in lines))
 
     view = _FirstRows(grid, lines)
     if heading_line:
@@ -99,6 +106,8 @@ def find_heading_rows(grid: RawGrid, known: Collection[str], heading_line: int =
     if next_line and all(map(UNIT.fullmatch, iter_compact_texts(next_line))):
         heads.append(next_line)
 
+    # A row that the user has called something else ends the headings.
+    heads = [heads[0], *takewhile(lambda line: line.number not in shape.roles, heads[1:])]
     start = grid.lines.index(heads[0])
     return start, start + len(heads)
 
@@ -111,7 +120,10 @@ def _find_first_wide_row(lines: Sequence[SheetRow], known: Collection[str]) -> i
 
     greatest_width = max(len(list_filled_columns(line)) for line in lines)
     line = next(line for line in lines if 2 * len(list_filled_columns(line)) > greatest_width)
-    if _holds_data(line) and not count_known_headings(line, known):
+    # A list that runs sideways must reach the preview, where the user says so.
+    first_column = SheetRow(0, tuple(next((cell for cell in row.cells if cell.text), row.cells[0]) for row in lines))
+    may_run_sideways = count_known_headings(first_column, known) > 1
+    if _holds_data(line) and not count_known_headings(line, known) and not may_run_sideways:
         message = _("第 %(line)s 行应为列名，但疑似名单数据。请在上方添加一行列名，例如“姓名”“门牌”“电话”。")
         raise NoHeadings(message % {"line": line.number})
     return line.number

@@ -9,10 +9,11 @@ from django.utils.translation import gettext as _
 
 from mulin.core.exports.spreadsheets import HELD_SHEET
 from mulin.core.gc_tuning import reduce_garbage_collection
-from mulin.core.spreadsheet import data_rows, headings, text
+from mulin.core.spreadsheet import data_rows, headings, sideways, text
 from mulin.core.spreadsheet.cells import EMPTY
 from mulin.core.spreadsheet.fields import get_known_headings
 from mulin.core.spreadsheet.grid import MAX_COLUMNS, RawGrid, SheetSource, format_column_letters
+from mulin.core.spreadsheet.shape import FileOutline, OutlineRow, RowRole, TableShape, describe_first_columns
 from mulin.core.spreadsheet.table import BadTable, CellExtras, Sheet, SheetRow, TooManyRows, WhichSheet
 
 MOST_BYTES = 10 * 1024 * 1024  # for an upload
@@ -30,7 +31,7 @@ def read_spreadsheet(
     data: bytes,
     *,
     sheet: str = "",
-    heading_line: int = 0,
+    shape: TableShape | None = None,
     most_rows: int = WEB_ROWS,
     longest: int = LONGEST_CELL,
     most_bytes: int = MOST_BYTES,
@@ -40,7 +41,7 @@ def read_spreadsheet(
 
     Hidden sheets and rows are left out, and hidden columns are marked in `head`, so that they are read only when
     somebody chooses them. `told` says so, and names totals and notes. What is wrong with a cell is its `fault`, which
-    matters only where its column is wanted. The headings are found, unless `heading_line` says where they begin.
+    matters only where its column is wanted. What the user's `shape` leaves open is detected.
     `with_extras`, the cells also have their formulas, colours and notes.
 
     Raises
@@ -56,18 +57,31 @@ def read_spreadsheet(
     if not grid.lines:
         raise BadTable(_describe_empty_file(sheet_sources))
 
+    shape = shape or TableShape()
+    label_choices = _describe_label_columns(grid)
+    if shape.label_column:
+        grid = sideways.turn_grid(grid, shape.label_column)
+        notices.append(sideways.describe_turning(shape.label_column))
+
     known_headings = get_known_headings()
-    heading_start, heading_end = headings.find_heading_rows(grid, known_headings, heading_line)
+    heading_start, heading_end = headings.find_heading_rows(grid, known_headings, shape)
     title_lines = grid.lines[:heading_start]
     heading_lines = grid.lines[heading_start:heading_end]
 
-    body = data_rows.ListBody(grid, slice(heading_start, heading_end), known_headings)
+    body = data_rows.ListBody(grid, slice(heading_start, heading_end), known_headings, shape.roles)
     lines = body.entries
     sections = {line.number: _join_texts([line]) for line in body.list_skipped("part")}
     if len(lines) > most_rows or len(grid.lines) >= most_rows + EXTRA_ROWS_ALLOWED:
         raise TooManyRows(_("每次最多导入 %(most)s 行。请拆分为多个文件。") % {"most": most_rows})
 
-    notices += _describe_skipped_surroundings(grid, title_lines, heading_lines)
+    if not shape.label_column:
+        notices += _describe_skipped_surroundings(grid, title_lines, heading_lines)
+
+    roles = {line.number: RowRole.NOTE for line in title_lines} | {line.number: RowRole.HEAD for line in heading_lines}
+    roles |= {line.number: data_rows.get_skipped_role(reason) for reason, line in body.skipped}
+    outline = FileOutline(
+        list_outline_rows(grid.lines, roles), shape, label_choices, is_turned=bool(shape.label_column)
+    )
 
     # An unquoted comma gives a CSV row more cells than there are headings. This joins the surplus into the last named
     # column of `lines`. That is only a guess, about which the import asks the user, so `overflow` keeps that column's
@@ -105,7 +119,22 @@ def read_spreadsheet(
         groups=groups,
         sections=sections,
         heading_line=heading_lines[0].number,
+        outline=outline,
     )
+
+
+def list_outline_rows(lines: Sequence[SheetRow], roles: Mapping[int, RowRole]) -> list[OutlineRow]:
+    """List rows with their texts and roles, by default as data. The titles of a turned sheet are no row."""
+    return [
+        OutlineRow(number, [cell.text for cell in cells], roles.get(number, RowRole.DATA))
+        for number, cells in lines
+        if number
+    ]
+
+
+def _describe_label_columns(grid: RawGrid) -> dict[int, str]:
+    first_lines = grid.lines[: headings.HEADING_SEARCH_ROWS]
+    return describe_first_columns([cell.text for cell in line.cells] for line in first_lines)
 
 
 def _add_extras(lines: Sequence[SheetRow], extras: Mapping[tuple[int, int], CellExtras]) -> list[SheetRow]:
@@ -181,7 +210,7 @@ def read_all_sheets(data: bytes, *, most_bytes: int = MOST_BYTES) -> Iterator[tu
         yield source.name, _read_sheet_grid(source, ALL_ROWS + EXTRA_ROWS_ALLOWED).lines
 
 
-def read_sheet_rows(data: bytes, *, sheet: str, most_rows: int) -> list[SheetRow]:
+def read_first_rows(data: bytes, *, sheet: str, most_rows: int, most_bytes: int = MOST_BYTES) -> RawGrid:
     """Return the first rows of one sheet as they stand, hidden ones included.
 
     Raises
@@ -189,21 +218,26 @@ def read_sheet_rows(data: bytes, *, sheet: str, most_rows: int) -> list[SheetRow
     BadTable
         The file cannot be read.
     """
-    source, _notices = _choose_sheet(_open_sheets(data, MOST_BYTES), sheet)
-    return _read_sheet_grid(source, most_rows).lines
+    source, _notices = _choose_sheet(_open_sheets(data, most_bytes), sheet)
+    return _read_sheet_grid(source, most_rows)
 
 
-def read_unheaded_sheet(data: bytes, *, sheet: str, most_rows: int) -> Sheet:
-    """Return the rows of `read_sheet_rows` with their cells' extras, as a sheet without headings.
+def read_unheaded_sheet(data: bytes, *, sheet: str, most_rows: int, shape: TableShape) -> Sheet:
+    """Return all rows of one sheet with their cells' extras, as a sheet without headings.
 
     Raises
     ------
     BadTable
         The file cannot be read.
     """
-    source, _notices = _choose_sheet(_open_sheets(data, MOST_BYTES), sheet)
-    grid = _read_sheet_grid(source, most_rows)
-    return Sheet((), tuple(_add_extras(grid.lines, grid.extras)), told=tuple(_describe_hidden_formulas(grid)))
+    grid = read_first_rows(data, sheet=sheet, most_rows=most_rows)
+    label_choices = _describe_label_columns(grid)
+    if shape.label_column:
+        grid = sideways.turn_grid(grid, shape.label_column)
+
+    outline = FileOutline(list_outline_rows(grid.lines, {}), shape, label_choices, is_turned=bool(shape.label_column))
+    lines = tuple(_add_extras(grid.lines, grid.extras))
+    return Sheet((), lines, told=tuple(_describe_hidden_formulas(grid)), outline=outline)
 
 
 def read_held_text(data: bytes) -> str:

@@ -6,6 +6,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
+from mulin.core.spreadsheet.shape import FileOutline
+
 
 class BadTable(ValueError):  # noqa: N818 - named by what it is
     """An error raised when a file cannot be read as a table."""
@@ -97,6 +99,7 @@ class Sheet:
     the whole rest of the row; this maps each line to that cell's content without the rest.
     `written_head`: the headings before equal ones were told apart. `groups`: the merged heading above a column's own.
     `sections`: the titles between the rows, by line. `heading_line`: the first line of the headings.
+    `outline`: every row of the file with what it was taken for. `file_name`: that of an upload.
 
     `answers` is None until the import's questions have been asked (`imports/questions.py`). `texts` and
     `faults` follow from the answers, by line and field.
@@ -121,6 +124,8 @@ class Sheet:
     groups: Mapping[int, str] = field(default_factory=dict, compare=False)
     sections: Mapping[int, str] = field(default_factory=dict, compare=False)
     heading_line: int = field(default=0, compare=False)
+    outline: FileOutline = field(default_factory=FileOutline, compare=False)
+    file_name: str = field(default="", compare=False)
 
     def slice_rows(self, start: int, end: int) -> Sheet:
         """Return a range of the sheet's rows as a sheet of its own."""

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Literal
 
 from mulin.engines.workbook.grid import SheetView
 from mulin.engines.workbook.headers import TableHeader, count_known_headings, list_heading_candidates
 from mulin.engines.workbook.hints import remove_spaces_nfkc
+from mulin.engines.workbook.layout import RowRole
 from mulin.engines.workbook.references import REFERENCE, parse_cell_range
 from mulin.engines.workbook.row_kinds import (
     MOST_EXAMPLES,
@@ -80,7 +81,9 @@ class _RowClassifier:
         heads: TableHeader,
         columns: Sequence[int],
         serials: set[int],
+        roles: Mapping[int, RowRole],
     ) -> None:
+        self.roles = roles  # those that somebody has given; they override what would be found
         self.grid = grid
         self.heads = heads
         self.columns = columns
@@ -182,10 +185,16 @@ class _RowClassifier:
         """
         grid = self.grid
         body = self.body
+        last_given_row = max((number for number, role in self.roles.items() if role != "note"), default=0)
         while row <= grid.last:
             content = self.read_content(row)
             # An entry is several rows high only if all its cells are merged that far, so the shortest cell decides.
             next_row = min(grid.find_area(row, column).bottom for column in self.columns) + 1
+            if row in self.roles:
+                self._record_given_row(row)
+                row = next_row
+                continue
+
             if content and self.is_repeated_header(row):
                 header_height = self.heads.bottom - self.heads.rows[0] + 1
                 body.repeated_heads += range(row, row + header_height)
@@ -194,16 +203,23 @@ class _RowClassifier:
 
             if self.is_total(row, content):
                 body.totals.append(row)
-                if self._is_closing_total(row, content):
+                if self._is_closing_total(row, content) and row > last_given_row:
                     return row + 1
             else:
                 is_in_table = self.classify_filled_row(row, content) if content else self.classify_empty_row(row)
-                if not is_in_table:
+                if not is_in_table and row > last_given_row:
                     return row
 
             row = next_row
 
         return row
+
+    def _record_given_row(self, row: int) -> None:
+        if self.roles[row] == "total":
+            self.body.totals.append(row)
+        elif self.roles[row] != "note":  # examples are told from the entries later
+            self.body.entries.append(row)
+            self.has_started = True
 
     def _is_closing_total(self, row: int, content: dict[int, Value]) -> bool:
         """Return whether a total ends the table. A subtotal does not, nor does a total above the rows that it sums."""
@@ -424,6 +440,8 @@ def _separate_examples_from_entries(
     else:
         body.examples = [row for row in body.entries if row in given_examples]
 
+    roles = dict.fromkeys(body.examples, "example") | dict(classifier.roles)
+    body.examples = [row for row in body.entries if roles.get(row) == "example"]
     body.entries = [row for row in body.entries if row not in body.examples]
 
 
@@ -433,9 +451,11 @@ def classify_table_body_rows(
     columns: Sequence[int],
     serials: set[int],
     examples: Sequence[int] | None,
+    *,
+    roles: Mapping[int, RowRole],
 ) -> TableBody:
-    """Classify the rows below a table's header; `examples` overrides the detection of example rows."""
-    classifier = _RowClassifier(grid, heads, columns, serials)
+    """Classify the rows below a table's header; `examples` and `roles` override what would be detected."""
+    classifier = _RowClassifier(grid, heads, columns, serials, roles)
     body = classifier.body  # filled in by the steps below
 
     # The scan takes examples and prefilled rows for entries, so they are moved out of `body.entries` afterwards.
@@ -453,7 +473,7 @@ def classify_table_body_rows(
 
     last_row = max([last_entry, *body.free])
     has_total_at_foot = any(row >= last_row for row in body.totals)
-    has_rows_below = rows_below or max(grid.sheet.rows) > grid.last
+    has_rows_below = rows_below or max(grid.sheet.rows) > grid.last or max(roles, default=0) > last_row
     body.open_ended = not classifier.is_ruled_table and not has_rows_below and not has_total_at_foot
     return body
 

@@ -23,7 +23,7 @@ from mulin.engines.workbook.single_person_forms import (
     is_single_person_form,
     read_single_person_sheet,
 )
-from mulin.engines.workbook.table_layout import read_table_layout
+from mulin.engines.workbook.table_layout import RoleFinder, TableCorrections, read_table_layout
 from mulin.engines.workbook.word import WordFile
 from mulin.engines.workbook.word_detection import asks_for_one_name, is_table_of_rows
 from mulin.engines.workbook.word_sheets import build_workbook_of_tables, list_word_sheets
@@ -41,6 +41,8 @@ def read_form(
     example_rows: Sequence[int] | None = None,
     kind: TableKind | None = None,
     knows: HeadingPredicate | None = None,
+    label_column: int = 0,
+    find_role: RoleFinder | None = None,
 ) -> Layout | Document:
     """Detect the table in an XLSX or DOCX file, or the blanks of a form for one person.
 
@@ -52,6 +54,11 @@ def read_form(
         Somebody's answers to `Layout.doubts`; each overrides what would be found.
     knows
         Says whether a bare heading is one that the caller can fill; it helps to find the header.
+    label_column
+        The column that names the rows of a count table, where somebody has said so.
+    find_role
+        Given the texts of a row below the heads, returns "data", "note", "example" or "total", or None to have it
+        detected. A note stays as it is, whereas an example is removed when the form is filled.
 
     Raises
     ------
@@ -60,7 +67,8 @@ def read_form(
 
     """
     package = OfficePackage(data, MOST_CELLS)
-    detect = partial(detect_sheet_layout, head_rows=head_rows, example_rows=example_rows, kind=kind, knows=knows)
+    corrections = TableCorrections(example_rows, kind, label_column, find_role)
+    detect = partial(detect_sheet_layout, head_rows=head_rows, corrections=corrections, knows=knows)
     if is_word_document(package):
         return _detect_word_form(package, sheet, detect, knows, has_given_header=bool(head_rows))
 
@@ -73,16 +81,26 @@ def read_form(
         raise BadWorkbookError("not-xlsx") from error
 
 
+def read_form_rows(data: bytes, layout: Layout) -> dict[int, list[str]]:
+    """Return by number the texts of each row that has any, in the sheet or Word table of a layout."""
+    package = OfficePackage(data, MOST_CELLS)
+    if is_word_document(package):
+        package = OfficePackage(build_workbook_of_tables(list_word_sheets(package)))
+
+    grid = SheetView(next(sheet for sheet in Workbook(package).sheets if sheet.name == layout.sheet))
+    return {row: texts for row in sorted(grid.sheet.cells) if (texts := grid.list_row_texts(row))}
+
+
 def detect_sheet_layout(
     book: Workbook,
     sheet: str | None = None,
     *,
     head_rows: tuple[int, int] | None = None,
-    example_rows: Sequence[int] | None = None,
-    kind: TableKind | None = None,
+    corrections: TableCorrections | None = None,
     knows: HeadingPredicate | None = None,
 ) -> Layout | Document:
     """Detect the table or single-person form in a workbook; `read_form` explains the arguments."""
+    corrections = corrections or TableCorrections()
     if sheet:
         worksheets = [worksheet for worksheet in book.sheets if worksheet.name == sheet]
     else:
@@ -99,10 +117,10 @@ def detect_sheet_layout(
         if not 1 <= top <= bottom <= grid.last:
             raise BadWorkbookError("no-table")
         header = build_table_header(grid, top, bottom)
-    elif header is None or (kind is None and is_single_person_form(grid, header)):
+    elif header is None or (corrections.kind is None and is_single_person_form(grid, header)):
         return read_single_person_sheet(book, grid)
 
-    layout = read_table_layout(book, grid, header, example_rows, kind)
+    layout = read_table_layout(book, grid, header, corrections)
     layout = replace(layout, tables=tuple(view.sheet.name for view, _header in candidates))
     return replace(layout, doubts=("sheet", *layout.doubts)) if len(candidates) > 1 else layout
 

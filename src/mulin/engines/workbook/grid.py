@@ -66,6 +66,11 @@ class SheetView:
         texts = {self.find_area(row, column): self.read_text(row, column) for column in sorted(columns)}
         return {area: text for area, text in texts.items() if text}
 
+    def list_row_texts(self, row: int) -> list[str]:
+        """Return a row's own values as texts, from the first column to the last that has one."""
+        values = self.read_row(row)
+        return [str(values.get(column, "")).strip() for column in range(1, max(values, default=0) + 1)]
+
     def is_ruled(self, row: int, columns: Iterable[int]) -> bool:
         """Return whether most of a row's cells in the given columns have borders."""
         areas = {self.find_area(row, column) for column in columns}

@@ -11,6 +11,7 @@ from mulin.engines.workbook.references import format_column_letters
 from mulin.engines.workbook.sheet import Value
 
 TableKind = Literal["blank", "rows", "counts"]
+RowRole = Literal["data", "note", "example", "total"]  # what somebody says that a row below the heads is
 LayoutDoubt = Literal[
     "sheet",  # another visible sheet holds a table too
     "heads",  # nothing but the order of the rows says which are the heads

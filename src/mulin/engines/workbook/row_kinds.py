@@ -49,6 +49,7 @@ _UNNUMBERED_COLUMN = re.compile(r"\(?[甲乙丙丁戊]\)?|栏|[栏列][次号]|�
 _HINT = re.compile(
     r"[必选不]填|填写|格式|下拉|请[填选输按]|不超过|[如例]:|\d+位|文本|可为空|不能为空|自动|YYYY|yyyy|^说明"
 )
+_OBLIGATION = re.compile(r"[必选]填(?:[,;]|$)")
 
 
 def is_total_label(text: str) -> bool:
@@ -108,4 +109,7 @@ def is_hint_row(texts: Sequence[str]) -> bool:
     other_texts = [text for text in texts if not _HINT.search(text)]
     hint_count = len(texts) - len(other_texts)
     has_data = any(map(looks_like_data_not_heading, other_texts))
+    # One such mark is enough, as no entry begins so: 必填，真实姓名.
+    if any(_OBLIGATION.match(text) for text in texts) and not has_data:
+        return True
     return hint_count >= max(2, len(other_texts) + has_data)

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
+from typing import NamedTuple
 
 from mulin.engines.workbook import hints, parts
 from mulin.engines.workbook.body import TableBody, classify_table_body_rows
@@ -14,24 +15,57 @@ from mulin.engines.workbook.figure_rows import list_figures_above, list_figures_
 from mulin.engines.workbook.grid import SheetView
 from mulin.engines.workbook.headers import TableHeader
 from mulin.engines.workbook.labels import BlankLocation, find_fillable_form_fields
-from mulin.engines.workbook.layout import Blank, Layout, LayoutDoubt, TableKind
+from mulin.engines.workbook.layout import Blank, Layout, LayoutDoubt, RowRole, TableKind
 from mulin.engines.workbook.package import BadWorkbookError
 from mulin.engines.workbook.row_values import read_row_values
-from mulin.engines.workbook.statistics_tables import find_label_columns, guess_table_kind, read_statistics_table
+from mulin.engines.workbook.statistics_tables import (
+    LabelColumns,
+    find_label_columns,
+    guess_table_kind,
+    read_statistics_table,
+)
 from mulin.engines.workbook.titles import find_form_title
 
 _MAX_INSTRUCTION_ROW = 100
 _MAX_ROWS_OUTSIDE_TABLE = 40  # so many are read for the title, notes and blanks
 
 
-def read_table_layout(
-    book: Workbook,
-    grid: SheetView,
-    header: TableHeader,
-    example_rows: Sequence[int] | None,
-    chosen_kind: TableKind | None,
-) -> Layout:
+RoleFinder = Callable[[Sequence[str]], RowRole | None]
+
+
+class TableCorrections(NamedTuple):
+    """What somebody has said about a table below its heads; `detection.read_form` explains the fields."""
+
+    example_rows: Sequence[int] | None = None
+    kind: TableKind | None = None
+    label_column: int = 0
+    find_role: RoleFinder | None = None
+
+
+def _find_given_roles(grid: SheetView, header: TableHeader, find_role: RoleFinder | None) -> dict[int, RowRole]:
+    if find_role is None:
+        return {}
+    rows = (row for row in sorted(grid.sheet.cells) if row > header.rows[0])
+    return {row: role for row in rows if (texts := grid.list_row_texts(row)) and (role := find_role(texts))}
+
+
+def _fit_header_to_roles(header: TableHeader, roles: Mapping[int, RowRole]) -> TableHeader:
+    """End a header above a row that is said to be part of the table, and let it take in the notes that follow it."""
+    bottom = min([header.bottom, *(row - 1 for row, role in roles.items() if role != "note")])
+    while roles.get(bottom + 1) == "note":
+        bottom += 1
+
+    hint_rows = tuple(row for row in sorted({*header.hint_rows, *roles}) if row <= bottom)
+    heading_rows = tuple(row for row in header.rows if row <= bottom and row not in roles)
+    return header._replace(rows=heading_rows, hint_rows=hint_rows, bottom=bottom)
+
+
+def read_table_layout(book: Workbook, grid: SheetView, header: TableHeader, corrections: TableCorrections) -> Layout:
     """Read a table as an empty list ("blank"), a list with entries ("rows") or a statistics table ("counts")."""
+    roles = _find_given_roles(grid, header, corrections.find_role)
+    header = _fit_header_to_roles(header, roles)
+    roles = {row: role for row, role in roles.items() if row > header.bottom}
+
     header_columns = build_columns_from_headers(grid, header)
     if not header_columns:
         raise BadWorkbookError("no-table")
@@ -40,7 +74,7 @@ def read_table_layout(
     columns_without_list_headings, side_by_side_lists = parts.split_side_by_side_lists(header_columns)
     column_numbers = [column.number for column in header_columns]
     serial_columns = {column.number for column in columns_without_list_headings if column.serial}
-    body = classify_table_body_rows(grid, header, column_numbers, serial_columns, example_rows)
+    body = classify_table_body_rows(grid, header, column_numbers, serial_columns, corrections.example_rows, roles=roles)
 
     # Side-by-side lists only say where new entries go, so a table that has entries is not split into them.
     columns = header_columns if body.entries else columns_without_list_headings
@@ -48,7 +82,11 @@ def read_table_layout(
 
     # It is a statistics table if that kind is chosen or guessed and the rows have labels, and otherwise a list.
     label_columns = find_label_columns(grid, header, body, columns)
-    kind = chosen_kind or guess_table_kind(columns)
+    kind = corrections.kind or guess_table_kind(columns)
+    if corrections.label_column and body.entries:
+        unit_column = 0 if label_columns.unit == corrections.label_column else label_columns.unit
+        label_columns = LabelColumns([corrections.label_column], unit_column)
+        kind = "counts"
     if kind == "counts" and label_columns.labels:
         rows, totals, columns = read_statistics_table(grid, body, columns, label_columns)
         table_parts = ()

@@ -14,11 +14,14 @@ from mulin.core.imports.plan import list_unmapped_required_fields
 from mulin.core.imports.questions import BY_HEADING, NONE, UNREAD, AnswerOrigin, AskedQuestion, ImportDraft
 from mulin.core.imports.registry import ImportType
 from mulin.core.imports.rejected_rows import strip_error_column
-from mulin.core.imports.remembered_choices import RememberedChoices, move_to_remembered_heading
+from mulin.core.imports.remembered_choices import RememberedChoices, read_as_remembered
+from mulin.core.imports.shape_memory import ShapeMemory
 from mulin.core.imports.steps.totals import EXAMPLE_KEY
 from mulin.core.imports.value_descriptions import ParsedPreview
 from mulin.core.places.models import Place
+from mulin.core.publications.news import ensure_full_stop
 from mulin.core.spreadsheet import ALL_BYTES, BadTable, Sheet, read_spreadsheet
+from mulin.core.spreadsheet.shape import TableShape
 
 MAX_CELL_LENGTH = 60  # characters of a cell that are printed
 ORIGIN_NOTES = {
@@ -109,21 +112,25 @@ def _describe_columns(draft: ImportDraft) -> Iterator[str]:
         heading = draft.sheet.head[column]
         label = draft.targets[use.code].label if use.code in draft.targets else "不导入"
         option = shlex.quote(f"use:{heading}={NONE if use.code == UNREAD else use.code}")
+        note = ensure_full_stop(use.note)
         if use.origin is AnswerOrigin.NONE:
-            yield f"请确认“{heading}”列：{use.note}。请用 --map 指明，或加 --answer {option}（{label}）。"
+            yield f"请确认“{heading}”列：{note}请用 --map 指明，或加 --answer {option}（{label}）。"
         elif use.origin.is_earlier and use.code != UNREAD:
             yield f"沿用上次导入同类表格的设置：{heading} → {label}。如不沿用，请加 --afresh。"
         elif use.origin is AnswerOrigin.DEFAULT and use.code != UNREAD:
-            yield f"“{heading}”列按“{label}”导入：{use.note}。"
+            yield f"“{heading}”列按“{label}”导入：{note}"
 
 
 def read_list(data: bytes, community: Place | None, *, afresh: bool, **options: Any) -> Sheet:
-    """Read a list below its remembered heading row; a corrected file of rejects is read without its added parts."""
+    """Read a list with its remembered head and rows; a corrected file of rejects is read without its added parts."""
 
-    def read_sheet(line: int) -> Sheet:
-        return strip_error_column(read_spreadsheet(data, most_bytes=ALL_BYTES, heading_line=line, **options))
+    def read_sheet(shape: TableShape) -> Sheet:
+        return strip_error_column(read_spreadsheet(data, most_bytes=ALL_BYTES, shape=shape, **options))
 
-    return read_sheet(0) if afresh else move_to_remembered_heading(read_sheet(0), community, read_sheet)
+    if afresh:
+        return read_sheet(TableShape())
+    memory = ShapeMemory(data, options.get("sheet", ""), community.path if community else "", ALL_BYTES)
+    return read_as_remembered(read_sheet, memory, community)
 
 
 def prepare_answered_draft(

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
-from functools import partial
+from functools import cached_property, partial
 from pathlib import PurePath
 from typing import Any, cast
 
@@ -29,18 +31,21 @@ from mulin.apps.rounds.queries.update_plan import UpdatePlan, find_last_update_t
 from mulin.apps.rounds.rules.columns import MOST_COLUMNS
 from mulin.apps.rounds.rules.imported_cells import MOST_ROWS
 from mulin.apps.rounds.rules.progress import require_running
-from mulin.apps.rounds.rules.sheet_review import check_sums, leave_out_lines
+from mulin.apps.rounds.rules.sheet_review import check_sums
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import TokenForm
 from mulin.core.gate import Viewer
 from mulin.core.gc_tuning import reduce_garbage_collection
+from mulin.core.imports.shape_form import ListShapeForm
+from mulin.core.imports.shape_memory import ShapeMemory
 from mulin.core.parsing import parse_uuid
 from mulin.core.people.matching.resolver import Scope
 from mulin.core.places.queries import list_permitted_communities
 from mulin.core.records.idempotency import is_form_token_used
 from mulin.core.refusals import Question, Refusal, require
 from mulin.core.spreadsheet import Sheet
+from mulin.core.spreadsheet.shape import TableShape
 from mulin.core.spreadsheet.table import BadTable, TooManyRows
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
@@ -70,37 +75,59 @@ class ImportPreview:
         self.reading = {
             "community": self.community.path,
             "sheet": request.POST.get("sheet", source.proposed_sheet),
-            "headings": request.POST.get("headings", ""),
         }
-        self.read_as = " ".join(self.reading.values())
-        self.left_out = request.POST.get("left_out", "")
         self.problems: list[str] = []
-        self.plan = self._build_plan()
+        sheet = self._read_sheet()
+        self.shape = sheet.outline.shape
+        self.plan = self._build_plan(check_sums(sheet))
         self.problems += self.plan.list_problems()
+
+    @property
+    def read_as(self) -> str:
+        """What the choices for columns and rows depend on."""
+        return " ".join([*self.reading.values(), str(self.shape.head_rows), str(self.shape.label_column)])
+
+    @cached_property
+    def _shape_memory(self) -> ShapeMemory | None:
+        """What was said about files like this one; the rows of joined sheets have other numbers."""
+        if self.reading["sheet"] not in self.source.sheet_names:
+            return None
+        return ShapeMemory(self.source.data, self.reading["sheet"], self.community.path)
+
+    def _read_as_shown(self, read: Callable[..., Sheet]) -> Sheet:
+        """Read the source in the shape that the preview had, or at first in the one that is remembered."""
+        posted = self.request.POST
+        if "shape" in posted and posted.get("shape_of") == self.reading["sheet"]:
+            shape = TableShape.from_json(posted["shape"])
+        else:
+            shape = self._shape_memory.shape if self._shape_memory else TableShape()
+
+        if shape:
+            with suppress(Refusal, BadTable):
+                return read(shape=shape)
+        return read(shape=TableShape())
 
     def _read_sheet(self) -> Sheet:
         scope = Scope(self.request.viewer, self.community.path)
         read = partial(read_source, self.source, scope, sheet_name=self.reading["sheet"])
-        try:
-            return read(headings=self.reading["headings"])
-        except Refusal as refusal:
-            if not self.reading["headings"]:
-                raise
-            # A wrong row of headings must not cost her the file and all that she has typed.
-            self.problems.append(str(refusal))
-            return read(headings="")
+        sheet = self._read_as_shown(read)
 
-    def _build_plan(self) -> ImportPlan:
-        sheet = self._read_sheet()
-        try:
-            sheet = leave_out_lines(sheet, self.left_out)
-        except Refusal as refusal:
-            self.problems.append(str(refusal))
-        sheet = check_sums(sheet)
+        is_same_sheet = self.request.POST.get("shape_of", self.reading["sheet"]) == self.reading["sheet"]
+        form = ListShapeForm(self.request.POST if is_same_sheet else {}, outline=sheet.outline, may_lack_head=True)
+        self.is_reshaped = form.changes_shape
+        if self.is_reshaped:
+            try:
+                sheet = read(shape=form.shape)
+            except (Refusal, BadTable) as error:  # which must not cost her the file and all that she has typed
+                form.add_error(None, str(error))
 
+        self.shape_form = form if form.errors else ListShapeForm(outline=sheet.outline, may_lack_head=True)
+        return sheet
+
+    def _build_plan(self, sheet: Sheet) -> ImportPlan:
         # What was chosen for the columns and rows of one sheet says nothing about another.
         choices = self.request.POST.dict() if self.request.POST.get("read_as") == self.read_as else {}
-        if self.left_out != choices.get("shown_left_out", ""):
+        if self.is_reshaped:
             # Answers about namesakes go by position, which has shifted; and she must see which rows she has named.
             choices = {name: value for name, value in choices.items() if not name.startswith(("who-", "digest"))}
 
@@ -147,6 +174,8 @@ class ImportPreview:
 
         if "remember" in plan.choices and not is_repeated:
             plan.remember_choices(self.now)
+            if self._shape_memory:
+                self._shape_memory.remember(plan.sheet.outline, self.now)
 
         messages.success(self.request, _("此前已提交，未重复导入。") if is_repeated else _("已导入，未改动居民档案。"))
         if self.table and find_last_update_time(table) == self.now:
@@ -161,16 +190,16 @@ class ImportPreview:
     def respond(self) -> HttpResponse:
         """Store the plan if the user asks for that and has seen it, or else show it."""
         form = self._build_form()
-        if form.is_valid():
+        if form.is_valid() and not self.shape_form.errors:
             with refusal_as_form_error(form):
                 return self._store(form)
 
         if isinstance(self.plan, UpdatePlan):
             self._log_shown_rows(self.plan)
-        reading = {**self.reading, "left_out": self.left_out}
-        fields = PreviewFields(self.plan, self.source.sheet_names, self.communities, reading)
+        fields = PreviewFields(self.plan, self.source.sheet_names, self.communities, self.reading)
         context = {**build_preview_context(self.plan, fields), "preview": self, "table": self.table, "form": form}
-        return render(self.request, "rounds/import.html", context, status=INVALID_FORM_STATUS if form.errors else 200)
+        status = INVALID_FORM_STATUS if form.errors or self.shape_form.errors else 200
+        return render(self.request, "rounds/import.html", context, status=status)
 
 
 def _find_updated_table(request: Request) -> Table | None:

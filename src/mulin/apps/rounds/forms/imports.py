@@ -11,11 +11,10 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.rounds.models import Row
 from mulin.apps.rounds.queries.import_plan import ImportPlan
-from mulin.apps.rounds.queries.import_sources import ALL_SHEETS, HEADING_LINES, NO_HEADINGS, ImportSource
+from mulin.apps.rounds.queries.import_sources import ALL_SHEETS, ImportSource
 from mulin.apps.rounds.queries.listed_rows import ListedRow
 from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.kinds import ROW_LABELS
-from mulin.apps.rounds.rules.sheet_review import LONGEST_LINE_LIST
 from mulin.core import spreadsheet
 from mulin.core.places.models import Place
 from mulin.core.refusals import require
@@ -64,24 +63,12 @@ def _build_who_field(label: str, listed_row: ListedRow) -> forms.ChoiceField:
     )
 
 
-def _list_heading_choices() -> list[tuple[str, str]]:
-    lines = [(number, _("第 %(line)s 行") % {"line": number}) for number in HEADING_LINES]
-    return [("", _("自动识别")), *lines, (NO_HEADINGS, _("没有列名"))]
-
-
 class PreviewFields(forms.Form):
     """The controls of a preview, set as its plan has them. The plan reads their values itself."""
 
     use_required_attribute = False
 
     target = forms.ChoiceField(label=gettext_lazy("每行对应"), choices=list(ROW_LABELS.items()))
-    headings = forms.ChoiceField(label=gettext_lazy("列名所在行"), choices=_list_heading_choices)
-    left_out = forms.CharField(
-        label=gettext_lazy("不导入的行"),
-        help_text=gettext_lazy("Excel 左侧的行号，如 3、8-10"),
-        required=False,
-        max_length=LONGEST_LINE_LIST,
-    )
 
     def __init__(
         self, plan: ImportPlan, sheet_names: Sequence[str], communities: Sequence[Place], reading: Mapping[str, str]

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import base64
 import zlib
-from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property
 
@@ -12,7 +11,7 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.rules.cell_extras import add_extra_columns
 from mulin.apps.rounds.rules.imported_cells import MOST_ROWS, require_row_count
-from mulin.apps.rounds.rules.sheet_layout import flatten_sheet, join_sheets
+from mulin.apps.rounds.rules.sheet_layout import FEWEST_JOINED_LINES, flatten_sheet, join_sheets
 from mulin.core import spreadsheet
 from mulin.core.people.encryption import decrypt_file, encrypt_file
 from mulin.core.people.matching.reader import read_lines
@@ -22,16 +21,14 @@ from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal, require
 from mulin.core.spreadsheet import Sheet, SheetRow
 from mulin.core.spreadsheet.cells import EMPTY, build_text_cell
-from mulin.core.spreadsheet.data_rows import is_section_title
+from mulin.core.spreadsheet.data_rows import is_section_title, skip_chosen_rows
 from mulin.core.spreadsheet.fields import get_known_headings
 from mulin.core.spreadsheet.headings import build_column_names, list_filled_columns
-from mulin.core.spreadsheet.reading import read_held_text, read_unheaded_sheet
+from mulin.core.spreadsheet.reading import EXTRA_ROWS_ALLOWED, read_held_text, read_unheaded_sheet
+from mulin.core.spreadsheet.shape import NO_HEAD, FileOutline, OutlineRow, RowRole, TableShape
 from mulin.core.spreadsheet.table import NoHeadings
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
-# Where the headings are, if the reader is not to find them.
-HEADING_LINES = ("1", "2", "3", "4", "5", "6")
-NO_HEADINGS = "none"
 ALL_SHEETS = "*"  # no sheet can have this name
 _MOST_JOINED_SHEETS = 60
 MOST_FILE_COLUMNS = 100  # more than a table has, so that she can leave some out
@@ -82,13 +79,12 @@ class ImportSource:
         return ALL_SHEETS if are_parts else self.sheet_names[0]
 
 
-def _build_sheet(all_lines: Sequence[SheetRow], heading_number: int) -> Sheet:
-    heading_lines = [line for line in all_lines if line.number == heading_number]
-    lines = [line for line in all_lines if line.number > heading_number]
-    used_columns = {column for line in lines for column in list_filled_columns(line)}
-    head = build_column_names(heading_lines, used_columns, hidden=()) if used_columns or heading_lines else []
+def _name_columns_by_letter(raw_sheet: Sheet) -> Sheet:
+    lines = [line for line in raw_sheet.lines if line.number]  # without the titles of a sheet that was turned
+    head = build_column_names([], {column for line in lines for column in list_filled_columns(line)}, hidden=())
     padding = (EMPTY,) * len(head)
-    return Sheet(tuple(head), tuple(SheetRow(line.number, (*line.cells, *padding)[: len(head)]) for line in lines))
+    padded_lines = tuple(SheetRow(line.number, (*line.cells, *padding)[: len(head)]) for line in lines)
+    return replace(raw_sheet, head=tuple(head), lines=padded_lines)
 
 
 def _is_list_of_names(text: str) -> bool:
@@ -123,15 +119,17 @@ def _read_list_of_names(text: str, within: str) -> Sheet:
     return Sheet(head, tuple(rows), told=tuple(filter(None, notices)))
 
 
-def _read_headed_sheet(source: ImportSource, sheet_name: str, scope: Scope) -> Sheet | None:
-    """Read a sheet below the headings that the reader finds, or return None if it begins with data."""
+def _read_headed_sheet(source: ImportSource, sheet_name: str, shape: TableShape, scope: Scope) -> Sheet | None:
+    """Read a sheet below its headings, or return None if the reader finds that it begins with data."""
     try:
-        sheet = spreadsheet.read_spreadsheet(source.data, sheet=sheet_name, most_rows=MOST_ROWS, with_extras=True)
+        sheet = spreadsheet.read_spreadsheet(
+            source.data, sheet=sheet_name, shape=shape, most_rows=MOST_ROWS, with_extras=True
+        )
     except NoHeadings:
         return None
 
-    has_known_heading = not get_known_headings().isdisjoint(map(normalize_heading, sheet.head))
-    if not has_known_heading and scope.select_people().filter(name_key__in=map(build_name_key, sheet.head)).exists():
+    is_headed = shape.head_rows or not get_known_headings().isdisjoint(map(normalize_heading, sheet.head))
+    if not is_headed and scope.select_people().filter(name_key__in=map(build_name_key, sheet.head)).exists():
         return None
     return flatten_sheet(_undo_joined_cells(sheet))
 
@@ -145,32 +143,41 @@ def _undo_joined_cells(sheet: Sheet) -> Sheet:
     return replace(sheet.split_overflow_cells(), told=(*sheet.told, notice))
 
 
-def _read_sheet(source: ImportSource, sheet_name: str, headings: str, scope: Scope) -> Sheet:
-    if not headings:
-        pasted_text = "" if source.name else source.data.decode("utf-8-sig", "replace")
-        if pasted_text and _is_list_of_names(pasted_text):
-            return _read_list_of_names(pasted_text, scope.within)
-        if sheet := _read_headed_sheet(source, sheet_name, scope):
-            return sheet
+def _read_sheet(source: ImportSource, sheet_name: str, shape: TableShape, scope: Scope) -> Sheet:
+    pasted_text = "" if source.name else source.data.decode("utf-8-sig", "replace")
+    if pasted_text and not shape.head_rows and _is_list_of_names(pasted_text):
+        sheet = _read_list_of_names(pasted_text, scope.within)
+        lines = enumerate((line for line in pasted_text.splitlines() if line.strip()), start=1)
+        rows = [OutlineRow(number, [text], RowRole.DATA) for number, text in lines]
+        return skip_chosen_rows(replace(sheet, outline=FileOutline(rows, shape)))
+    if shape.head_rows != NO_HEAD and (headed_sheet := _read_headed_sheet(source, sheet_name, shape, scope)):
+        return headed_sheet
 
-    raw_sheet = read_unheaded_sheet(source.data, sheet=sheet_name, most_rows=MOST_ROWS + len(HEADING_LINES) + 1)
-    sheet = _build_sheet(raw_sheet.lines, int(headings) if headings in HEADING_LINES else 0)
+    raw_sheet = read_unheaded_sheet(
+        source.data, sheet=sheet_name, most_rows=MOST_ROWS + EXTRA_ROWS_ALLOWED, shape=shape
+    )
     notices = [_("所有行均按原样读取，包括合计行和隐藏的行、列。"), *raw_sheet.told]
-    if not headings:
+    if not shape.head_rows:
         notices.insert(0, _("未找到列名，第一行已作为内容读取。"))
-    return replace(sheet, told=tuple(notices))
+    return skip_chosen_rows(replace(_name_columns_by_letter(raw_sheet), told=tuple(notices)))
 
 
-def _read_all_sheets(source: ImportSource, headings: str, scope: Scope) -> Sheet:
+def _read_all_sheets(source: ImportSource, shape: TableShape, scope: Scope) -> Sheet:
+    """Join the sheets. The head and the labels hold for each of them, and the roles for the joined rows."""
     require(len(source.sheet_names) <= _MOST_JOINED_SHEETS, _("最多合并 %(n)s 个工作表。") % {"n": _MOST_JOINED_SHEETS})
+    first_row, last_row = shape.head_rows or NO_HEAD
+    head_rows = (first_row % FEWEST_JOINED_LINES, last_row % FEWEST_JOINED_LINES) if shape.head_rows else None
+
     sheets = []
     for name in source.sheet_names:
-        sheets.append(replace(_read_sheet(source, name, headings, scope), name=name))
+        sheets.append(replace(_read_sheet(source, name, TableShape(head_rows, shape.label_column), scope), name=name))
         require_row_count(sum(len(sheet.lines) for sheet in sheets))
-    return join_sheets(sheets)
+
+    sheet = join_sheets(sheets)
+    return skip_chosen_rows(replace(sheet, outline=replace(sheet.outline, shape=shape)))
 
 
-def read_source(source: ImportSource, scope: Scope, *, sheet_name: str, headings: str) -> Sheet:
+def read_source(source: ImportSource, scope: Scope, *, sheet_name: str, shape: TableShape) -> Sheet:
     """Read one sheet (else the first) or `ALL_SHEETS`, or raise `Refusal` or `BadTable`. Unheaded columns are empty."""
     if len(source.sheet_names) == 1:
         sheet_name = ""  # so that the reader names the sheets that it passes over
@@ -178,9 +185,9 @@ def read_source(source: ImportSource, scope: Scope, *, sheet_name: str, headings
         sheet_name = source.sheet_names[0]
 
     if sheet_name == ALL_SHEETS:
-        sheet = _read_all_sheets(source, headings, scope)
+        sheet = _read_all_sheets(source, shape, scope)
     else:
-        sheet = _read_sheet(source, sheet_name, headings, scope)
+        sheet = _read_sheet(source, sheet_name, shape, scope)
 
     require_row_count(len(sheet.lines))
     column_count = sum(map(bool, sheet.head))

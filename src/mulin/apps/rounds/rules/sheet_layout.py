@@ -7,6 +7,7 @@ from bisect import bisect
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
+from itertools import takewhile
 
 from django.utils.translation import gettext as _
 
@@ -23,8 +24,10 @@ from mulin.core.spreadsheet.data_rows import (
 )
 from mulin.core.spreadsheet.fields import get_known_headings
 from mulin.core.spreadsheet.headings import iter_compact_texts
+from mulin.core.spreadsheet.shape import FileOutline, RowRole
 from mulin.core.spreadsheet.vocabulary import normalize_heading
 
+FEWEST_JOINED_LINES = 100  # that are set aside for each sheet in the numbering of joined rows
 _SCALE = re.compile(r"单位[:：为\s]+([万千亿]元)")
 
 
@@ -121,7 +124,7 @@ def flatten_sheet(sheet: Sheet) -> Sheet:
 
     # An entry such as 楼栋 | 12 can pass for the headings, because 楼栋 is a known one.
     if any(name.isdecimal() for name in sheet.head):
-        sheet = _tell(sheet, sheet.lines, _("列名中有数字。如果这一行其实是内容，请修改“列名所在行”。"))
+        sheet = _tell(sheet, sheet.lines, _("列名中有数字。如果这一行其实是内容，请在“表头和数据行”中修改。"))
 
     for line in list_doubtful_examples(sheet):
         sheet = _tell(sheet, sheet.lines, _("第 %(line)s 行像是表格自带的示例，请核对。") % {"line": line.number})
@@ -140,10 +143,11 @@ def join_sheets(sheets: Sequence[Sheet]) -> Sheet:
 
     # The preview names rows by their lines, so line 5 of the second sheet becomes 205.
     last_number = max((line.number for sheet in parts for line in sheet.lines), default=0)
-    step = 10 ** max(2, len(str(last_number)))
+    step = max(FEWEST_JOINED_LINES, 10 ** len(str(last_number)))
 
     lines = []
     notices = []
+    rows = list(takewhile(lambda row: row.role != RowRole.DATA, parts[0].outline.rows))
     for position, sheet in enumerate(sheets):
         if sheet not in parts:
             notices.append(_("工作表“%(name)s”的列名不同，未导入。") % {"name": sheet.name})
@@ -155,8 +159,11 @@ def join_sheets(sheets: Sequence[Sheet]) -> Sheet:
             cells = dict(zip(sheet.head, _move_merges(line.cells, position, len(sheets)), strict=True))
             number = (position + 1) * step + line.number
             lines.append(SheetRow(number, (SheetCell(sheet.name), *(cells.get(name, EMPTY) for name in head))))
+        entries = (row for row in sheet.outline.rows if row.role == RowRole.DATA)
+        rows += [row._replace(number=(position + 1) * step + row.number) for row in entries]
 
     notices.append(_("下方的行号以工作表的序号开头：第 %(line)s 行即第 2 个工作表的第 5 行。") % {"line": 2 * step + 5})
     heading = _name_parts_column((sheet.name for sheet in parts), head, "工作表")
     title = " ".join(f"{sheet.title} {sheet.name}" for sheet in parts)
-    return Sheet((heading, *head), tuple(lines), told=tuple(notices), title=title)
+    outline = FileOutline(rows, columns=parts[0].outline.columns)
+    return Sheet((heading, *head), tuple(lines), told=tuple(notices), title=title, outline=outline)

@@ -125,7 +125,7 @@ def _is_safe_to_empty(opened: OpenForm) -> bool:
     Only a table can be emptied. The worker can also force the parser to read a table as counts, with `setup.kind`. Its
     rows may then really be people, and `may_contain_personal_data` would not notice them.
     """
-    is_forced_to_counts = opened.setup.kind == "counts"
+    is_forced_to_counts = opened.setup.kind == "counts" or opened.setup.label_column
     return opened.layout is not None and not is_forced_to_counts
 
 

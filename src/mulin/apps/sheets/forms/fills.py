@@ -74,7 +74,7 @@ class UploadForm(FileForm):
         help_text=gettext_lazy("支持 Excel、Word、WPS 文件，不超过 10 MB。可以是空白表、已有名单的表或上月填好的表。"),
     )
     head_row = WholeNumberField(
-        label=gettext_lazy("列名所在行"),
+        label=gettext_lazy("表头所在行"),
         help_text=gettext_lazy("留空则自动识别。"),
         min_value=1,
         max_value=LAST_HEAD_ROW,

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from dataclasses import replace
 from typing import Any
 
@@ -14,8 +13,9 @@ from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.other_sheets import list_other_sheet_names, propose_other_sheet
 from mulin.apps.sheets.rules.setup import FormSetup, RowMode
 from mulin.core.exports import row_sources
-from mulin.core.forms.fields import WholeNumberField
-from mulin.core.parsing import normalize_input
+from mulin.core.imports.form_outline import build_form_outline, digest_row_roles
+from mulin.core.imports.shape_form import ShapeForm
+from mulin.core.spreadsheet.shape import NO_HEAD
 
 LAST_HEAD_ROW = 200
 ROWS_AT_ONCE = 50
@@ -28,33 +28,20 @@ MODES = {
 }
 
 
-class LayoutForm(forms.Form):
-    """A form for the worksheet to fill, its header and example rows, and the meaning of a row."""
+class LayoutForm(ShapeForm):
+    """A form for the worksheet to fill, its head, labels and rows, and the meaning of a row."""
 
     sheet = forms.ChoiceField(label=gettext_lazy("要填写的工作表"))
-    first = WholeNumberField(label=gettext_lazy("列名起始行"), min_value=1, max_value=LAST_HEAD_ROW)
-    last = WholeNumberField(label=gettext_lazy("列名结束行"), min_value=1, max_value=LAST_HEAD_ROW)
-    examples = forms.CharField(
-        label=gettext_lazy("示例行"),
-        help_text=gettext_lazy("填写行号，用逗号分隔。示例行将从填好的表中删除。"),
-        max_length=60,
-        required=False,
-    )
-    mode = forms.ChoiceField(label=gettext_lazy("表格类型"), widget=forms.RadioSelect)
+    mode = forms.ChoiceField(label=gettext_lazy("表格类型"))
 
     def __init__(self, *args: Any, opened: OpenForm, **kwargs: Any) -> None:
         layout = opened.layout
         assert layout is not None  # noqa: S101 - offered for sheets only
-        first, last = (max(1, row) for row in layout.head_rows)  # they default to 0, but rows count from 1
+        setup = opened.setup
+        outline = build_form_outline(opened.data, layout, setup.head_rows, setup.label_column, setup.row_roles)
 
-        super().__init__(*args, **kwargs)
-        self.initial = {
-            "sheet": layout.sheet,
-            "first": first,
-            "last": last,
-            "mode": str(opened.setup.mode),
-            "examples": ",".join(map(str, layout.example_rows)),
-        }
+        super().__init__(*args, outline=outline, **kwargs)
+        self.initial = {"sheet": layout.sheet, "mode": str(setup.mode)}
         self.opened = opened
 
         sheets = [layout.sheet] if opened.is_other_sheet else layout.sheets
@@ -67,20 +54,6 @@ class LayoutForm(forms.Form):
         if record_types := row_sources.list_row_sources(opened.viewer):
             modes.append((RowMode.RECORDS.value, _("、").join(str(record_type.title) for record_type in record_types)))
         self.fields["mode"].choices = modes  # type: ignore[attr-defined]
-
-    def clean_examples(self) -> list[int]:
-        """Parse the example row numbers."""
-        parts = [part for part in re.split(r"[,、;\s]+", normalize_input(self.cleaned_data["examples"])) if part]
-        if not all(re.fullmatch("[0-9]{1,4}", part) for part in parts):
-            raise forms.ValidationError(_("请填写行号，例如：5,6"))
-        return sorted({int(part) for part in parts})
-
-    def clean(self) -> None:
-        """Check that the last header row is not above the first."""
-        first = self.cleaned_data.get("first")
-        last = self.cleaned_data.get("last")
-        if first and last and first > last:
-            self.add_error("last", _("不能小于起始行号。"))
 
     def build_setup(self) -> FormSetup:
         """Return the setup with which the file is to be parsed again; another worksheet resets the other overrides.
@@ -97,6 +70,7 @@ class LayoutForm(forms.Form):
                 sheet=values["sheet"],
                 head_rows=None,
                 example_rows=None,
+                label_column=0,
                 kind="",
                 query=None,  # another sheet lists other people, who are proposed anew
                 others=other_sheets,
@@ -104,16 +78,21 @@ class LayoutForm(forms.Form):
                 update_rows=False,
                 title="",
             )
+        elif self.changes_shape:
+            first, last = self.shape.head_rows or NO_HEAD
+            setup = replace(
+                setup,
+                head_rows=(first, last or first) if first else None,
+                label_column=self.shape.label_column,
+                row_roles=digest_row_roles(self.outline, self.shape),
+                example_rows=setup.example_rows if self.shape else None,
+            )
 
-        if changed_fields & {"first", "last"}:
-            setup = replace(setup, head_rows=(values["first"], values["last"]), example_rows=None)
-        if "examples" in changed_fields:
-            setup = replace(setup, example_rows=values["examples"])
         # `kind` tells the parser how to read the rows that a table already has: as a list ("rows") or as a count
         # table ("counts"). A table of the kind "blank" has no rows, so there is nothing to override.
         if "mode" in changed_fields and self.opened.layout and self.opened.layout.kind != "blank":
             kind = "counts" if values["mode"] == RowMode.COUNTS else "rows"
-            setup = replace(setup, kind=kind)
+            setup = replace(setup, kind=kind, label_column=setup.label_column if kind == "counts" else 0)
 
         # `checked` records that a worker has reviewed the layout, so the parser's doubts are no longer shown.
         return replace(setup, checked=True)

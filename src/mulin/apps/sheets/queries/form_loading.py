@@ -21,6 +21,7 @@ from mulin.apps.sheets.rules.setup import TABLE, FormSetup, RowMode, Slot, list_
 from mulin.core.exports import row_sources
 from mulin.core.exports.form_gaps import TableColumn, get_gap_filler
 from mulin.core.gate import Viewer
+from mulin.core.imports.form_outline import build_role_finder
 from mulin.core.people import facts
 from mulin.core.people.facts import Condition, Fact, Selection
 from mulin.core.places.models import Kind, Place
@@ -73,6 +74,8 @@ def parse_form_file(data: bytes, setup: FormSetup, viewer: Viewer) -> Layout | D
             sheet=setup.sheet or None,
             head_rows=first_and_last_head_row,
             example_rows=example_rows,
+            label_column=setup.label_column,
+            find_role=build_role_finder(setup.row_roles),
             kind=cast("Any", setup.kind or None),
             knows=lambda heading: not headings.isdisjoint(list_heading_spellings(heading)),
         )

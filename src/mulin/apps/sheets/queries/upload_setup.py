@@ -63,14 +63,14 @@ def parse_uploaded_form(data: bytes, head_row: int | None, place: Place, viewer:
 
     stored_setups = RememberedForm.objects.order_by("-saved_at", "-pk").values_list("setup", flat=True)
     setups = map(FormSetup.from_json, stored_setups)
-    # Each pair of sheet and header rows once, the most recently saved first.
-    table_positions = dict.fromkeys((stored.sheet, tuple(stored.head_rows or ())) for stored in setups)
-    for sheet, head_rows in table_positions:
-        overrides_detection = sheet or head_rows
-        fits_file = not sheet or sheet in opened.layout.sheets
-        if overrides_detection and fits_file:
+    readings = (
+        FormSetup(sheet=old.sheet, head_rows=old.head_rows, label_column=old.label_column, row_roles=old.row_roles)
+        for old in setups
+    )
+    for reading in {reading.to_json(): reading for reading in readings}.values():  # each once, the latest first
+        if reading != FormSetup() and reading.sheet in {"", *opened.layout.sheets}:
             with catch_refusal():
-                retried = opened.reread(FormSetup(sheet=sheet, head_rows=head_rows or None))
+                retried = opened.reread(reading)
                 if initial_setup.find_remembered_form(retried, title=""):
                     return retried
     return opened

@@ -147,8 +147,8 @@ class FormSetup:
     """All proposed or chosen settings for filling in one form.
 
     `query` is a selection of residents without place and date; it is None until somebody chooses one.
-    `sheet`, `head_rows`, `example_rows` and `kind` override what the engine detected. `checked` means that
-    a worker has reviewed the engine's doubts.
+    `sheet`, `head_rows`, `example_rows`, `label_column`, `row_roles` and `kind` override what the engine detected.
+    `checked` means that a worker has reviewed the engine's doubts.
 
     `update_rows` brings the list that the file came with up to date, and `title` replaces its title. `is_submission`
     marks a community's completed file. `old_format` is xls or doc if the file was converted from that, and
@@ -166,6 +166,8 @@ class FormSetup:
     sheet: str = ""
     head_rows: Sequence[int] | None = None
     example_rows: Sequence[int] | None = None
+    label_column: int = 0
+    row_roles: Mapping[str, str] = field(default_factory=dict)  # by the digest of each row
     kind: str = ""
     checked: bool = False
     first_day: str = ""  # of the period that a list of records covers, in ISO format

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import secrets
 from collections.abc import Mapping
-from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from typing import Any
@@ -40,13 +39,15 @@ from mulin.core.imports.plan import ImportPlan, list_unmapped_required_fields
 from mulin.core.imports.quantities import list_quantity_columns
 from mulin.core.imports.questions import ImportDraft
 from mulin.core.imports.registry import IMPORT_TYPES, ImportType
+from mulin.core.imports.shape_form import ListShapeForm
+from mulin.core.imports.shape_memory import ShapeMemory
 from mulin.core.imports.value_descriptions import build_parsed_preview
 from mulin.core.places.coordinates import CoordinateSystem
 from mulin.core.places.models import Place
 from mulin.core.places.queries import list_communities
 from mulin.core.places.walking_network import load_walking_map
 from mulin.core.records import idempotency
-from mulin.core.spreadsheet import Sheet, WhichSheet
+from mulin.core.spreadsheet import BadTable, Sheet, WhichSheet
 from mulin.core.spreadsheet.fields import Mapped
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_message
@@ -57,7 +58,7 @@ PAGE_SIZE = 100
 MAP_EDIT_PERMISSION = "map.edit"
 MAP_RADIUS_METRES = 800  # wide enough to show where the other coordinate systems would put the point
 MAX_INLINE_ROWS = 500  # longer lists are imported in the background
-_UPLOAD_OPTIONS = {"instead", "sheet", "coordinates", "heading_line"}  # `instead` names another type of import
+_UPLOAD_OPTIONS = {"instead", "sheet", "coordinates"}  # `instead` names another type of import
 _LONGEST_SHEET_NAME = 120
 _CLICK_KEY_LENGTH = 32
 
@@ -76,7 +77,7 @@ def preview_upload(request: Request, uuid: UUID) -> HttpResponse:
         return _update_upload_options(request, upload)
 
     try:
-        sheet = rejected_rows.read_staged_list(upload, kind.longest)
+        upload, sheet = _read_upload(request, upload, kind)
     except WhichSheet as error:
         return _choose_worksheets_to_import(request, upload, kind, error.names)
 
@@ -88,6 +89,45 @@ def preview_upload(request: Request, uuid: UUID) -> HttpResponse:
             staging.save_upload_metadata(upload)
 
     return _preview_or_import_worksheet(request, upload, kind, sheet)
+
+
+def _choose_community_code(upload: staging.StagedUpload, communities: Mapping[str, Place]) -> str:
+    """Return the code of the community for the rows that name none, or "" if the user has yet to choose it."""
+    if upload.community is None:
+        return workbooks.choose_default_community(upload, list(communities))
+    return upload.community
+
+
+def _open_shape_memory(upload: staging.StagedUpload, community: Place | None) -> ShapeMemory:
+    return ShapeMemory(upload.data, upload.sheet, community.path if community else "")
+
+
+def _read_upload(
+    request: Request, upload: staging.StagedUpload, kind: ImportType
+) -> tuple[staging.StagedUpload, Sheet]:
+    """Read an upload; at first, in the shape that is remembered for such a file, which the upload then keeps."""
+    read = partial(rejected_rows.read_staged_list, upload, kind.longest)
+    if upload.shape or upload.heading_line:
+        return upload, read()
+
+    communities = {place.code: place for place in _list_own_communities(request, kind)}
+    community = communities.get(_choose_community_code(upload, communities))
+    sheet = remembered_choices.read_as_remembered(read, _open_shape_memory(upload, community), community)
+    return replace(upload, shape=sheet.outline.shape.to_json()), sheet
+
+
+def _save_shape(upload: staging.StagedUpload, kind: ImportType, form: ListShapeForm) -> None:
+    """Save the form's shape with the upload, or give the form an error if the file cannot be read so."""
+    try:
+        rejected_rows.read_staged_list(upload, kind.longest, form.shape)
+    except BadTable as error:
+        form.add_error(None, str(error))
+        return
+
+    # An answer about a row goes by its number, which a list that is turned gives to another row.
+    is_turned = form.shape.label_column != form.outline.shape.label_column
+    answers = {} if is_turned else upload.answers
+    staging.save_upload_metadata(replace(upload, shape=form.shape.to_json(), answers=answers))
 
 
 def _choose_worksheets_to_import(
@@ -128,6 +168,8 @@ def _preview_or_import_worksheet(
     The `draft` is the list with the chosen columns and answers applied. The `plan` says what its rows would change.
     """
     upload, draft = _apply_posted_choices(request, upload, kind, sheet)
+    if request.method == "POST" and (response := _change_shape(request, upload, kind, draft)):
+        return response
     if request.method == "POST" and _needs_preview_again(request, draft):
         return redirect(request.path)
     if list_unmapped_required_fields(kind.fields, draft.mapped):
@@ -136,9 +178,8 @@ def _preview_or_import_worksheet(
     plan = None
     if request.method == "POST" and not draft.open_questions:
         _save_choices_with_upload(upload, draft)
-        if upload.heading_line and upload.remember:
-            found_sheet = _read_from_line(upload, kind, 0)
-            remembered_choices.remember_heading_line(found_sheet, upload.heading_line, draft.community, timezone.now())
+        if upload.remember:
+            _open_shape_memory(upload, draft.community).remember(sheet.outline, timezone.now())
         if len(draft.sheet.lines) > MAX_INLINE_ROWS or kind.partly:
             return _queue_import_job(request, upload, draft)
 
@@ -149,8 +190,35 @@ def _preview_or_import_worksheet(
     return _render_preview(request, upload, kind, draft, plan or _build_preview_plan(kind, draft))
 
 
+def _change_shape(
+    request: Request, upload: staging.StagedUpload, kind: ImportType, draft: ImportDraft
+) -> HttpResponse | None:
+    """Answer a POST that changes the head or the rows; nothing is stored before she has seen the new reading."""
+    form = ListShapeForm(request.POST, outline=draft.sheet.outline)
+    if form.changes_shape:
+        _save_shape(upload, kind, form)
+    elif form.is_valid():
+        return redirect(request.path) if "heading_line" in request.POST else None
+
+    if form.errors and "heading_line" in request.POST:  # a former field, which the form does not show
+        messages.error(request, _("该行不能作为表头，请核对行号。"))
+    elif form.errors:
+        lacks_columns = list_unmapped_required_fields(kind.fields, draft.mapped)
+        plan = None if lacks_columns else _build_preview_plan(kind, draft)
+        return _render_preview(request, upload, kind, draft, plan, shape_form=form)
+    elif get_posted_action(request) == "store":
+        messages.warning(request, _("选项已更改，尚未导入。请核对新的预览后再导入。"))
+    return redirect(request.path)
+
+
 def _render_preview(
-    request: Request, upload: staging.StagedUpload, kind: ImportType, draft: ImportDraft, plan: ImportPlan | None
+    request: Request,
+    upload: staging.StagedUpload,
+    kind: ImportType,
+    draft: ImportDraft,
+    plan: ImportPlan | None,
+    *,
+    shape_form: ListShapeForm | None = None,
 ) -> HttpResponse:
     """Render the preview; there is no plan while a required field lacks its column."""
     first_point_maps = _build_map_previews(request, draft.sheet, draft.mapped) if kind.points else []
@@ -166,6 +234,7 @@ def _render_preview(
         "missing": list_unmapped_required_fields(kind.fields, draft.mapped),
         "communities": _list_own_communities(request, kind),
         "questions": QuestionsForm(draft),
+        "shape_form": shape_form or ListShapeForm(outline=draft.sheet.outline),
         "column_offers": _list_column_offers(request, kind, draft),
         "maps": first_point_maps,
         **_build_preview_context(request, upload, kind, draft.sheet, draft.mapped if plan else {}),
@@ -202,7 +271,7 @@ def _save_choices_with_upload(upload: staging.StagedUpload, draft: ImportDraft) 
 
 
 def _update_upload_options(request: Request, upload: staging.StagedUpload) -> HttpResponse:
-    """Save the posted sheet, heading row, coordinate system or import type with the upload."""
+    """Save the posted sheet, coordinate system or import type with the upload."""
     kind = IMPORT_TYPES.get(request.POST.get("instead", upload.kind))
     if kind is not None and request.viewer.can_somewhere(kind.verb):
         sheet = request.POST.get("sheet", upload.sheet)[:_LONGEST_SHEET_NAME]
@@ -210,26 +279,12 @@ def _update_upload_options(request: Request, upload: staging.StagedUpload) -> Ht
         coordinates = posted_system if posted_system in CoordinateSystem else upload.coordinates
         is_same_list = kind.code == upload.kind and sheet == upload.sheet
         answers = upload.answers if is_same_list else {}
+        if sheet != upload.sheet:
+            upload = replace(upload, shape="", heading_line=0)
         upload = replace(upload, kind=kind.code, sheet=sheet, coordinates=coordinates, answers=answers)
         staging.save_upload_metadata(upload)
 
-        if "heading_line" in request.POST:
-            _move_heading_row(request, upload, kind)
-
     return redirect("imports:staged", upload.uuid)
-
-
-def _move_heading_row(request: Request, upload: staging.StagedUpload, kind: ImportType) -> None:
-    with suppress(ValueError):  # no number, or a `BadTable`
-        line = int(request.POST["heading_line"])
-        if _read_from_line(upload, kind, line).heading_line == line:
-            staging.save_upload_metadata(replace(upload, heading_line=line))
-            return
-    messages.error(request, _("该行不能作为表头，请核对行号。"))
-
-
-def _read_from_line(upload: staging.StagedUpload, kind: ImportType, line: int) -> Sheet:
-    return rejected_rows.read_staged_list(replace(upload, heading_line=line), kind.longest)
 
 
 def _list_own_communities(request: Request, kind: ImportType) -> list[Place]:
@@ -249,9 +304,7 @@ def _apply_posted_choices(
     """Run the import's steps with the choices so far and the posted ones, which are saved with the upload."""
     sent = request.POST or request.GET
     communities = {place.code: place for place in _list_own_communities(request, kind)}
-    code = (
-        workbooks.choose_default_community(upload, list(communities)) if upload.community is None else upload.community
-    )
+    code = _choose_community_code(upload, communities)
 
     def prepare_draft(community_code: str, answers: dict[str, str]) -> ImportDraft:
         community = communities.get(community_code)
@@ -267,12 +320,6 @@ def _apply_posted_choices(
             remembered=remembered,
             is_shown=True,
         )
-
-    if not upload.heading_line:
-        found_line = sheet.heading_line
-        read_from_line = partial(_read_from_line, upload, kind)
-        sheet = remembered_choices.move_to_remembered_heading(sheet, communities.get(code), read_from_line)
-        upload = replace(upload, heading_line=0 if sheet.heading_line == found_line else sheet.heading_line)
 
     chosen_code = sent.get("whose", code)
     if request.method != "POST":
