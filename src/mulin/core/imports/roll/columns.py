@@ -66,9 +66,9 @@ PERSON_FIELDS: tuple[ImportField, ...] = (
 )
 OWNER = "owner_name"
 OWNER_PHONE = "owner_phone"
-_OWNERS = ("房东", "房主", "业主", "产权人", "出租人")
-_OWNER_NAMES = (*_OWNERS, *(f"{owner}姓名" for owner in _OWNERS), "房东及电话")
-_OWNER_PHONES = tuple(owner + phone for owner in _OWNERS for phone in vocabulary.PHONE)
+OWNERS = ("房东", "房主", "业主", "产权人", "出租人")
+_OWNER_NAMES = (*OWNERS, *(f"{owner}姓名" for owner in OWNERS), "房东及电话")
+_OWNER_PHONES = tuple(owner + phone for owner in OWNERS for phone in vocabulary.PHONE)
 PEOPLE: tuple[ImportField, ...] = (
     *(replace(field, unless=OWNER) if field.person else field for field in PERSON_FIELDS),
     ImportField("source_key", _("编号"), ("编号", "人员编号", "居民编号", "序列号", "source_key", "id"), numbered=True),

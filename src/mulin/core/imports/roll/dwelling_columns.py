@@ -25,6 +25,7 @@ from mulin.core.spreadsheet.import_field import EMPTY_WORDS
 
 USE = "door_use"
 DWELLING_TEXTS = (USE, OWNER)
+PERSONAL_TEXTS = ("birth_year", "id_card", "phone", "sex", "relation")
 LONGEST_OWNER_NAME = 40
 NO_RESIDENT = "no_resident"  # marks a row that is only about a door
 
@@ -65,7 +66,7 @@ def _read_use_column(draft: ImportDraft, column: int) -> None:
 def _read_owner_columns(draft: ImportDraft) -> None:
     """Give each row its owner's name and telephone; a telephone column wins over a number beside the name."""
     phones = parse_column(draft, draft.mapped[OWNER_PHONE], parse_imported_phone) if OWNER_PHONE in draft.mapped else {}
-    owners = parse_column(draft, draft.mapped[OWNER], _parse_owner, _NO_OWNER)
+    owners = parse_column(draft, draft.mapped[OWNER], parse_owner, _NO_OWNER)
 
     for line in draft.sheet.lines:
         name, phone = owners.get(draft.get_raw_text(line, OWNER), ("", ""))
@@ -73,7 +74,8 @@ def _read_owner_columns(draft: ImportDraft) -> None:
         draft.set_text(line.number, OWNER_PHONE, phones.get(draft.get_raw_text(line, OWNER_PHONE)) or phone)
 
 
-def _parse_owner(text: str) -> tuple[str, str]:
+def parse_owner(text: str) -> tuple[str, str]:
+    """Return the name and any telephone in an owner's cell, or raise `Refusal`."""
     name, phone = split_off_phone(text)
     require(0 < len(name) <= LONGEST_OWNER_NAME and name.isprintable() and not _LONG_NUMBER_OR_MASK.search(name), text)
     return name, phone
@@ -105,18 +107,24 @@ def recognize_owners_list(draft: ImportDraft) -> None:
 
 
 def _has_personal_data(draft: ImportDraft, line: SheetRow) -> bool:
-    return any(draft.get_row_text(line, code) for code in ("birth_year", "id_card", "phone", "sex", "relation"))
+    return any(draft.get_row_text(line, code) for code in PERSONAL_TEXTS)
+
+
+def names_nobody(draft: ImportDraft, line: SheetRow) -> bool:
+    """Return whether a row has no name, or in its place a word such as 空置."""
+    name = draft.get_row_text(line, "name")
+    return not name or name in _WORDS_FOR_NOBODY or name.lower() in EMPTY_WORDS
 
 
 def read_rows_of_empty_flats(draft: ImportDraft) -> None:
     """Accept a row that names no resident, but its door's owner or use; the use may stand in place of the name."""
     count = 0
     for line in draft.sheet.lines:
-        name = draft.get_row_text(line, "name")
-        named_use = _parse_door_use(name) if name in _WORDS_FOR_NOBODY else ""
-        if name and not named_use and name.lower() not in EMPTY_WORDS:
+        if not names_nobody(draft, line):
             continue
 
+        name = draft.get_row_text(line, "name")
+        named_use = _parse_door_use(name) if name in _WORDS_FOR_NOBODY else ""
         use = named_use or draft.get_row_text(line, USE)
         if (use or draft.get_row_text(line, OWNER)) and not _has_personal_data(draft, line):
             # A row without any name would be refused, so the use, such as 空置, stands in for it.

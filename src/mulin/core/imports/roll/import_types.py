@@ -19,6 +19,11 @@ from mulin.core.imports.roll.dwelling_columns import read_rows_of_empty_flats, r
 from mulin.core.imports.roll.grids import read_management_grid_column
 from mulin.core.imports.roll.home_tree import plan_places_for_new_addresses
 from mulin.core.imports.roll.name_cells import read_names_out_of_cells, read_owners_like_names
+from mulin.core.imports.roll.new_people import (
+    ask_about_rows_called_total,
+    ask_whether_owners_live_there,
+    withhold_guessed_names,
+)
 from mulin.core.imports.roll.party_members import offer_branch_membership, register_membership_undo
 from mulin.core.imports.roll.past_homes import read_homes_of_departed
 from mulin.core.imports.roll.people import PeopleImport
@@ -42,8 +47,8 @@ PEOPLE = ImportType(
     rank=20,
     batch=1000,
     remarks=list_resident_warnings,
-    column_steps=(read_record_columns, choose_fact_columns),
-    steps=(recognize_owners_list, ask_about_list_without_doors),
+    column_steps=(withhold_guessed_names, read_record_columns, choose_fact_columns),
+    steps=(ask_about_rows_called_total, recognize_owners_list, ask_about_list_without_doors),
     last_steps=(
         read_road_columns,
         read_names_out_of_cells,
@@ -55,6 +60,7 @@ PEOPLE = ImportType(
         read_arrival_days,
         read_owners_like_names,
         read_owned_doors,
+        ask_whether_owners_live_there,
         read_rows_of_empty_flats,
         read_management_grid_column,
         offer_branch_membership,

@@ -10,10 +10,12 @@ from datetime import date
 from django.utils.translation import gettext as _
 
 from mulin.core.imports.plan import Wrong
-from mulin.core.imports.questions import ImportDraft
+from mulin.core.imports.questions import ImportDraft, format_line_numbers
 from mulin.core.imports.roll.columns import ADDRESS_FIELDS, OWNER
 from mulin.core.imports.roll.fact_columns import read_address_texts
 from mulin.core.imports.roll.person_columns import parse_person_name
+from mulin.core.imports.steps.dropped_values import ask_to_return_rows
+from mulin.core.imports.steps.states import BACK
 from mulin.core.people.changes import former_values
 from mulin.core.people.matching.cells import may_hold_joined_name, read_name_cells
 from mulin.core.people.matching.lines import resolve_lines
@@ -175,7 +177,15 @@ def read_names_out_of_cells(draft: ImportDraft) -> None:
 
     draft.note_lines(shortened_lines, _("姓名旁的符号和附注不导入：%(lines)s。"))
     message = _("姓名带有附注，按原样读取，不视为已登记的同名居民：%(lines)s。如为同一人，请删除附注后重新上传。")
-    draft.note_lines(doubtful_lines, message)
+    if _ask_about_annotated_namesakes(draft, doubtful_lines) != BACK:
+        draft.note_lines(doubtful_lines, message)
+
+
+def _ask_about_annotated_namesakes(draft: ImportDraft, line_numbers: Sequence[int]) -> str:
+    text = _("%(lines)s的姓名带有附注，去掉附注后与已登记的居民同名。是否另行登记？")
+    text %= {"lines": format_line_numbers(line_numbers)}
+    reasons = dict.fromkeys(line_numbers, _("如为已登记的居民，请删除姓名旁的附注。"))
+    return ask_to_return_rows(draft, "name:remark", text, {"new": _("是另一人，按原样新增")}, reasons, code="name")
 
 
 def read_owners_like_names(draft: ImportDraft) -> None:
