@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from mulin.core.places import actions, bulk, imported_grids, removal
+from mulin.core.places import actions, bulk, imported_grids, parent_areas, removal
 from mulin.core.places.address import Address
 from mulin.core.places.models import Place
 from tests.actions.scenarios import Scene, who_may
@@ -23,6 +23,7 @@ EDITOR = "places.edit"
         actions.add_place: EDITOR,
         actions.rename_place: EDITOR,
         actions.set_place_location: EDITOR,
+        parent_areas.update_area_names: "places.edit or people.edit",
         actions.get_or_create_door: "people.edit",
         bulk.bulk_create_doors: "people.edit",
         bulk.bulk_create_places: "places.edit or people.edit",
@@ -44,6 +45,7 @@ def test_who_may_change_places(s: Scene) -> None:
     )
     do(actions.rename_place, place=building, name="七号楼")
     do(actions.set_place_location, place=building, lat_e7=302500000, lon_e7=1201500000)
+    do(parent_areas.update_area_names, place=community, names={"district": "临江区"})
     door = do(actions.get_or_create_door, community=community, text="7-101", by=s.worker)
     do(bulk.bulk_create_doors, wanted=[(building, Address("7", "102"))], by=s.worker)
     building_row = Place(kind="building", code="8", path=f"{community.path}8/", name="8幢")

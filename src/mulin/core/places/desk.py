@@ -26,6 +26,8 @@ from mulin.core.places.building_list import list_place_tabs
 from mulin.core.places.forms import NewPlaceForm, PlaceForm
 from mulin.core.places.list_filters import build_ended_filter, filter_standing_unless_asked
 from mulin.core.places.models import Kind, Place
+from mulin.core.places.parent_area_form import build_parent_areas_action
+from mulin.core.places.parent_areas import get_area_names
 from mulin.core.places.table import build_place_table
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -124,6 +126,7 @@ def _build_place_detail_page(request: Request, place: Place) -> Record:
             "place": place,
             "successor": build_successor_link(place, request.viewer),
             "point": point,
+            "areas": get_area_names(place) if place.kind in actions.TOP_KINDS else {},
             "describe_former_names": partial(renaming.describe_former_names, place),
             "describe_names_of_others": partial(renaming.describe_names_of_others, place),
             "page": page,
@@ -181,7 +184,10 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
     if place.kind != Kind.STREET:
         links.append(build_changes_link(place))
     next_step = "" if place.ended_on else add_link
-    return serve_record(request, record, {"edit": edit_action}, next_step=next_step, links=links)
+    page_actions = {"edit": edit_action}
+    if place.kind in actions.TOP_KINDS:
+        page_actions["areas"] = build_parent_areas_action(place, viewer)
+    return serve_record(request, record, page_actions, next_step=next_step, links=links)
 
 
 def _build_place_form_initial(place: Place) -> dict[str, Any]:

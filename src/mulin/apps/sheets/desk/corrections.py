@@ -27,6 +27,7 @@ from mulin.apps.sheets.queries.single_forms import FOR_EACH, RECORD
 from mulin.apps.sheets.rules.setup import LISTS, FormSetup, RowMode
 from mulin.core.dates import to_local_date
 from mulin.core.people.forms.person_field import resolve_person_field
+from mulin.core.places.parent_area_form import build_parent_areas_action
 from mulin.core.places.queries import find_community_of_path
 from mulin.core.web.pages import Request
 from mulin.core.workbench import Action
@@ -52,6 +53,7 @@ class SheetCorrections:
         """Return the actions that change what is filled in."""
         opened = self.opened
         actions = {"who": self._build_selection_action()}
+        actions["areas"] = build_parent_areas_action(opened.place, self.request.viewer)
         if self.setup.mode == RowMode.ONE:  # a form about one resident
             actions["person"] = Action(_("选择居民"), self.save_person, PersonForm, button=_("保存"), icon="user-round")
         elif self.setup.mode == RowMode.RECORDS and opened.layout is None:  # a form about one record, without a table
@@ -73,8 +75,9 @@ class SheetCorrections:
         may_change_layout = not self.is_sent_by_office or self.setup.is_submission
         if opened.layout and may_change_layout:
             form = partial(LayoutForm, opened=opened)
+            note = _("示例行将从填好的表中删除，说明和合计原样保留。")
             actions["layout"] = Action(
-                _("调整表头"), self.save_layout, form, button=_("保存"), icon="layers", edits=True
+                _("表头和数据行"), self.save_layout, form, button=_("重新读取"), icon="layers", note=note
             )
 
         if list_other_sheet_names(opened) and not (self.is_sent_by_office or opened.is_other_sheet):
@@ -200,9 +203,9 @@ class SheetCorrections:
         if is_new_sheet and reopened.parsed.title:
             title = reopened.parsed.title
 
-        # Another sheet or other header rows (`first` to `last`) amount to another table, so its mode is inferred anew
+        # Another sheet or another shape amounts to another table, so its mode is inferred anew
         # and the answers are cleared. If the worker has changed the mode as well, that mode and the answers are kept.
-        has_header_moved = any(name in form.changed_data for name in ("sheet", "first", "last"))
+        has_header_moved = is_new_sheet or form.changes_shape
         if has_header_moved and "mode" not in form.changed_data:
             proposed_setup = propose_form_setup(reopened, title)
             cleared_answers = dict.fromkeys(self.opened.answers, "")  # a stored answer can only be overwritten

@@ -14,6 +14,7 @@ from mulin.apps.sheets.queries.other_sheets import PlannedSheet
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.stale_figures import list_stale_figures
 from mulin.apps.sheets.rules.setup import IDENTIFYING_SOURCES, LISTS, RowMode
+from mulin.core.places.parent_areas import describe_unknown_areas
 
 DOUBTS = {
     "sheet": gettext_lazy("文件中的其他工作表也含有表格，当前填写的是“%(sheet)s”。"),
@@ -38,6 +39,9 @@ def list_questions(opened: OpenForm, plan: FillPlan) -> list[Question]:
         for count in plan.counts.values()
         if count.question
     ]
+
+    if unknown_areas := describe_unknown_areas(opened.place, {opened.setup.get(slot).fact for slot in opened.slots}):
+        questions.append(Question(unknown_areas, action="areas"))
 
     stale_figures = list_stale_figures(opened, plan)
     if figures := [figure.heading for key, figure in stale_figures.items() if not opened.answers.get(key)]:

@@ -25,6 +25,7 @@ from mulin.apps.sheets.rules.setup import DAY_PARTS, FACT, IS, MARKS, PLACE, TOD
 from mulin.apps.sheets.rules.value_formats import FormattedValue, NotRecorded, Value, Word, WrittenValue
 from mulin.core.dates import to_local_date
 from mulin.core.people.facts import FactType
+from mulin.core.places.parent_areas import AREA_LABELS, get_area_names
 
 
 class CellFormatter:
@@ -58,6 +59,8 @@ class CellFormatter:
         if assignment.source == TYPED:
             has_boxes = slot.blank is not None and slot.blank.kind == "boxes"
             return [assignment.text] if has_boxes else value_formats.parse_typed_cell_value(assignment.text)
+        if assignment.fact in AREA_LABELS:
+            return get_area_names(self.opened.place)[assignment.fact]
         constants: dict[str, WrittenValue] = {TODAY: to_local_date(self.opened.now), PLACE: self.opened.place.name}
         return constants.get(assignment.source)
 

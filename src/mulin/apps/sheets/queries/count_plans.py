@@ -33,7 +33,7 @@ from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.setup import FACT, TYPED, RowMode, Slot, list_count_table_rows
 from mulin.core.people.facts import Selection
 from mulin.core.people.rules.population import Term
-from mulin.core.places.queries import find_subdistrict
+from mulin.core.places.parent_areas import get_area_names
 from mulin.core.refusals import require
 from mulin.engines.workbook import Layout, Row
 
@@ -232,14 +232,14 @@ def _list_areas(opened: OpenForm, areas: Areas) -> list[tuple[Measure, RowSubjec
     if opened.layout and (by_grid or by_community):
         area_rows = areas.list_area_rows(by_grid=bool(by_grid))
 
-    subdistrict = find_subdistrict()
+    area_values = {FACT + key: name for key, name in get_area_names(opened.place).items()}
     rows = []
     for measure, community, grid in area_rows:
         # The values are keyed by data source, and fill the form's columns for the community, grid and subdistrict.
         subject = RowSubject(label=f"{community} {grid}".strip())
         subject.values[FACT + "community"] = community
         subject.values[FACT + "grid"] = grid
-        subject.values[FACT + "street"] = subdistrict.name if subdistrict else None
+        subject.values |= area_values
         rows.append((measure, subject))
     return rows
 

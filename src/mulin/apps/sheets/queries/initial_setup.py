@@ -57,6 +57,7 @@ from mulin.core.exports import row_sources
 from mulin.core.people import facts
 from mulin.core.people.facts import Selection
 from mulin.core.places.models import Kind, Place
+from mulin.core.places.parent_areas import AREA_LABELS
 from mulin.core.places.queries import COMMUNITIES
 from mulin.core.spreadsheet.recognition import is_sure_reading
 from mulin.engines.workbook import Document
@@ -208,6 +209,8 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     }
     if mode != RowMode.RECORDS:
         assignments |= propose_counted_blanks(opened)
+    blank_facts = {slot.key: find_fact_key(slot.label) for slot in opened.slots if slot.blank and opened.layout}
+    assignments |= {key: SlotAssignment(FACT + fact) for key, fact in blank_facts.items() if fact in AREA_LABELS}
 
     query = opened.setup.query
     if query is None:
@@ -256,7 +259,7 @@ def _propose_sources_for_counts(slots: Sequence[Slot], by_heading: dict[str, str
     """
     # If the form does not name its rows, Mulin must number each row and say which area it is about.
     must_name_rows = not any(slot.row_number for slot in slots)
-    row_naming_sources = {SERIAL, FACT + "community", FACT + "grid", FACT + "street"}
+    row_naming_sources = {SERIAL, *(FACT + key for key in (*AREA_LABELS, "community", "grid"))}
 
     proposed = dict.fromkeys(by_heading, AS_LABELLED)
     for slot in slots:

@@ -45,13 +45,14 @@ from mulin.core.people import facts
 from mulin.core.people.access_log import log_person_access
 from mulin.core.people.facts import Fact, FactType
 from mulin.core.people.models import Person
+from mulin.core.places.parent_areas import AREA_LABELS
 from mulin.core.places.queries import get_community_path
 
 PURPOSE = gettext_noop("填写上级的表格")
 DETAIL = ".detail"
 _OWN = (FACT, OR_NO, IS, MARKS)  # the sources about the row's own resident
 _SPOUSE_BY_SEX: dict[object, tuple[str, ...]] = {"male": ("夫", "丈夫"), "female": ("妻", "妻子")}
-PLACE_FACTS = ("address", "street", "community", "grid", "compound", "building", "entrance", "door")
+PLACE_FACTS = ("address", *AREA_LABELS, "community", "grid", "compound", "building", "entrance", "door")
 _HOUSEHOLD_FACTS = (*PLACE_FACTS, "household_size")
 
 

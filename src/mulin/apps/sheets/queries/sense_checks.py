@@ -27,12 +27,13 @@ from mulin.apps.sheets.rules.value_formats import matches_resident_roll_value
 from mulin.core.imports.questions import join_first_names
 from mulin.core.parsing.identity_numbers import extract_birth_date, parse_identity_number
 from mulin.core.people.queries.personal_details import parse_sex_from_identity_number
+from mulin.core.places.parent_areas import AREA_LABELS
 from mulin.core.refusals import catch_refusal
 from mulin.engines.workbook import format_value_for_column
 
 MOST_NAMED = 5
 _IDENTITY_FACTS = ("id_number", "sex", "birth_date", "age")
-_LABEL_SOURCES = (SERIAL, FACT + "street", FACT + "community", FACT + "grid")
+_LABEL_SOURCES = (SERIAL, *(FACT + key for key in (*AREA_LABELS, "community", "grid")))
 _SEXES = {"male": "男", "female": "女"}
 
 

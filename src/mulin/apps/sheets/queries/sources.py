@@ -27,6 +27,7 @@ from mulin.apps.sheets.rules.setup import (
 )
 from mulin.core.imports.column_preview import Options
 from mulin.core.people.facts import FactType
+from mulin.core.places.parent_areas import AREA_LABELS
 
 Choices = list[tuple[str, str]]
 _RELATIVE_LABELS = {
@@ -49,7 +50,7 @@ def _list_count_table_choices(opened: OpenForm) -> Choices:
     # name, and otherwise one for the whole place. Only such rows have an area's name to put into a column.
     has_named_rows = any(slot.row_number for slot in opened.slots)
     if not has_named_rows:
-        area_keys = [key for key in ("street", "community", "grid") if key in catalogue]
+        area_keys = [key for key in (*AREA_LABELS, "community", "grid") if key in catalogue]
         choices += [(FACT + key, str(catalogue[key].label)) for key in area_keys]
     return choices
 
@@ -110,11 +111,11 @@ def _list_choices_for_kind_of_slot(opened: OpenForm, slot: Slot) -> Choices:
 def list_slot_options(opened: OpenForm, slot: Slot, data_options: Options) -> Options:
     """Return all choices for filling one slot: constants, serial numbers and the form's `data_options`."""
     choices = [(EMPTY, _("我自己填")), (TYPED, _("统一填写"))]
-    # A blank beside a table, such as the reporting unit above it, is about no resident and can take no data field.
+    # A blank beside a table, such as the reporting unit above it, is about no resident.
     is_blank_beside_table = slot.blank and opened.layout
     if is_blank_beside_table:
         choices += [(PLACE, _("填报单位名称")), (TODAY, _("填表日期")), (AS_LABELLED, _("按栏目名称统计"))]
-        data_options = []
+        data_options = [("", [(FACT + key, str(label)) for key, label in AREA_LABELS.items()])]
     else:
         choices += _list_choices_for_kind_of_slot(opened, slot)
 

@@ -10,11 +10,12 @@ from django.utils.translation import gettext_lazy
 
 from mulin.core.people.facts import masks
 from mulin.core.people.facts.catalogue import MOST_KEYS, ConditionMatch, Criterion, Fact, FactContext, FactType, Value
-from mulin.core.places import grids
+from mulin.core.places import grids, parent_areas
 from mulin.core.places.models import Kind, Place, list_title_columns
-from mulin.core.places.queries import COMMUNITIES, list_path_prefixes
+from mulin.core.places.queries import COMMUNITIES, get_community_path, list_path_prefixes
 from mulin.core.places.table import COMPOUNDS
 from mulin.core.spreadsheet import vocabulary
+from mulin.core.workbench.action_pages import Text
 
 
 def _load_place_names(context: FactContext) -> dict[int, dict[str, str]]:
@@ -43,6 +44,20 @@ def _build_place_name_loader(*kinds: str) -> Callable[[FactContext], dict[int, V
         return {pk: _pick_place_name_by_kind(names, kinds) or None for pk, names in homes.items()}
 
     return load_names
+
+
+def _load_area_names(context: FactContext) -> dict[str, dict[str, str | None]]:
+    """Return the names of the areas above each community, by its path."""
+    top, *communities = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).order_by("path")
+    return {get_community_path(place.path): parent_areas.get_area_names(place, top) for place in (top, *communities)}
+
+
+def _build_area_fact(key: str, label: Text, headings: tuple[str, ...]) -> Fact:
+    def load_names(context: FactContext) -> dict[int, Value]:
+        names = context.load_once(_load_area_names)
+        return {person.pk: names[get_community_path(person.place_path)][key] for person in context.people}
+
+    return Fact(key, label, FactType.TEXT, headings, load_names, of_household=True, on_walls=masks.show_value)
 
 
 def _load_addresses(context: FactContext) -> dict[int, Value]:
@@ -135,14 +150,13 @@ FACTS = (
         of_anybody=True,
         verbatim=True,
     ),
-    Fact(
-        "street",
-        gettext_lazy("街道"),
-        FactType.TEXT,
-        ("街道", "所属街道", "所在街道", "乡镇", "镇街", "街道名称", "乡镇街道"),
-        _build_place_name_loader(Kind.STREET),
-        of_household=True,
-        on_walls=masks.show_value,
+    _build_area_fact("province", gettext_lazy("所属省"), ("省", "省份", "所属省", "所在省")),
+    _build_area_fact("city", gettext_lazy("所属市"), ("市", "地市", "市州", "所属市", "所在市")),
+    _build_area_fact(
+        "district", gettext_lazy("所属区县"), ("区县", "县区", "区", "县", "县市区", "所属区县", "所在区县")
+    ),
+    _build_area_fact(
+        "street", gettext_lazy("街道"), ("街道", "所属街道", "所在街道", "乡镇", "镇街", "街道名称", "乡镇街道")
     ),
     Fact(
         "community",

@@ -145,6 +145,11 @@ class Place(models.Model):
     needs_area = models.BooleanField("须注明小区", default=False, db_default=False)
     former_names = models.TextField("曾用名", blank=True, default="", db_default="")  # one a line, the latest last
     new_number = models.CharField("重新编排的门牌号", max_length=20, blank=True, default="", db_default="")
+    # Of a community or the sub-district; see `parent_areas.py`.
+    province_name = models.CharField("所属省", max_length=40, blank=True, default="", db_default="")
+    city_name = models.CharField("所属市", max_length=40, blank=True, default="", db_default="")
+    district_name = models.CharField("所属区县", max_length=40, blank=True, default="", db_default="")
+    street_name = models.CharField("所属街道", max_length=40, blank=True, default="", db_default="")
     began_on = models.DateField("划入日期", null=True, blank=True)
     ended_on = models.DateField("停用日期", null=True, blank=True)
     successor = models.ForeignKey(

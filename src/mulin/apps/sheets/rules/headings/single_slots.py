@@ -10,6 +10,7 @@ from mulin.apps.sheets.rules.headings.people_words import THIRD_PARTY_WORDS, get
 from mulin.apps.sheets.rules.setup import DAY_PARTS, RELATIVES, Slot
 from mulin.apps.sheets.rules.value_formats import strip_choice_code
 from mulin.core.people.facts import is_fact_of_anybody
+from mulin.core.places.parent_areas import AREA_LABELS
 from mulin.core.spreadsheet.column_owners import is_person_role
 from mulin.core.spreadsheet.core_words import find_core_heading
 from mulin.core.spreadsheet.vocabulary import normalize_heading
@@ -62,7 +63,9 @@ def read_slot(slot: Slot, find_fact: FindFact) -> Reading:
     if key in _HUKOU_CHOICES:  # forms use the same headings for both questions
         fitting_keys = [name for name, words in _HUKOU_CHOICES.items() if words.search(" ".join(slot.choices))]
         key = fitting_keys[0] if len(fitting_keys) == 1 else key
-    return Reading(key, owner, is_exact="及" not in heading)  # 紧急联系人及电话 asks for more than one fact
+    # 省 below 户籍地 is not where she lives, 座机 may be her only number, and 紧急联系人及电话 is two facts.
+    is_loose = (key in AREA_LABELS and any(slot.heads[:-1])) or (key == "mark.second_phone" and "备用" not in heading)
+    return Reading(key, owner, is_exact=not is_loose and "及" not in heading)
 
 
 def _names_somebody_else(words: str) -> bool:
