@@ -92,7 +92,7 @@ def name_resident() -> dict[str, Any]:
 for query in ("", "?do=upload"):
     page("sheets:forms", query=query, sign_in=as_worker, desk=True)
 page("sheets:fills", sign_in=as_worker, desk=True)
-for query in ("", "?do=who", "?do=layout", "?do=download"):
+for query in ("", "?do=who", "?do=layout", "?do=areas", "?do=download"):
     page("sheets:fill", name_fill(LIST, "老年人名册"), query=query, sign_in=as_worker, desk=True)
 page("sheets:fill", name_fill(COUNTS, "人口统计表"), sign_in=as_worker, desk=True)
 page("sheets:other_sheet", name_second_sheet, sign_in=as_worker, desk=True)

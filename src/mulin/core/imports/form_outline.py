@@ -52,5 +52,6 @@ def build_form_outline(
         rows,
         TableShape(chosen_head, label_column, chosen_roles),
         columns=describe_first_columns(row.texts for row in rows if row.number >= top),
+        is_form=True,
         detected_columns=() if label_column else layout.label_columns,
     )

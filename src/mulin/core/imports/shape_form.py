@@ -97,7 +97,7 @@ class ShapeForm(forms.Form):
         return _("第 %(line)s 行") % {"line": number}
 
     def _list_texts(self, row: OutlineRow) -> list[str]:
-        texts = [mask_sample(text) for text in row.texts[: self.width]]
+        texts = [mask_sample(" ".join(text.split())) for text in row.texts[: self.width]]
         is_title = row.role == RowRole.NOTE and sum(map(bool, texts)) == 1
         return list(filter(None, texts)) if is_title else texts + [""] * (self.width - len(texts))
 

@@ -125,6 +125,8 @@ def read_spreadsheet(
 
 def list_outline_rows(lines: Sequence[SheetRow], roles: Mapping[int, RowRole]) -> list[OutlineRow]:
     """List rows with their texts and roles, by default as data. The titles of a turned sheet are no row."""
+    if len(lines) > WEB_ROWS + EXTRA_ROWS_ALLOWED:  # only the command reads so many, and it shows no outline
+        return []
     return [
         OutlineRow(number, [cell.text for cell in cells], roles.get(number, RowRole.DATA))
         for number, cells in lines

@@ -78,6 +78,7 @@ class FileOutline:
     shape: TableShape = field(default_factory=TableShape)
     columns: Mapping[int, str] = field(default_factory=dict)
     is_turned: bool = False
+    is_form: bool = False  # the file is to be filled in, and not read in
     detected_columns: Sequence[int] = ()
 
     def list_numbers(self, *roles: RowRole) -> list[int]:
@@ -106,4 +107,7 @@ def describe_first_columns(rows: Iterable[Sequence[str]]) -> dict[int, str]:
         filled_columns = [(column, text) for column, text in enumerate(texts[:MOST_LABEL_COLUMNS], start=1) if text]
         for column, text in filled_columns if len(filled_columns) > 1 else ():
             texts_by_column[column].append(text)
-    return {column: "、".join(texts[:3]) for column, texts in sorted(texts_by_column.items())}
+    return {
+        column: "、".join(" ".join(text.split()) for text in texts[:3])
+        for column, texts in sorted(texts_by_column.items())
+    }

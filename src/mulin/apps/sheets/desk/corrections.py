@@ -75,10 +75,7 @@ class SheetCorrections:
         may_change_layout = not self.is_sent_by_office or self.setup.is_submission
         if opened.layout and may_change_layout:
             form = partial(LayoutForm, opened=opened)
-            note = _("示例行将从填好的表中删除，说明和合计原样保留。")
-            actions["layout"] = Action(
-                _("表头和数据行"), self.save_layout, form, button=_("重新读取"), icon="layers", note=note
-            )
+            actions["layout"] = Action(_("表头和数据行"), self.save_layout, form, button=_("重新读取"), icon="layers")
 
         if list_other_sheet_names(opened) and not (self.is_sent_by_office or opened.is_other_sheet):
             actions["sheets"] = self._build_sheets_action()
@@ -203,8 +200,8 @@ class SheetCorrections:
         if is_new_sheet and reopened.parsed.title:
             title = reopened.parsed.title
 
-        # Another sheet or another shape amounts to another table, so its mode is inferred anew
-        # and the answers are cleared. If the worker has changed the mode as well, that mode and the answers are kept.
+        # Another sheet or another shape amounts to another table, so its mode is inferred anew and the answers are
+        # cleared. If the worker has changed the mode as well, that mode and the answers are kept.
         has_header_moved = is_new_sheet or form.changes_shape
         if has_header_moved and "mode" not in form.changed_data:
             proposed_setup = propose_form_setup(reopened, title)

@@ -15,7 +15,6 @@ from mulin.apps.sheets.rules.setup import FormSetup, RowMode
 from mulin.core.exports import row_sources
 from mulin.core.imports.form_outline import build_form_outline, digest_row_roles
 from mulin.core.imports.shape_form import ShapeForm
-from mulin.core.spreadsheet.shape import NO_HEAD
 
 LAST_HEAD_ROW = 200
 ROWS_AT_ONCE = 50
@@ -79,10 +78,9 @@ class LayoutForm(ShapeForm):
                 title="",
             )
         elif self.changes_shape:
-            first, last = self.shape.head_rows or NO_HEAD
             setup = replace(
                 setup,
-                head_rows=(first, last or first) if first else None,
+                head_rows=self.shape.head_rows,
                 label_column=self.shape.label_column,
                 row_roles=digest_row_roles(self.outline, self.shape),
                 example_rows=setup.example_rows if self.shape else None,

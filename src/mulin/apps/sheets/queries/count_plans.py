@@ -237,9 +237,7 @@ def _list_areas(opened: OpenForm, areas: Areas) -> list[tuple[Measure, RowSubjec
     for measure, community, grid in area_rows:
         # The values are keyed by data source, and fill the form's columns for the community, grid and subdistrict.
         subject = RowSubject(label=f"{community} {grid}".strip())
-        subject.values[FACT + "community"] = community
-        subject.values[FACT + "grid"] = grid
-        subject.values |= area_values
+        subject.values |= {**area_values, FACT + "community": community, FACT + "grid": grid}
         rows.append((measure, subject))
     return rows
 

@@ -66,7 +66,7 @@ def parse_form_file(data: bytes, setup: FormSetup, viewer: Viewer) -> Layout | D
         for column in record_type.columns:
             headings.update(column.headings)
 
-    first_and_last_head_row = (setup.head_rows[0], setup.head_rows[-1]) if setup.head_rows else None
+    first_and_last_head_row = (setup.head_rows[0], max(setup.head_rows)) if setup.head_rows else None
     example_rows = None if setup.example_rows is None else tuple(setup.example_rows)
     try:
         return read_form(

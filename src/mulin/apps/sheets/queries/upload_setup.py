@@ -62,10 +62,9 @@ def parse_uploaded_form(data: bytes, head_row: int | None, place: Place, viewer:
         return opened
 
     stored_setups = RememberedForm.objects.order_by("-saved_at", "-pk").values_list("setup", flat=True)
-    setups = map(FormSetup.from_json, stored_setups)
     readings = (
         FormSetup(sheet=old.sheet, head_rows=old.head_rows, label_column=old.label_column, row_roles=old.row_roles)
-        for old in setups
+        for old in map(FormSetup.from_json, stored_setups)
     )
     for reading in {reading.to_json(): reading for reading in readings}.values():  # each once, the latest first
         if reading != FormSetup() and reading.sheet in {"", *opened.layout.sheets}:

@@ -43,7 +43,7 @@ def ask_about_dropped_values(draft: ImportDraft, column: int, words: Sequence[st
 
     heading = draft.sheet.head[column]
     quoted_words = _("、").join(mask_identity_numbers_in_text(word)[:LONGEST_QUOTE] for word in words[:MOST_QUOTED])
-    placeholders = {"column": heading, "n": len(words), "words": quoted_words}
+    placeholders = {"column": heading, "n": len(words), "words": quoted_words.rstrip("。")}
     text = _("“%(column)s”中有 %(n)s 种内容无法导入：%(words)s。这些行如何处理？") % placeholders
     dropped_texts = set(cells or words)
     lines = [line.number for line in draft.sheet.lines if line.cells[column].text in dropped_texts]
