@@ -9,6 +9,7 @@ from django.utils import timezone
 from mulin.core.access.models import Look
 from mulin.core.access.viewers import get_viewer_by_ref
 from mulin.core.people import facts
+from mulin.core.people.actions import record_departure
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from tests.browsing import Page
@@ -36,14 +37,8 @@ def test_a_lone_community_is_asked_for_its_sub_district_once(lone_site: Installa
 
 
 def test_landlords_second_numbers_and_days_of_departure(small_site: Installation) -> None:
-    small_site.import_list(
-        "people",
-        WORKER,
-        "姓名,门牌,房东,房东电话,备用电话,迁出日期,去世日期",
-        "甄一心,3-101,钱有房,13900001231,13900001232,,",
-        "禹二喜,3-102,,,,2026-03-02,",
-        "祁三多,3-102,,,,,2026-04-03",
-    )
+    roll = ("姓名,门牌,备用电话,房东,房东电话", "甄一心,桂花园1幢901室,13900001232,钱有房,13900001231")
+    small_site.import_list("people", WORKER, *roll, "禹二喜,桂花园1幢902室,,,", "祁三多,桂花园1幢902室,,,")
 
     page = upload_form(small_site, "核对表 姓名|房东|联系电话|备用电话 甄一心|||")
     assert "139****1231" in page.text
@@ -60,6 +55,10 @@ def test_landlords_second_numbers_and_days_of_departure(small_site: Installation
         values = facts.load_fact_values(people, ["moved_on", "died_on", "left_on"], viewer=viewer, now=now, day=day)
         return [list(values[person.pk].values()) for person in people]
 
-    moved, died = date(2026, 3, 2), date(2026, 4, 3)
+    moved = date(2026, 3, 2)
+    died = date(2026, 4, 3)
+    record_departure(person=people.get(name="禹二喜"), on=moved, by=viewer, now=now)
+    record_departure(person=people.get(name="祁三多"), on=died, died=True, by=viewer, now=now)
+    people = people.all()
     assert load_days(None) == [[None, None, None], [moved, None, moved], [None, died, died]]
     assert load_days(date(2026, 4, 2))[2] == [None, None, None]

@@ -244,7 +244,7 @@ def test_only_running_tables_of_her_own_community_are_offered(street):
 
 
 def test_a_heading_row_that_an_earlier_version_moved_stays_there(street):
-    ChoiceMemory("heading line", "", ("姓名", "电话")).remember({(): "2"}, now=timezone.now())
+    ChoiceMemory("import heading line", "", ("姓名", "电话")).remember({(): "2"}, now=timezone.now())
     assert "表头：第 3 行" in preview_list(street, "姓名,电话\n小王,88001234\n谁,哪儿\n甄一心,3-901\n").text
 
 

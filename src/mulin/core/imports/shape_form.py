@@ -32,6 +32,10 @@ _ROW_RANGE = re.compile(r"([0-9]{1,9})(?:-([0-9]{1,9}))?")
 _FORMER_HEAD_FIELDS = ("heading_line", "headings", "first")  # of the three pages that had a control of their own
 
 
+def _show_text(text: str) -> str:
+    return mask_sample(" ".join(text.split()))
+
+
 class ShownRow(NamedTuple):
     """A row of the file as the form shows it. A row with a single text, such as a title, spans all columns."""
 
@@ -87,7 +91,7 @@ class ShapeForm(forms.Form):
         letters = _("、").join(format_column_letters(column - 1) for column in self.outline.detected_columns)
         choices = [(0, _("自动识别：%(letter)s 列") % {"letter": letters} if letters else _("不指定"))]
         for column, texts in self.outline.columns.items():
-            names = {"letter": format_column_letters(column - 1), "texts": mask_sample(texts)}
+            names = {"letter": format_column_letters(column - 1), "texts": _("、").join(map(_show_text, texts))}
             choices.append((column, _("%(letter)s 列：%(texts)s") % names))
         return choices
 
@@ -97,7 +101,7 @@ class ShapeForm(forms.Form):
         return _("第 %(line)s 行") % {"line": number}
 
     def _list_texts(self, row: OutlineRow) -> list[str]:
-        texts = [mask_sample(" ".join(text.split())) for text in row.texts[: self.width]]
+        texts = list(map(_show_text, row.texts[: self.width]))
         is_title = row.role == RowRole.NOTE and sum(map(bool, texts)) == 1
         return list(filter(None, texts)) if is_title else texts + [""] * (self.width - len(texts))
 

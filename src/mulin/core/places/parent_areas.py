@@ -26,11 +26,15 @@ def list_askable_areas() -> list[str]:
     return [key for key in AREA_LABELS if key != STREET or is_community_alone()]
 
 
-def get_area_names(place: Place, top: Place | None = None) -> dict[str, str | None]:
-    """Return by key the name of each area above a place, or None; `top` spares the query for the top of the tree."""
-    top = top or find_subdistrict() or place
-    names = {key: getattr(place, f"{key}_name") or getattr(top, f"{key}_name") or None for key in list_askable_areas()}
-    return {STREET: top.name} | names
+def build_area_names(place: Place, top: Place, *, is_alone: bool) -> dict[str, str | None]:
+    """Return by key the name of each area above a place, or None; `top` is the top of its tree."""
+    names = {key: getattr(place, f"{key}_name") or getattr(top, f"{key}_name") or None for key in AREA_LABELS}
+    return names if is_alone else names | {STREET: top.name}
+
+
+def get_area_names(place: Place) -> dict[str, str | None]:
+    """Return by key the name of each area above a place, or None."""
+    return build_area_names(place, find_subdistrict() or place, is_alone=is_community_alone())
 
 
 def describe_unknown_areas(place: Place, wanted_keys: Collection[str]) -> str:

@@ -134,7 +134,7 @@ def list_outline_rows(lines: Sequence[SheetRow], roles: Mapping[int, RowRole]) -
     ]
 
 
-def _describe_label_columns(grid: RawGrid) -> dict[int, str]:
+def _describe_label_columns(grid: RawGrid) -> dict[int, list[str]]:
     first_lines = grid.lines[: headings.HEADING_SEARCH_ROWS]
     return describe_first_columns([cell.text for cell in line.cells] for line in first_lines)
 

@@ -76,7 +76,7 @@ class FileOutline:
 
     rows: Sequence[OutlineRow] = ()
     shape: TableShape = field(default_factory=TableShape)
-    columns: Mapping[int, str] = field(default_factory=dict)
+    columns: Mapping[int, Sequence[str]] = field(default_factory=dict)
     is_turned: bool = False
     is_form: bool = False  # the file is to be filled in, and not read in
     detected_columns: Sequence[int] = ()
@@ -100,14 +100,11 @@ class FileOutline:
         return replace(self, rows=rows)
 
 
-def describe_first_columns(rows: Iterable[Sequence[str]]) -> dict[int, str]:
+def describe_first_columns(rows: Iterable[Sequence[str]]) -> dict[int, list[str]]:
     """Return the first few texts of each column that may hold labels, by its number; titles are passed over."""
     texts_by_column = defaultdict(list)
     for texts in rows:
         filled_columns = [(column, text) for column, text in enumerate(texts[:MOST_LABEL_COLUMNS], start=1) if text]
         for column, text in filled_columns if len(filled_columns) > 1 else ():
             texts_by_column[column].append(text)
-    return {
-        column: "、".join(" ".join(text.split()) for text in texts[:3])
-        for column, texts in sorted(texts_by_column.items())
-    }
+    return {column: texts[:3] for column, texts in sorted(texts_by_column.items())}

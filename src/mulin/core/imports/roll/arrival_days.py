@@ -36,7 +36,7 @@ def _note_unusable_days(draft: ImportDraft, column: int, texts: list[str], messa
     unusable_texts = set(texts)
     lines = [line.number for line in draft.sheet.lines if line.cells[column].text in unusable_texts]
     quotes = _("、").join(mask_identity_numbers_in_text(text)[:LONGEST_QUOTE] for text in texts[:MOST_QUOTED])
-    draft.note_lines(lines, message, words=quotes)
+    draft.note_lines(lines, message, words=quotes.rstrip("。"))
 
 
 def read_arrival_days(draft: ImportDraft) -> None:

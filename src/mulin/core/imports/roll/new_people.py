@@ -47,14 +47,19 @@ def _explain_doubt(draft: ImportDraft, column: int, code: str) -> str:
     if len(get_known_headings().intersection(draft.list_texts(column))) > 1:
         return _("这一列像是竖排的表头。如果表格是横排的，请在“表头和数据行”中选择项目名称所在列。")
 
-    # 姓名（邻居）, or 姓名 below 邻居, beside a column that may name the row's own person.
-    qualifiers = [*BRACKETED_TEXT.findall(draft.source_head[column]), draft.sheet.groups.get(column, "")]
-    is_qualified = any(text and "填" not in text and not is_main_person_role(text) for text in qualifiers)
-    roles = analyze_headings(draft.source_head).people.roles
-    rivals = [other for other, role in roles.items() if other < column and (not role or is_main_person_role(role))]
-    if is_qualified and rivals:
-        return _("“%(column)s”也可能是居民的姓名。") % {"column": draft.source_head[rivals[0]]}
-    return ""
+    return _explain_qualified_name(draft, column)
+
+
+def _explain_qualified_name(draft: ImportDraft, column: int) -> str:
+    """Doubt 姓名（邻居）, and 姓名 below 邻居 where an earlier column may name the row's own person."""
+    qualifiers = BRACKETED_TEXT.findall(draft.source_head[column])
+    headings = analyze_headings(draft.source_head)
+    earlier_roles = (headings.people.roles.get(other, headings.keys[other]) for other in range(column))
+    if any(map(is_main_person_role, earlier_roles)):
+        qualifiers.append(draft.sheet.groups.get(column, ""))
+
+    words = [word for word in qualifiers if word and "填" not in word and not is_main_person_role(word)]
+    return _("表头写有“%(word)s”，可能不是居民本人的姓名。") % {"word": words[0]} if words else ""
 
 
 def _withhold_column(draft: ImportDraft, code: str, doubt: str) -> None:

@@ -49,7 +49,11 @@ def _build_place_name_loader(*kinds: str) -> Callable[[FactContext], dict[int, V
 def _load_area_names(context: FactContext) -> dict[str, dict[str, str | None]]:
     """Return the names of the areas above each community, by its path."""
     top, *communities = Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).order_by("path")
-    return {get_community_path(place.path): parent_areas.get_area_names(place, top) for place in (top, *communities)}
+    is_alone = [community.name for community in communities] == [top.name]
+    return {
+        get_community_path(place.path): parent_areas.build_area_names(place, top, is_alone=is_alone)
+        for place in (top, *communities)
+    }
 
 
 def _build_area_fact(key: str, label: Text, headings: tuple[str, ...]) -> Fact:

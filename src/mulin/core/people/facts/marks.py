@@ -125,7 +125,7 @@ def _load_resident_mark_detail_texts(code: str, context: FactContext) -> dict[in
 def _load_second_phones(context: FactContext) -> dict[int, Value]:
     """Return the residents' further numbers, which a refusal of calls covers as it does the first."""
     phones = _load_resident_mark_detail_texts(mark_kinds.SECOND_PHONE, context)
-    refusing = find_people_refusing_calls(context.build_people_filter(), now=context.now) if phones else ()
+    refusing = find_people_refusing_calls(context.build_people_filter(), now=context.now)
     return {pk: phone for pk, phone in phones.items() if pk not in refusing}
 
 
