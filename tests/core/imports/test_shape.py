@@ -39,6 +39,7 @@ def correct(text, **posted):
         ({"left_out": "３，"}, "姓名|门牌 甄一心|3-901"),
         ({"role_2": "note", "role_3": "head"}, "写全名|楼号加房号 甄一心|3-901"),
         ({"heading_line": "3"}, "写全名|楼号加房号 甄一心|3-901"),
+        ({"first": "2", "last": "2", "examples": "3"}, "姓名|门牌 甄一心|3-901"),
         ({"role_2": "data"}, "请选择哪一行是表头。"),
         ({"role_1": "data"}, "表头上方的行不能作为数据，请核对表头。"),
         ({"left_out": "贺敏"}, "请填写 Excel 左侧的行号，如 3、8-10。"),
@@ -104,6 +105,24 @@ def test_a_sideways_list_is_turned_again_next_time_at_both_entrances(street):
 
     page.submit(do="preview", role_2="example").submit(do="store", title="新住户", purpose="走访")
     assert [row.person.name for row in Table.objects.get().rows.all()] == ["贺敏"]
+
+
+def test_a_table_can_lack_a_head_and_leave_out_a_row_of_joined_sheets(street):
+    page = street.open("/desk/rounds/import/", "worker").submit(file=SimpleUploadedFile("名册.csv", LIST.encode()))
+    assert "表头：无" in page.submit(do="preview", headings="none").text
+
+    workbook = Workbook()
+    for name, resident in (("1幢", "甄一心"), ("2幢", "禹二喜")):
+        sheet = workbook.create_sheet(name)
+        for row in (("姓名", "备注"), (resident, "已领")):
+            sheet.append(row)
+    file = io.BytesIO()
+    workbook.save(file)
+
+    page = page.open("").submit(file=SimpleUploadedFile("名册.xlsx", file.getvalue()))
+    page = page.submit(do="preview", role_202="note").submit(do="preview")
+    assert "1 行全部导入" in page.text
+    assert "表头：第 1 行；不是数据：第 202 行" in page.text
 
 
 def build_form_file(rows):
