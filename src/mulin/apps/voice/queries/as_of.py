@@ -217,9 +217,19 @@ def _compute_overdue_matters_from_entries(ends: Sequence[datetime]) -> dict[date
     for until in ends:
         was_running |= (Q(ended_at=None) | Q(ended_at__gte=until)) & Q(started_at__lt=until)
     running_matters = Round.objects.filter(was_running).values("matter")
-    running_entries = Entry.objects.filter(thread__matter__in=running_matters)
+
+    # A matter without a later entry stood then as it stands now, so only the others are replayed.
+    has_changed = Exists(Entry.objects.filter(thread=OuterRef("thread"), at__gte=min(ends)))
+    changed_threads = Matter.objects.filter(has_changed, pk__in=running_matters).values("thread")
+    running_entries = Entry.objects.filter(thread__in=changed_threads)
+    unchanged_matters = Matter.objects.filter(~has_changed, phase__in=[*LIVE], due_at__lte=max(ends))
 
     overdue: dict[datetime, OverdueByThread] = {until: {} for until in ends}
+    for thread, due_at, holder_uuid in unchanged_matters.values_list("thread", "due_at", "holder__uuid"):
+        for until in ends:
+            if due_at is not None and due_at <= until:
+                overdue[until][thread] = due_at, str(holder_uuid)
+
     for thread, entries in group_entries_by_thread(running_entries):
         for until in ends:
             state = _compute_past_state(entries, until)
