@@ -69,7 +69,9 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
         "residents.ratio_to_list",
         "grids.ratio_to_list",
         "year_summary.ratio_to_list",
+        "communities_week.ratio_to_list",
     }
+    assert targets["communities_year.ratio_to_list"] == 1
     assert targets["desk.ratio_to_list"] == 6
     assert targets["desk_first_visit.ratio_to_list"] is None
     assert targets["residents_grid.ratio_to_list"] == 2

@@ -57,7 +57,8 @@ def test_the_overview_marks_the_begun_month_in_chart_table_and_file(
     assert page.main.xpath(".//*[@class='chart__begun']/following-sibling::text[1]/text()") == ["截至4月1日"]
     assert "2026年4月（截至4月1日）" in page.text
     assert "2026年3月（" not in page.text
-    assert page.main.xpath(".//tfoot//desc/text()") == ["0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2, 0 (截至4月1日)"]
+    community = page.open("/office/community/")
+    assert community.main.xpath(".//tfoot//desc/text()") == ["0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 2, 0 (截至4月1日)"]
 
     sheet = load_workbook(io.BytesIO(page.open("?save=xlsx").content)).active
     assert "2025-05-01–2026-04-01" in [cell.value for cell in sheet["B"]]
@@ -77,7 +78,7 @@ def test_the_overviews_table_counts_last_month_in_the_first_week(
 ) -> None:
     create_two_matters(world)
     move_to(time_machine, day)
-    page = open_as_office(world, f"/office/{query}")
+    page = open_as_office(world, f"/office/community/{query}")
 
     (table,) = page.main.xpath(".//table[tfoot]")
     assert table.xpath("thead//th/text()")[2] == heading

@@ -614,7 +614,8 @@ def test_figures_list_their_own_rows_after_a_building_moved_and_communities_merg
 
     overview = desk.open("/office/?span=1", "office-1")
     assert_figures_lead_to_their_rows(overview.client, "/office/?span=1")
-    assert "受理事项 2" in overview.follow(shorten_community_name(world.gh.name)).text
+    communities = overview.follow("各社区").follow("本月")
+    assert "受理事项 2" in communities.follow(shorten_community_name(world.gh.name)).text
     reopened = reopen_closed_matter(voice=desk.numbers["路灯"], text="又灭了", by=world.worker, now=timezone.now())
     assert reopened.holder.place_path == world.yx.path
     assert list_verify_findings() == []

@@ -114,12 +114,12 @@ def test_every_figure_of_the_office_leads_to_exactly_its_rows(office: Client) ->
 
     assert figures["/desk/matters/?state=late"] == "1"
     assert figures["/desk/matters/?state=week"] == "1"
-    assert figures["/desk/matters/?state=running&place=BG%2FGH%2F"] == "3"
+    assert figures["/desk/matters/?state=running"] == "3"
     assert figures["/office/rows/opened/?from=2025-04-01&to=2026-03-31"] == "4"  # opened in the last twelve months
     assert figures["/office/month/2026-03/rows/heard/?place=&key=counter"] == "4"  # each matter's own voice
     assert figures["/office/month/2026-03/rows/heard/?place=&key=box"] == "1"
     assert figures["/desk/voices/"] == "1"  # the voice that still waits for a matter
-    assert len(figures) > 55  # only a lower bound, so that `check_figures` cannot pass by finding few links
+    assert len(figures) > 45  # only a lower bound, so that `check_figures` cannot pass by finding few links
 
 
 def test_secretary_sees_their_own_community_by_category(world: World, office: Client) -> None:

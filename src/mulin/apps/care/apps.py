@@ -14,6 +14,7 @@ class CareConfig(AppConfig):
         """Register the app's policies, retention, figures, jobs, checks and event handlers."""
         from mulin.apps.care import (
             checks,
+            community_figures,
             distances,
             entry_text,
             figures,
@@ -54,6 +55,7 @@ class CareConfig(AppConfig):
         register_own_items("care", list_received_care_items)
         policies.register_policies()
         results.register_results()
+        community_figures.register_figures()
         import_types.register_imports()
         public_texts.register_public_texts()
         history.register_history()

@@ -13,7 +13,13 @@ from django.db.models import Q, QuerySet
 
 from mulin.apps.care.models import Pair, Visit
 from mulin.core.dates import to_local_date
-from mulin.core.people.past.erased_counts import Counted, Recount, select_erased_counts, sum_erased_counts
+from mulin.core.people.past.erased_counts import (
+    Counted,
+    Recount,
+    select_erased_counts,
+    sum_erased_counts,
+    sum_erased_counts_by_place,
+)
 from mulin.core.places.queries import get_community_path
 
 SOURCE = "care"
@@ -79,3 +85,10 @@ def count_erased(kind: str, path: str, first: date, last: date, worker: str = ""
     """Count what deleted visits add to a figure of a community or the sub-district, or of one worker there."""
     rows = select_erased_counts(kind, first, last).filter(place_path=path, actor=worker)
     return sum_erased_counts(rows.filter(Q(previous_on=None) | Q(previous_on__lt=first)))
+
+
+def count_erased_visits(path: str, first: date, last: date, worker: str = "") -> Counter[str]:
+    """Count deleted visits by community. The sub-district's own rows repeat its communities', and are left out."""
+    rows = select_erased_counts(VISITS, first, last).filter(place_path__startswith=path, actor=worker)
+    counts = sum_erased_counts_by_place(rows)
+    return Counter({place_path: count for place_path, count in counts.items() if place_path.count("/") > 1})

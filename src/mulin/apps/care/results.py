@@ -10,9 +10,9 @@ from django.db.models import Count, Q, QuerySet
 from django.urls import reverse
 
 from mulin.apps.care import erased_pairs, erased_visits
+from mulin.apps.care.community_figures import count_made_visits, get_recording_worker, select_made_visits
 from mulin.apps.care.figures import MIN_HOUSEHOLDS
 from mulin.apps.care.models import Assessment, Pair, Visit
-from mulin.apps.care.rules.participants import get_actor_uuid
 from mulin.core.people.past.erased_counts import register_count_source
 from mulin.core.people.past.roll import PastRoll
 from mulin.core.publications import news, results
@@ -47,10 +47,8 @@ def _describe_pairs(scope: ResultScope) -> tuple[int, str]:
 
 def _describe_visits(scope: ResultScope) -> tuple[int, str]:
     """Return how many residents were visited, and a sentence on it."""
-    worker = get_actor_uuid(scope.viewer) if scope.own_work else ""
-    in_scope = scope.build_filter(at="began_at", path="place__path", actor=Q(recorder=worker))
-    totals = Visit.objects.filter(in_scope, state__in=erased_visits.MADE_STATES).aggregate(
-        visits=Count("pk"),
+    worker = get_recording_worker(scope)
+    totals = select_made_visits(scope).aggregate(
         residents=Count("pair__person", distinct=True),
         helpers=Count("pair__helper", distinct=True),
         unconfirmed=Count("pk", filter=Q(state=Visit.State.ENDED)),
@@ -59,7 +57,7 @@ def _describe_visits(scope: ResultScope) -> tuple[int, str]:
     def count_erased(kind: str) -> int:
         return erased_visits.count_erased(kind, scope.path, scope.first_day, scope.last_day, worker)
 
-    visit_count = totals["visits"] + count_erased(erased_visits.VISITS)
+    visit_count = count_made_visits(scope).total()
     resident_count = totals["residents"] + count_erased(erased_visits.RESIDENTS)
     helper_count = totals["helpers"] + count_erased(erased_visits.HELPERS)
     opening = "先后有" if helper_count > 1 else ""  # they may be more than are still paired

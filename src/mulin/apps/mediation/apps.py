@@ -14,13 +14,14 @@ class MediationConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the app's checks, policies, tasks and other hooks with core."""
-        from mulin.apps.mediation import checks, entry_text, notices, policies, results, tasks
+        from mulin.apps.mediation import checks, community_figures, entry_text, notices, policies, results, tasks
         from mulin.apps.mediation.own_items import list_own_mediation_items
         from mulin.core.access.own_items import register_own_items
 
         register_own_items("mediation", list_own_mediation_items)
         checks.register_checks()
         results.register_results()
+        community_figures.register_figures()
         tasks.register_tasks()
         policies.register_policies()
         entry_text.register_entry_text()

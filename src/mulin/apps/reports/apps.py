@@ -12,7 +12,7 @@ class ReportsConfig(AppConfig):
 
     def ready(self) -> None:
         """Register the policies, checks, topics job, entry text and the erasure of voices from topics."""
-        from mulin.apps.reports import checks, policies, results
+        from mulin.apps.reports import checks, community_figures, policies, results
         from mulin.apps.reports.actions import topics
         from mulin.apps.reports.entry_text import describe_brief_entry
         from mulin.apps.voice import personal_data
@@ -20,6 +20,7 @@ class ReportsConfig(AppConfig):
 
         policies.register_policies()
         results.register_results()
+        community_figures.register_figures()
         checks.register_checks()
         topics.register_hot_topics_job()
         entry_text.register(("brief",), describe_brief_entry)

@@ -8,6 +8,7 @@ from html import escape
 from django.utils.functional import Promise
 from django.utils.safestring import SafeString, mark_safe
 
+from mulin.apps.reports.community_table import CommunityTable, TableRow
 from mulin.apps.reports.month_summary import get_earlier_month_headings
 from mulin.apps.reports.queries.month_report import ReportLine
 from mulin.apps.voice.rules.month import Month
@@ -63,6 +64,28 @@ def render_community_comparison_rows(
                 f'<span class="visually-hidden"> {title} {head}</span></a>'
                 f'<small class="month__then">{comparisons}</small></td>'
             )
+
+        html_parts.append("</tr>")
+
+    return mark_safe("".join(html_parts))
+
+
+def render_figure_rows(table: CommunityTable, rows: Iterable[TableRow], *, with_links: bool = False) -> SafeString:
+    """Render rows of the table 各社区; with `with_links`, each name leads to its community's overview."""
+    escaped_heads = [escape(str(figure.label)) for figure in table.figures]
+    first_figures = {group.figures[0].name for group in table.groups}
+    cell_tags = ['<td class="matrix__first">' if figure.name in first_figures else "<td>" for figure in table.figures]
+
+    html_parts = []
+    for name, href, cells in rows:
+        title = escape(name)
+        heading = f'<a href="{escape(href)}">{title}</a>' if with_links else title
+        html_parts.append(f'<tr><th scope="row">{heading}</th>')
+        for tag, head, cell in zip(cell_tags, escaped_heads, cells, strict=True):
+            text = escape(cell.text)
+            if cell.href:
+                text = f'<a href="{escape(cell.href)}">{text}<span class="visually-hidden"> {title} {head}</span></a>'
+            html_parts.append(f"{tag}{text}</td>")
 
         html_parts.append("</tr>")
 

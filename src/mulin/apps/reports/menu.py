@@ -19,7 +19,7 @@ register(
         MenuGroup.WORKBENCH,
         30,
         when=lambda viewer: not viewer.can_somewhere("office.see"),
-        near=("/office/rows/",),
+        near=("/office/rows/", "/office/communities/"),
     ),
     MenuEntry("reports:month_now", pgettext_lazy("menu", "月报"), MenuGroup.WORKBENCH, 35),
     MenuEntry("reports:briefs_desk", pgettext_lazy("menu", "建议上报"), MenuGroup.MEETINGS, 60, verbs=("brief.write",)),

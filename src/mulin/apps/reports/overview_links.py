@@ -11,7 +11,7 @@ from mulin.apps.reports.queries.overview import TOTAL, Period
 
 
 class OverviewLinks:
-    """The builder of an overview's links, per table row: a community, or a category within one community."""
+    """The builder of an overview's links, for the whole or for one category."""
 
     def __init__(self, place: str) -> None:
         self.place = place
@@ -22,10 +22,9 @@ class OverviewLinks:
     def _build_query(self, group: str, **more: str | Sequence[str]) -> str:
         """Return the query string for a table row, leaving out empty parameters.
 
-        `group` is a community's path, or within one community a category. For the row of totals it is `TOTAL`, which
-        is "" and so filters nothing.
+        `group` is a category. For the row of totals it is `TOTAL`, which is "" and so filters nothing.
         """
-        scope = {"place": self.place, "category": group} if self.place else {"place": group}
+        scope = {"place": self.place, "category": group}
         filled_parameters = {name: value for name, value in (more | scope).items() if value}
         return urlencode(filled_parameters, doseq=True)
 

@@ -58,10 +58,9 @@ class LinkedFigure(NamedTuple):
 
 
 class GroupRow(NamedTuple):
-    """A row of the overview's table of communities or categories."""
+    """A row of the overview's table of categories."""
 
     name: Text
-    href: str
     sparkline: SafeString
     numbers: list[LinkedFigure]
 
@@ -197,8 +196,8 @@ class OverviewPanels:
         chart = render_trend_chart(description, labels, bars=opened, dashed=delivered, solid=solved, so_far=so_far)
         return {"chart": chart, "heads": headings, "rows": rows}
 
-    def build_group_row(self, group: str, name: Text, href: str = "") -> GroupRow:
-        """Return the table row of one community or category, or of the total."""
+    def build_group_row(self, group: str, name: Text) -> GroupRow:
+        """Return the table row of one category, or of the total."""
         opened = self.overview.list_monthly_counts("opened", group)
         opened_heading, running_heading, late_heading, *_rate_headings = self.column_headings
         month_count = self.overview.monthly["opened", group, self.table_month.months[0].number]
@@ -209,7 +208,7 @@ class OverviewPanels:
             *self._build_completion_and_solved_rates(group),
         ]
         sparkline = render_sparkline(name, opened, says=", ".join(map(str, opened)), so_far=format_so_far(self.today))
-        return GroupRow(name, href, sparkline, numbers)
+        return GroupRow(name, sparkline, numbers)
 
     def build_overdue_unit_rows(self) -> list[LinkedFigure]:
         """Return the responsible organisations with the most overdue matters; the rest share the last line."""

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
-from datetime import date, datetime, timedelta
+from dataclasses import replace
+from datetime import timedelta
 from typing import Any
 from urllib.parse import urlencode
 
 from django.db.models import Q, QuerySet
 from django.urls import reverse
 
+from mulin.apps.reports.community_figures import count_matter_figure, get_scope_days
 from mulin.apps.reports.models import Brief
 from mulin.apps.reports.queries.month import FIGURE_TYPES
 from mulin.apps.voice.models import Matter, Voice
@@ -23,8 +24,7 @@ from mulin.apps.voice.queries.as_of import (
 from mulin.apps.voice.queries.categories import get_category_name
 from mulin.apps.voice.results import select_tellable_matters, waits_for_meeting
 from mulin.apps.voice.rules.matter import Outcome, Phase
-from mulin.apps.voice.rules.month import Month
-from mulin.core.dates import end_of_day, start_of_day, to_deadline_day, to_local_date
+from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.paths import get_community_path
 from mulin.core.publications import results
@@ -47,30 +47,9 @@ _FIRST_MONTH = timedelta(days=30)
 _YEAR = timedelta(days=365)
 
 
-@dataclass(frozen=True, kw_only=True)
-class _Days(Month):
-    """Any range of days, where the monthly report's figures ask for a month."""
-
-    first_day: date
-    last_day: date
-
-    @property
-    def start(self) -> datetime:
-        return start_of_day(self.first_day)
-
-    @property
-    def end(self) -> datetime:
-        return end_of_day(self.last_day)
-
-    @property
-    def following(self) -> int:
-        return Month(100 * self.last_day.year + self.last_day.month).following
-
-
 def _select_counted(figure_name: str, scope: ResultScope) -> QuerySet[Any]:
-    days = _Days(100 * scope.first_day.year + scope.first_day.month, first_day=scope.first_day, last_day=scope.last_day)
-    rows: QuerySet[Any] = FIGURE_TYPES[figure_name].rows(days, scope.now).filter(counted_in__below=scope.path)
-    return rows
+    rows: QuerySet[Any] = FIGURE_TYPES[figure_name].rows(get_scope_days(scope), scope.now)
+    return rows.filter(counted_in__below=scope.path)
 
 
 def _select_reports(scope: ResultScope) -> QuerySet[Voice]:
@@ -117,7 +96,8 @@ def _count_reports(scope: ResultScope) -> Result:
             "not_solved": "未解决或无法办理{}件",
             "withdrawn": "因反映人撤回结案{}件",
         }
-        sentences += join_counted_clauses(*((_select_counted(name, scope).count(), clauses[name]) for name in clauses))
+        counted_clauses = [(count_matter_figure(name, scope).total(), clause) for name, clause in clauses.items()]
+        sentences += join_counted_clauses(*counted_clauses)
     total = build_total("reports", Heading.SERVICES, sentences, "事项", _link_matters(place=scope.path))
     return replace(total, weight=1)  # it opens its paragraph
 

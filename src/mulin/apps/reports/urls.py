@@ -3,7 +3,17 @@
 from django.urls import path
 
 from mulin.apps.reports import views
-from mulin.apps.reports.desk import brief, brief_matters, figure_rows, month, overview, street_map, topics, work_summary
+from mulin.apps.reports.desk import (
+    brief,
+    brief_matters,
+    communities,
+    figure_rows,
+    month,
+    overview,
+    street_map,
+    topics,
+    work_summary,
+)
 
 app_name = "reports"
 urlpatterns = [
@@ -20,6 +30,8 @@ urlpatterns = [
     path("office/", overview.show_office_overview, name="office"),
     path("office/list/", figure_rows.redirect_to_matter_list, name="office_list"),
     path("office/community/", overview.show_community_overview, name="community"),
+    path("office/communities/", communities.show_communities, name="communities"),
+    path("office/communities/<slug:what>/", communities.list_records_behind_community_figure, name="communities_rows"),
     path("office/rows/<slug:what>/", figure_rows.list_records_behind_statistic, name="figure_rows"),
     path("office/office.csv", overview.download_office_figures, {"form": "csv"}, name="office_csv"),
     path("office/office.json", overview.download_office_figures, {"form": "json"}, name="office_json"),

@@ -16,6 +16,7 @@ class TimebankConfig(AppConfig):
         """Register the app's policies, ledger guards, checks and event handlers."""
         from mulin.apps.timebank import (
             checks,
+            community_figures,
             figures,
             history,
             ledger_store,
@@ -47,6 +48,7 @@ class TimebankConfig(AppConfig):
         register_own_items("timebank", list_own_help_items)
         ledger_store.register_ledger_append_only_triggers()
         results.register_results()
+        community_figures.register_figures()
         policies.register_policies()
         public_texts.register_public_texts()
         history.register_history()

@@ -6,11 +6,11 @@ from collections.abc import Iterator
 from dataclasses import replace
 from datetime import datetime
 
-from django.db.models import Count, Q, QuerySet, Sum
+from django.db.models import Count, QuerySet
 from django.urls import reverse
 
+from mulin.apps.timebank.community_figures import count_credited_minutes, select_credited_help
 from mulin.apps.timebank.models import Help, Service
-from mulin.apps.timebank.rules.participants import get_actor_ledger_id
 from mulin.core.people.models import Person, Purpose
 from mulin.core.people.queries import has_consented
 from mulin.core.publications import news, results
@@ -37,14 +37,12 @@ def _write_thanks_to_helpers(helps: QuerySet[Help], now: datetime) -> list[str]:
 
 
 def _list_results(scope: ResultScope) -> Iterator[Result]:
-    recorder = get_actor_ledger_id(scope.viewer) if scope.own_work else ""
-    in_scope = scope.build_filter(at="began", path="place_path", actor=Q(recorder=recorder))
-    helps = Help.objects.filter(in_scope, state=Help.State.CREDITED).order_by()
-    totals = helps.aggregate(times=Count("pk"), minutes=Sum("minutes"), helpers=Count("helper", distinct=True))
+    helps = select_credited_help(scope)
+    totals = helps.aggregate(times=Count("pk"), helpers=Count("helper", distinct=True))
     if not totals["times"]:
         return
 
-    hours, minutes = divmod(totals["minutes"], 60)
+    hours, minutes = divmod(count_credited_minutes(scope).total(), 60)
     duration = (f"{hours}小时" if hours else "") + (f"{minutes}分钟" if minutes else "")
     services = helps.values_list("service").annotate(times=Count("pk")).order_by("-times", "service")
     main_services = "，".join(f"{Service(code).label}{count}次" for code, count in services[:MAX_SERVICES_LISTED])

@@ -90,12 +90,12 @@ def select_tellable_matters(scope: ResultScope) -> QuerySet[Matter]:
 
     A worker's own are those that she recorded.
     """
-    links = VoiceLink.objects.filter(undone_at=None).exclude(voice__state__in=Voice.GONE)
+    links = VoiceLink.objects.filter(matter=OuterRef("pk"), undone_at=None).exclude(voice__state__in=Voice.GONE)
     links = links.exclude(IN_OWN_HOME)
     if scope.own_work:
         links = links.filter(voice__recorded_by=scope.viewer.ref)
 
-    matters = Matter.objects.filter(pk__in=links.values("matter"), thread__public=True, opened_at__lt=scope.end)
+    matters = Matter.objects.filter(Exists(links), thread__public=True, opened_at__lt=scope.end)
     matters = matters.exclude(match_private_matters())
 
     agenda_items = list_coming_agenda_items(to_local_date(scope.now)).filter(about=OuterRef("thread__number"))

@@ -148,18 +148,25 @@ def list_benchmarked_pages(now_day: str) -> list[BenchmarkedPage]:
             _build_page_benchmark("meeting_detail", resident, path, baseline_views.build_baseline_meeting_view(number))
         )
 
-    pages.append(_build_year_summary_benchmark(office))
+    pages += _list_period_pages_to_benchmark(office)
     pages += _list_roll_pages_to_benchmark(community, worker, office)
     pages += _list_round_pages_to_benchmark(office)
     return pages + _list_election_pages_to_benchmark(office, resident) + _list_activity_pages_to_benchmark(resident)
 
 
-def _build_year_summary_benchmark(office: Browser) -> BenchmarkedPage:
-    """Return the draft of the sub-district's summary of the last 365 days, measured against the overview."""
-    first_day = timezone.localdate() - timedelta(days=364)
-    url = reverse("reports:summary", query={"from": first_day.isoformat()})
+def _list_period_pages_to_benchmark(office: Browser) -> list[BenchmarkedPage]:
+    """Return the sub-district's summary of the last 365 days, and the table of communities for them and last week."""
+    year = {"from": (timezone.localdate() - timedelta(days=364)).isoformat()}
     view = baseline_views.list_matters_returned_to_office
-    return replace(_build_page_benchmark("year_summary", office, url, view, COMBINED_PAGE_RATIO), yardstick="office")
+
+    def build_benchmark(name: str, url: str, most_ratio: int, yardstick: str) -> BenchmarkedPage:
+        return replace(_build_page_benchmark(name, office, url, view, most_ratio), yardstick=yardstick)
+
+    return [
+        build_benchmark("year_summary", reverse("reports:summary", query=year), COMBINED_PAGE_RATIO, "office"),
+        build_benchmark("communities_year", reverse("reports:communities", query=year), 1, "year_summary"),
+        build_benchmark("communities_week", reverse("reports:communities"), COMBINED_PAGE_RATIO, "matter_list"),
+    ]
 
 
 def _list_task_pages_to_benchmark(community: Place, worker: Browser, office: Browser) -> list[BenchmarkedPage]:

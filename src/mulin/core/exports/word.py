@@ -19,7 +19,7 @@ from docx.opc.constants import RELATIONSHIP_TYPE
 from docx.oxml import OxmlElement
 from docx.oxml.ns import qn
 from docx.shared import Mm, Pt, RGBColor
-from docx.table import Table
+from docx.table import Table, _Row
 from docx.text.paragraph import Paragraph
 from docx.text.run import Run
 
@@ -141,17 +141,22 @@ def add_table(
     widths: Sequence[float],
     *,
     small: bool = False,
-) -> None:
-    """Add a table with relative column widths, right-aligned figures and a header repeated on each page."""
+    text_width: int = TEXT_WIDTH,
+    header_rows: int = 1,
+) -> Table:
+    """Add a table with relative column widths, right-aligned figures and a header repeated on each page.
+
+    A header of several rows goes on in the first of `rows`.
+    """
     previous_block = document.element.body[-2]  # the body's last element holds the section's properties
     if previous_block.tag == qn("w:tbl"):
         document.add_paragraph(style=SMALL)  # without a line between them two tables become one
 
-    table = document.add_table(rows=1 + len(rows), cols=len(heads), style="Table Grid")
+    table: Table = document.add_table(rows=1 + len(rows), cols=len(heads), style="Table Grid")
     table.autofit = False
     needs_small_text = small or len(heads) > _MOST_COLUMNS_IN_NORMAL_SIZE
     style_id = document.styles[SMALL if needs_small_text else IN_TABLES].style_id
-    column_widths = [Mm(TEXT_WIDTH * width / sum(widths)) for width in widths]
+    column_widths = [Mm(text_width * width / sum(widths)) for width in widths]
     for column, width in zip(table.columns, column_widths, strict=True):
         column.width = width
 
@@ -168,13 +173,14 @@ def add_table(
             if cell.below:
                 paragraph.add_run(f"\n{cell.below}").font.size = Pt(9)
 
-    _repeat_header_row(table)
+    for header_row in table.rows[:header_rows]:
+        _repeat_header_row(header_row)
     _set_cell_margins(table)
+    return table
 
 
-def _repeat_header_row(table: Table) -> None:
-    """Repeat the first row on each page, and keep it on the same page as the second."""
-    header_row = table.rows[0]
+def _repeat_header_row(header_row: _Row) -> None:
+    """Repeat a row on each page, and keep it on the same page as the next."""
     for table_cell in header_row.cells:
         table_cell.paragraphs[0].paragraph_format.keep_with_next = True
 

@@ -17,7 +17,17 @@ class PeopleConfig(AppConfig):
     def ready(self) -> None:
         """Register the app's policies, personal data, retention rules, tasks, facts and search."""
         from mulin.core import events
-        from mulin.core.people import checks, entry_text, facts, participation, policies, results, search, tasks
+        from mulin.core.people import (
+            checks,
+            community_figures,
+            entry_text,
+            facts,
+            participation,
+            policies,
+            results,
+            search,
+            tasks,
+        )
         from mulin.core.people.changes import departures
         from mulin.core.people.declarations import contacts, history
         from mulin.core.people.desk import resident_list
@@ -26,6 +36,7 @@ class PeopleConfig(AppConfig):
 
         policies.register_policies()
         results.register_results()
+        community_figures.register_figures()
         # A declaration registers itself when its module is imported.
         for module in ("personal_data", "residence", "sensitive", "journal"):
             import_module(f"{self.name}.declarations.{module}")

@@ -72,6 +72,11 @@ class ResultScope(SummaryScope):
     told: set[str] = field(default_factory=set)  # the numbers of the records that earlier sources have told of
     loaded: dict[str, Any] = field(default_factory=dict)  # rows that several sources need
 
+    @property
+    def is_whole_street(self) -> bool:
+        """Whether the place is the sub-district, whose path has one slash, as in "BG/"."""
+        return self.path.count("/") == 1
+
     def has_day(self, day: date | None) -> bool:
         """Return whether a day lies in the period."""
         return day is not None and self.first_day <= day <= self.last_day
@@ -279,11 +284,15 @@ def _list_outside_results(scope: SummaryScope) -> Iterator[Result]:
                     yield Result(key=key, kind=kind, category=category, heading=heading, sentences=texts)
 
 
+def build_result_scope(scope: SummaryScope) -> ResultScope:
+    """Return what sources and counters are asked for a summary's days."""
+    return ResultScope(**vars(scope), start=start_of_day(scope.first_day), end=end_of_day(scope.last_day))
+
+
 def list_results(scope: SummaryScope) -> list[Result]:
     """Return the lines that a work summary can be made of."""
-    result_scope = ResultScope(**vars(scope), start=start_of_day(scope.first_day), end=end_of_day(scope.last_day))
     with translation.override("zh-hans"):
-        results = [*_collect_results(result_scope), *_list_outside_results(scope)]
+        results = [*_collect_results(build_result_scope(scope)), *_list_outside_results(scope)]
 
     paths = {get_community_path(result.place_path) for result in results}
     names = dict(Place.objects.filter(path__in=paths).exclude(parent=None).values_list("path", "name"))

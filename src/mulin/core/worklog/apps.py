@@ -15,10 +15,19 @@ class WorklogConfig(AppConfig):
     def ready(self) -> None:
         """Register the work log's job, rules, summary paragraph and event handlers."""
         from mulin.core.people.past.erased_counts import register_count_source
-        from mulin.core.worklog import archive, entry_text, erased_members, party_rules, reports, results
+        from mulin.core.worklog import (
+            archive,
+            community_figures,
+            entry_text,
+            erased_members,
+            party_rules,
+            reports,
+            results,
+        )
 
         archive.register_archive_job()
         results.register_results()
+        community_figures.register_figures()
         entry_text.register_entry_text()
         party_rules.register_party_rules()
         reports.register_event_handlers()

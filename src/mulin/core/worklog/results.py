@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import json
-from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from urllib.parse import urlencode
 
@@ -42,6 +42,19 @@ def map_logged_events(scope: ResultScope) -> dict[tuple[int, int], Event]:
         events = queries.list_events(query)
         scope.loaded["events"] = _filter_own_events(events, scope.viewer.ref) if scope.own_work else events
     return {(event.thread.pk, event.order): event for event in scope.loaded["events"]}
+
+
+def list_events_of_category(category: Category, scope: ResultScope) -> list[Event]:
+    return [event for event in map_logged_events(scope).values() if event.category == category]
+
+
+def map_party_events(events: Iterable[Event]) -> defaultdict[str, list[Event]]:
+    """Return events by each kind of party work that they count as."""
+    events_by_code = defaultdict(list)
+    for event in events:
+        for code in event.counts_as:
+            events_by_code[code].append(event)
+    return events_by_code
 
 
 def _is_party_work(event: Event) -> bool:
@@ -101,24 +114,23 @@ def _count_attendance(events: Sequence[Event]) -> int:
 
 
 def _describe_party_work(events: Sequence[Event]) -> list[str]:
-    # `counts_as` lists the kinds of party work that an event counts as.
-    counts = Counter(code for event in events for code in event.counts_as)
-    meeting_forms = [form for form in PartyForm if counts[form] and form != PartyForm.LECTURE]
-    meetings = "、".join(f"{form.label}{counts[form]}次" for form in meeting_forms)
+    events_by_code = map_party_events(events)
+    meeting_forms = [form for form in PartyForm if events_by_code[form] and form != PartyForm.LECTURE]
+    meetings = "、".join(f"{form.label}{len(events_by_code[form])}次" for form in meeting_forms)
     other_meeting_count = sum(not event.counts_as for event in events)
 
     # A clause appears unless its count is 0, and `{}` stands for the count.
     return join_counted_clauses(
-        (counts[PARTY_DAY], "开展主题党日活动{}场"),
+        (len(events_by_code[PARTY_DAY]), "开展主题党日活动{}场"),
         (len(meeting_forms), f"召开{meetings}"),
-        (counts[PartyForm.LECTURE], "讲党课{}次"),
+        (len(events_by_code[PartyForm.LECTURE]), "讲党课{}次"),
         (other_meeting_count, "召开其他党内会议{}次"),
         (_count_attendance(events), "共{}人次参加"),
     )
 
 
 def _link_log(scope: ResultScope, *categories: str) -> str:
-    place = scope.path if scope.path.count("/") > 1 else ""  # choosing the sub-district lists only its own events
+    place = "" if scope.is_whole_street else scope.path  # choosing the sub-district lists only its own events
     filters = {"from": str(scope.first_day), "to": str(scope.last_day), "place": place, "category": categories}
     return f"{reverse('worklog:list')}?{urlencode(filters, doseq=True)}"
 
@@ -129,7 +141,7 @@ def _list_results(scope: ResultScope) -> Iterator[Result]:
     yield build_total("events:party", Heading.PARTY, sentences, "工作台账", _link_log(scope, *PARTY_CATEGORIES))
 
     for category, (clause, heading) in _TOTALS.items():
-        events = [event for event in all_events if event.category == category]
+        events = list_events_of_category(category, scope)
         attendance = "{}人参加" if len(events) == 1 else "{}人次参加"
         sentences = join_counted_clauses((len(events), clause), (_count_attendance(events), attendance))
         if category == Category.TALK:

@@ -6,6 +6,7 @@ import json
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from datetime import datetime
+from typing import Any
 
 from django.http import Http404, HttpResponse
 from django.shortcuts import render
@@ -14,13 +15,13 @@ from django.utils import timezone
 from django.utils.http import urlencode
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
+from mulin.apps.reports.desk.communities import build_own_row_context
 from mulin.apps.reports.models import Topic
 from mulin.apps.reports.overview_map import OverviewMap, build_overview_map
 from mulin.apps.reports.overview_panels import TREND, LinkedFigure, OverviewPanels, Text, list_overview_export_rows
 from mulin.apps.reports.queries.month_report import TOPICS
 from mulin.apps.reports.queries.overview import COMMUNITY, OFFICE, STATES, STEER, TOTAL, Overview, compute_overview
 from mulin.apps.reports.queries.topics import annotate_public_title
-from mulin.apps.reports.rules.map_drawing import shorten_community_name
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries import categories, rates, repeated_matters
 from mulin.apps.voice.queries.matter_filters import match_matter_state
@@ -65,30 +66,22 @@ def _list_counted_communities(viewer: Viewer, overview: Overview) -> list[Place]
     return [place for place in communities if place.ended_on is None or overview.has_figures(place.path)]
 
 
-def _list_communities_or_categories(viewer: Viewer, overview: Overview, home: Place | None) -> list[tuple[str, Text]]:
-    """Return the key and title of each row of the overview's table, most overdue matters first.
+def _list_used_categories(overview: Overview) -> list[tuple[str, Text]]:
+    """Return the code and title of each category in a community's overview, most overdue matters first.
 
-    The sub-district's overview (`home` is None) has a row for each community, keyed by its place path. A community's
-    overview has one for each category in use, keyed by its code. `overview.counts` is indexed by (figure, row key),
-    and `overview.monthly` by (figure, row key, month). The figure "running" counts the open matters, "late" the overdue
-    matters, and "due" the commitments that fell due in the period.
+    `overview.counts` is indexed by (figure, code), and `overview.monthly` by (figure, code, month). The figure
+    "running" counts the open matters, "late" the overdue matters, and "due" the commitments due in the period.
     """
-    if home is None:
-        communities = _list_counted_communities(viewer, overview)
-        groups: list[tuple[str, Text]] = [(place.path, place.title) for place in communities]
-    else:
-        codes_of_the_year = {code for _figure, code, _month in overview.monthly}
-        codes_running_or_due = {
-            code for (figure, code), count in overview.counts.items() if count and figure in {"running", "due"}
-        }
-        used_codes = codes_of_the_year | codes_running_or_due
-        groups = [(code, categories.get_category_name(code)) for code in sorted(used_codes - {TOTAL})]
+    codes_of_the_year = {code for _figure, code, _month in overview.monthly}
+    codes_running_or_due = {
+        code for (figure, code), count in overview.counts.items() if count and figure in {"running", "due"}
+    }
+    used_codes = (codes_of_the_year | codes_running_or_due) - {TOTAL}
 
-    def get_sort_key(group: tuple[str, Text]) -> tuple[int, int]:
-        key, _title = group
-        return -overview.counts["late", key], -overview.counts["running", key]
+    def get_sort_key(code: str) -> tuple[int, int, str]:
+        return -overview.counts["late", code], -overview.counts["running", code], code
 
-    return sorted(groups, key=get_sort_key)
+    return [(code, categories.get_category_name(code)) for code in sorted(used_codes, key=get_sort_key)]
 
 
 def _count_open_matters_by_grid(viewer: Viewer, path: str, now: datetime) -> list[tuple[str, int, str]]:
@@ -124,7 +117,7 @@ def _build_building_rows(panels: OverviewPanels, overview_map: OverviewMap) -> l
 
 
 def _serve_overview(request: Request, places: Sequence[Place], home: Place | None) -> HttpResponse:
-    """Show or export the overview of the community `home` by category, or with None the sub-district's by community."""
+    """Show or export the overview of the community `home`, or with None the sub-district's."""
     viewer = request.viewer
     now = timezone.now()
     span = _parse_month_span(request, PAGE_SPAN)
@@ -141,7 +134,10 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
         total_label = pgettext_lazy("overview", "全街道")
 
     def list_export_rows() -> Iterator[list[object]]:
-        groups = _list_communities_or_categories(viewer, overview, home)
+        if home:
+            groups = _list_used_categories(overview)
+        else:
+            groups = [(place.path, place.title) for place in _list_counted_communities(viewer, overview)]
         return list_overview_export_rows(overview, group_heading, [*groups, (TOTAL, total_label)], to_local_date(now))
 
     if file := build_spreadsheet_response(request, title, list_export_rows, discloses=NOBODY):
@@ -152,16 +148,7 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
     overview_map = build_overview_map(overview.buildings, topics, communities=places, home=home)
     building_rows = _build_building_rows(panels, overview_map)
 
-    community_url = reverse("reports:community")
-    group_rows = []
-    for group, label in _list_communities_or_categories(viewer, overview, home):
-        if home:
-            group_rows.append(panels.build_group_row(group, label))
-        else:
-            url = f"{community_url}?{urlencode({'place': group, 'span': str(span)})}"
-            group_rows.append(panels.build_group_row(group, shorten_community_name(str(label)), url))
-
-    context = {
+    context: dict[str, Any] = {
         "title": title,
         "home": home,
         "places": places,
@@ -175,10 +162,7 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
         "unpinned": overview.counts["running", TOTAL] - overview_map.pinned,  # open matters that are not on the map
         "buildings": building_rows,
         "all_buildings": f"{panels.links.rows}pinned/?{urlencode({'place': path})}",
-        "group_head": group_heading,
         "heads": panels.column_headings,
-        "groups": group_rows,
-        "total": panels.build_group_row(TOTAL, total_label),
         "late_units": panels.build_overdue_unit_rows(),
         "pending": panels.build_pending_counts(),
         "channels": panels.build_channel_counts(),
@@ -191,6 +175,10 @@ def _serve_overview(request: Request, places: Sequence[Place], home: Place | Non
         "may_steer": viewer.can_somewhere(STEER),
         "is_office": viewer.can_somewhere(OFFICE),
     }
+    if home:
+        context |= build_own_row_context(request, home, now)
+        context["categories"] = [panels.build_group_row(code, name) for code, name in _list_used_categories(overview)]
+        context["total"] = panels.build_group_row(TOTAL, total_label)
     return render(request, "reports/overview.html", context)
 
 

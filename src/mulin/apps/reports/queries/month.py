@@ -7,7 +7,8 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
-from datetime import datetime
+from dataclasses import dataclass
+from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from django.db.models import CharField, Count, F, Manager, OuterRef, Q, QuerySet, Subquery, Value
@@ -16,7 +17,7 @@ from django.db.models.expressions import Combinable
 from mulin.apps.voice.models import Commitment, Escalation, Matter, Round, Voice
 from mulin.apps.voice.queries import as_of
 from mulin.apps.voice.queries.act_days import match_done_between, select_given_day
-from mulin.apps.voice.queries.cached_counts import get_cached_count, select_community_path
+from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.apps.voice.queries.past_places import (
     annotate_opening_place,
     annotate_step_place,
@@ -28,11 +29,41 @@ from mulin.apps.voice.queries.past_places import (
 from mulin.apps.voice.rules.matter import LIVE
 from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.state import RoundResult
+from mulin.core.dates import end_of_day, start_of_day
+from mulin.core.db.community_paths import select_community_path
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.records.models import Entry
 
 NOT_SOLVED = (RoundResult.NOT_SOLVED, RoundResult.AGAIN, RoundResult.EXPLAINED)
+
+
+@dataclass(frozen=True, kw_only=True)
+class Days(Month):
+    """Any range of days, where the monthly report's figures ask for a month."""
+
+    first_day: date
+    last_day: date
+
+    @classmethod
+    def between(cls, first_day: date, last_day: date, place: str = "") -> Days:
+        """Return the days from one to another, both included."""
+        return cls(100 * first_day.year + first_day.month, place, first_day=first_day, last_day=last_day)
+
+    @property
+    def start(self) -> datetime:
+        """Return the midnight at which the first day starts."""
+        return start_of_day(self.first_day)
+
+    @property
+    def end(self) -> datetime:
+        """Return the midnight at which the last day ends."""
+        return end_of_day(self.last_day)
+
+    @property
+    def following(self) -> int:
+        """Return the number of the month after the last day's."""
+        return Month(100 * self.last_day.year + self.last_day.month).following
 
 
 class FigureType(NamedTuple):
@@ -206,6 +237,11 @@ class MonthFigures:
         """Return one figure, in total or for a community or breakdown key."""
         return self.counts[figure_name, place, key]
 
+    def count_by_community(self, figure_name: str) -> Counter[str]:
+        """Return a figure for each community that has any of it."""
+        counts = self.counts.items()
+        return Counter({path: count for (name, path, key), count in counts if name == figure_name and path and not key})
+
     def list_breakdown_keys(self, figure_name: str) -> list[str]:
         """Return a figure's breakdown keys, largest count first."""
         totals = {
@@ -224,7 +260,9 @@ def get_month_figures(month: Month, *figure_names: str, now: datetime) -> MonthF
     return get_cached_count(count_figures, month, figure_names, now=now)
 
 
-def count_month_figures(months: Sequence[Month], figure_names: Iterable[str], now: datetime) -> list[MonthFigures]:
+def count_month_figures(
+    months: Sequence[Month], figure_names: Iterable[str], now: datetime, *, with_breakdown: bool = True
+) -> list[MonthFigures]:
     """Count the wanted figures of several months in one query."""
 
     def build_text_literal(value: str) -> Value:
@@ -233,12 +271,13 @@ def count_month_figures(months: Sequence[Month], figure_names: Iterable[str], no
     queries = []
     for figure_name in figure_names:
         kind = FIGURE_TYPES[figure_name]
+        has_keys = with_breakdown and kind.breakdown_by
         for month in months:
             columns = {
                 "of_month": Value(month.number),
                 "figure": build_text_literal(figure_name),
                 "home": select_community_path("counted_in"),
-                "key": kind.build_breakdown_key(month) if kind.breakdown_by else build_text_literal(""),
+                "key": kind.build_breakdown_key(month) if has_keys else build_text_literal(""),
             }
             records = (
                 _list_counted_records_in_place(kind, month, now).order_by().annotate(**columns).values_list(*columns)

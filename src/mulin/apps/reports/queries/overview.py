@@ -13,7 +13,7 @@ from mulin.apps.reports.queries.figures import ON_TIME, FigureQuery, build_overv
 from mulin.apps.reports.queries.month import build_voices_in_month_filter
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.queries import rates
-from mulin.apps.voice.queries.cached_counts import get_cached_count, select_community_path
+from mulin.apps.voice.queries.cached_counts import get_cached_count
 from mulin.apps.voice.queries.matters import build_state_condition, compute_week_end
 from mulin.apps.voice.queries.past_places import select_place_at
 from mulin.apps.voice.rules.matter import LIVE
@@ -21,6 +21,7 @@ from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.rates import Rate, list_months_backwards_from
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.dates import to_local_date
+from mulin.core.db.community_paths import select_community_path
 from mulin.core.gate import Viewer
 
 OFFICE = "office.see"

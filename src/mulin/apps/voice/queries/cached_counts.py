@@ -5,10 +5,10 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Callable
 from datetime import datetime
-from typing import Any, TypeVar
+from typing import TypeVar
 
 from django.core.cache import cache
-from django.db.models import CharField, Count, Func, Q
+from django.db.models import Count, Q
 
 from mulin.apps.voice.models import Matter
 from mulin.apps.voice.rules.matter import Phase
@@ -32,29 +32,6 @@ def get_cached_count(count: Callable[[], Sums], *asked: object, now: datetime) -
         result = count()
         cache.set(key, result, CACHE_SECONDS)
     return result
-
-
-class _CommunityPath(Func):
-    """The first two segments of a path.
-
-    The SQL reads the path four times. It is often a subquery, which nested `Substr` and `StrIndex` would resolve and
-    compile as often.
-    """
-
-    arity = 1
-
-    def as_sql(self, compiler: Any, connection: Any, *_args: Any, **_context: Any) -> Any:
-        path, parameters = compiler.compile(self.get_source_expressions()[0])
-        find = "STRPOS" if connection.vendor == "postgresql" else "INSTR"
-
-        street_length = f"{find}({path}, '/')"  # with its slash; SQL counts from 1
-        community_length = f"{find}(SUBSTR({path}, {street_length} + 1), '/')"
-        return f"SUBSTR({path}, 1, {street_length} + {community_length})", [*parameters] * 4
-
-
-def select_community_path(column: str = "place_path") -> Any:
-    """Return an expression that cuts a place path such as `BG/GH/3/201/` down to its community, `BG/GH/`."""
-    return _CommunityPath(column, output_field=CharField())
 
 
 def count_closed_matters_by_outcome(within: Q) -> dict[str, int]:

@@ -13,10 +13,10 @@ from django.db.models.lookups import GreaterThan
 
 from mulin.apps.voice.models import RateRule, Round
 from mulin.apps.voice.queries import as_of
-from mulin.apps.voice.queries.cached_counts import select_community_path
 from mulin.apps.voice.queries.past_places import select_round_place
 from mulin.apps.voice.rules.rates import MIN_SAMPLE_SIZE, Rate, RateKind
 from mulin.apps.voice.rules.state import UNRATED_RESULTS, RoundResult
+from mulin.core.db.community_paths import select_community_path
 
 KEY = "mulin.rate-rules"
 SECONDS = 60

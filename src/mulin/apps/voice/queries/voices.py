@@ -15,7 +15,6 @@ from django.shortcuts import get_object_or_404
 
 from mulin.apps.voice.models import CallRequest, Channel, Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.assessment_deadlines import find_late_evaluation_deadline
-from mulin.apps.voice.queries.cached_counts import select_community_path
 from mulin.apps.voice.queries.conflicts_of_interest import is_speaker_in_responsible_unit
 from mulin.apps.voice.queries.corrections import read_voice_ending
 from mulin.apps.voice.queries.matters import PAGE_RELATIONS, can_report_recurrence, to_last_second
@@ -27,6 +26,7 @@ from mulin.apps.voice.rules.corrections import VOICE_CORRECTED, list_steps
 from mulin.apps.voice.rules.matter import JUDGING
 from mulin.apps.voice.rules.state import MatterState, Outcome
 from mulin.core import gate
+from mulin.core.db.community_paths import select_community_path
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group
 from mulin.core.people.models import Person

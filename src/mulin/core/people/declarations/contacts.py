@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Collection, Iterator
+from collections.abc import Iterator
 from dataclasses import replace
-from datetime import date, datetime
-from typing import NamedTuple
+from datetime import datetime
 
 from django.db.models import Q, QuerySet
 from django.urls import reverse
@@ -14,37 +12,26 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
-from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people import history, profile
 from mulin.core.people.changes import contacts
-from mulin.core.people.changes.contacts import CALL_SOURCE, CONTACT_PERMISSION, MADE, Channel, Finding
+from mulin.core.people.changes.contacts import CALL_SOURCE, CONTACT_PERMISSION, MADE, Channel
 from mulin.core.people.data_sections import DataSection
 from mulin.core.people.entry_text import get_actor_names
 from mulin.core.people.history import HistoryItem
 from mulin.core.people.models import ContactRecord, Person, TimeAway
-from mulin.core.people.past.erased_counts import (
-    Counted,
-    Recount,
-    keep_past_figures,
-    register_count_source,
-    select_erased_counts,
-    sum_erased_counts,
-)
+from mulin.core.people.past.erased_counts import keep_past_figures, register_count_source
 from mulin.core.people.personal_data import PersonalDataRow
 from mulin.core.people.personal_models import DormantLink, Link, PersonalModel, Retention
+from mulin.core.people.queries import contact_counts
 from mulin.core.people.queries.absences import describe_absence
-from mulin.core.places.models import Kind
-from mulin.core.places.queries import get_community_path
 from mulin.core.publications import results
 from mulin.core.publications.results import MIN_CARE_FIGURE, Heading, Result, ResultScope, build_total
-from mulin.core.publications.work_summary import SummaryScope, join_counted_clauses
+from mulin.core.publications.work_summary import join_counted_clauses
 from mulin.core.records.day_corrections import mark_late_entry
 
 ONE_YEAR = 366
 TEN_YEARS = 3653
-_VISITS = "contacts.visits"
-_CALLS = "contacts.calls"
 CONTACTS = DataSection("contacts", gettext_lazy("走访记录"), rank=57)
 
 
@@ -95,56 +82,12 @@ def _list_returns_home(person: Person, viewer: Viewer, limit: int) -> Iterator[H
             yield HistoryItem(at=absence.ended_at, what=_("已回家"), text=text, icon="house")
 
 
-class _CountedContact(NamedTuple):
-    """What counts once: one worker's visits to one door on one day, or her calls to one resident."""
-
-    is_call: bool
-    actor: str
-    day: date
-    community_path: str
-    door_or_person: str | int  # a door's path; a resident without a door counts as a door
-
-
-def _collect_counted_contacts(records: QuerySet[ContactRecord]) -> set[_CountedContact]:
-    made = records.filter(channel__in=(Channel.VISIT, Channel.HOUSEHOLD, Channel.CALL)).exclude(finding=Finding.MISSED)
-    rows = made.exclude(place=None).values_list("channel", "actor", "at", "person", "place__path", "place__kind")
-
-    counted = set()
-    for channel, actor, at, person_id, path, kind in rows:
-        is_call = channel == Channel.CALL
-        door_or_person = path if kind == Kind.DOOR and not is_call else person_id
-        counted.add(_CountedContact(is_call, actor, to_local_date(at), get_community_path(path), door_or_person))
-    return counted
-
-
-def _prepare_contact_count(person_ids: Collection[int]) -> Recount:
-    """Return a function that counts the visits and calls that rest on some people's contacts alone."""
-    own_records = ContactRecord.objects.filter(person__in=person_ids)
-    others_records = ContactRecord.objects.filter(place__in=own_records.values("place")).exclude(person__in=person_ids)
-
-    def count_contacts() -> Counter[Counted]:
-        own_contacts = _collect_counted_contacts(own_records) - _collect_counted_contacts(others_records)
-        return Counter(
-            Counted(_CALLS if contact.is_call else _VISITS, contact.community_path, contact.day, contact.actor)
-            for contact in own_contacts
-        )
-
-    return count_contacts
-
-
-def _count_erased_contacts(kind: str, scope: SummaryScope) -> int:
-    rows = select_erased_counts(kind, scope.first_day, scope.last_day).filter(place_path__startswith=scope.path)
-    return sum_erased_counts(rows.filter(actor=scope.viewer.ref) if scope.own_work else rows)
-
-
 def _list_results(scope: ResultScope) -> Iterator[Result]:
     if scope.public:
         return
 
-    in_scope = scope.build_filter(at="at", path="place__path", actor=Q(actor=scope.viewer.ref))
-    counted = _collect_counted_contacts(ContactRecord.objects.filter(in_scope))
-    visit_count = sum(not contact.is_call for contact in counted) + _count_erased_contacts(_VISITS, scope)
-    call_count = sum(contact.is_call for contact in counted) + _count_erased_contacts(_CALLS, scope)
+    visit_count = contact_counts.count_contacts(contact_counts.VISITS, scope).total()
+    call_count = contact_counts.count_contacts(contact_counts.CALLS, scope).total()
 
     opening = "" if scope.own_work else "社区工作人员"
     clauses = [(visit_count, "入户走访{}户次"), (call_count, "电话联系{}人次")]
@@ -221,4 +164,4 @@ def register_contact_record() -> None:
     history.register("contacts", _list_contact_history, history.Topic.VISITS)
     history.register("returns", _list_returns_home, history.Topic.VISITS)
     results.register("contacts", _list_results)
-    register_count_source("contacts", _prepare_contact_count)
+    register_count_source("contacts", contact_counts.prepare_contact_count)

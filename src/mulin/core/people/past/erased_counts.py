@@ -77,3 +77,7 @@ def select_erased_counts(kind: str, first: date, last: date) -> QuerySet[ErasedC
 
 def sum_erased_counts(rows: QuerySet[ErasedCount]) -> int:
     return int(rows.aggregate(total=Sum("count", default=0))["total"])
+
+
+def sum_erased_counts_by_place(rows: QuerySet[ErasedCount]) -> Counter[str]:
+    return Counter(dict(rows.order_by().values_list("place_path").annotate(total=Sum("count"))))

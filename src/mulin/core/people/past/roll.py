@@ -18,6 +18,7 @@ from django.db.models.functions import Cast, Concat
 
 from mulin.core import gate
 from mulin.core.dates import end_of_day
+from mulin.core.db.community_paths import select_community_path
 from mulin.core.gate import Viewer
 from mulin.core.people.models import Change, Household, Mark, Person
 from mulin.core.people.queries.sensitive_reads import BATCH, get_present_path
@@ -159,6 +160,16 @@ class PastRoll:
         """Return those whose home on the day lay at or below a path, even if they had left or not yet come."""
         return Person.with_guests.filter(self.rewrite(Q(place_path__below=path)))
 
+    def _select_former_path(self) -> Subquery:
+        own_moves = self._list_later_changes(Change.PLACE).filter(person=OuterRef("pk")).order_by("on", "pk")
+        return Subquery(own_moves.values("old_place__path")[:1])
+
+    def select_community(self) -> Case:
+        """Return an expression for the community in which a person lived on the day."""
+        has_moved = Q(pk__in=self._list_later_changes(Change.PLACE).values("person"))
+        former_community = select_community_path(self._select_former_path())
+        return Case(When(has_moved, then=former_community), default=select_community_path())
+
     def load_former_paths(self) -> dict[int, str]:
         """Return the homes of those who have moved since, by their keys."""
         moves = self._list_later_changes(Change.PLACE).order_by("-on", "-pk")  # so the earliest one stays
@@ -173,9 +184,7 @@ class PastRoll:
             # Those who moved come first, so that the dearer test for a second home is seldom reached.
             visible = moved | visible.filter(~has_moved)
 
-        own_moves = self._list_later_changes(Change.PLACE).filter(person=OuterRef("pk")).order_by("on", "pk")
-        old_path = Subquery(own_moves.values("old_place__path")[:1])
-        path = Case(When(has_moved, then=old_path), default=F("place_path"), output_field=CharField())
+        path = Case(When(has_moved, then=self._select_former_path()), default=F("place_path"), output_field=CharField())
         return (visible & people).alias(**{HOME_PATH: path})
 
     def _load_first_changes(self, fields: Iterable[str], person_ids: Collection[int]) -> dict[int, dict[str, Change]]:
