@@ -37,6 +37,7 @@ CORE = (
     "notifications",
     "meetings",
     "worklog",
+    "circulars",
     "takedowns",
     "imports",
 )  # each uses what is before
@@ -55,6 +56,7 @@ NO_POLICY = {
     "worklog.Writeup": "read with its meeting or activity, whose policy covers it",
     "worklog.Note": "read with its write-up",
     "worklog.TemporaryFile": "only its owner's form or job reads it, by token",
+    "circulars.File": "reached only from its circular or its answer, which have policies, or by who uploaded it",
     "people.Edit": "read with its changes, which have a policy",
     "people.Merge": "read with the two records, whose policy covers it",
     "people.Departure": "never shown; it says how to undo a departure",
@@ -165,6 +167,7 @@ NO_POLICY = {
     "surveys.Invitation": "reached only from its survey; its door is listed for those who record there",
     "surveys.SurveyWords": "listed by the place of its answer for those who read voices there",
     "surveys.PopulationFigure": "public figures with their source, shown to everybody",
+    "sheets.Collection": "reached only from its circular or an answer to it, which have policies",
     "sheets.Listed": "reached only from its fill, which has a policy; its people pass their own",
     "diary.DiaryAddition": "reached only from its entry of a diary, which has a policy",
     "diary.DiaryRecording": "reached only from its entry of a diary, which has a policy",

@@ -8,15 +8,13 @@ the page needs. A fill is one occasion of filling in an uploaded form.
 from __future__ import annotations
 
 from collections.abc import Callable
-from datetime import timedelta
 from typing import Any
 
 from django.test import Client
 from django.utils import timezone
 
-from mulin.apps.sheets.actions import collections, uploads
-from mulin.apps.sheets.models import Answer, Collection, Fill
-from mulin.apps.sheets.queries.fills import open_stored_form_file
+from mulin.apps.sheets.actions import uploads
+from mulin.apps.sheets.models import Fill
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import get_viewer_by_ref
 from mulin.core.dates import to_local_date
@@ -25,7 +23,7 @@ from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from tests.apps.sheets.form_filling import build_sheet, build_workbook
 from tests.pages.samples import page
-from tests.pages.samples_voice import as_office, as_worker
+from tests.pages.samples_voice import as_worker
 
 # After the title, each text is a row of cells separated by blanks, where _ is an empty cell; the * is part of its
 # heading. `free` is the number of empty rows below, by default 4, and `lists` gives column C a drop-down.
@@ -33,7 +31,7 @@ LIST = build_sheet("老年人名册", "序号 姓名 性别 身份证号 家庭�
 COUNTS = build_sheet("人口统计表", "指标 人数 其中：女", "老年人 _ _", "沿街商铺 _ _", free=0)
 
 
-def _find_viewer(username: str, sign_in: Callable[[Client], object]) -> Viewer:
+def find_viewer(username: str, sign_in: Callable[[Client], object]) -> Viewer:
     sign_in(Client())  # creates the login if it is not there yet
     login = Login.objects.get(username=username)
     return get_viewer_by_ref(f"login:{login.uuid}", today=to_local_date(timezone.now()))
@@ -49,7 +47,7 @@ def _get_or_start_fill(workbook: bytes, title: str, path: str, by: Viewer) -> Fi
 
 
 def _get_or_start_workers_fill(workbook: bytes, title: str) -> Fill:
-    worker = _find_viewer("gh-worker", as_worker)
+    worker = find_viewer("gh-worker", as_worker)
     return _get_or_start_fill(workbook, title, "BG/GH/", worker)
 
 
@@ -60,29 +58,6 @@ def name_fill(workbook: bytes, title: str) -> Callable[[], dict[str, Any]]:
 def name_second_sheet() -> dict[str, Any]:
     fill = _get_or_start_workers_fill(build_workbook(), "独居老人名单")
     return {"uuid": fill.uuid, "number": 2}
-
-
-def name_collection() -> dict[str, Any]:
-    if not Collection.objects.exists():
-        by = _find_viewer("office-1", as_office)
-        now = timezone.now()
-        fill = _get_or_start_fill(COUNTS, "人口统计表", "BG/", by)
-        opened_form = open_stored_form_file(fill, by, now)
-
-        assert opened_form
-
-        communities = list(Place.objects.filter(path__in=["BG/GH/", "BG/YX/"]))
-        due_on = to_local_date(now) + timedelta(days=5)
-        collections.send_form_to_communities(
-            fill=fill, opened=opened_form, communities=communities, due_on=due_on, note="周五前报", by=by, now=now
-        )
-
-    return {"uuid": Collection.objects.get().uuid}
-
-
-def name_answer() -> dict[str, Any]:
-    collection_uuid = name_collection()["uuid"]
-    return {"uuid": Answer.objects.get(collection__uuid=collection_uuid, place_path="BG/GH/").uuid}
 
 
 def name_resident() -> dict[str, Any]:
@@ -97,6 +72,3 @@ for query in ("", "?do=who", "?do=layout", "?do=areas", "?do=download"):
 page("sheets:fill", name_fill(COUNTS, "人口统计表"), sign_in=as_worker, desk=True)
 page("sheets:other_sheet", name_second_sheet, sign_in=as_worker, desk=True)
 page("sheets:for_person", name_resident, sign_in=as_worker, desk=True)
-page("sheets:collections", sign_in=as_office, desk=True)
-page("sheets:collection", name_collection, sign_in=as_office, desk=True)
-page("sheets:answer", name_answer, sign_in=as_worker, desk=True)

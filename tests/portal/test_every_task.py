@@ -84,6 +84,8 @@ CASES = {
     "care.training": Case("", Step(trained_until="2027-03-01"), then=situations.let_training_expire),
     "care.unvisited": Case("", Step(ROW, "do=plan"), then=pair_household_and_helper, days=45),
     "care.visit": Case("apps.care:who_may_pair_and_part", Step()),
+    "circulars.answer": Case("core.circulars:who_may_act_on_a_circular", Step("do=submit", outcome="done")),
+    "circulars.collect": Case("core.circulars:who_may_act_on_a_circular", Step("do=end")),
     "collective.account": Case("", Step(), POST_STATEMENT, then=open_books, days=45),
     "collective.ending": Case(
         "apps.collective:who_may_handle_contracts_and_rent", Step("do=draft", ends_on="2027-04-01")
@@ -253,8 +255,6 @@ CASES = {
     "sharing.box": Case("apps.sharing:keeping_a_station", Step(ROW, "do=move")),
     "sharing.late": Case("apps.sharing:lending_a_book", Step(ROW, "do=look"), days=45),
     "sharing.setback": build_setback_case("sharing.setback"),
-    "sheets.answer": Case("apps.sheets:who_may_act_on_a_collection", Step(), Step("do=submit")),
-    "sheets.join": Case("apps.sheets:who_may_act_on_a_collection", Step("do=close")),
     "takedown.review": Case("", Step("do=reviewed"), then=situations.ask_for_text_review),
     "steps.handed": Case("", Step("do=refuse"), then=situations.hand_over_disposal_list),
     "upkeep.channel": Case("", then=situations.let_sms_run_out_of_money, ends_by="the next message that goes out"),

@@ -52,7 +52,8 @@ KEPT_ROW_QUERIES = (
     "SELECT number, hash FROM timebank_row",
 )
 LATER_APP_TABLES = ("election_election", "collective_contract", "culture_activity", "sharing_loan")
-DELETED_MODELS = {"rounds.Doubt"}  # a migration drops their rows, so a restore has none to erase
+# A migration drops their rows or their uuids, so a restore has none to erase.
+DELETED_MODELS = {"rounds.Doubt", "sheets.Answer", "sheets.Collection"}
 SURVEY_ANSWERS = "SELECT id FROM voice_surveyanswer"
 COLUMNS = "SELECT m.name, c.* FROM sqlite_master m, pragma_table_info(m.name) c WHERE m.type = 'table'"
 SQLITE_SCHEMA_QUERIES = (

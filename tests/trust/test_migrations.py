@@ -33,6 +33,11 @@ REVIEWED: dict[str, str] = {
         f"rounds/0023_plain_tables.py: RemoveField {name}": "hand-outs and rows get it first, and give it back"
         for name in ("way", "handler", "due_on", "checks_safety", "number", "previous")
     },
+    "sheets/0010_delete_answer.py: DeleteModel Answer": "each becomes a circular's answer first, and comes back",
+    **{
+        f"sheets/0010_delete_answer.py: RemoveField {name}": "its circular gets it first, and gives it back"
+        for name in ("uuid", "place_path", "title", "note", "due_on", "sent_by", "sent_at", "closed_at")
+    },
     "rounds/0017_open_columns.py: RemoveField counts_after_leaving": "every row with entries now counts after leaving",
     **{
         f"voice/0023_surveys_move_out.py: DeleteModel {name}": "in Django's state only; `surveys` takes the table"

@@ -101,6 +101,7 @@ INSTALLED_APPS = [
     "mulin.core.notifications",
     "mulin.core.meetings",
     "mulin.core.worklog",
+    "mulin.core.circulars",
     "mulin.core.takedowns",
     "mulin.core.imports",
     "mulin.apps.voice",

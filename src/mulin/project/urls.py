@@ -39,6 +39,7 @@ urlpatterns: list[URLPattern | URLResolver] = [
     path("", include("mulin.core.notifications.urls")),
     path("", include("mulin.core.meetings.urls")),
     path("", include("mulin.core.worklog.urls")),
+    path("desk/circulars/", include("mulin.core.circulars.urls")),
     path("", include("mulin.apps.voice.urls")),
     path("", include("mulin.apps.surveys.urls")),
     path("desk/diary/", include("mulin.apps.diary.urls")),

@@ -206,7 +206,7 @@ def test_who_leaves_moves_is_merged_or_erased_no_longer_waits(world: World, roll
 def test_the_office_makes_one_table_for_each_community(world: World, roll: Roll, worker: Client) -> None:
     office = sign_in_with_role("office", world.street)
     next_url = create_table(office, "visit", "mark=alone&on=2026-06-30")
-    assert next_url.endswith("/?joined=1")
+    assert next_url.startswith("/desk/circulars/")
 
     other_community_table = Table.objects.get(place_path=roll.hb.path)
     assert len(list_names(office, "/desk/rounds/")) == 2

@@ -23,7 +23,6 @@ from tests.apps.rounds.running_tables import set_answer
 from tests.browsing import Page
 from tests.contact_pages import mark_as_alone
 from tests.new_street import NOW, NewStreet, street
-from tests.roll_pages import add_neighbouring_community
 
 __all__ = ["street"]
 
@@ -130,17 +129,6 @@ def test_a_pasted_list_keeps_its_strangers_and_is_copied_without_answers(street:
     assert (copy.title, calls.way, calls.due_on) == ("12月28日医保催缴（副本）", "call", date(2027, 1, 27))
     assert calls.asked_keys == "paid amount remarks"
     assert not copy.rows.exclude(outcome="").exists()
-
-
-def test_a_table_is_given_to_all_communities(street: NewStreet) -> None:
-    add_neighbouring_community(street)
-
-    form = street.open("/desk/rounds/new/seal/", "office")
-    assert "各社区汇总，仅含各表共有的列" in form.submit(title="桂花用印", due_on="2026-12-31").text
-    first, second = Table.objects.filter(title="桂花用印").order_by("place_path")
-    assert (first.place_path, second.place_path, second.target) == ("BG/GH/", "BG/YX/", "free")
-    assert first.series == second.series is not None
-    assert "认领 ：完成登记表" in street.open("/desk/?view=all").text
 
 
 def test_the_form_of_the_earlier_release_still_starts_a_table(street: NewStreet, worker: Viewer) -> None:

@@ -248,6 +248,7 @@ def test_the_office_sees_a_series_joined_and_a_worker_only_her_part(
     targets = TargetList("people", list_person_targets(Person.objects.filter(name__in=["高立群", "贺敏", "白露"])))
     terms = TableTerms(title="医保催缴", purpose="提醒缴费", columns=[PAID, FEE], hand_out=HandOutTerms("call", None))
     ours, theirs = create_tables(kind="table", terms=terms, targets=targets, by=SYSTEM, now=now)
+    Table.objects.update(series=ours.uuid)
     for name, value in (("贺敏", "未缴费"), ("白露", "已缴费")):
         set_answer(row=get_row(name), column=PAID, value=value, by=SYSTEM, now=now)
     Table.objects.filter(pk=theirs.pk).update(stored_columns=dump_columns([PAID, replace(FEE, label="补贴")]))
@@ -255,11 +256,6 @@ def test_the_office_sees_a_series_joined_and_a_worker_only_her_part(
     joined = street.open(f"/desk/rounds/{ours.uuid}/", "office").follow("各社区汇总")
 
     assert read_names(joined) == "高立群 贺敏 白露"
-    assert read_texts(joined, './/*[@aria-label="各社区汇总"]//tr') == [
-        "社区 已完成 已缴费 未缴费 承诺缴费 未填写",
-        "桂花社区 1 / 2 0 1 0 1",
-        "银杏社区 1 / 1 1 0 0 0",
-    ]
     assert "应缴金额" not in joined.text  # the same key means something else in the other table
     assert read_names(street.open(joined.url, "worker")) == "高立群 贺敏"
 

@@ -11,10 +11,12 @@ permission, checks each outcome against the rule and rolls it back. Then it make
 from __future__ import annotations
 
 from mulin.apps.sheets.actions import collections, fills, submissions, uploads
-from mulin.apps.sheets.models import Answer, Fill
+from mulin.apps.sheets.models import Collection, Fill
 from mulin.apps.sheets.queries.fills import open_stored_form_file
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
+from mulin.core.circulars.actions.answers import Reply, submit_answer
+from mulin.core.circulars.actions.sending import CircularTerms, send_circular
 from tests.actions.scenarios import Scene, who_may
 from tests.apps.sheets.form_filling import build_sheet
 
@@ -52,43 +54,31 @@ def test_who_may_act_on_a_fill(s: Scene) -> None:
 
 @who_may(
     {
-        collections.send_form_to_communities: f"sender and people.edit at street and {OFFICE}",
+        collections.store_collected_form: f"sender and people.edit at street and {OFFICE}",
         collections.start_filling_requested_form: "people.edit",
         uploads.start_completed_form_fill: "people.edit",
-        submissions.submit_requested_form_to_office: MAKER,
         submissions.merge_submitted_community_forms: OFFICE,
-        submissions.return_submitted_form_to_community: OFFICE,
-        collections.set_form_collection_deadline: OFFICE,
-        collections.close_form_collection: OFFICE,
     }
 )
 def test_who_may_act_on_a_collection(s: Scene) -> None:
     draft = uploads.start_form_fill(upload=UPLOAD, place=s.world.street, by=s.clerk, now=s.now)
+    terms = CircularTerms(title="高龄老人名单", communities=[s.world.gh], due_on=s.today)
+    circular = send_circular(kind="form", terms=terms, by=s.clerk, now=s.now)
     s.party("sender", s.clerk)
-
-    collection = s.do(
-        collections.send_form_to_communities,
-        communities=[s.world.gh],
-        due_on=s.today,
-        note="",
-        **open_fill_as_arguments(s, draft, s.clerk),
-    )
+    s.do(collections.store_collected_form, circular=circular, **open_fill_as_arguments(s, draft, s.clerk))
     s.dismiss("sender")  # only the rule for sending names this party
 
-    fill = s.do(collections.start_filling_requested_form, answer=Answer.objects.get(), by=s.worker)
+    answer = circular.answers.get()
+    s.do(collections.start_filling_requested_form, answer=answer, by=s.worker)
     completed_sheet = build_sheet("高龄老人名单", "序号 姓名", "1 甄大海")
     completed_upload = uploads.Upload("名单.xlsx", completed_sheet, secret="secret")
-    s.do(uploads.start_completed_form_fill, answer=Answer.objects.get(), upload=completed_upload, by=s.worker)
-    s.party("maker", s.worker)
-    s.do(submissions.submit_requested_form_to_office, **open_fill_as_arguments(s, fill, s.worker))
+    s.do(uploads.start_completed_form_fill, answer=answer, upload=completed_upload, by=s.worker)
+    submit_answer(answer=answer, reply=Reply(), by=s.worker, now=s.now)
 
     s.do(
         submissions.merge_submitted_community_forms,
-        collection=collection,
+        collection=Collection.objects.get(),
         recipient="区民政局",
         purpose="发津贴",
         by=s.clerk,
     )
-    s.do(submissions.return_submitted_form_to_community, answer=Answer.objects.get(), reason="少了一位", by=s.clerk)
-    s.do(collections.set_form_collection_deadline, collection=collection, due_on=s.today, by=s.clerk)
-    s.do(collections.close_form_collection, collection=collection, by=s.clerk)

@@ -15,15 +15,17 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 
-from mulin.apps.sheets.models import Answer, Collection, Fill
+from mulin.apps.sheets.models import Collection, Fill
+from mulin.core.circulars.models import Answer
 from mulin.core.dates import to_local_date
 from mulin.core.people.models import Handover, Mark
-from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows, read_text
+from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows
 from tests.apps.sheets.test_count_tables import BY_COMMUNITY, JUNE
 from tests.browsers import signed_in
-from tests.open_tasks import list_tasks_starting_with
+from tests.browsing import Page
 
 ALONE = build_sheet("独居老人名单", "序号 社区 姓名 经办人", note=JUNE)
 
@@ -33,27 +35,23 @@ def other(world, roll) -> Desk:
     return Desk(signed_in("yx-worker", "worker", roll.hb))
 
 
-def send_form_to_communities(office: Desk, form: bytes) -> str:
-    office.upload(form)
-    return office.do("send", due_on=to_local_date(timezone.now()) + timedelta(days=5), note="周五前报")
+def upload_blank_form(office: Desk, form: bytes) -> Page:
+    return Page(office.client, "/desk/circulars/new/").send(want="fill", blank=SimpleUploadedFile("表.xlsx", form))
+
+
+def send_form_to_communities(office: Desk, form: bytes) -> None:
+    due_on = to_local_date(timezone.now()) + timedelta(days=5)
+    office.url = upload_blank_form(office, form).submit(due_on=due_on).url
 
 
 def start_filling_answer(desk: Desk, path: str) -> None:
     desk.url = f"/desk/sheets/answers/{Answer.objects.get(place_path=path).uuid}/"
-    desk.follow(desk.press("开始填报"))
-
-
-def list_tasks(viewer) -> list[str]:
-    return [task.kind.name for task in list_tasks_starting_with("sheets", viewer, now=timezone.now())]
+    desk.do("start")
 
 
 @pytest.mark.main_path("sheets")
-def test_lists_are_joined_as_they_were_reported(office, worker, other, world, roll):
-    page = send_form_to_communities(office, ALONE)
-
-    assert "共 4 个社区，已报送 0 个" in page
-    assert list_tasks(world.worker) == ["sheets.answer"]
-    assert list_tasks(world.clerk) == []
+def test_lists_are_joined_as_they_were_reported(office, worker, other, roll):
+    send_form_to_communities(office, ALONE)
 
     start_filling_answer(worker, "BG/GH/")
     worker.do("columns", **{"D 经办人：统一填写的内容": "小王"})
@@ -62,8 +60,7 @@ def test_lists_are_joined_as_they_were_reported(office, worker, other, world, ro
 
     start_filling_answer(other, "BG/HB/")
     other.do("submit")
-    assert list_tasks(world.worker) == []
-    assert "共 4 个社区，已报送 2 个" in office.read()
+    assert "全部 4 未读 2 已报送 2" in office.read()
     assert "以下社区尚未报送，未计入汇总表：青石桥社区、银杏里社区" in office.read("?do=join")
 
     # A later change of the roll does not change what was reported.
@@ -76,7 +73,6 @@ def test_lists_are_joined_as_they_were_reported(office, worker, other, world, ro
     assert list(handovers) == [("百果街道", 2), ("百果街道", 1), ("街道民政办", 3)]
     # A submission is written into the office's own blank form, so the community's copy of the file is not kept.
     assert {bytes(fill.file) for fill in Fill.objects.filter(done_at__isnull=False)} == {b""}
-    assert worker.client.get(office.url).status_code == 404
 
 
 @pytest.mark.parametrize(
@@ -108,38 +104,19 @@ def test_other_shapes_are_joined(office, worker, other, form, joined):
     assert read_rows(office.download("join"), first=first_row) == joined
 
 
-def test_returned_report_reopens_the_task_and_a_closed_collection_refuses_reports(office, worker, world):
-    send_form_to_communities(office, ALONE)
-    start_filling_answer(worker, "BG/GH/")
-    worker.do("submit")
-    office.do("return", f"&row={Answer.objects.get(place=world.gh).uuid}", reason="少了经办人")
+def test_what_cannot_be_joined_is_not_sent(office):
+    counts = build_sheet("数据表", "指标 第一网格 第二网格", "户数 _ _", "党员 _ _", free=0)
 
-    assert list_tasks(world.worker) == ["sheets.answer"]
-
-    start_filling_answer(worker, "BG/GH/")
-    office.do("close")
-    assert list_tasks(world.worker) == []
-
-    refusal = worker.post("submit")
-    assert "街道已结束收表" in read_text(refusal)
-
-    # A new deadline reopens the collection. As that deadline is today, the office is also asked to join the answers.
-    office.do("deadline", due_on=to_local_date(timezone.now()))
-    assert list_tasks(world.worker) == ["sheets.answer"]
-    assert list_tasks(world.clerk) == ["sheets.join"]
-
-
-def test_what_cannot_be_joined_is_not_handed_out(office, worker):
-    fields = {"do": "send", "due_on": to_local_date(timezone.now()), "communities": ["BG/GH/"]}
-    office.upload(build_sheet("独居老人名单", "姓名 性别", "沈桂英 _"))
-    response = office.client.post(office.url, fields)
-    assert "请上传空白表" in read_text(response)
-
-    office.upload(build_sheet("数据表", "指标 第一网格 第二网格", "户数 _ _", "党员 _ _", free=0))
-    response = office.client.post(office.url, fields)
-    assert "各社区的网格不同" in read_text(response)
-
-    worker.upload(ALONE)
-    response = worker.client.post(worker.url, fields)
-    assert response.status_code == 404
+    assert "各社区的网格不同" in upload_blank_form(office, counts).text
     assert not Collection.objects.exists()
+
+
+def test_the_former_addresses_lead_to_the_circular(office, worker):
+    send_form_to_communities(office, ALONE)
+    answer = Answer.objects.get(place_path="BG/GH/")
+
+    assert office.client.get("/desk/sheets/collections/")["Location"] == "/desk/circulars/"
+    assert office.client.get(f"/desk/sheets/collections/{answer.circular.uuid}/")["Location"] == office.url
+    assert worker.client.get(f"/desk/sheets/answers/{answer.uuid}/")["Location"] == answer.url
+    office.upload(ALONE)
+    assert Page(office.client, f"{office.url}?do=send").url.startswith("/desk/circulars/new/")

@@ -19,7 +19,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 
 from mulin.apps.sheets import retention
-from mulin.apps.sheets.models import Answer, Fill
+from mulin.apps.sheets.models import Fill
+from mulin.core.circulars.models import Answer
 from mulin.core.people.personal_data import find_personal_data_store
 from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows, read_text, type_into
 from tests.apps.sheets.test_collections import send_form_to_communities, start_filling_answer
@@ -65,9 +66,9 @@ def test_completed_files_and_lists_from_the_roll_are_joined(submitted, office, o
     page = office.read()
     # The first submission lacks 外来客's community, and the cause for 吴月娥 and for 外来客. It does not list 沈桂英
     # and 周建华, who also receive the allowance.
-    assert "社区：空 1 格 困难原因：空 2 格 符合条件但未列入：2 人" in page
+    assert "3 格没填 社区 1、困难原因 2；符合条件但未列入：2 人" in page
     # The second comes from the roll, which knows neither 许文彬's income nor a cause.
-    assert "月收入：空 1 格 困难原因：空 1 格" in page
+    assert "2 格没填 月收入 1、困难原因 1" in page
     assert read_rows(office.download("join")) == [
         "1 桂花新村社区 周德明 820.5 因病",
         "2 桂花新村社区 吴月娥 2026-01-02 00:00:00 _",
@@ -77,11 +78,10 @@ def test_completed_files_and_lists_from_the_roll_are_joined(submitted, office, o
 
 
 def test_the_office_reads_one_submission_and_sends_it_back(submitted, office, worker):
-    row_query = f"&row={Answer.objects.get(place_path='BG/GH/').uuid}"
-    response = office.post("one", row_query)
-    assert len(read_rows(response.content)) == 3
+    office.url = Answer.objects.get(place_path="BG/GH/").url
+    assert len(read_rows(office.download("one"))) == 3
 
-    office.do("return", row_query, reason="困难原因没有填全")
+    office.do("return", reason="困难原因没有填全")
     assert {bytes(fill.submitted_rows) for fill in Fill.objects.all()} == {b""}
 
     submit_completed(worker, "BG/GH/", type_into(DIBAO, C3="吴月娥", D3=300, E3="因残"))

@@ -14,7 +14,7 @@ A bar joins headings that have the same answers. Rows lie "here", in the communi
 they are put `there`, where `other_worker` and `other_secretary` work. `office` serves the whole street.
 """
 
-from mulin.apps.sheets.models import Answer, Collection, Fill, RememberedForm
+from mulin.apps.sheets.models import Fill, RememberedForm
 from tests.access.tables import access_table
 from tests.access.town import NOW
 
@@ -50,26 +50,3 @@ def test_a_fill_is_private_until_it_is_done_and_is_changed_only_by_its_maker(tow
         "done": town.make(Fill, made_by=town.ref("worker"), done_at=NOW),
         "by a former worker": town.make(Fill, made_by=town.ref("former_worker")),
     }
-
-
-@access_table(
-    Collection,
-    """
-    visible: list read | may: steer
-        of the street           office
-    """,
-)
-def test_only_the_office_sees_and_steers_a_collection(town):
-    return {"of the street": town.make(Collection, place_path=town.street.path)}
-
-
-@access_table(
-    Answer,
-    """
-    visible: list read | may: answer
-        here                    worker secretary office
-        there                   other_worker other_secretary office
-    """,
-)
-def test_an_answer_is_seen_and_given_by_the_staff_of_its_community_and_the_office(town):
-    return {"here": town.make(Answer), "there": town.make(Answer, place=town.there)}

@@ -14,7 +14,7 @@ class RoundsConfig(AppConfig):
         """Register the policies, tasks, history, retention and the filling of forms' gaps."""
         from mulin.apps.rounds import history, policies, reminder_tasks, results, retention, roll_imports, tasks
         from mulin.apps.rounds.actions import answers, following, former_families, note_attempts
-        from mulin.apps.rounds.desk import form_tables, note_part
+        from mulin.apps.rounds.desk import circular_tables, form_tables, note_part
         from mulin.apps.rounds.own_items import list_own_row_items
         from mulin.core import events
         from mulin.core.access.own_items import register_own_items
@@ -28,6 +28,7 @@ class RoundsConfig(AppConfig):
         retention.register_renewal_task()
         history.register_history()
         form_tables.register_gap_filler()
+        circular_tables.register_circular_kind()
         roll_imports.register_undo()
         note_parts.parts_wanted.connect(note_part.list_row_parts)
         note_parts.note_sent.connect(note_part.save_row_parts)

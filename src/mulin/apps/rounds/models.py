@@ -31,8 +31,8 @@ class Table(models.Model):
     through which residents answer, and `opened_columns` has the digest of each column that a worker has opened to them.
 
     Its staff are asked on `review_due_on` whether it is still needed. One that was started for a hand-out has no such
-    day, and its period runs from the last deadline. The tables that the office gave to several communities at once
-    share a `series`.
+    day, and its period runs from the last deadline. The tables that the office sent to its communities (街道下发) have
+    the uuid of their circular as `series`.
 
     The periods (期) of a table are tables that share a `period_key`. `cleared_keys` are the columns that this one began
     without, which are proposed for the next.

@@ -41,6 +41,7 @@ from mulin.core.access.task_assignment import (
     find_claimed_keys,
     find_task_handlers,
 )
+from mulin.core.circulars.models import Circular
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.people.models import APPROVE
@@ -102,6 +103,7 @@ def _select_empty_tables(viewer: Viewer, _now: datetime) -> QuerySet[Table]:
     hand_outs = HandOut.objects.filter(table=OuterRef("pk"), ended_at=None, due_on__isnull=False).order_by("-pk")
     rows = Row.objects.filter(table=OuterRef("pk"), deleted_at=None)
     tables = Table.objects.filter(Exists(hand_outs), ~Exists(rows), closed_at=None, selection=None)
+    tables = tables.exclude(Exists(Circular.objects.filter(uuid=OuterRef("series"))))  # its answer is the task
     tables = tables.alias(due_on=Subquery(hand_outs.values("due_on")[:1]))
     return gate.filter_visible(tables.alias(handler=Subquery(hand_outs.values("handler")[:1])), viewer, "list")
 

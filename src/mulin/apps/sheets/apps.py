@@ -11,16 +11,17 @@ class SheetsConfig(AppConfig):
     verbose_name = "填表"
 
     def ready(self) -> None:
-        """Register the policies, retention, tasks, job, event handler and resident's link."""
-        from mulin.apps.sheets import event_forms, policies, profile, results, retention, tasks, visit_rows
+        """Register the policies, retention, kind of circular, job, event handler and resident's link."""
+        from mulin.apps.sheets import event_forms, policies, profile, results, retention, visit_rows
         from mulin.apps.sheets.actions import fills, uploads
+        from mulin.apps.sheets.desk import collection
         from mulin.core import events
 
         policies.register_policies()
         uploads.register_conversion_job()
         retention.register_retention()
         results.register_results()
-        tasks.register_tasks()
+        collection.register_circular_kind()
         profile.register_resident_profile_section()
         event_forms.register_event_forms()
         visit_rows.register_visit_rows()

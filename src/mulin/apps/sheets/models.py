@@ -34,24 +34,17 @@ class RememberedForm(models.Model):
 
 
 class Collection(models.Model):
-    """A blank form that the office sent to the communities, with its initial setup and reference date."""
+    """The blank form of a circular (街道下发), with its initial setup and reference date."""
 
-    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
+    circular = models.OneToOneField("circulars.Circular", on_delete=models.CASCADE, related_name="+")
     form = models.ForeignKey(RememberedForm, on_delete=models.SET_NULL, null=True, related_name="+")
-    place_path = models.CharField(max_length=120, db_index=True)
-    title = models.CharField(max_length=120)
-    note = models.CharField(max_length=300, blank=True)
     file_name = models.CharField(max_length=120)
     blank = models.BinaryField()
     setup = models.TextField()
     day = models.DateField()
-    due_on = models.DateField()
-    sent_by = models.CharField(max_length=60)
-    sent_at = models.DateTimeField()
-    closed_at = models.DateTimeField(null=True, blank=True)
 
     def __str__(self) -> str:
-        return self.title
+        return self.file_name
 
 
 class Fill(models.Model):
@@ -74,6 +67,9 @@ class Fill(models.Model):
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     form = models.ForeignKey(RememberedForm, on_delete=models.SET_NULL, null=True, related_name="fills")
     collection = models.ForeignKey(Collection, on_delete=models.SET_NULL, null=True, related_name="+")
+    answer = models.OneToOneField(  # while it is a community's submission
+        "circulars.Answer", on_delete=models.SET_NULL, null=True, related_name="+", verbose_name="报表上交记录"
+    )
     place = models.ForeignKey("places.Place", on_delete=models.CASCADE, related_name="+")
     place_path = models.CharField(max_length=120, db_index=True)
     title = models.CharField(max_length=120)
@@ -109,17 +105,3 @@ class Listed(models.Model):
 
     class Meta:
         constraints = (models.UniqueConstraint(fields=["fill", "person"], name="listed_once_in_a_fill"),)
-
-
-class Answer(models.Model):
-    """One community's expected answer to a form collection; `fill` is its submission."""
-
-    uuid = models.UUIDField(unique=True, default=uuid.uuid4)
-    collection = models.ForeignKey(Collection, on_delete=models.CASCADE, related_name="answers")
-    place = models.ForeignKey("places.Place", on_delete=models.CASCADE, related_name="+")
-    place_path = models.CharField(max_length=120, db_index=True)
-    fill = models.ForeignKey(Fill, on_delete=models.SET_NULL, null=True, related_name="+")
-    returned_for = models.CharField(max_length=200, blank=True)  # the office's reason for sending it back
-
-    class Meta:
-        constraints = (models.UniqueConstraint(fields=["collection", "place"], name="one_answer_of_a_community"),)

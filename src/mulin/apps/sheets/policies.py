@@ -1,15 +1,14 @@
-"""Access policies for remembered forms, fills and form collections."""
+"""Access policies for remembered forms and fills."""
 
 from __future__ import annotations
 
 from django.db.models import Q, QuerySet
 
-from mulin.apps.sheets.models import Answer, Collection, Fill, RememberedForm
+from mulin.apps.sheets.models import Fill, RememberedForm
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION
 from mulin.core import gate
+from mulin.core.circulars.policies import SEND_PERMISSION
 from mulin.core.gate import Viewer
-
-COLLECT_PERMISSION = "office.see"
 
 
 class RememberedFormPolicy:
@@ -20,7 +19,7 @@ class RememberedFormPolicy:
 
     def may(self, viewer: Viewer, verb: str, row: RememberedForm) -> bool:
         """Allow `read` to all who fill forms, and `forget` to the office and the worker who last saved it."""
-        may_forget = row.saved_by == viewer.ref or viewer.can_somewhere(COLLECT_PERMISSION)
+        may_forget = row.saved_by == viewer.ref or viewer.can_somewhere(SEND_PERMISSION)
         return viewer.can_somewhere(FILL_PERMISSION) and (verb == "read" or may_forget)
 
 
@@ -50,5 +49,3 @@ class FillPolicy:
 def register_policies() -> None:
     gate.register(RememberedForm, RememberedFormPolicy())
     gate.register(Fill, FillPolicy())
-    gate.register(Collection, gate.PermissionPolicy(COLLECT_PERMISSION))
-    gate.register(Answer, gate.PermissionPolicy(FILL_PERMISSION))

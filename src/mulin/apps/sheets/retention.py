@@ -1,4 +1,4 @@
-"""Retention periods for uploaded files, completed fills and form collections."""
+"""Retention periods for uploaded files, submitted rows and completed fills."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from datetime import datetime
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.sheets.models import Collection, Fill
+from mulin.apps.sheets.models import Fill
 from mulin.core.dates import to_local_date
 from mulin.core.records import retention
 from mulin.core.records.retention import RetentionCategory, compute_retention_cutoff
@@ -40,14 +40,10 @@ def _list_expired_fills(now: datetime, days: int) -> QuerySet[Fill]:
     return Fill.objects.filter(done_at__lt=compute_retention_cutoff(now, days)).defer("file").order_by("pk")
 
 
-def _list_expired_collections(now: datetime, days: int) -> QuerySet[Collection]:
-    return Collection.objects.filter(sent_at__lt=compute_retention_cutoff(now, days)).defer("blank").order_by("pk")
-
-
 def _list_expired_submissions(now: datetime, days: int) -> QuerySet[Fill]:
     cutoff = compute_retention_cutoff(now, days)
     # Only a fill for a collection has submitted rows. If it has no collection, that was deleted, and nobody needs them.
-    is_over = Q(collection=None) | Q(collection__due_on__lt=to_local_date(cutoff), done_at__lt=cutoff)
+    is_over = Q(collection=None) | Q(collection__circular__due_on__lt=to_local_date(cutoff), done_at__lt=cutoff)
     return Fill.objects.filter(is_over).exclude(submitted_rows=b"").defer("file", "submitted_rows").order_by("pk")
 
 
@@ -55,7 +51,7 @@ def _delete_submitted_rows(rows: Sequence[Fill], now: datetime) -> int:
     return Fill.objects.filter(pk__in=[row.pk for row in rows]).update(submitted_rows=b"")
 
 
-def _delete_rows(rows: Sequence[Fill | Collection], now: datetime) -> int:
+def _delete_rows(rows: Sequence[Fill], now: datetime) -> int:
     for row in rows:
         row.delete()
     return len(rows)
@@ -94,16 +90,6 @@ def register_retention() -> None:
             days=OVER_A_YEAR,
             source=history_ground,
             due=_list_expired_fills,
-            remove=_delete_rows,
-        )
-    )
-    retention.register(
-        RetentionCategory(
-            name="sheets.collections",
-            title=_("街道下发的表"),
-            days=OVER_A_YEAR,
-            source=history_ground,
-            due=_list_expired_collections,
             remove=_delete_rows,
         )
     )

@@ -2,7 +2,7 @@
 
 from django.urls import path
 
-from mulin.apps.sheets.desk import collection, fill, lists
+from mulin.apps.sheets.desk import answers, collection, fill, lists
 
 app_name = "sheets"
 urlpatterns = [
@@ -12,7 +12,7 @@ urlpatterns = [
     path("fills/<uuid:uuid>/<int:number>/", fill.show_form_fill, name="other_sheet"),
     path("forms/<uuid:uuid>/again/", lists.refill_remembered_form, name="again"),
     path("people/<uuid:uuid>/", lists.list_forms_for_resident, name="for_person"),
-    path("collections/", collection.list_form_collections, name="collections"),
-    path("collections/<uuid:uuid>/", collection.show_form_collection, name="collection"),
-    path("answers/<uuid:uuid>/", collection.show_form_requested_from_community, name="answer"),
+    path("collections/", collection.redirect_to_circular, name="collections"),
+    path("collections/<uuid:uuid>/", collection.redirect_to_circular, name="collection"),
+    path("answers/<uuid:uuid>/", answers.serve_requested_form, name="answer"),
 ]

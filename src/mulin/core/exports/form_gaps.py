@@ -108,6 +108,10 @@ class GapFiller:
 
     `load_answers` returns the answers by the person's primary key and then by column. A bool answers a yes-or-no
     question. "" means that the resident was asked and the cell is to stay empty.
+
+    A form that the office has sent is completed in a plain table. `count_unfilled` says how many of its rows would be
+    empty, or None if there can be no such table. `open_table` makes it, or adds who is new, and takes the deadline. It
+    returns the addresses of the table and of handing its empty rows out.
     """
 
     build_action: Callable[[Request, Callable[[], GappedForm]], Action | None]
@@ -115,6 +119,8 @@ class GapFiller:
     load_answers: Callable[[str, str, Viewer], dict[int, dict[str, str | bool]]]
     list_columns: Callable[[str, Viewer], list[TableColumn]] = lambda _path, _viewer: []
     open_writers: Callable[[str, Viewer], Mapping[str, ColumnWriter]] = lambda _path, _viewer: {}
+    count_unfilled: Callable[[GappedForm, Viewer], int | None] = lambda _form, _viewer: None
+    open_table: Callable[[GappedForm, date, Viewer, datetime], tuple[str, str]] = lambda *_arguments: ("", "")
 
 
 _fillers: Registry[str, GapFiller] = Registry()

@@ -87,8 +87,14 @@ STEPS = (
         query="?do=controller",
     ),
     FirstStep(
-        ("sheets:collections", "sheets:fills", "sheets:forms"),
-        _("根据居民档案自动填写上级表格，也可下发社区填报。"),
+        ("circulars:list",),
+        _("街道的通知、任务和报表都从这里发给社区，各社区在这里回复。"),
+        _("新增下发"),
+        "circulars:new",
+    ),
+    FirstStep(
+        ("sheets:fills", "sheets:forms"),
+        _("根据居民档案自动填写上级表格。"),
         _("上传表格"),
         "sheets:forms",
         query="?do=upload",

@@ -25,6 +25,7 @@ from mulin.apps.diary.models import DiaryPhoto, DiaryRecording
 from mulin.apps.rounds.models import Photo, Row, Table
 from mulin.apps.voice.models import Voice
 from mulin.core import storage
+from mulin.core.circulars.models import File as CircularFile
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.spreadsheets import build_xlsx
@@ -90,7 +91,8 @@ class _ArchiveWriter:
         person_ids = roll_reader.list_person_ids()
         files = dict(self._iter_files(table_reader))
         self._size = sum(map(len, pks_by_table.values())) + len(person_ids) + len(files)
-        self._size += sum(len(pks_by_table[model]) for model in (Photo, Row, DiaryPhoto, DiaryRecording, VisitReport))
+        models_with_files = (Photo, Row, DiaryPhoto, DiaryRecording, VisitReport, CircularFile)
+        self._size += sum(len(pks_by_table[model]) for model in models_with_files)
 
         headings, *places = roll.iter_place_rows(self._rows)
         self._write_sheet(PLACES_FILE, headings, places)
@@ -113,6 +115,8 @@ class _ArchiveWriter:
         self._copy_note_files(pks_by_table[DiaryPhoto], pks_by_table[DiaryRecording])
         for pk in pks_by_table[VisitReport]:
             self._copy_helpers_recording(pk)
+        for pk in pks_by_table[CircularFile]:
+            self._copy_circular_file(pk)
 
         self._summary.people = self._list_people(table_reader)
         self._write_description()
@@ -194,6 +198,12 @@ class _ArchiveWriter:
         if report := VisitReport.objects.filter(pk=pk).exclude(content_type="").first():
             extension = audio.SUFFIXES[report.content_type]
             self._archive.writestr(f"附件/帮扶人的录音/{report.uuid}{extension}", bytes(report.sound))
+            self._summary.file_count += 1
+        self._advance(1)
+
+    def _copy_circular_file(self, pk: int) -> None:
+        if file := CircularFile.objects.filter(pk=pk).first():
+            self._archive.writestr(f"附件/街道下发/{pk}{PurePosixPath(file.name).suffix}", bytes(file.content))
             self._summary.file_count += 1
         self._advance(1)
 

@@ -216,13 +216,14 @@ STAYING = {
         records.Measured people.ErasedCount people.Proof people.RecordReview imports.Import takedowns.Takedown
         surveys.Survey surveys.Invitation surveys.SurveyAnswer surveys.PopulationFigure timebank.Signature
         reports.Brief reports.MonthNote reports.MonthSubmission reports.SummaryDownload reports.Topic
-        sheets.Collection sheets.Fill sheets.Answer nearby.Study nearby.MapFile care.Run district.Offer
+        sheets.Fill nearby.Study nearby.MapFile care.Run district.Offer
     """,
     "it is a proceeding or a publication of the community that began it": """
         deliberation.Series election.Election timebank.Goods
         election.Box_places governance.Demand governance.Mandate governance.Review culture.Lesson
         press.Article press.Issue press.Method press.Permit reports.SummaryLine
     """,
+    "the successor answers for it; see `circulars.queries.COUNTED`": "circulars.Circular circulars.Answer",
     "it is a collective's property": "collective.Books collective.Asset collective.Contract collective.Stake",
     "it is a setting, and the other community has its own": """
         meetings.LocalFigures voice.EmergencyPhones voice.WeChatMessage press.Identity imports.RememberedLayout

@@ -76,7 +76,6 @@ PRACTICES = (
         purpose=_("根据居民档案填写上级表格。"),
         needs=NEEDS_RESIDENT_LIST,
         names="sheets",
-        lasting="sheets.answer",
     ),
     _build_switchable_feature(
         "mediation",

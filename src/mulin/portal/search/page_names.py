@@ -34,6 +34,7 @@ class Destination:
 MENU_NAMES = {
     "desk": pgettext_lazy("other names", "任务、提醒、今天要做的事"),
     "rounds:list": pgettext_lazy("other names", "表格、摸排、排查、上门任务"),
+    "circulars:list": pgettext_lazy("other names", "下发、收表、街道通知、布置任务"),
     "diary:diary": pgettext_lazy("other names", "日记、日志、工作日志、笔记"),
     "diary:write": pgettext_lazy(
         "other names", "走访、探视、看望、登记走访、补记走访、补记电话、入户、上门、家访、探望、记一笔"

@@ -75,8 +75,8 @@ _VERBS_AND_TYPES = (
             "collective.paying records.holidays"
         ),
     ),
-    (pgettext_lazy("task", "填报"), "sheets.answer privacy.audit"),
-    (pgettext_lazy("task", "汇总"), "sheets.join"),
+    (pgettext_lazy("task", "填报"), "circulars.answer privacy.audit"),
+    (pgettext_lazy("task", "汇总"), "circulars.collect"),
     (pgettext_lazy("task", "修改"), "press.returned culture.mend"),
     (pgettext_lazy("task", "续期"), "press.permit hours.rules"),
     (pgettext_lazy("task", "排查"), "upkeep.night upkeep.channel"),

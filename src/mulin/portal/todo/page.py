@@ -13,6 +13,8 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.voice.queries import repeated_matters, voices
+from mulin.core.circulars.models import Answer
+from mulin.core.circulars.queries import list_shown_notices
 from mulin.core.dates import to_local_time
 from mulin.core.gate import Viewer
 from mulin.core.places.grid_filters import GridListing
@@ -20,7 +22,7 @@ from mulin.core.places.grids import build_grid_choices
 from mulin.core.records.restores import list_recent_restores
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.tasks import get_all_tasks_tab_label, works_in_several_communities
-from mulin.portal.todo import agenda, assigning, suggestions, tables
+from mulin.portal.todo import agenda, assigning, circulars, suggestions, tables
 from mulin.portal.todo.rows import (
     TaskItem,
     TaskRow,
@@ -93,6 +95,7 @@ def _add_details_to_rows(rows: list[TaskRow], viewer: Viewer, now: datetime) -> 
     single_items = [row.first for row in rows if not row.is_pile]
     add_place_and_resident_to_tasks([row.first for row in rows], viewer, now, named=single_items)
     tables.add_progress_to_tasks([row.first for row in rows], viewer, now)
+    circulars.add_answers_to_tasks([row.first for row in rows], viewer)
     for row in rows:
         item = row.first
         item.assign_url = "" if row.is_pile else assigning.build_assignment_url(item, viewer, back_url="today")
@@ -136,6 +139,7 @@ def show_todo_page(request: Request) -> HttpResponse:
     type_counts = Counter(item.task.kind.name for item in items)
     shows_topics = may_read_voices and view == "all"
     by_community = works_in_several_communities(viewer)
+    notices = list_shown_notices(viewer, now)
     context = {
         "greeting": _format_greeting(viewer, now),
         "now": now,
@@ -152,6 +156,8 @@ def show_todo_page(request: Request) -> HttpResponse:
         "suggestions": suggestions.load_suggestions(viewer, now) if "suggestions" in request.GET else None,
         "by_community": by_community,
         "grids": _count_tasks_by_grid(request, items) if view == "all" else [],
+        "notices": notices,
+        "unread_notices": [notice for notice in notices if notice.state == Answer.State.UNREAD],
         "appointments": appointments,
         "next_appointment": next_appointment,
         "reads": may_read_voices,

@@ -16,6 +16,7 @@ from django.utils.translation import gettext_noop, ngettext
 from mulin.core import gate
 from mulin.core.access import task_assignment
 from mulin.core.access.actions.access_log import write_access_log_rows
+from mulin.core.circulars.models import Answer
 from mulin.core.dates import to_local_date, to_local_time
 from mulin.core.gate import Viewer
 from mulin.core.i18n.date_formats import format_short_date
@@ -81,6 +82,7 @@ class TaskItem:
     community: str = ""
     assign_url: str = ""  # set if the viewer may assign the task
     progress: tuple[int, int] | None = None  # the complete rows of its table, and all of them
+    answer: Answer | None = None  # to the circular that the task is about
     is_beyond_own_share: bool = False  # it is part of a table of which only other parts are the viewer's
 
     @property

@@ -11,15 +11,16 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import date, datetime
 from typing import Any
-from uuid import uuid4
 
 from django.db import transaction
+from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.hand_outs import HandOutTerms, build_hand_out
 from mulin.apps.rounds.actions.locks import lock_row_ids, lock_running_table, lock_table
 from mulin.apps.rounds.actions.projection import refresh_rows
 from mulin.apps.rounds.models import TABLE_PERMISSION, Answer, Attempt, Row, Table
+from mulin.apps.rounds.queries.circulars import find_circular
 from mulin.apps.rounds.queries.new_tables import list_secretary_paths
 from mulin.apps.rounds.queries.periods import select_periods
 from mulin.apps.rounds.queries.rows import LISTED
@@ -174,7 +175,7 @@ def create_tables(
     form: tuple[str, str] = ("", ""),
     key: str = "",
 ) -> list[Table]:
-    """Create a table for each community of the targets; several form a series.
+    """Create a table for each community of the targets.
 
     `form` is the key and URL of a spreadsheet from a higher authority, if the tables are to fill its gaps. `key` is
     unrelated to it: it is the token by which a repeated submission of the web page is recognised.
@@ -187,7 +188,6 @@ def create_tables(
 
     due_on = terms.hand_out.due_on if terms.hand_out else None
     columns = {
-        "series": uuid4() if len(by_community) > 1 else None,
         "stored_columns": dump_columns(terms.columns),
         **_clean_terms(terms, targets.target),
         **compute_keeping_days(due_on, terms.keep_months, today),
@@ -340,7 +340,11 @@ def has_results(table: Table) -> bool:
 
 
 def require_table_deletable(table: Table) -> None:
-    """Refuse to delete a table that has results."""
+    """Refuse to delete a table that has results, or that the office still waits for."""
+    circular = find_circular(table)
+    require(
+        circular is None or not circular.is_running(timezone.localdate()), _("这是街道下发的表，下发结束前不能删除。")
+    )
     require(not has_results(table), _("本表已有登记结果，不能删除，可以结束本表。"))
 
 

@@ -10,7 +10,6 @@ from itertools import filterfalse, islice
 from typing import Any
 
 from django.db.models import Count, QuerySet
-from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.desk.facets import BLANK, UNREADABLE, Facet
@@ -59,14 +58,13 @@ class RowCount:
 
 @dataclass(frozen=True)
 class AreaProgress:
-    """How far one grid or community has come. They stand in their own order, and are never ranked."""
+    """How far one grid has come. They stand in their own order, and are never ranked."""
 
     title: str
     done: int
     total: int
     url: str = ""
     is_current: bool = False
-    numbers: Sequence[tuple[Text, int]] = ()  # of the counted column's values
 
 
 def choose_tone(column: Column, value: str) -> str:
@@ -287,26 +285,3 @@ class CountStrip:
                 count = _build_count(self.table_query, "grid", value, title, total)
                 progress.append(AreaProgress(title, numbers[value][False], total, count.url, count.is_ticked))
         return progress
-
-    @property
-    def listed_values(self) -> list[RowCount]:
-        """The counts that are also given for each community."""
-        return [] if self.key == BY_STATE else [count for count in self.values if count.value]
-
-    @cached_property
-    def communities(self) -> list[AreaProgress]:
-        """The progress and the counts of each of the joined tables, under the filters."""
-        table_query = self.table_query
-        facet = table_query.facets.get(self.key)
-        value_counts = facet.count_rows(table_query.filter_rows(but=table_query.area_filter)) if facet else Counter()
-        numbers = Counter({(table_id, is_open): number for table_id, is_open, number in self._count_areas("table")})
-        return [
-            AreaProgress(
-                title=table_query.community_titles[table.place_path],
-                done=numbers[table_id, False],
-                total=numbers[table_id, False] + numbers[table_id, True],
-                url=reverse("rounds:round", args=[table.uuid]),
-                numbers=[(count.label, value_counts[table_id, count.value]) for count in self.listed_values],
-            )
-            for table_id, table in table_query.tables.items()
-        ]

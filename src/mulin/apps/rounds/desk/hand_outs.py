@@ -67,10 +67,12 @@ def _propose_terms(table_query: TableQuery) -> dict[str, Any]:
     keys.sort(key=lambda key: not table_query.is_filtered_by(table_query.facets[key]))
 
     has_grid_workers = any(grid.worker for grid in table_query.grids.grids)
+    asked_by = table_query.circular.due_on if table_query.circular else None
     return {
+        "checks_safety": table.kind == Table.Kind.WELFARE,
         "way": Table.Way.NONE if table_query.is_free else Table.Way.VISIT,
         "handler": "" if has_grid_workers else table_query.viewer.ref,
-        "due_on": today + USUAL_DURATION,
+        "due_on": asked_by if asked_by and asked_by >= today else today + USUAL_DURATION,
         "asked": keys,
     }
 

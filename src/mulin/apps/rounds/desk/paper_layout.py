@@ -228,6 +228,8 @@ class PaperLayout:
 
         if departed_count := sum(bool(shown_row.departure) for shown_row in self.shown_rows):
             yield _("合计含已迁出、去世的 %(n)s 行") % {"n": departed_count}
+        if missing := self.table_query.describe_missing():
+            yield missing
 
     @property
     def note(self) -> str:

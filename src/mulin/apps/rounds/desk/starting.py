@@ -9,6 +9,7 @@ from functools import cached_property, partial
 from typing import Any
 
 from django.contrib import messages
+from django.db import transaction
 from django.db.models import QuerySet
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
@@ -17,8 +18,8 @@ from django.utils import timezone
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.actions.hand_outs import MAX_DURATION
-from mulin.apps.rounds.actions.tables import LONGEST_TITLE, create_tables
-from mulin.apps.rounds.desk.table_query import JOINED
+from mulin.apps.rounds.actions.tables import LONGEST_TITLE, TableTerms, create_tables
+from mulin.apps.rounds.desk.circular_tables import send_started_tables
 from mulin.apps.rounds.desk.table_templates import list_tiles
 from mulin.apps.rounds.forms.first_columns import OfferedColumn
 from mulin.apps.rounds.forms.row_rules import (
@@ -49,6 +50,9 @@ from mulin.apps.rounds.rules.kinds import FORMER_TARGETS, TEMPLATES, TableTempla
 from mulin.core import gate, parsing
 from mulin.core.access.grid_workers import list_grid_worker_candidates
 from mulin.core.access.saved_lists import list_saved_resident_lists
+from mulin.core.circulars.desk.sending import build_sending_url
+from mulin.core.circulars.models import Circular
+from mulin.core.circulars.policies import SEND_PERMISSION
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.date_formats import format_short_date
@@ -106,11 +110,16 @@ def build_initial_terms(
     return initial
 
 
-def build_created_url(tables: Sequence[Table]) -> str:
-    """Return the address of a new table, or of the joined rows if each community got one."""
-    if not tables:
+def open_created_tables(tables: Sequence[Table], terms: TableTerms, viewer: Viewer, now: datetime) -> str:
+    """Return the address of a new table. Those that the office has made for several communities become a circular."""
+    if len(tables) == 1:
+        return reverse("rounds:round", args=[tables[0].uuid])
+    if not tables or not viewer.can_somewhere(SEND_PERMISSION):
         return reverse("rounds:list")
-    return reverse("rounds:round", args=[tables[0].uuid], query={JOINED: 1} if len(tables) > 1 else None)
+
+    due_on = terms.hand_out.due_on if terms.hand_out else None
+    require(due_on, _("名单涉及多个社区，将作为一项街道下发。请选择分派的方式，并填写截止日期。"))
+    return send_started_tables(tables, due_on, viewer, now).url
 
 
 class ListedResidents:
@@ -177,7 +186,11 @@ class StartPage:
         elif uuid := parsing.parse_uuid(request.GET.get(FORMER_TEMPLATE, "")):
             self.copied_table = gate.filter_visible(Table.objects.filter(uuid=uuid), self.viewer, "read").first()
 
+        self.slug = slug
         self.template = build_template(self.copied_table) if self.copied_table else TEMPLATES[slug]
+        if self.copied_table:  # a copy stays in its community
+            own_paths = follow_places([self.copied_table.place_path])
+            self.community_paths = [path for path in self.community_paths if path in own_paths]
 
         # The copy of a table that was started for a hand-out is handed out likewise.
         self.copied_hand_out = None
@@ -228,6 +241,9 @@ class StartPage:
 
     def _find_targets(self, rows: RowFields) -> TargetList:
         values = rows.form.cleaned_data
+        ticked_paths = set(map(get_community_path, values["areas"] or self.community_paths))
+        community_paths = [path for path in self.community_paths if path in ticked_paths]
+        require(len(community_paths) == 1, _("请选择一个社区。要各社区都填的，请用“街道下发”。"))
         if values["targets"] not in {"", REPEATED}:
             return self._find_rule_targets(self._read_former_rule(values["targets"], values["areas"]))
 
@@ -235,12 +251,9 @@ class StartPage:
         source = BY_HAND if target == Table.Target.FREE else values["source"]
         require(source == PASTED or not values["pasted"], _("已粘贴名单，但未选择“粘贴名单”。请改选，或清空名单。"))
 
-        ticked_paths = set(map(get_community_path, values["areas"] or self.community_paths))
-        community_paths = [path for path in self.community_paths if path in ticked_paths]
         if source == BY_RULE:
             targets = self._find_rule_targets(rows.read_rule())
         elif source == PASTED:
-            require(len(community_paths) == 1, _("粘贴名单时请只勾选一个社区。下发到多个社区的，可由各社区自行新增。"))
             require(values["pasted"], _("请粘贴名单，或选择“以后逐条新增”。"))
             targets = find_pasted_targets(values["pasted"], target, community_paths[0], self.viewer, self.now)
         elif source == REPEATED and self.copied_table:
@@ -256,10 +269,11 @@ class StartPage:
         require(terms.columns or not self.template.columns, _("请至少保留一列。"))
 
         targets = self._find_targets(form.rows) if form.rows else self.listed_residents.find_targets()
-        tables = create_tables(
-            kind=self.kind, terms=terms, targets=targets, by=self.viewer, now=self.now, key=form.cleaned_data["key"]
-        )
-        return build_created_url(tables)
+        with transaction.atomic():
+            tables = create_tables(
+                kind=self.kind, terms=terms, targets=targets, by=self.viewer, now=self.now, key=form.cleaned_data["key"]
+            )
+            return open_created_tables(tables, terms, self.viewer, self.now)
 
     def _describe_start(self) -> str:
         if self.copied_table:
@@ -284,16 +298,14 @@ class StartPage:
         if searched_title := self.request.GET.get("title"):
             initial["title"] = searched_title[:LONGEST_TITLE]
 
-        handler_paths = self.community_paths
         if self.copied_table:
             initial |= self._propose_copy_terms(self.copied_table)
-            handler_paths = follow_places([self.copied_table.place_path])
 
         # Candidates for pairing are asked nothing: they are done once they have a needs assessment in the care app.
         is_pairing = self.kind == Table.Kind.PAIRING
         columns = (*self.template.columns, *self.template.spare_columns)
         choices = TableChoices(
-            handlers=list_handlers(self.viewer, handler_paths, self.now),
+            handlers=list_handlers(self.viewer, self.community_paths, self.now),
             offers=None if is_pairing else [self._offer_column(column) for column in columns],
             facts=self.facts,
             rows=None if self.listed_residents.is_given else self._build_row_choices(),
@@ -310,6 +322,11 @@ class StartPage:
         saved_lists = [] if self.copied_table else list_saved_resident_lists(self.viewer)
         return [Link(_("我的名单：%(name)s") % {"name": name}, f"?{query}") for query, name in saved_lists]
 
+    def _build_sending_url(self) -> str:
+        if not self.viewer.can_somewhere(SEND_PERMISSION):
+            return ""
+        return build_sending_url(Circular.Kind.TABLE, self.slug) if self.template.columns else reverse("circulars:new")
+
     def build_context(self) -> dict[str, object]:
         """Return what stands around the form; for a list of residents, the first of them."""
         residents = self.listed_residents
@@ -317,6 +334,7 @@ class StartPage:
             return {
                 "parent": Link(_("登记表"), reverse("rounds:list")),
                 "saved_lists": self._list_saved_lists(),
+                "sending_url": self._build_sending_url(),
             }
 
         people = list(residents.people.select_related("place").order_by("place_path", "pk")[:PREVIEW_COUNT])
@@ -359,12 +377,13 @@ def start_table(request: Request, kind: str) -> HttpResponse:
         return redirection
 
     status = None if PREVIEW in request.POST else get_form_status_code(request)
+    spans_communities = listed_residents.is_given and len(page.community_paths) > 1
     context = {
         **page.build_context(),
         "action": action,
         "form": form,
         "is_pairing": page.kind == Table.Kind.PAIRING,
-        # The office cannot press 分派 in each community's table.
-        "offers_hand_out": page.template.way != Table.Way.NONE or len(page.community_paths) > 1,
+        # A list of residents may span communities, and their tables then need a deadline.
+        "offers_hand_out": page.template.way != Table.Way.NONE or spans_communities,
     }
     return render(request, "rounds/start.html", context, status=status)

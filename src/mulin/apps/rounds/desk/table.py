@@ -56,6 +56,9 @@ from mulin.apps.rounds.queries.new_tables import select_new_tables
 from mulin.apps.rounds.queries.rows import PENDING, STILL_HERE, WAITING, load_progress
 from mulin.apps.rounds.queries.targets import describe_rule
 from mulin.core import gate, parsing
+from mulin.core.circulars.desk.sending import build_sending_url
+from mulin.core.circulars.models import Circular
+from mulin.core.circulars.policies import SEND_PERMISSION
 from mulin.core.dates import to_local_date
 from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.journal.announcing import gather_edits
@@ -113,6 +116,7 @@ class TablePage:
         parts = []
         if self.table_query.is_joined:
             parts.append(_("各社区汇总，仅含各表共有的列"))
+            parts += filter(None, [self.table_query.describe_missing()])
         elif rule := describe_rule(table, self.viewer, self.now):
             parts.append(_("名单：%(rule)s") % {"rule": rule})
 
@@ -203,9 +207,23 @@ class TablePage:
         totals = self.table_query.totals
         if totals["open"]:
             return ""
+        if self.answer_url and not self.table_query.is_joined:
+            return "answer" if totals["all"] else "add"
         if self.table.form_url:
             return "form"
         return "add" if self.table_query.is_free or not totals["all"] else ""
+
+    @cached_property
+    def answer_url(self) -> str:
+        """The page on which the table is submitted to the office, or for the office that of its circular; or ""."""
+        if circular := self.table_query.circular:
+            return circular.url
+        return self.table.form_url if self.table.form_url.startswith(reverse("circulars:list")) else ""
+
+    @property
+    def is_office(self) -> bool:
+        """Whether the viewer sends circulars."""
+        return self.viewer.can_somewhere(SEND_PERMISSION)
 
     def list_marked_states(self) -> list[tuple[str, Text, int]]:
         """Return the address, label and count of each kind of row that needs a look, unless it is shown already."""
@@ -239,6 +257,8 @@ class TablePage:
             menu.append((reverse("rounds:import", query={"round": table.uuid}), _("用 Excel 更新本表")))
         if table.kind != Table.Kind.FORM:
             menu.append((reverse("rounds:new", args=[table.kind], query={"repeat": table.uuid}), _("复制为新表")))
+        if self.is_office and table.can_have_periods:
+            menu.append((build_sending_url(Circular.Kind.TABLE, str(table.uuid)), _("下发给各社区")))
 
         actions = self.listing.actions
         offered_names = [name for name, action in actions.items() if action.is_offered and name not in {"add", "seen"}]
@@ -424,4 +444,4 @@ def show_table(request: Request, uuid: UUID) -> HttpResponse:
         return page.serve_table()
     except TooManyRows as refusal:
         messages.warning(request, str(refusal))
-        return redirect(f"{request.path}?{JOINED}=1")
+        return redirect(reverse("rounds:round", args=[uuid], query={JOINED: request.GET.get(JOINED, 1)}))

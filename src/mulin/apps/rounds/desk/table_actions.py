@@ -151,7 +151,7 @@ def _build_ending_actions(
         "remove": Action(
             _("删除本表"),
             delete_table,
-            guard=partial(actions.require_table_deletable, table) if tried else None,
+            guard=partial(actions.require_table_deletable, table) if tried or table.series else None,
             note=_("删除后不能恢复，不影响居民档案。"),
             success=_("已删除。"),
         ),

@@ -25,6 +25,7 @@ from mulin.apps.rounds.queries.cells import (
     match_answer_words,
     require_computable,
 )
+from mulin.apps.rounds.queries.circulars import build_unfilled_filter, find_circular, list_submitted_paths
 from mulin.apps.rounds.queries.doors import read_day
 from mulin.apps.rounds.queries.fact_cells import COLUMN_TYPES, FactReader
 from mulin.apps.rounds.queries.numbers import TableNumbers, Total
@@ -35,6 +36,8 @@ from mulin.apps.rounds.rules.column_types import HAS_PHOTO, PHOTO, compute_numbe
 from mulin.apps.rounds.rules.columns import Column, tells_ethnic_group, translate_wording
 from mulin.apps.rounds.tasks import list_own_row_ids, load_handler_names
 from mulin.core import gate
+from mulin.core.circulars.models import Circular
+from mulin.core.circulars.queries import describe_missing_communities
 from mulin.core.dates import to_local_date
 from mulin.core.people.changes.fact_editing import list_fact_choices
 from mulin.core.places.grid_filters import GridListing
@@ -46,6 +49,8 @@ from mulin.core.workbench.list_request import build_list_query
 
 # parameters of the address
 JOINED = "joined"
+SUBMITTED = "submitted"  # as its value, only the tables of the communities that have answered the circular
+UNFILLED = "unfilled"  # a state
 MENU = "column"  # the column whose filter is being set
 BY_COMMUNITY = "round__place_path"  # an order of the joined rows, as addresses and saved views name it
 # keys of the columns that hold no answers
@@ -75,6 +80,7 @@ STATE_LABELS = {
     "unmatched": gettext_lazy("未匹配"),
     "changed": gettext_lazy("名单变动"),
     "mine": gettext_lazy("我的待办"),
+    UNFILLED: gettext_lazy("没填"),
 }
 
 
@@ -111,7 +117,7 @@ class TableQuery:
         self.is_joined = bool(request.GET.get(JOINED) and table.series)
         self.is_editable = not self.is_joined and table.closed_at is None
         self.tables = {joined_table.pk: joined_table for joined_table in (self.series if self.is_joined else [table])}
-        self.columns = list(_list_shared_columns(self.series)) if self.is_joined else table.columns
+        self.columns = list(_list_shared_columns(self.series or [table])) if self.is_joined else table.columns
         self.due_rows = DueRows(table, to_local_date(now))
         self.facts = get_asked_facts(self.columns)
         self.numbers = TableNumbers(self.tables.values())
@@ -127,11 +133,28 @@ class TableQuery:
 
     @cached_property
     def series(self) -> list[Table]:
-        """The visible tables that were given out together with this one, itself included."""
+        """The visible tables that were sent together with this one, or those of them that were submitted."""
         if self.table.series is None:
             return [self.table]
         tables = Table.objects.filter(series=self.table.series).order_by("place_path", "pk")
+        if self._submitting_circular:
+            tables = tables.filter(place_path__in=list_submitted_paths(self._submitting_circular))
         return list(gate.filter_visible(tables, self.viewer, "read"))
+
+    @cached_property
+    def circular(self) -> Circular | None:
+        """The circular by which the office sent the table."""
+        return find_circular(self.table)
+
+    @property
+    def _submitting_circular(self) -> Circular | None:
+        return self.circular if self.request.GET.get(JOINED) == SUBMITTED else None
+
+    def describe_missing(self) -> str:
+        """Return which communities the submitted rows lack, or ""; only the office is told."""
+        circular = self._submitting_circular
+        is_office = circular is not None and gate.has_permission(self.viewer, "read", circular)
+        return describe_missing_communities(circular) if circular and is_office else ""
 
     @cached_property
     def hand_outs(self) -> list[HandOut]:
@@ -248,7 +271,8 @@ class TableQuery:
     @cached_property
     def state_filter(self) -> ChoiceFilter:
         """The filter by how far a row has come."""
-        keep_rows = build_any_choice_filter(lambda state: STATES.get(state) or Q(pk__in=self._own_row_ids))
+        states = {**STATES, UNFILLED: build_unfilled_filter(self.columns)}
+        keep_rows = build_any_choice_filter(lambda state: states.get(state) or Q(pk__in=self._own_row_ids))
         return ChoiceFilter("state", _("状态"), STATE_LABELS.items(), apply=keep_rows)
 
     @cached_property

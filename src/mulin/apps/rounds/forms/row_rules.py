@@ -50,6 +50,12 @@ class PreviewedForm(forms.Form):
         return False
 
 
+class OneOfManyInput(forms.CheckboxSelectMultiple):
+    """Radio buttons for a field whose value is a list: a table has several buildings, but one community."""
+
+    input_type = "radio"
+
+
 @dataclass(frozen=True, kw_only=True)
 class RowChoices:
     """What the fields offer; `source` and `rule` are those that they open with."""
@@ -102,7 +108,7 @@ class RowFields:
                 required=False,
                 choices=list_area_choices(choices.community_paths, areas),
                 initial=areas,
-                widget=forms.CheckboxSelectMultiple,
+                widget=OneOfManyInput if len(choices.community_paths) > 1 else forms.CheckboxSelectMultiple,
             ),
             "pasted": forms.CharField(
                 label=_("粘贴名单"), required=False, max_length=LONGEST_PASTE, widget=forms.Textarea({"rows": 6})

@@ -161,7 +161,8 @@ def list_person_targets(people: QuerySet[Person]) -> list[Target]:
     return [Target(path, person_id) for path, person_id in people.values_list("place_path", "pk")]
 
 
-def _list_targets(rule: RowRule, viewer: Viewer, now: datetime, *, logged: bool) -> list[Target]:
+def list_rule_targets(rule: RowRule, viewer: Viewer, now: datetime, *, logged: bool) -> list[Target]:
+    """Return the targets that a rule gives today; `logged` records the look at what it selects by."""
     if rule.target not in RESIDENT_TARGETS:
         places = _select_places(rule.target, rule.selection, rule.areas, viewer).values_list("path", "pk")
         return [Target(path, place_id=place_id) for path, place_id in places]
@@ -177,7 +178,7 @@ def find_targets(
     target: str, selection: str, areas: Sequence[str], viewer: Viewer, now: datetime, *, matches_any: bool = False
 ) -> TargetList:
     """Find the targets that a selection of residents, or a use of doors, gives within some places, or within all."""
-    targets = _list_targets(RowRule(target, selection, areas, matches_any), viewer, now, logged=True)
+    targets = list_rule_targets(RowRule(target, selection, areas, matches_any), viewer, now, logged=True)
     return TargetList(target, targets, selection, areas, matches_any)
 
 
@@ -191,7 +192,7 @@ def find_rule_targets(table: Table, viewer: Viewer, now: datetime) -> list[Targe
 
     areas = follow_places(table.areas.split()) or [table.place_path]
     rule = RowRule(table.target, table.selection, areas, table.matches_any)
-    targets = _list_targets(rule, viewer, now, logged=False)
+    targets = list_rule_targets(rule, viewer, now, logged=False)
     return [target for target in targets if target.path.startswith(table.place_path)]
 
 
@@ -228,7 +229,7 @@ def find_repeated_targets(earlier: Table, viewer: Viewer, now: datetime) -> Targ
         return subject.person_id, subject.household_id, None if subject.household_id else subject.place_id
 
     earlier_identities = set(map(identify, rows))
-    candidates = _list_targets(RowRule(earlier.target, "", [community_path]), viewer, now, logged=False)
+    candidates = list_rule_targets(RowRule(earlier.target, "", [community_path]), viewer, now, logged=False)
     targets = [target for target in candidates if identify(target) in earlier_identities]
     unmatched_targets = [
         Target(community_path, typed_name=row.typed_name, typed_door=row.typed_door) for row in rows if row.is_unmatched

@@ -13,6 +13,7 @@ The community's file is not passed on. The office gets its own blank form, fille
 
 from __future__ import annotations
 
+import io
 import json
 import re
 from collections.abc import Sequence
@@ -21,12 +22,11 @@ from datetime import datetime
 from decimal import Decimal
 from uuid import UUID
 
-from django.db import transaction
+from django.utils import translation
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.actions.collections import require_collection_open
 from mulin.apps.sheets.actions.fills import confirm_proposed_setup, log_form_handover, mark_form_fill_done
-from mulin.apps.sheets.models import Answer, Collection, Fill
+from mulin.apps.sheets.models import Collection, Fill
 from mulin.apps.sheets.queries import files, submissions
 from mulin.apps.sheets.queries.cell_formatting import CellFormatter
 from mulin.apps.sheets.queries.fills import list_people_in_filled_form
@@ -36,10 +36,13 @@ from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
 from mulin.apps.sheets.rules.setup import HOUSEHOLD_SERIAL, FormSetup, RowMode
 from mulin.apps.sheets.rules.value_formats import WrittenValue
 from mulin.core import gate
+from mulin.core.circulars.kinds import Submission
+from mulin.core.circulars.models import Answer
+from mulin.core.circulars.queries import describe_missing_communities
 from mulin.core.gate import Viewer
 from mulin.core.people.models import SENSITIVE
 from mulin.core.refusals import Refusal, require
-from mulin.engines.workbook import Filled
+from mulin.engines.workbook import Filled, Workbook
 
 # Headings of ratios, averages, telephones and codes, whose numbers have no meaningful sum. A contest (比赛) is no
 # ratio, and a telephone that is followed by a word for a count, as in 电话慰问人次, is no telephone number.
@@ -60,26 +63,10 @@ def _store_submitted_content(
     fill.save(update_fields=["file", "figures", "submitted_rows", "gaps"])
 
 
-def _lock_open_answer(fill: Fill) -> Answer:
-    """Lock and return the community's `Answer`, which points to the fill that it has submitted, if any."""
-    answer = Answer.objects.select_for_update().filter(collection=fill.collection, place=fill.place).first()
-    if answer is None or answer.collection.closed_at:
-        raise Refusal(_("街道已结束收表。"))
-    return answer
-
-
-def _replace_submitted_fill(answer: Answer, fill: Fill) -> None:
-    _delete_submitted_rows(answer)
-    answer.fill = fill
-    answer.returned_for = ""
-    answer.save(update_fields=["fill", "returned_for"])
-
-
-def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer, now: datetime) -> None:
-    """Submit a community's form, `opened` from its `fill`, as the answer to the office's collection."""
-    gate.require_permission(by, "change", fill)
+def prepare_form_submission(fill: Fill, opened: OpenForm, now: datetime) -> Submission:
+    """Return the function that stores a community's form, `opened` from its `fill`, as its answer to the office."""
     if fill.collection is None:
-        raise Refusal(_("街道已结束收表。"))
+        raise Refusal(_("这项下发已结束。如需补报或修改，请联系街道重新开启。"))
 
     # `log` records the reading of sensitive values in the access log. For a file that the community completed, they
     # are read now and stored. Otherwise they are read, and logged, when the office downloads the joined file.
@@ -87,40 +74,22 @@ def submit_requested_form_to_office(*, fill: Fill, opened: OpenForm, by: Viewer,
     plan.require_fillable()
 
     # The office receives the values of the plan, and all that the community typed itself.
-    blank = submissions.open_collected_form(fill.collection, by, now)
+    blank = submissions.open_collected_form(fill.collection, opened.viewer, now)
     office_rows = submissions.list_submitted_rows(blank, opened, plan)
     _write_joined_file(blank, office_rows)  # a trial run, which refuses any value that the office's file cannot take
 
     final_setup = replace(confirm_proposed_setup(opened.setup, plan), recipient=blank.place.name, purpose=fill.title)
     gaps = submissions.summarize_gaps(fill, opened, plan, office_rows)
 
-    with transaction.atomic():
-        answer = _lock_open_answer(fill)
-        if answer.fill_id == fill.pk:  # submitted already
-            return
-
+    def store(answer: Answer) -> None:
+        fill.answer = answer
+        fill.save()
         log_form_handover(opened, FillPlan(office_rows), final_setup.recipient, final_setup.purpose)
         # This copies the form's `setup` and `now` to `fill.setup` and `fill.done_at`.
         mark_form_fill_done(fill, replace(opened, setup=final_setup, now=now), plan)
         _store_submitted_content(fill, final_setup, office_rows, gaps)
-        _replace_submitted_fill(answer, fill)
 
-
-def return_submitted_form_to_community(*, answer: Answer, reason: str, by: Viewer) -> None:
-    """Send a submitted form back to its community, whose task it becomes again."""
-    gate.require_permission(by, "steer", answer.collection)
-    require_collection_open(answer.collection)
-    require(answer.fill_id, _("该社区尚未报送。"))
-
-    with transaction.atomic():
-        _delete_submitted_rows(answer)
-        Answer.objects.filter(pk=answer.pk).update(fill=None, returned_for=reason)
-
-
-def _delete_submitted_rows(answer: Answer) -> None:
-    """Delete the rows of a submission that is replaced or sent back; the community has its own file."""
-    # The subquery finds the fill that is submitted now, even if `answer` was loaded before another submission.
-    Fill.objects.filter(pk__in=Answer.objects.filter(pk=answer.pk).values("fill")).update(submitted_rows=b"")
+    return store
 
 
 def merge_submitted_community_forms(
@@ -134,11 +103,11 @@ def merge_submitted_community_forms(
     in_old_format: bool = False,
 ) -> tuple[files.Download, list[UUID]]:
     """Merge the submitted forms, or `only` one, into one file; log its release; return it and the people named."""
-    gate.require_permission(by, "steer", collection)
-    answers = collection.answers.exclude(fill=None).select_related("fill__place").defer("fill__file")
-    if only:
-        answers = answers.filter(pk=only.pk)
-    fills = [answer.fill for answer in answers.order_by("place__kind", "place_path") if answer.fill]
+    gate.require_permission(by, "steer", collection.circular)
+    submitted_fills = (
+        Fill.objects.filter(answer=only) if only else Fill.objects.filter(answer__circular=collection.circular)
+    )
+    fills = list(submitted_fills.select_related("place").defer("file").order_by("place__kind", "place_path"))
     require(fills, _("暂无社区报送。"))
 
     blank = submissions.open_collected_form(collection, by, now)
@@ -150,12 +119,34 @@ def merge_submitted_community_forms(
             planned_rows += _continue_household_numbers(blank, planned_rows, _load_community_rows(blank, fill))
 
     file_name = f"{only.place.name}-{collection.file_name}" if only else collection.file_name
-    download = files.build_file_download(
-        blank, _write_joined_file(blank, planned_rows), file_name, in_old_format=in_old_format
-    )
+    joined = _write_joined_file(blank, planned_rows)
+    with translation.override("zh-hans"):
+        missing = "" if only else describe_missing_communities(collection.circular)
+    if missing:
+        joined = replace(joined, files=[_add_foot_note(blank, data, missing) for data in joined.files])
+
+    download = files.build_file_download(blank, joined, file_name, in_old_format=in_old_format)
     joined_plan = FillPlan(planned_rows)
     log_form_handover(blank, joined_plan, recipient, purpose)
     return download, joined_plan.people
+
+
+def _add_foot_note(blank: OpenForm, data: bytes, note: str) -> bytes:
+    """Write a line below all that a filled file holds."""
+    if blank.parsed.extension == "docx":
+        import docx  # slow to load
+
+        document = docx.Document(io.BytesIO(data))
+        document.add_paragraph(note)
+        buffer = io.BytesIO()
+        document.save(buffer)
+        return buffer.getvalue()
+
+    book = Workbook(data)
+    sheet = book.find_sheet(blank.parsed.sheet) or book.sheets[0]
+    sheet.protected = False  # for this one cell; the file keeps its protection
+    sheet.write(min(sheet.extent.bottom, sheet.find_last_near_row()) + 2, 1, note)
+    return book.save().data
 
 
 def _write_joined_file(blank: OpenForm, planned_rows: list[PlannedRow]) -> Filled:

@@ -17,8 +17,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets import encryption
-from mulin.apps.sheets.actions.collections import require_collection_open
-from mulin.apps.sheets.models import Answer, Fill
+from mulin.apps.sheets.models import Collection, Fill
 from mulin.apps.sheets.queries import upload_setup
 from mulin.apps.sheets.queries.fills import CONVERSION
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm, find_old_format, may_contain_personal_data
@@ -26,6 +25,8 @@ from mulin.apps.sheets.queries.initial_setup import find_printed_record_key
 from mulin.apps.sheets.rules.setup import FormSetup
 from mulin.core import gate, jobs
 from mulin.core.access.viewers import get_viewer_by_ref
+from mulin.core.circulars.models import Answer
+from mulin.core.circulars.rules import require_running
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.jobs.models import Job
@@ -65,9 +66,10 @@ def start_form_fill(*, upload: Upload, place: Place, by: Viewer, now: datetime, 
 def start_completed_form_fill(*, answer: Answer, upload: Upload, by: Viewer, now: datetime) -> Fill:
     """Take a community's completed copy of a form that the office asked for, to be checked and submitted."""
     gate.require_permission(by, "answer", answer)
-    require_collection_open(answer.collection)
+    require_running(answer.circular, to_local_date(now))
 
-    fill = Fill(place=answer.place, place_path=answer.place_path, collection=answer.collection)
+    community = answer.community
+    fill = Fill(place=community, place_path=community.path, collection=Collection.objects.get(circular=answer.circular))
     return _store_upload(fill, upload, by, now)
 
 

@@ -1,281 +1,216 @@
-"""Staff pages for form collections: the office's list and detail page, and a community's task page."""
+"""A blank form as a circular (街道下发): what the office sees before sending it, and the joined file afterwards.
+
+A source is the uuid of the office's fill, or that of an earlier circular whose form is sent again.
+"""
 
 from __future__ import annotations
 
-from functools import partial
-from typing import Any
+import secrets
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from datetime import datetime
 from uuid import UUID
 
-from django.db.models import Count, Q
 from django.http import HttpResponse
 from django.shortcuts import redirect
 from django.urls import reverse
-from django.utils import timezone
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
 
-from mulin.apps.sheets import encryption
-from mulin.apps.sheets.actions import collections, submissions, uploads
+from mulin.apps.sheets.actions import collections, fills, uploads
+from mulin.apps.sheets.desk.answers import RequestedForm, build_join_action
 from mulin.apps.sheets.desk.fill import serve_filled_file
-from mulin.apps.sheets.desk.lists import list_form_tabs
-from mulin.apps.sheets.forms.fills import DeadlineForm, FileForm, FileRecipientForm, ReturnAnswerForm
-from mulin.apps.sheets.models import Answer, Collection
-from mulin.apps.sheets.policies import COLLECT_PERMISSION
-from mulin.apps.sheets.queries.files import build_file_download
-from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION
-from mulin.apps.sheets.queries.submissions import SubmissionGaps, open_collected_form
-from mulin.apps.sheets.rules.setup import FormSetup, RowMode
+from mulin.apps.sheets.desk.questions import list_questions
+from mulin.apps.sheets.forms.fills import MAX_UPLOAD_MEGABYTES
+from mulin.apps.sheets.models import Collection, Fill
+from mulin.apps.sheets.queries.fills import find_conversion_job, open_stored_form_file
+from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm, list_writable_columns
+from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
+from mulin.apps.sheets.queries.submissions import SubmissionGaps, count_empty_cells, open_collected_form
+from mulin.apps.sheets.rules.setup import SERIAL, RowMode
 from mulin.core import gate
-from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.circulars import kinds
+from mulin.core.circulars.actions.sending import get_sending_place
+from mulin.core.circulars.kinds import CircularKind, Delivery, Figures, Submission, Work, Workload
+from mulin.core.circulars.models import Answer, Circular
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.i18n.date_formats import format_short_date
+from mulin.core.jobs.models import State
 from mulin.core.parsing import parse_uuid
-from mulin.core.places.queries import find_subdistrict
+from mulin.core.places.queries import get_community_path
+from mulin.core.practices.state import get_feature_switches
+from mulin.core.refusals import Refusal, require
 from mulin.core.web.pages import Request, declare_page_access
-from mulin.core.workbench import Action, Cell, Column, Link, Listing, Record, build_due_cell, serve_list, serve_record
-from mulin.engines.workbook import Filled
+from mulin.core.workbench import Action
 
 
-def _build_deadline_cell(collection: Collection, *, done: bool = False) -> Cell:
-    is_over = done or collection.closed_at is not None
-    return Cell(collection.due_on) if is_over else build_due_cell(collection.due_on, to_local_date(timezone.now()))
-
-
-def _build_submission_state_cell(answer: Answer) -> Cell:
-    if answer.fill_id:
-        return Cell(_("已报送"), style="tag")
-    if answer.collection.closed_at:
-        return Cell(_("未报送"), style="tag")
-    return Cell(_("已退回") if answer.returned_for else _("待报送"), style="tag tag--gold")
-
-
-def _build_office_form_collections_table(viewer: Viewer) -> tuple[Any, list[Column]]:
-    counts = {"asked": Count("answers"), "answered": Count("answers", filter=Q(answers__fill__isnull=False))}
-    form_collections = Collection.objects.defer("blank").annotate(**counts).order_by("-sent_at", "-pk")
-    columns = [
-        Column(
-            gettext_lazy("表格"),
-            lambda collection: Cell(collection.title, href=reverse("sheets:collection", args=[collection.uuid])),
-        ),
-        Column(gettext_lazy("已报送"), lambda collection: f"{collection.answered} / {collection.asked}", numeric=True),
-        Column(
-            gettext_lazy("截止日期"),
-            lambda collection: _build_deadline_cell(collection, done=collection.answered == collection.asked),
-            sort="due_on",
-        ),
-        Column(gettext_lazy("状态"), lambda collection: _("已结束") if collection.closed_at else _("收表中")),
-    ]
-    return gate.filter_visible(form_collections, viewer, "list"), columns
-
-
-def _build_community_requested_forms_table(viewer: Viewer) -> tuple[Any, list[Column]]:
-    answers = Answer.objects.select_related("collection", "place").defer("collection__blank")
-    columns = [
-        Column(
-            gettext_lazy("表格"),
-            lambda answer: Cell(answer.collection.title, href=reverse("sheets:answer", args=[answer.uuid])),
-        ),
-        Column(gettext_lazy("社区"), "place__title"),
-        Column(
-            gettext_lazy("截止日期"), lambda answer: _build_deadline_cell(answer.collection, done=bool(answer.fill_id))
-        ),
-        Column(gettext_lazy("状态"), _build_submission_state_cell),
-    ]
-    return gate.filter_visible(answers.order_by("-collection__sent_at", "pk"), viewer, "list"), columns
-
-
-@declare_page_access(verb=FILL_PERMISSION)
-def list_form_collections(request: Request) -> HttpResponse:
-    """List the form collections that the office runs, or those a community must answer."""
-    viewer = request.viewer
-    is_office = viewer.can_somewhere(COLLECT_PERMISSION)
-    if is_office:
-        rows, columns = _build_office_form_collections_table(viewer)
-    else:
-        rows, columns = _build_community_requested_forms_table(viewer)
-
-    listing = Listing(
-        title=gettext_lazy("填表"),
-        rows=rows,
-        columns=columns,
-        views=list_form_tabs(viewer),
-        links=[Link(_("上传表格"), reverse("sheets:forms", query={"do": "upload"}), "upload")],
-        export=None,
-        empty=_("暂无下发的表格。上传空白表并核对后，选择“下发给社区”。") if is_office else _("暂无街道下发的表格。"),
+def _build_repeated_fill(collection: Collection, viewer: Viewer, now: datetime) -> Fill:
+    """Return an unsaved fill of a form that was sent before, for today unless the form prints its day."""
+    blank = open_collected_form(collection, viewer, now)
+    return Fill(
+        form=collection.form,
+        place=blank.place,
+        place_path=blank.place.path,
+        title=collection.circular.title,
+        file_name=collection.file_name,
+        file=blank.data,
+        setup=replace(blank.setup, first_day="").to_json(),
+        day=blank.parsed.day or to_local_date(now),
+        made_by=viewer.ref,
+        made_at=now,
     )
-    return serve_list(request, listing)
 
 
-def _build_community_submission_rows(collection: Collection, viewer: Viewer) -> list[dict[str, Any]]:
-    all_answers = (
-        collection.answers.select_related("place", "fill")
-        .defer("fill__file", "fill__submitted_rows")
-        .order_by("place__kind", "place_path")
-    )
-    answers = list(gate.filter_visible(all_answers, viewer, "list"))
-    actor_names = get_public_actor_names(answer.fill.made_by for answer in answers if answer.fill)
-    return [
-        {
-            "answer": answer,
-            "state": _build_submission_state_cell(answer),
-            "by": actor_names.get(answer.fill.made_by, "") if answer.fill else "",
-            "gaps": SubmissionGaps.from_json(answer.fill.gaps if answer.fill else ""),
-        }
-        for answer in answers
-    ]
+def _open_source(source: str, viewer: Viewer, now: datetime, *, saved: bool = False) -> tuple[Fill, OpenForm]:
+    """Return the office's fill with its form, or refuse one that cannot be sent."""
+    uuid = parse_uuid(source)
+    fill = Fill.objects.filter(uuid=uuid, place=get_sending_place(viewer), made_by=viewer.ref).first()
+    if collection := Collection.objects.filter(circular__uuid=uuid).first():
+        fill = _build_repeated_fill(collection, viewer, now)
+
+    if fill and (job := find_conversion_job(fill, viewer)):
+        require(job.state != State.FAILED, _("旧格式的文件未能转换，请另存为 .xlsx 或 .docx 后重新上传。"))
+        raise Refusal(_("旧格式的文件正在转换，请过几秒再提交一次。"))
+    require(not (fill and fill.sealed), collections.NOT_BLANK)
+    opened = open_stored_form_file(fill, viewer, now) if fill else None
+    if fill is None or opened is None:
+        raise Refusal(_("上传的文件已删除，请重新上传。"))
+
+    collections.require_mergeable_form(opened)
+    if saved and fill.pk is None:
+        fill.save()
+    return fill, opened
 
 
-@declare_page_access(verb=COLLECT_PERMISSION, post=True)
-def show_form_collection(request: Request, uuid: UUID) -> HttpResponse:
-    """Show which communities have answered a form collection, and serve the merged file."""
-    viewer = request.viewer
-    now = timezone.now()
-    collection = gate.get_visible_or_404(Collection.objects.all(), viewer, "read", uuid=uuid)
-    answer_rows = _build_community_submission_rows(collection, viewer)
-    setup = FormSetup.from_json(collection.setup)
-    waiting_names = [answer_row["answer"].place.title for answer_row in answer_rows if not answer_row["answer"].fill_id]
-    has_submissions = len(waiting_names) < len(answer_rows)
-    is_open = collection.closed_at is None
+class FormKind(CircularKind):
+    """What circulars need of blank forms."""
 
-    def get_chosen_answer() -> Answer:
-        answer_uuid = parse_uuid(request.GET.get("row", ""))
-        return gate.get_visible_or_404(collection.answers.all(), viewer, "read", uuid=answer_uuid)
+    def is_offered(self, viewer: Viewer) -> bool:
+        """Return whether 填表 is switched on."""
+        return get_feature_switches().is_enabled_for("sheets:forms", viewer)
 
-    def download_merged_file(form: FileRecipientForm, only: Answer | None = None) -> HttpResponse:
-        download, people = submissions.merge_submitted_community_forms(
-            collection=collection,
-            recipient=form.cleaned_data.get("recipient", ""),
-            purpose=form.cleaned_data.get("purpose", ""),
-            by=viewer,
-            now=now,
-            only=only,
-            in_old_format=form.cleaned_data.get("old_format", False),
+    def hold_upload(self, name: str, data: bytes, viewer: Viewer, now: datetime) -> str:
+        """Start the office's fill of a blank form; a file that may name people is not kept."""
+        too_large = _("文件不能超过 %(n)s MB，请删除不需要的工作表和图片。") % {"n": MAX_UPLOAD_MEGABYTES}
+        require(len(data) <= MAX_UPLOAD_MEGABYTES * 2**20, too_large)
+
+        # Nobody keeps this key: a file that would be sealed under it is refused.
+        upload = uploads.Upload(name, data, secrets.token_urlsafe())
+        fill = uploads.start_form_fill(upload=upload, place=get_sending_place(viewer), by=viewer, now=now)
+        if fill.sealed:
+            fill.delete()
+            raise Refusal(str(collections.NOT_BLANK))
+        return str(fill.uuid)
+
+    def find_source(self, circular: Circular) -> str:
+        """Return the circular itself, whose form is kept with it."""
+        return str(circular.uuid)
+
+    def measure_workload(self, source: str, viewer: Viewer, now: datetime) -> Workload:
+        """Fill the form for the whole sub-district, and count what stays empty; this shows nobody."""
+        fill, opened = _open_source(source, viewer, now)
+        plan = compute_form_fill_values(opened)
+        slots = [
+            slot for slot in list_writable_columns(opened) if slot.column and slot.heads and not slot.column.hidden
+        ]
+        slots = [slot for slot in slots if opened.setup.get(slot).source != SERIAL]
+        labels = {slot.label for slot in slots}
+        empty_counts = {label: n for label, n in count_empty_cells(opened, plan.rows).items() if label in labels}
+
+        if plan.refusal or not plan.rows:
+            added_columns = [slot.label for slot in slots if plan.refusal or not opened.setup.get(slot).source]
+        else:
+            added_columns = [
+                label if count == len(plan.rows) else _("%(label)s（缺 %(n)s 格）") % {"label": label, "n": count}
+                for label, count in empty_counts.items()
+            ]
+        filled_slots = [slot for slot in slots if any(planned_row.is_filled(slot) for planned_row in plan.rows)]
+
+        warnings = [question.text for question in list_questions(opened, plan)]
+        if plan.refusal:
+            warnings = [_("这张表目前不能按档案自动填写。如果填的是居民，请点“核对各列”。")]
+        if opened.setup.others:
+            warnings.append(_("仅收集工作表“%(sheet)s”。") % {"sheet": opened.parsed.sheet})
+
+        shape = _("统计日期 %(day)s · 共 %(n)s 列") % {"day": format_short_date(opened.day), "n": len(slots)}
+        return Workload(
+            title=opened.setup.title or fill.title,
+            name=fill.file_name,
+            description=" · ".join(filter(None, ("" if plan.refusal else plan.scope_description, shape))),
+            row_counts=Counter(get_community_path(person.place_path) for person in plan.listed_residents),
+            added_columns=added_columns,
+            filled_column_count=sum(slot.label not in empty_counts for slot in filled_slots),
+            warnings=warnings,
+            is_complete=bool(filled_slots) and not added_columns and not plan.refusal,
+            recipient=None if opened.setup.mode == RowMode.COUNTS else opened.setup.recipient,
         )
-        return serve_filled_file(download, people)
 
-    def return_answer_to_community(form: ReturnAnswerForm) -> None:
-        reason = form.cleaned_data["reason"]
-        submissions.return_submitted_form_to_community(answer=get_chosen_answer(), reason=reason, by=viewer)
+    def open_check(self, source: str, viewer: Viewer, now: datetime) -> tuple[str, str]:
+        """Return the office's fill and its page 核对表格."""
+        fill, _opened = _open_source(source, viewer, now, saved=True)
+        return str(fill.uuid), reverse("sheets:fill", args=[fill.uuid])
 
-    names_people = setup.mode != RowMode.COUNTS
-    initial = {"recipient": setup.recipient, "purpose": setup.purpose or collection.title}
-    subdistrict = find_subdistrict()
-    office_initial = {"recipient": subdistrict.name if subdistrict else "", "purpose": collection.title}
+    def download_filled(self, source: str, recipient: str, purpose: str, viewer: Viewer, now: datetime) -> HttpResponse:
+        """Fill the form in and hand it over, as its own page does."""
+        fill, opened = _open_source(source, viewer, now, saved=True)
+        download, people = fills.hand_over_filled_form(
+            fill=fill, opened=opened, recipient=recipient, purpose=purpose, by=viewer, now=now
+        )
+        return serve_filled_file(download, people, opened.record_type.field if opened.record_type else "name")
 
-    join_note = ""
-    if waiting_names:
-        join_note += _("以下社区尚未报送，未计入汇总表：%(names)s。") % {"names": _("、").join(waiting_names)}
-    if names_people:
-        join_note += _("已上传表格的社区按上传内容汇总，其余社区按当前居民档案汇总。")
+    def prepare_delivery(self, source: str, viewer: Viewer, now: datetime) -> Delivery:
+        """Return the function that keeps the blank form with its circular, and its setup for the next time."""
+        fill, opened = _open_source(source, viewer, now, saved=True)
+        confirmed = replace(opened, setup=fills.confirm_proposed_setup(opened.setup, compute_form_fill_values(opened)))
 
-    actions = {
-        "join": Action(
-            _("下载汇总表"),
-            download_merged_file,
-            partial(FileRecipientForm, initial=initial, names_people=names_people, old_format=setup.old_format),
-            offered=has_submissions,
-            success="",
-            note=join_note,
-            icon="download",
-        ),
-        "one": Action(
-            _("下载该社区的报表"),
-            lambda form: download_merged_file(form, get_chosen_answer()),
-            partial(FileRecipientForm, initial=office_initial, names_people=names_people),
-            offered=has_submissions,
-            in_menu=False,
-            success="",
-        ),
-        "deadline": Action(
-            _("修改截止日期") if is_open else _("重新收表"),
-            lambda form: collections.set_form_collection_deadline(
-                collection=collection, by=viewer, now=now, **form.cleaned_data
-            ),
-            partial(DeadlineForm, initial={"due_on": collection.due_on}),
-            icon="calendar-days",
-            edits=True,
-        ),
-        "close": Action(
-            _("结束收表"),
-            lambda _form: collections.close_form_collection(collection=collection, by=viewer, now=now),
-            offered=is_open,
-            note=_("结束后各社区不能再报送，相关待办随之关闭。汇总表仍可下载。"),
-            icon="check",
-        ),
-        "return": Action(
-            _("退回修改"),
-            return_answer_to_community,
-            ReturnAnswerForm,
-            guard=partial(collections.require_collection_open, collection),
-            in_menu=False,
-            success=_("已退回。"),
-        ),
-    }
+        def deliver(circular: Circular, _communities: object) -> None:
+            collections.store_collected_form(circular=circular, fill=fill, opened=confirmed, by=viewer, now=now)
 
-    context = {
-        "collection": collection,
-        "answers": answer_rows,
-        "due": _build_deadline_cell(collection, done=not waiting_names),
-    }
-    record = Record(
-        title=collection.title,
-        url=request.path,
-        parent=Link(_("街道下发"), reverse("sheets:collections")),
-        template="sheets/collection.html",
-        facts="sheets/collection_facts.html",
-        context=lambda: {**context, "answered": len(answer_rows) - len(waiting_names)},
-    )
-    return serve_record(request, record, actions, next_step="join")
+        return deliver
+
+    def load_work(self, request: Request, answer: Answer, now: datetime) -> Work:
+        """Return the community's form as it would be submitted."""
+        return RequestedForm(answer, request.viewer, now).build_work()
+
+    def prepare_submission(self, answer: Answer, viewer: Viewer, now: datetime) -> Submission | None:
+        """Return the function that stores the form as the records fill it, or keeps a completed file."""
+        return RequestedForm(answer, viewer, now).prepare_submission()
+
+    def release_submission(self, answer: Answer) -> None:
+        """Delete the rows of a submission that is replaced or sent back; the community has its own file."""
+        Fill.objects.filter(answer=answer).update(answer=None, submitted_rows=b"")
+
+    def measure_answers(self, answers: Sequence[Answer], viewer: Viewer) -> Mapping[int, Figures]:
+        """Return the rows and gaps that the forms had when they were submitted."""
+        submitted_fills = gate.filter_visible(Fill.objects.filter(answer__in=answers), viewer, "list")
+        figures = {}
+        for answer_id, row_count, stored_gaps, day, sent_day in submitted_fills.values_list(
+            "answer", "rows", "gaps", "day", "collection__day"
+        ):
+            gaps = SubmissionGaps.from_json(stored_gaps)
+            remarks = [_("、").join(f"{label} {count}" for label, count in gaps.empty.items())]
+            if gaps.unlisted:
+                remarks.append(_("符合条件但未列入：%(n)s 人") % {"n": gaps.unlisted})
+            if day != sent_day:
+                remarks.append(f"{_('统计日期')} {format_short_date(day)}")
+            figures[answer_id] = Figures(row_count, sum(gaps.empty.values()), _("；").join(filter(None, remarks)))
+        return figures
+
+    def build_join_action(self, request: Request, circular: Circular, now: datetime) -> Action | None:
+        """Return the action that fills the office's own file with the submitted rows, if there are any."""
+        if not Fill.objects.filter(answer__circular=circular).exists():
+            return None
+        return build_join_action(Collection.objects.get(circular=circular), request.viewer, now)
+
+
+def register_circular_kind() -> None:
+    kinds.register(Circular.Kind.FORM, FormKind())
 
 
 @declare_page_access(verb=FILL_PERMISSION, post=True)
-def show_form_requested_from_community(request: Request, uuid: UUID) -> HttpResponse:
-    """Show a community the form it must submit, with the action that starts filling it in."""
-    viewer = request.viewer
-    answer = gate.get_visible_or_404(
-        Answer.objects.select_related("collection", "place", "fill"), viewer, "read", uuid=uuid
-    )
-    collection = answer.collection
-
-    def start_filling(_form: object) -> str:
-        fill = collections.start_filling_requested_form(answer=answer, by=viewer, now=timezone.now())
-        return reverse("sheets:fill", args=[fill.uuid])
-
-    def upload_completed_file(form: FileForm) -> HttpResponse:
-        file = form.cleaned_data["file"]
-        secret = encryption.get_browser_secret(request)
-        upload = uploads.Upload(file.name, file.read(), secret)
-        fill = uploads.start_completed_form_fill(answer=answer, upload=upload, by=viewer, now=timezone.now())
-        return encryption.set_secret_cookie(redirect("sheets:fill", fill.uuid), secret)
-
-    def download_blank_form(_form: object) -> HttpResponse:
-        blank = open_collected_form(collection, viewer, timezone.now())
-        download = build_file_download(blank, Filled([blank.data]), collection.file_name)
-        return serve_filled_file(download, people=[])
-
-    context = {"answer": answer, "collection": collection, "state": _build_submission_state_cell(answer)}
-    context["gaps"] = SubmissionGaps.from_json(answer.fill.gaps if answer.fill else "")
-    record = Record(
-        title=collection.title,
-        url=request.path,
-        parent=Link(_("街道下发"), reverse("sheets:collections")),
-        template="sheets/answer.html",
-        facts="sheets/collection_facts.html",
-        context=lambda: {**context, "due": _build_deadline_cell(collection, done=bool(answer.fill_id))},
-    )
-    require_open = partial(collections.require_collection_open, collection)
-    actions = {
-        "start": Action(_("开始填报"), start_filling, guard=require_open, success="", in_menu=False),
-        "upload": Action(
-            _("上传填好的表"),
-            upload_completed_file,
-            FileForm,
-            guard=require_open,
-            note=_("核对后再报送。空白单元格将从居民档案补全，已填内容不变。"),
-            success="",
-            icon="upload",
-            frequent=True,
-        ),
-        "blank": Action(_("下载空白表"), download_blank_form, success="", icon="download"),
-    }
-    return serve_record(request, record, actions)
+def redirect_to_circular(request: Request, uuid: UUID | None = None) -> HttpResponse:
+    """Lead from the former list or page of collections to that of circulars."""
+    if uuid is None:
+        return redirect("circulars:list")
+    return redirect(gate.get_visible_or_404(Circular.objects.all(), request.viewer, "read", uuid=uuid).url)

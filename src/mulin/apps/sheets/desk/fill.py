@@ -20,23 +20,23 @@ from uuid import UUID
 
 from django.contrib import messages
 from django.http import Http404, HttpResponse
+from django.shortcuts import redirect
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop
 
 from mulin.apps.sheets import encryption
-from mulin.apps.sheets.actions import collections, fills, submissions
+from mulin.apps.sheets.actions import fills, submissions
 from mulin.apps.sheets.desk.corrections import SheetCorrections
 from mulin.apps.sheets.desk.preview.page import FillPreview
 from mulin.apps.sheets.desk.preview.remarks import SHOWN_NAMES
 from mulin.apps.sheets.desk.preview.slots import list_slot_rows
 from mulin.apps.sheets.desk.questions import Question, list_other_sheet_questions, list_questions
-from mulin.apps.sheets.forms.fills import FileRecipientForm, SendToCommunitiesForm
+from mulin.apps.sheets.forms.fills import FileRecipientForm, SubmissionForm
 from mulin.apps.sheets.forms.mapping import MappingForm
 from mulin.apps.sheets.forms.setup import MODES
-from mulin.apps.sheets.models import Answer, Fill
-from mulin.apps.sheets.policies import COLLECT_PERMISSION
+from mulin.apps.sheets.models import Fill
 from mulin.apps.sheets.queries.files import Download
 from mulin.apps.sheets.queries.fills import compare_with_previous_list, find_conversion_job, open_stored_form_file
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm
@@ -49,6 +49,11 @@ from mulin.apps.sheets.rules.setup import FormSetup, RowMode
 from mulin.apps.sheets.rules.titles import follow_title
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.circulars.actions.answers import submit_answer
+from mulin.core.circulars.desk.sending import build_sending_url, is_being_sent
+from mulin.core.circulars.models import Answer, Circular
+from mulin.core.circulars.policies import SEND_PERMISSION, is_own_answer
+from mulin.core.circulars.queries import find_answer_of_community
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, Disclosure, mark_as_download
 from mulin.core.exports.form_gaps import FormGap, GappedForm, GapRound, get_gap_filler
@@ -70,6 +75,10 @@ def serve_filled_file(download: Download, people: list[UUID], field: str = "name
     """Return a filled file as a download, declaring the people it names for the access log."""
     disclosure = Disclosure(people, field, gettext_noop("填写上级的表格")) if people else NOBODY
     return mark_as_download(HttpResponse(download.data, download.content_type), download.name, discloses=disclosure)
+
+
+def _find_answer(fill: Fill) -> Answer | None:
+    return find_answer_of_community(fill.collection.circular, fill.place_path) if fill.collection else None
 
 
 class FillPage:
@@ -180,18 +189,21 @@ class FillPage:
         logged_field = self.opened.record_type.field if self.opened.record_type else "name"
         return serve_filled_file(download, people, logged_field)
 
-    def send(self, form: SendToCommunitiesForm) -> str:
-        """Send the form to the chosen communities and return the new collection's URL."""
-        collection = collections.send_form_to_communities(
-            fill=self.fill, opened=self.opened, by=self.viewer, now=self.opened.now, **form.cleaned_data
-        )
-        return reverse("sheets:collection", args=[collection.uuid])
+    @cached_property
+    def answer(self) -> Answer | None:
+        """Return the community's answer to the circular whose form this is."""
+        return _find_answer(self.fill)
 
-    def submit_to_office(self, _form: FileRecipientForm) -> None:
-        """Submit the filled form to the sub-district office as the community's answer."""
-        submissions.submit_requested_form_to_office(
-            fill=self.fill, opened=self.opened, by=self.viewer, now=self.opened.now
-        )
+    @property
+    def sending_url(self) -> str:
+        """Return the address of 新增下发 for this form, or "" unless the office fills it for the whole sub-district."""
+        is_sendable = self.fill.place.kind == Kind.STREET and self.viewer.can(SEND_PERMISSION, self.fill.place_path)
+        return build_sending_url(Circular.Kind.FORM, str(self.fill.uuid)) if is_sendable else ""
+
+    @property
+    def is_being_sent(self) -> bool:
+        """Return whether the office has come from 新增下发 to check the columns."""
+        return is_being_sent(self.request, Circular.Kind.FORM, str(self.fill.uuid))
 
     def build_actions(self) -> dict[str, Action]:
         """Return all actions that the viewer may take on the form being filled in."""
@@ -204,10 +216,8 @@ class FillPage:
             actions["round"] = replace(round_action, offered=bool(self.gaps) and not is_being_asked)
 
         actions["download"] = self._build_download_action()
-        if self.fill.collection_id is not None:
-            actions["submit"] = self._build_submit_action()
-        elif self.fill.place.kind == Kind.STREET and self.viewer.can(COLLECT_PERMISSION, self.fill.place_path):
-            actions["send"] = self._build_send_action()
+        if self.answer:
+            actions["submit"] = self._build_submit_action(self.answer)
         return actions
 
     @property
@@ -242,33 +252,28 @@ class FillPage:
             in_menu=bool(self.setup.recipient or self.setup.old_format or self.fill.collection_id),
         )
 
-    def _build_submit_action(self) -> Action:
+    def _build_submit_action(self, answer: Answer) -> Action:
+        now = self.opened.now
+
+        def submit(form: SubmissionForm) -> str:
+            store = submissions.prepare_form_submission(self.fill, self.opened, now)
+            based_on = form.cleaned_data["based_on"]
+            submit_answer(
+                answer=answer, reply=form.read_reply(), store=store, based_on=based_on, by=self.viewer, now=now
+            )
+            return answer.url
+
         if self.setup.is_submission:  # the community uploaded a file that it had completed itself
             note = _("表格将加密保存，供街道汇总，到期后删除。本次报送会记入表中每位居民的查阅记录。")
         else:
             note = _("将报送当前的名单和数据，并记入表中每位居民的查阅记录。如需留底，请先下载。")
+        is_own = is_own_answer(self.viewer, answer)
         return Action(
             _("报送街道"),
-            self.submit_to_office,
-            partial(FileRecipientForm, names_people=False, needs_confirmation=bool(self.questions)),
+            submit,
+            partial(SubmissionForm, answer=answer, is_own=is_own, needs_confirmation=bool(self.questions)),
             guard=self.plan.require_fillable,
             success=_("已报送。"),
-            note=note,
-            intro="sheets/confirm.html",
-            icon="send",
-        )
-
-    def _build_send_action(self) -> Action:
-        note = _("每个社区将收到一条待办，按当前的各列设置、条件和日期填报。")
-        if self.setup.others:
-            note += _("仅收集工作表“%(sheet)s”。") % {"sheet": self.opened.parsed.sheet}
-
-        return Action(
-            _("下发给社区"),
-            self.send,
-            SendToCommunitiesForm,
-            guard=partial(collections.require_shareable_table, self.fill, self.opened),
-            success=_("已下发。"),
             note=note,
             intro="sheets/confirm.html",
             icon="send",
@@ -290,8 +295,10 @@ class FillPage:
             return self.request.path
         if self.opened.is_other_sheet:
             return reverse("sheets:fill", args=[self.fill.uuid])
-        if self.fill.collection_id is not None:
+        if self.answer:
             return f"{self.request.path}?do=submit"
+        if self.is_being_sent:
+            return self.sending_url
 
         confirmed = replace(self.opened, setup=form.build_setup(), answers=json.loads(self.fill.answers))
         page = FillPage(self.request, self.fill, confirmed)
@@ -303,6 +310,8 @@ class FillPage:
     def serve(self, record: Record) -> HttpResponse:
         """Show 核对表格 or take its form, or else serve one of the other actions."""
         request = self.request
+        if get_requested_action(request) == "send" and self.sending_url:  # it had a form of its own
+            return redirect(self.sending_url)
         if get_requested_action(request) not in {"", *_PAGE_ACTIONS}:
             return serve_record(request, replace(record, context=self.build_context), self.build_actions())
 
@@ -314,7 +323,8 @@ class FillPage:
 
         form = cast("MappingForm", page_forms.get_form(page_forms.posted_name or "columns"))
         record = replace(record, context=partial(self._build_preview_context, form))
-        response = render_record(request, record, self.build_actions(), next_step=self.find_next_step())
+        links = [Link(_("下发给各社区"), self.sending_url, "send")] if self.sending_url else []
+        response = render_record(request, record, self.build_actions(), next_step=self.find_next_step(), links=links)
         response.status_code = get_form_status_code(request)
         return response
 
@@ -345,6 +355,7 @@ class FillPage:
             "limits": self._list_limits_of_day(),
             "others": list(enumerate(self.other_sheets, _FIRST_OTHER_SHEET_NUMBER)),
             "download_label": self.download_label,
+            "is_being_sent": self.is_being_sent,
             "kind": self.kind,
             "most": SHOWN_NAMES,
             "rounds": self.rounds,
@@ -353,9 +364,8 @@ class FillPage:
 
 def _show_unavailable_form_fill(request: Request, fill: Fill, record: Record) -> HttpResponse:
     """Show the page for a form being filled in whose file has expired or belongs to another worker."""
-    answer = Answer.objects.filter(collection=fill.collection_id, place=fill.place).first()
-    if answer:
-        next_step = Link(_("查看填报任务"), reverse("sheets:answer", args=[answer.uuid]))
+    if answer := _find_answer(fill):
+        next_step = Link(_("查看填报任务"), answer.url)
     else:
         next_step = Link(_("上传表格"), reverse("sheets:forms", query={"do": "upload"}), "upload")
 
@@ -364,7 +374,7 @@ def _show_unavailable_form_fill(request: Request, fill: Fill, record: Record) ->
         "day": fill.day,
         "handover": FormSetup.from_json(fill.setup) if fill.done_at else None,
         "by": get_public_actor_names([fill.made_by]).get(fill.made_by, ""),
-        "reported": answer is not None and answer.fill_id == fill.pk,
+        "reported": fill.answer_id is not None,
         "job": find_conversion_job(fill, request.viewer),
     }
     template = "sheets/fill_converting.html" if context["job"] else "sheets/fill_closed.html"

@@ -23,7 +23,6 @@ from mulin.apps.sheets.forms.setup import MODES
 from mulin.apps.sheets.models import Fill, RememberedForm
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION
 from mulin.apps.sheets.rules.setup import FormSetup, RowMode
-from mulin.apps.sheets.tasks import list_unsubmitted_community_forms
 from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_uuid
@@ -47,12 +46,10 @@ from mulin.core.workbench import (
 )
 
 
-def list_form_tabs(viewer: Viewer) -> list[ListTab]:
+def list_form_tabs() -> list[ListTab]:
     """Return the tabs shared by the form-filling lists."""
-    owed_count = list_unsubmitted_community_forms(viewer, timezone.now()).count()
     return [
         ListTab(_("已存表格"), reverse("sheets:forms")),
-        ListTab(_("街道下发"), reverse("sheets:collections"), count=owed_count or None),
         ListTab(_("填表记录"), reverse("sheets:fills")),
     ]
 
@@ -131,7 +128,7 @@ def show_remembered_forms(request: Request) -> HttpResponse:
         title=gettext_lazy("填表"),
         subtitle=_("上传上级表格，按居民档案自动填写，按原格式下载"),
         rows=_list_remembered_forms(viewer),
-        views=list_form_tabs(viewer),
+        views=list_form_tabs(),
         filters=[SearchFilter(_("表格名称"), ["title"])],
         columns=[
             Column(gettext_lazy("表格"), "title", sort="title"),
@@ -226,7 +223,7 @@ def list_form_fills(request: Request) -> HttpResponse:
     listing = Listing(
         title=gettext_lazy("填表"),
         rows=gate.filter_visible(all_fills, viewer, "list"),
-        views=list_form_tabs(viewer),
+        views=list_form_tabs(),
         filters=[SearchFilter(_("表格名称"), ["title"])],
         columns=[
             Column(gettext_lazy("表格"), lambda fill: Cell(fill.title, href=reverse("sheets:fill", args=[fill.uuid]))),

@@ -18,7 +18,8 @@ from mulin.apps.sheets.queries.single_forms import FOR_EACH
 from mulin.apps.sheets.rules.setup import LISTS, VISITS, FormSetup, RowMode
 from mulin.apps.sheets.rules.titles import find_title_month
 from mulin.core.access.saved_lists import list_saved_resident_lists
-from mulin.core.forms.fields import DayField, PlannedDayField, TokenForm, WholeNumberField
+from mulin.core.circulars.forms import WordsForm
+from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Condition, FactType, Selection
 from mulin.core.people.facts.criteria import parse_number_range
@@ -27,7 +28,7 @@ from mulin.core.places import grids
 from mulin.core.places.form_mixins import describe_community_choice
 from mulin.core.places.models import Place
 from mulin.core.places.normalization import collapse_whitespace
-from mulin.core.places.queries import list_communities, list_permitted_places
+from mulin.core.places.queries import list_permitted_places
 from mulin.core.refusals import catch_refusal
 from mulin.core.spreadsheet.libreoffice import NEW_FORMATS, find_libreoffice
 
@@ -372,31 +373,12 @@ class FileRecipientForm(forms.Form):
             del self.fields["old_format"]
 
 
-class DeadlineForm(forms.Form):
-    """A form for the date by which the communities must answer."""
+class SubmissionForm(WordsForm):
+    """The words with which a checked form is submitted to the office. `confirm` is required if anything was guessed."""
 
-    due_on = PlannedDayField(label=gettext_lazy("截止日期"))
+    confirm = forms.BooleanField(label=gettext_lazy("已核对以上内容"))
 
-
-class SendToCommunitiesForm(TokenForm, DeadlineForm):
-    """A form to choose the communities that must fill in a sheet, and the deadline."""
-
-    note = forms.CharField(
-        label=gettext_lazy("填报要求"), max_length=300, required=False, widget=forms.Textarea({"rows": 3})
-    )
-    communities = forms.ModelMultipleChoiceField(
-        Place.objects.none(), label=gettext_lazy("下发社区"), to_field_name="path", widget=forms.CheckboxSelectMultiple
-    )
-
-    def __init__(self, *args: Any, **kwargs: Any) -> None:
+    def __init__(self, *args: Any, needs_confirmation: bool, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.initial = {"communities": list(list_communities().values_list("path", flat=True))}
-        self.fields["communities"].queryset = list_communities()  # type: ignore[attr-defined]
-
-
-class ReturnAnswerForm(forms.Form):
-    """A form for the reason why a community's answer is sent back."""
-
-    reason = forms.CharField(
-        label=gettext_lazy("退回原因"), help_text=gettext_lazy("请勿填写居民姓名和号码。"), max_length=200
-    )
+        if not needs_confirmation:
+            del self.fields["confirm"]

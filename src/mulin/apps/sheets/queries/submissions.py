@@ -54,7 +54,7 @@ def open_collected_form(collection: Collection, viewer: Viewer, now: datetime) -
     """Open the blank form of a collection, for the whole sub-district."""
     data = bytes(collection.blank)
     setup = FormSetup.from_json(collection.setup)
-    place = Place.objects.get(path=collection.place_path)
+    place = Place.objects.get(path=collection.circular.place_path)
     return OpenForm(data, parse_form_file(data, setup, viewer), setup, place, collection.day, viewer, now)
 
 
@@ -166,10 +166,10 @@ def summarize_gaps(fill: Fill, opened: OpenForm, plan: FillPlan, planned_rows: l
     # A list that the community typed is compared with the residents who meet the conditions today, so `changes.new`
     # are the residents whom it lacks.
     changes = compare_with_previous_list(fill, opened, plan) if opened.has_rows else None
-    return SubmissionGaps(_count_empty_cells(opened, planned_rows), unlisted=len(changes.new) if changes else 0)
+    return SubmissionGaps(count_empty_cells(opened, planned_rows), unlisted=len(changes.new) if changes else 0)
 
 
-def _count_empty_cells(opened: OpenForm, planned_rows: list[PlannedRow]) -> dict[str, int]:
+def count_empty_cells(opened: OpenForm, planned_rows: list[PlannedRow]) -> dict[str, int]:
     """Return the number of empty cells by column label, for the columns that have any.
 
     In a `tick` column, "yes" is written as √ and "no" as an empty cell, so an empty cell there is not a gap. A row's

@@ -295,8 +295,8 @@ def propose_completed_form(
     # The parser leaves example rows out of the table, so the file is parsed again now that they are known.
     opened = first_reading.reread(setup)
 
-    require(opened.layout and opened.layout.rows, _("该文件尚未填写内容。如无内容可报，请点击“开始填报”后直接报送。"))
-    return Proposal(opened, collection.title, collection.form)
+    require(opened.layout and opened.layout.rows, _("该文件尚未填写内容。如无内容可报，请返回后点“无此情况”。"))
+    return Proposal(opened, collection.circular.title, collection.form)
 
 
 def _open_completed_copy(data: bytes, blank: OpenForm, place: Place) -> OpenForm:

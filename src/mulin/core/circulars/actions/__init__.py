@@ -1,0 +1,1 @@
+"""Actions on circulars, their answers and their files."""
