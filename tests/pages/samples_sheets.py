@@ -69,6 +69,7 @@ for query in ("", "?do=upload"):
 page("sheets:fills", sign_in=as_worker, desk=True)
 for query in ("", "?do=who", "?do=layout", "?do=areas", "?do=download"):
     page("sheets:fill", name_fill(LIST, "老年人名册"), query=query, sign_in=as_worker, desk=True)
-page("sheets:fill", name_fill(COUNTS, "人口统计表"), sign_in=as_worker, desk=True)
+for query in ("", "?edit=row:老年人"):
+    page("sheets:fill", name_fill(COUNTS, "人口统计表"), query=query, sign_in=as_worker, desk=True)
 page("sheets:other_sheet", name_second_sheet, sign_in=as_worker, desk=True)
 page("sheets:for_person", name_resident, sign_in=as_worker, desk=True)

@@ -13,6 +13,7 @@ from typing import Any
 from mulin.apps.sheets.actions import fills, uploads
 from mulin.apps.sheets.queries.fills import open_stored_form_file
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
+from mulin.apps.sheets.rules.setup import FACT, SlotAssignment
 from mulin.demo.context import DemoContext
 
 ALLOWANCE = "80周岁以上老年人高龄津贴花名册"
@@ -141,6 +142,8 @@ def seed_form_templates(stage: DemoContext, now: datetime) -> None:
             setup = replace(form_file.setup, **destination)  # type: ignore[arg-type]
             form_file = replace(form_file, setup=setup)
         if is_allowance_list:
+            slots = {**form_file.setup.slots, "出生年月": SlotAssignment(FACT + "birth_date", date_pattern="YYYY.MM")}
+            form_file = replace(form_file, setup=replace(form_file.setup, slots=slots))  # as the form's note asks
             plan = compute_form_fill_values(form_file)
             form_file = replace(form_file, setup=fills.confirm_proposed_setup(form_file.setup, plan))
             fills.log_form_handover(form_file, plan, **destination)

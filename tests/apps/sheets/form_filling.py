@@ -3,8 +3,13 @@
 from __future__ import annotations
 
 import io
+import re
+import zipfile
 from collections.abc import Mapping, Sequence
+from datetime import date
+from html import unescape
 from typing import Any
+from urllib.parse import quote
 
 import docx
 import lxml.html
@@ -13,6 +18,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 from openpyxl.styles import Border, Protection, Side
 from openpyxl.worksheet.datavalidation import DataValidation
+
+from mulin.apps.sheets.models import Fill
 
 _THIN = Side(style="thin")
 RULED = Border(left=_THIN, right=_THIN, top=_THIN, bottom=_THIN)
@@ -105,6 +112,16 @@ def _map_labels_to_field_names(form: Any) -> dict[str, str]:
     return names
 
 
+def set_day_of_note(data: bytes) -> None:
+    """Give the newest fill the day after 统计到 in its file's notes, as a worker who has read them would."""
+    if not zipfile.is_zipfile(io.BytesIO(data)):
+        return
+    with zipfile.ZipFile(io.BytesIO(data)) as archive:
+        text = unescape("".join(archive.read(name).decode(errors="ignore") for name in archive.namelist()))
+    if match := re.search(r"[统计算]到(\d+)年(\d+)月(\d+)日", text):
+        Fill.objects.filter(pk=Fill.objects.latest("pk").pk).update(day=date(*map(int, match.groups())))
+
+
 class Desk:
     """A browser that is signed in, and the fill that it has open."""
 
@@ -123,7 +140,14 @@ class Desk:
         return self.read()
 
     def upload(self, data: bytes, name: str = "表.xlsx", **more: object) -> str:
-        return self.follow(self.send(data, name, **more))
+        response = self.send(data, name, **more)
+        if response.status_code == 302:
+            set_day_of_note(data)
+        return self.follow(response)
+
+    def count(self, key: str, **filters: object) -> str:
+        """Change the conditions of the count or group with a key, such as row:沿街商铺, and close its filters."""
+        return self.do("columns", f"&edit={quote(key)}", open="", **filters)
 
     def read(self, query: str = "") -> str:
         response = self.client.get(self.url + query)

@@ -60,10 +60,12 @@ def test_title_and_headings_fill_a_list(worker, roll):
     assert "共 5 行" in page
     assert "B 老人姓名 沈桂英 陆阿根 周德明 姓名" in page
     assert "身份证号：1 行在档案中未登记 蒋宝林" in page
-    assert "请确认 1 项 G 开户银行 （留空） 我自己填" in page
+    assert "G 开户银行 （留空） 我自己填" in page
+    assert "表中写明“出生年月写成1940.03的样子。”" in page
     assert "990101…0124" in page
     assert roll.numbers["shen91"] not in page
     assert f"/desk/people/{roll['jiang'].uuid}/" in worker.client.get(worker.url).text
+    worker.do("columns", date_4="YYYY.MM")
     assert read_rows(worker.download()) == [
         "1 沈桂英 女 990101193503080124 1935.03 91 _",
         "2 陆阿根 男 990101194606300315 1946.06 80 _",
@@ -102,7 +104,8 @@ def test_refilling_next_month_lists_who_was_added_and_removed(worker, roll):
     Person.objects.filter(pk=roll["zhou"].pk).update(left_on=date(2026, 7, 2))
     page = worker.follow(worker.press("再次填写", "/desk/sheets/"))
 
-    assert "表上的统计日期是 2026年6月30日，但当前数据按 2026年7月31日 统计" in page
+    assert JUNE in page
+    assert "统计日期 2026年7月31日" in page
     assert "与上次对比 2026年6月30日" in page
     assert "新增 共 1 人 顾秀珍 减少 共 1 人 周德明 (已迁出或去世)" in page
 
@@ -191,6 +194,8 @@ def test_household_list_has_a_row_for_each_member(worker):
     worker.upload(
         build_sheet("低保家庭成员名册", "户序号 户主姓名 身份证号 家庭人口数 成员姓名 与户主关系 残疾等级", note=note)
     )
+    worker.do("who", nothing="/")
+    worker.do("columns", **{f"code_5_{'户主'.encode().hex()}": "本人"})
 
     assert read_rows(worker.download()) == [
         "1 沈桂英 990101193503080124 1 沈桂英 本人 /",
@@ -211,7 +216,7 @@ def test_one_row_for_each_household(worker, roll):
     assert "请先选择人员" in download_page.text
     assert "接收单位" not in download_page.text
 
-    worker.do("who", marks=["mark.dibao"])
+    worker.do("who", mark="dibao")
     worker.do("columns", **{"E 金额：统一填写的内容": "500"})
     assert read_rows(worker.download()) == ["1 沈桂英 1 低保户 500 _", "2 周德明 3 低保户 500 _"]
 
@@ -227,10 +232,10 @@ def test_people_are_selected_by_a_saved_list_or_by_either_of_two_marks(worker):
 
     assert "姓周的" not in worker.read("?do=who"), "its search words cannot be applied"
 
-    worker.do("who", saved="sex=male&age=85..")
+    worker.press("男老人")
     assert read_rows(worker.download()) == ["1 周德明", "2 蒋宝林"]
 
-    worker.do("who", age_from="", sex="", marks=["mark.veteran", "mark.disabled"], any_mark="on")
+    worker.do("who", age_from="", sex="", mark=["veteran", "disabled"])
     worker.do("who")  # saving the form again changes nothing
     assert read_rows(worker.download()) == ["1 陆阿根", "2 吴月娥", "3 龙志强"]
 
@@ -317,7 +322,7 @@ def test_a_lost_key_is_named_and_everything_else_is_filled(worker):
     page = worker.upload(AGED)
 
     assert "密钥丢失" in page
-    assert read_rows(worker.download())[0] == "1 沈桂英 女 _ 1935.03 91 _"
+    assert read_rows(worker.download())[0] == "1 沈桂英 女 _ 1935年03月 91 _"
 
 
 def test_typed_values_are_checked(worker):

@@ -39,7 +39,7 @@ def test_an_unknown_column_takes_one_choice_and_none_the_second_time(worker, rol
 def test_scope_and_day_are_changed_on_the_page_and_choices_can_be_for_one_file(worker):
     form = build_sheet("慰问名单", "姓名 几岁")
     worker.upload(form)
-    worker.do("columns", scope="party=yes", day="2026-06-29", remember=False, **{"B 几岁": "fact:age"})
+    worker.do("columns", party="yes", day="2026-06-29", remember=False, **{"B 几岁": "fact:age"})
 
     assert read_rows(worker.download()) == ["陆阿根 79"]
     assert not RememberedForm.objects.exists()

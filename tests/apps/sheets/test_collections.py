@@ -22,7 +22,7 @@ from mulin.apps.sheets.models import Collection, Fill
 from mulin.core.circulars.models import Answer
 from mulin.core.dates import to_local_date
 from mulin.core.people.models import Handover, Mark
-from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows
+from tests.apps.sheets.form_filling import Desk, build_sheet, read_rows, set_day_of_note
 from tests.apps.sheets.test_count_tables import BY_COMMUNITY, JUNE
 from tests.browsers import signed_in
 from tests.browsing import Page
@@ -36,7 +36,9 @@ def other(world, roll) -> Desk:
 
 
 def upload_blank_form(office: Desk, form: bytes) -> Page:
-    return Page(office.client, "/desk/circulars/new/").send(want="fill", blank=SimpleUploadedFile("表.xlsx", form))
+    page = Page(office.client, "/desk/circulars/new/").send(want="fill", blank=SimpleUploadedFile("表.xlsx", form))
+    set_day_of_note(form)
+    return page
 
 
 def send_form_to_communities(office: Desk, form: bytes) -> None:

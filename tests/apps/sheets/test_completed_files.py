@@ -60,7 +60,7 @@ def submitted(office, worker) -> None:
 
 def test_completed_files_and_lists_from_the_roll_are_joined(submitted, office, other):
     start_filling_answer(other, "BG/HB/")
-    other.do("who", marks="mark.alone")
+    other.do("who", mark="alone")
     other.do("submit")
 
     page = office.read()

@@ -17,7 +17,7 @@ from mulin.apps.sheets.rules.population_words import find_title_period
 from mulin.core.people.actions import add_person
 from mulin.core.people.changes.contacts import replace_contacts
 from mulin.core.people.models import ContactRecord, Mark, Person
-from tests.apps.sheets.form_filling import build_sheet, read_rows, read_text, type_into
+from tests.apps.sheets.form_filling import build_sheet, read_rows, type_into
 from tests.apps.sheets.test_count_tables import JUNE
 from tests.sample_month import TYPED, type_june
 
@@ -39,37 +39,36 @@ def test_a_total_under_a_narrower_heading_is_asked_about_once(worker):
     page = worker.upload(GROUPED)
 
     assert "全社区6月末的总户数" in page
-    assert "在“低保情况”之下，也可能指低保户数" in page
-    assert "在“党员情况”之下，也可能指党员人数" in page
+    assert "在“低保情况”之下，可能指全部居民" in page
+    assert "在“党员情况”之下，可能指全部居民" in page
     assert "已全部填写" not in page
     assert read_rows(worker.download(), first=4) == ["桂花新村社区 6 2 10 1"]
     assert "请确认" not in worker.upload(GROUPED)
 
 
-def test_the_other_reading_or_her_own_figure_takes_one_press(worker):
+def test_she_narrows_a_total_or_leaves_it_to_herself(worker):
     worker.upload(GROUPED)
 
-    worker.press("改为低保户数（2）")
-    worker.do("columns", **{"count_3-instead": "own"})
+    worker.count("低保情况/总户数", mark="dibao")
+    worker.do("columns", source_3="")
 
     assert read_rows(worker.download(), first=4) == ["桂花新村社区 2 2 _ 1"]
 
 
-def test_two_labels_that_count_the_same_are_a_question(worker):
-    page = worker.upload(build_sheet("统计表", "社区 老年人数 总人口（60岁以上） 男 女", note=JUNE))
+def test_equal_figures_under_different_labels_are_named_beside_the_tick(worker):
+    worker.upload(build_sheet("统计表", "社区 空巢人数 独居人数 流动人口 男 女", note=JUNE))
 
-    assert "与“老年人数”的统计内容相同" in page
-    assert "与“男”" not in page  # five each, by chance
+    assert worker.press("确认并下载")["Location"].endswith("?do=download")
+    page = worker.read("?do=download")
+    assert "流动人口：与“独居人数”的数字相同，请核对条件 空巢人数：无法识别统计内容" in page
+    assert "与“男”" not in page  # five each, but nobody is both
 
 
 def test_a_row_is_explained_once_for_all_columns_and_for_next_month(june, worker):
     rows = ("项目 男 女", "低保人数 _ _", "销户老人 _ _")
     assert "无法识别统计内容" in worker.upload(build_sheet("2026年6月统计表", *rows, free=0))
 
-    refused = worker.post("columns", **{"count_3-age_from": "70", "count_3-age_to": "60"})
-    assert "最小年龄不能大于最大年龄" in read_text(refused)
-
-    page = worker.do("columns", **{"count_3-when": "count:figure=decrease", "count_3-age_from": "60"})
+    page = worker.count("row:销户老人", when="count:figure=decrease", age_from="60")
     assert "全社区6月减少（含死亡、迁出）的60 岁及以上人数" in page
     assert read_rows(worker.download()) == ["低保人数 0 3", "销户老人 1 0"]
 
@@ -115,7 +114,7 @@ def test_figures_above_a_list_are_filled_and_follow_next_month(june, worker):
     page = worker.upload(build_sheet("2026年6月低保月报表", *rows, merges=["A2:E2"]))
     filled = worker.download()
 
-    assert "也可能指低保户数" in page
+    assert "可能指全部居民" in page
     assert read_rows(filled, first=4)[0] == "5 4 1 2 3"
     assert read_rows(filled, first=6) == ["1 沈桂英 女 91 _", "2 顾秀珍 女 79 _", "3 吴月娥 女 83 _"]
 

@@ -2,7 +2,7 @@
 
 A row is written as its cells between blanks; _ is an empty cell. `build_sheet` puts the title in row 1, the headings
 from row 2 on, and `free` empty rows below the given ones. `read_rows` reads from row `first`, by default 3.
-`worker.do(page, ...)` sends one of the open fill's forms: "who" sets the conditions, "columns" what is counted.
+`worker.do(page, ...)` sends one of the open fill's forms: "who" has its settings; `worker.count` edits one count.
 
 The worker's community, 桂花新村社区, has ten residents in two grids (网格). On 30 June 2026 its households are:
 
@@ -57,8 +57,7 @@ def test_the_office_counts_by_community_and_an_unknown_one_stays_empty(office):
     page = office.upload(BY_COMMUNITY)
     assert "青石桥社区：档案中没有该区域的居民，已留空（不填 0）。" in page
 
-    response = office.press("确认并下载")
-    assert read_rows(response.content, first=4) == [HB, GH, QS, "合计 11 8 4 3 5 3"]
+    assert read_rows(office.download(), first=4) == [HB, GH, QS, "合计 11 8 4 3 5 3"]
     assert not Handover.objects.exists()
 
 
@@ -85,7 +84,7 @@ def test_figures_run_downwards_by_grid(worker):
     ]
 
     # The roll knows no shops (沿街商铺, in row 9). The worker has that row count those who live alone instead.
-    worker.do("columns", **{"9 沿街商铺": "count:mark.alone=yes"})
+    worker.count("row:沿街商铺", mark="alone")
     assert read_rows(worker.download())[-1] == "沿街商铺 家 1 1 _"
 
 
@@ -154,3 +153,12 @@ def test_totals_and_titles_determine_what_is_counted(worker, title, rows, expect
 
     labelled_rows = [row.split(" ", maxsplit=1) for row in read_rows(worker.download())]
     assert [figures for _label, figures in labelled_rows] == expected
+
+
+def test_figures_go_beside_their_items_and_a_word_left_over_leaves_one_empty(worker):
+    known = ["1 总户数 户 _", "2 总人数 人 _", "3 60岁及以上人数 人 _"]
+    unknown = ["4 因贫辍学人数 人 _", "5 硬化道路 公里 _", "6 网格数 _ _", "7 享受人数 人 _", "8 中老年人数 人 _"]
+    page = worker.upload(build_sheet("社区情况调查表", "编号 填表项目 单位 数量", *known, *unknown, free=0, note=JUNE))
+
+    assert "因贫辍学人数 我自己填 无法识别统计内容" in page
+    assert read_rows(worker.download()) == ["1 总户数 户 6", "2 总人数 人 10", "3 60岁及以上人数 人 7", *unknown]

@@ -168,7 +168,7 @@ def test_a_count_table_whose_title_is_not_understood_asks(worker):
     page = worker.upload(draw_workbook("空巢老人统计表", *table, JUNE))
     assert "无法从标题判断统计对象" in page
 
-    worker.do("who", marks=["mark.alone"])
+    worker.do("who", mark="alone")
     assert read_sheet_lines(worker.download(), first=3)[0] == "桂花新村|2|2"
     assert fill_form(worker, "桂花新村社区人口统计表", *table) == ["桂花新村|10|5"]
 

@@ -54,6 +54,10 @@ def find_fact_key(heading: str, catalogue) -> str:
         ("姓名 户主电话 残疾人身份证号 银行账号", "name head:phone id_number -"),
         # A telephone after the paired Party member is that member's.
         ("姓名 结对党员 联系电话", "name - -"),
+        # An unknown heading that names somebody may be followed by that person's telephone.
+        ("姓名 就近照料者 手机号码", "name - -"),
+        ("姓名 就近照料者/姓名 就近照料者/手机号码", "name - -"),
+        ("姓名 陪护者 与老人关系 手机号码", "name - - -"),
         # A repeated heading is filled only once.
         ("姓名 电话 电话", "name phone -"),
         # Under another heading, the number is proposed again.

@@ -20,6 +20,8 @@ import pytest
 from openpyxl.workbook.defined_name import DefinedName
 from openpyxl.worksheet.datavalidation import DataValidation
 
+from mulin.apps.sheets.rules.parts import find_sums
+from mulin.apps.sheets.rules.setup import Slot
 from tests.apps.sheets.form_filling import build_sheet, read_rows, read_text
 from tests.apps.sheets.test_count_tables import JUNE
 
@@ -60,15 +62,34 @@ def test_a_row_inherits_the_bracket_that_was_not_understood_and_the_answer_about
     )  # left empty, because the bracket is not understood
 
     # The worker says that row 3 counts the residents who get 低保. Row 4 then counts the women among them.
-    worker.do("columns", **{"3 低保人数": "count:mark.dibao=yes"})
+    worker.count("row:低保人数", mark="dibao")
     assert read_rows(worker.download()) == ["低保人数（不含单人保） 4", "其中：女 2"]
 
 
-@pytest.mark.parametrize(("definition", "figure"), [("老年人是指80周岁以上人员", "5"), ("老年人不含外出人员", "_")])
-def test_a_definition_in_the_notes_narrows_a_count(worker, definition, figure):
-    worker.upload(build_sheet("社区基本情况统计表", "社区 老年人数 低保人数", free=1, note=f"{JUNE}{definition}。"))
+def test_parts_that_do_not_add_up_to_their_total_are_a_question(worker):
+    worker.upload(build_sheet("社区基本情况统计表", "社区 老年人总数 男 女", free=1, note=JUNE))
 
-    assert read_rows(worker.download()) == [f"桂花新村社区 {figure} 4"]
+    assert "“男、女”相加为 10，与“桂花新村社区 · 老年人总数”的 7 不符" in worker.read("?do=download")
+
+
+@pytest.mark.parametrize(
+    ("headings", "expected"),
+    [
+        ("男 女 合计", ["合计=男+女"]),
+        ("总人口 男性 女性 18岁以下 18-59岁 60岁以上", ["总人口=男性+女性", "总人口=18岁以下+18-59岁+60岁以上"]),
+        ("总人口 60岁以上 60-80岁 80岁以上", ["60岁以上=60-80岁+80岁以上"]),
+        ("总人口 60-79岁 80岁以上", []),  # the young are missing
+        ("合计 60岁以上 80岁以上", []),  # the bands overlap
+        ("增加/小计 增加/出生 增加/迁入 期末", ["小计=出生+迁入"]),
+        ("合计 女 低保 独居", []),
+    ],
+)
+def test_which_columns_have_to_add_up(headings, expected):
+    slots = [Slot(heading, tuple(heading.split("/")), heading) for heading in headings.split()]
+
+    sums = [f"{total.heading}={'+'.join(part.heading for part in parts)}" for total, parts in find_sums(slots)]
+
+    assert sums == expected
 
 
 def test_a_part_that_exceeds_a_typed_whole_is_left_out_and_asked_about(worker):
@@ -86,10 +107,23 @@ def test_a_part_that_exceeds_a_typed_whole_is_left_out_and_asked_about(worker):
 def test_a_title_that_is_not_understood_is_asked_about(worker):
     page = worker.upload(build_sheet("空巢家庭统计表", "社区 低保人数", free=1, note=JUNE))
 
-    assert "标题中有无法识别的词" in page
+    assert "无法从标题判断统计对象" in page
 
-    worker.download()  # which confirms this title only
-    assert "标题中有无法识别的词" in worker.upload(build_sheet("失独家庭统计表", "社区 低保人数", free=1, note=JUNE))
+    worker.press("不限条件")
+    assert read_rows(worker.download()) == ["桂花新村社区 4"]
+    assert "无法从标题判断" in worker.upload(build_sheet("失独家庭统计表", "社区 低保人数", free=1, note=JUNE))
+
+
+def test_a_month_of_birth_keeps_its_year(worker):
+    book = openpyxl.load_workbook(io.BytesIO(build_sheet("残疾人名单", "姓名 出生年月", free=1)))
+    book.active["B3"].number_format = 'm"月"d"日"'
+    buffer = io.BytesIO()
+    book.save(buffer)
+    worker.upload(buffer.getvalue())
+    assert read_rows(worker.download()) == ["吴月娥 1943年01月"]
+
+    worker.upload(build_sheet("残疾人名单", "姓名 出生年 性别", "_ 月 _", merges=["A2:A3", "C2:C3"]))
+    assert read_rows(worker.download(), first=4) == ["吴月娥 1943年01月 女"]
 
 
 def test_a_value_that_its_drop_down_lacks_is_not_written(worker):

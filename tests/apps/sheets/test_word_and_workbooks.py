@@ -87,7 +87,7 @@ def test_a_households_form_is_about_its_head_whoever_came_to_the_desk(worker):
 
 def test_many_households_are_filled_at_once(worker):
     worker.upload(HOUSEHOLD, "入户.docx")
-    page = worker.do("who", marks="mark.dibao")
+    page = worker.do("who", mark="dibao")
     assert "共 2 份" in page
 
     files = read_archive(worker.download())
@@ -101,6 +101,7 @@ def test_members_without_a_line_go_onto_a_further_copy(worker):
     # The note says that the members include the head, so there are three members for the table's two lines.
     worker.upload(build_document("入户登记表", table, f"{JUNE}成员包括户主。"), "入户.docx")
     worker.do("person", name="周德明")
+    worker.do("who", lists_self="on")
 
     copies = read_archive(worker.download()).values()
     members_by_copy = [members for _household_head, _headings, *members in copies]
@@ -130,7 +131,7 @@ def test_a_workbooks_sheets_are_filled_in_one_go_and_remembered(worker):
     # `worker.do` posts to `worker.url`, and the fourth sheet's page is that address followed by "4/".
     first_url = worker.url
     worker.url += "4/"
-    worker.do("who", marks="mark.veteran")
+    worker.do("who", mark="veteran")
     worker.url = first_url
 
     rows = [

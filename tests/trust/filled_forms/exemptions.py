@@ -106,6 +106,11 @@ EXEMPTIONS = (
     Exemption("it names an official of another body", {Promise.DEAD}, (r"voice:petition_desk \w+ authority",)),
     Exemption("a mandatory report may be about somebody who has died", {Promise.DEAD}, (r"reporting:new \w+",)),
     Exemption("a pasted name that matches nobody waits as 未匹配", {Promise.DEAD}, (r"rounds:new \w+ pasted",)),
+    Exemption(
+        "the buttons beside the filters replace the whole selection, whatever is ticked",
+        {Promise.SHOWN},
+        ("sheets:(fill|other_sheet) (columns|who) mark",),
+    ),
     Exemption("it asks once for each column of the form, not for each row", {Promise.FEW_QUERIES}, ("sheets:fill.*",)),
     Exemption("the sample names a list that its visitor may not open", {Promise.OFFERED}, ("access:saved_views",)),
 )

@@ -16,6 +16,7 @@ class RoundsConfig(AppConfig):
         from mulin.apps.rounds.actions import answers, following, former_families, note_attempts
         from mulin.apps.rounds.desk import circular_tables, form_tables, note_part
         from mulin.apps.rounds.own_items import list_own_row_items
+        from mulin.apps.rounds.queries.resident_filters import register_resident_filters
         from mulin.core import events
         from mulin.core.access.own_items import register_own_items
         from mulin.core.people import note_parts
@@ -29,6 +30,7 @@ class RoundsConfig(AppConfig):
         history.register_history()
         form_tables.register_gap_filler()
         circular_tables.register_circular_kind()
+        register_resident_filters()
         roll_imports.register_undo()
         note_parts.parts_wanted.connect(note_part.list_row_parts)
         note_parts.note_sent.connect(note_part.save_row_parts)

@@ -10,9 +10,10 @@ from mulin.core.people.facts import Selection
 from mulin.core.refusals import catch_refusal
 
 # The parameters of the residents' list that are not the key of a `Selection` condition. "sort" and "page" do not
-# filter, and "on" is the day for which the list is drawn up. The other three do filter, but `Selection.from_query`
-# keeps them under another key: "age_from" and "age_to" become one "age" condition, and "also" holds a whole condition.
-_IGNORED_PARAMETERS = {"sort", "page", "on", "also", "age_from", "age_to"}
+# filter, and "on" is the day for which the list is drawn up. The others do filter, but `Selection.from_query`
+# keeps them under another key: "age_from" and "age_to" become one "age" condition, as the days of leaving do, and
+# "also" holds a whole condition.
+_IGNORED_PARAMETERS = {"sort", "page", "on", "also", "age_from", "age_to", "departed_from", "departed_to"}
 
 
 def _list_filter_keys(query: str) -> set[str]:

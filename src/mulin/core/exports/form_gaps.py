@@ -16,6 +16,7 @@ from uuid import UUID
 from django.db.models import Model
 
 from mulin.core.gate import Viewer
+from mulin.core.people.facts import Condition, SelectionCount
 from mulin.core.people.models import Person
 from mulin.core.registry import Registry
 from mulin.core.spreadsheet import SheetCell
@@ -99,6 +100,16 @@ class ColumnWriter(Protocol):
         """Store values by resident; return the table's new rows, and the entries that hold the cells."""
 
 
+class RowCounter(Protocol):
+    """A counter of the rows of a viewer's tables, for a form that asks how many shops there are."""
+
+    def list_tables(self) -> list[tuple[str, str]]:
+        """Return the key and the name of each table."""
+
+    def count(self, key: str, conditions: Sequence[Condition]) -> SelectionCount:
+        """Count a table's rows that meet conditions on area and answers; refuse any other condition."""
+
+
 @dataclass(frozen=True)
 class GapFiller:
     """The functions through which `apps.sheets` uses the app that asks residents.
@@ -121,6 +132,7 @@ class GapFiller:
     open_writers: Callable[[str, Viewer], Mapping[str, ColumnWriter]] = lambda _path, _viewer: {}
     count_unfilled: Callable[[GappedForm, Viewer], int | None] = lambda _form, _viewer: None
     open_table: Callable[[GappedForm, date, Viewer, datetime], tuple[str, str]] = lambda *_arguments: ("", "")
+    open_row_counter: Callable[[Viewer, datetime], RowCounter | None] = lambda _viewer, _now: None
 
 
 _fillers: Registry[str, GapFiller] = Registry()

@@ -9,6 +9,7 @@ from operator import or_
 from typing import Any
 
 from django.db.models import QuerySet
+from django.http import QueryDict
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.places.grids import NO_GRID, GridMap, build_grid_choices, list_grids
@@ -24,8 +25,9 @@ _COMMUNITY_PARAMETERS = ("community", "place")
 class GridListing:
     """A list's filter and column for grids (workers' areas), hidden if none exist; `column` is the place path."""
 
-    def __init__(self, request: Request, verb: str, column: str = "place_path") -> None:
+    def __init__(self, request: Request, verb: str, column: str = "place_path", query: QueryDict | None = None) -> None:
         self.request = request
+        self.query = request.GET if query is None else query
         self.verb = verb
         self.column = column
         self.map = GridMap()
@@ -33,7 +35,7 @@ class GridListing:
     @cached_property
     def grids(self) -> list[Grid]:
         """Return the viewer's grids (workers' areas), limited to the communities the list is filtered by."""
-        query = self.request.GET
+        query = self.query
         chosen_paths = [path for name in _COMMUNITY_PARAMETERS for path in query.getlist(name)]
         community_paths = tuple(path for path in chosen_paths if path)
         if not community_paths:
@@ -72,7 +74,7 @@ class GridListing:
     def build_filter(self, *, counts: bool = True) -> ChoiceFilter:
         """Return the grid filter, with counts if only one community is shown."""
         choices = build_grid_choices(self.grids)
-        if self.grids or NO_GRID in self.request.GET.getlist(PARAMETER):
+        if self.grids or NO_GRID in self.query.getlist(PARAMETER):
             choices.append((NO_GRID, str(_("未划入网格"))))
 
         shows_counts = counts and self.is_one_community

@@ -228,12 +228,13 @@ class ColumnDescriber:
         clues = [column.hint, *self._list_date_instructions(column_notes), *self._list_date_samples(column)]
         patterns = map(hints.infer_date_pattern, clues)
         pattern = next(filter(None, patterns), "")
-        has_date_cells = column.date_format
+        would_lose_year = "年" in column.heading and self.grid.sheet.read_style(self.rows[-1], column.number).hides_year
+        has_date_cells = column.date_format and not would_lose_year
         if has_date_cells:
             # Such cells get real dates and no pattern, unless the form asks for a run of bare digits.
             is_digits_only = pattern.isascii() and pattern.isalpha()  # YYYYMMDD, but not YYYY-MM-DD or YYYY年MM月
             return pattern if is_digits_only else ""
-        if not pattern and column.heading.endswith("年月"):
+        if not pattern and "".join(column.heads).endswith("年月"):
             return "YYYY年MM月"
         return pattern
 

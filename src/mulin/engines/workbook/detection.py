@@ -43,6 +43,7 @@ def read_form(
     knows: HeadingPredicate | None = None,
     label_column: int = 0,
     find_role: RoleFinder | None = None,
+    reads_notes: bool = True,
 ) -> Layout | Document:
     """Detect the table in an XLSX or DOCX file, or the blanks of a form for one person.
 
@@ -59,6 +60,9 @@ def read_form(
     find_role
         Given the texts of a row below the heads, returns "data", "note", "example" or "total", or None to have it
         detected. A note stays as it is, whereas an example is removed when the form is filled.
+    reads_notes
+        With False, the notes around a table and on instruction sheets are only returned. They then give no day,
+        no `nothing`, and no column its format, codes, ticks or limit.
 
     Raises
     ------
@@ -67,7 +71,7 @@ def read_form(
 
     """
     package = OfficePackage(data, MOST_CELLS)
-    corrections = TableCorrections(example_rows, kind, label_column, find_role)
+    corrections = TableCorrections(example_rows, kind, label_column, find_role, reads_notes)
     detect = partial(detect_sheet_layout, head_rows=head_rows, corrections=corrections, knows=knows)
     if is_word_document(package):
         return _detect_word_form(package, sheet, detect, knows, has_given_header=bool(head_rows))

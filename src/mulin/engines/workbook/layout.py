@@ -134,6 +134,7 @@ class Layout:
     extension: Literal["xlsx", "docx"] = "xlsx"  # in a Word file each table counts as a sheet: 表1, 表2
     tables: tuple[str, ...] = ()  # the sheets that hold a table, this one among them
     figures: tuple[Blank, ...] = ()  # written in the texts and totals of a list with rows; filled as `blanks` are
+    sheet_notes: tuple[str, ...] = ()  # the rows of the workbook's instruction sheets
 
 
 @dataclass(frozen=True)

@@ -22,7 +22,7 @@ from mulin.engines.workbook.row_values import read_row_values
 _IDENTIFYING_HEADING = re.compile(
     r"姓名|名字|身份证|身份号|证件号|工单|受理[编单]?号|(?:户主|申请人|诉求人|来电人|对象|人员)$"
 )
-_STAFF_HEADING = re.compile(r"网格[员长]|负责人|联系人|联络员|填[报表]|书记|主任")
+_STAFF_HEADING = re.compile(r"网格[员长]|负责人|联系人|联络员|填[报表][人员日时]|书记|主任")
 _CODE_OR_STAFF_HEADING = re.compile(rf"[代编]码|编号|{_STAFF_HEADING.pattern}")
 # How to name rows that are labelled only by a number, by the heading of the label column.
 _NUMBERED_ROW_FORMATS = {"网格": "第{}网格", "网格号": "第{}网格", "楼栋": "{}幢", "年龄": "{}岁"}
@@ -77,6 +77,8 @@ def find_label_columns(
         has_words = any(not looks_like_data_not_heading(text) and re.search(r"\w", text) for text in texts)
         is_numbered_label = texts and column and column.heading in _NUMBERED_ROW_FORMATS and not label_columns
         holds_units = texts and all(UNIT.fullmatch(text) for text in texts)
+        if label_columns and column and column.heading.endswith("单位"):  # with units that are not known, too
+            holds_units = any(UNIT.fullmatch(text) for text in texts)
         holds_codes_or_staff = column and (column.serial or _CODE_OR_STAFF_HEADING.search(column.heading))
 
         if holds_units:
@@ -230,7 +232,9 @@ def _is_row_indented(grid: SheetView, row_number: int, label_columns: LabelColum
 def _find_row_unit(grid: SheetView, row_number: int, unit_column: int, label_notes: Sequence[str]) -> str:
     """Return a row's unit, such as 户, from the units column or from the brackets in its labels."""
     unit_cell = grid.read_text(row_number, unit_column) if unit_column else ""
-    unit_texts = map(hints.remove_spaces_nfkc, [unit_cell, *label_notes])
+    if re.search(r"[\w%]", unit_cell):
+        return hints.remove_spaces_nfkc(unit_cell).strip("()")
+    unit_texts = map(hints.remove_spaces_nfkc, label_notes)
     return next((text.strip("()") for text in unit_texts if UNIT.fullmatch(text)), "")
 
 

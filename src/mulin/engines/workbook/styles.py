@@ -14,6 +14,7 @@ from mulin.engines.workbook.package import MAIN, Element
 TEXT_FORMAT = 49
 SHORT_DATE = 14
 BUILT_IN_DATES = frozenset([14, 15, 16, 17, 22, 27, 28, 29, 30, 31, 36, 50, 51, 52, 53, 54, 57, 58])
+_BUILT_IN_DATES_WITHOUT_YEAR = frozenset([16, 28, 29, 51, 53, 54, 58])
 RED_INDEXES = frozenset(["2", "10"])
 StyleVariant = Literal["date", "wrap", "shrink", "black"]
 _FORMAT_LITERALS = re.compile(r'"[^"]*"|\[[^\]]*\]|\\.|General|G/通用格式', re.IGNORECASE)
@@ -27,6 +28,7 @@ class CellStyle(NamedTuple):
     ruled: bool = False
     red: bool = False
     date: bool = False
+    hides_year: bool = False  # of a date
     text: bool = False
     wrap: bool = False
     shrink: bool = False
@@ -71,10 +73,12 @@ class StyleTable:
         number_format = element.get("numFmtId", "0")
         code = self._codes.get(number_format)
         if code:
-            has_year_or_day = re.search("[yd]", _FORMAT_LITERALS.sub("", code).lower())
-            is_date = bool(has_year_or_day)
+            letters = _FORMAT_LITERALS.sub("", code).lower()
+            is_date = "y" in letters or "d" in letters
+            hides_year = "y" not in letters
         else:
             is_date = int(number_format) in BUILT_IN_DATES
+            hides_year = int(number_format) in _BUILT_IN_DATES_WITHOUT_YEAR
 
         # A font or border that the file lacks counts as none.
         border_index = int(element.get("borderId", 0))
@@ -90,6 +94,7 @@ class StyleTable:
             ruled=is_ruled,
             red=_is_red_colour_element(font.find(f"{MAIN}color")),
             date=is_date,
+            hides_year=is_date and hides_year,
             text=code == "@" or int(number_format) == TEXT_FORMAT,
             wrap=read_bool_attribute(alignment, "wrapText"),
             shrink=read_bool_attribute(alignment, "shrinkToFit"),

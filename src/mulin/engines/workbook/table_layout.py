@@ -40,6 +40,7 @@ class TableCorrections(NamedTuple):
     kind: TableKind | None = None
     label_column: int = 0
     find_role: RoleFinder | None = None
+    reads_notes: bool = True
 
 
 def _find_given_roles(grid: SheetView, header: TableHeader, find_role: RoleFinder | None) -> dict[int, RowRole]:
@@ -122,11 +123,11 @@ def read_table_layout(book: Workbook, grid: SheetView, header: TableHeader, corr
         parts=table_parts,
         doubts=tuple(doubt for doubt, applies in doubts.items() if applies),
     )
-    return _add_texts_around_table(book, grid, header, body, layout)
+    return _add_texts_around_table(book, grid, header, body, layout, reads_notes=corrections.reads_notes)
 
 
 def _add_texts_around_table(
-    book: Workbook, grid: SheetView, header: TableHeader, body: TableBody, layout: Layout
+    book: Workbook, grid: SheetView, header: TableHeader, body: TableBody, layout: Layout, *, reads_notes: bool
 ) -> Layout:
     """Complete a layout with its title, notes and blanks, and with what the notes say about its columns."""
     outer_cells = grid.list_fields(list_rows_outside_table(grid, layout))
@@ -136,7 +137,8 @@ def _add_texts_around_table(
     compact_title = hints.remove_spaces_nfkc(title)
     notes = tuple(dict.fromkeys(text for text in texts if text and hints.remove_spaces_nfkc(text) != compact_title))
 
-    instructions = [*notes, *_read_instruction_worksheets(book, grid)]
+    sheet_notes = _read_instruction_worksheets(book, grid)
+    instructions = [*notes, *sheet_notes] if reads_notes else []
     describer = ColumnDescriber(book, grid, header, body, instructions)
     columns = tuple(describer.describe_column(column, layout.columns) for column in layout.columns)
 
@@ -147,6 +149,7 @@ def _add_texts_around_table(
         title=title,
         columns=columns,
         notes=notes,
+        sheet_notes=tuple(filter(None, sheet_notes)),
         blanks=tuple(blanks),
         figures=tuple(location.blank for location in list_figures_around_list(grid, layout)),
         day=hints.find_form_as_of_date([*instructions, title, *(column.label for column in columns)]),

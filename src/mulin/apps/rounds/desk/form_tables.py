@@ -35,6 +35,7 @@ from mulin.apps.rounds.policies import RESULTS
 from mulin.apps.rounds.queries.circulars import build_unfilled_filter
 from mulin.apps.rounds.queries.form_columns import is_no_answer, list_table_columns
 from mulin.apps.rounds.queries.hand_outs import Progress, count_progress
+from mulin.apps.rounds.queries.resident_filters import RowCounter
 from mulin.apps.rounds.queries.rows import STILL_HERE, load_progress, select_rows
 from mulin.apps.rounds.queries.targets import Target, TargetList, require_permitted_selection
 from mulin.apps.rounds.roll_imports import open_column_writers
@@ -306,5 +307,6 @@ def register_gap_filler() -> None:
             open_column_writers,
             _count_unfilled,
             _open_answer_table,
+            RowCounter,
         )
     )

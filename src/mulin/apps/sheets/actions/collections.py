@@ -15,7 +15,7 @@ from mulin.apps.sheets.models import Collection, Fill
 from mulin.apps.sheets.queries.count_labels import LabelReader
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.row_subjects import get_form_period_start
-from mulin.apps.sheets.rules.setup import TABLE, TYPED, FormSetup, RowMode
+from mulin.apps.sheets.rules.setup import COUNT, TABLE, TYPED, FormSetup, RowMode
 from mulin.core import gate
 from mulin.core.circulars.models import Answer, Circular
 from mulin.core.circulars.rules import require_running
@@ -48,12 +48,12 @@ def _build_setup_for_communities(opened: OpenForm) -> FormSetup:
     """Return the office's setup as the communities receive it. Its `slots` say what goes into each field of the form.
 
     `strip_local_values` removes from the slots whatever holds for one place only, including text that was typed in for
-    a whole slot. The office's texts and tables are meant for all communities, so those slots are put back.
+    a whole slot. The office's texts, tables and counts are meant for all communities, so those slots are put back.
     """
     office_slots = {
         name: assignment
         for name, assignment in opened.setup.slots.items()
-        if assignment.source.startswith((TYPED, TABLE))
+        if assignment.source.startswith((TYPED, TABLE, COUNT))
     }
     shared_slots = opened.setup.strip_local_values().slots
     return replace(

@@ -165,13 +165,13 @@ def _remember_columns(opened: OpenForm) -> None:
 
 
 def confirm_proposed_setup(setup: FormSetup, plan: FillPlan) -> FormSetup:
-    """Return the setup marked as checked, with the guesses and codes that the worker was shown in the preview."""
+    """Return the setup marked as checked, with the guesses, codes and notes that the preview showed."""
     slots = {key: replace(assignment, guessed=False) for key, assignment in setup.slots.items()}
     # A code is how the form wants a word of the resident's record to be written in one slot.
     for (slot_key, word), spelling in plan.new_codes.items():
         assignment = slots[slot_key]
         slots[slot_key] = replace(assignment, codes={**assignment.codes, word: spelling.code})
-    return replace(setup, slots=slots, checked=True)
+    return replace(setup, slots=slots, checked=True, confirmed_notes=plan.note_digests)
 
 
 def log_form_handover(opened: OpenForm, plan: FillPlan, recipient: str, purpose: str) -> None:

@@ -82,22 +82,16 @@ class SheetCorrections:
         return actions
 
     def _build_selection_action(self) -> Action:
-        is_list = self.setup.mode in LISTS
-        is_about_one_resident = self.setup.mode == RowMode.ONE
-        if is_list:
-            label = _("人员和日期")
-        elif is_about_one_resident:
-            label = _("批量填写")
-        else:
-            label = _("范围和日期")
-
-        is_empty_list = is_list and not self.opened.has_rows
+        is_empty_list = self.setup.mode in LISTS and not self.opened.has_rows
         return Action(
-            label,
+            _("批量填写") if self.setup.mode == RowMode.ONE else _("更多设置"),
             self.save_selection,
-            partial(ResidentSelectionForm, opened=self.opened, fixed_place=self.is_sent_by_office),
+            partial(
+                ResidentSelectionForm, request=self.request, opened=self.opened, fixed_place=self.is_sent_by_office
+            ),
             button=_("保存"),
             note=_("不选条件则包含全部居民。") if is_empty_list else "",
+            fields="sheets/selection_fields.html",
             icon="funnel",
             edits=True,
         )

@@ -16,6 +16,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from functools import cached_property, partial
 from typing import Any, cast
+from urllib.parse import urlencode
 from uuid import UUID
 
 from django.contrib import messages
@@ -49,6 +50,7 @@ from mulin.apps.sheets.rules.setup import FormSetup, RowMode
 from mulin.apps.sheets.rules.titles import follow_title
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.access.saved_lists import list_saved_resident_lists
 from mulin.core.circulars.actions.answers import submit_answer
 from mulin.core.circulars.desk.sending import build_sending_url, is_being_sent
 from mulin.core.circulars.models import Answer, Circular
@@ -291,8 +293,11 @@ class FillPage:
         """Store the page's choices. Once they are confirmed, download the file, unless something is left to ask."""
         SheetCorrections(self.request, self.fill, self.opened, self.plan).save_mapping(form)
         if not form.is_confirmed:
-            messages.success(self.request, _("已按您的选择更新，请核对将填入的值后确认。"))
-            return self.request.path
+            # The button `open` moves the filters to a count, or with an empty value back to the whole form.
+            edited = form.data.get("open", form.data.get("edit"))
+            if not form.data.get("open"):
+                messages.success(self.request, _("已按您的选择更新，请核对将填入的值后确认。"))
+            return f"{self.request.path}?{urlencode({'edit': edited})}" if edited else self.request.path
         if self.opened.is_other_sheet:
             return reverse("sheets:fill", args=[self.fill.uuid])
         if self.answer:
@@ -315,7 +320,9 @@ class FillPage:
         if get_requested_action(request) not in {"", *_PAGE_ACTIONS}:
             return serve_record(request, replace(record, context=self.build_context), self.build_actions())
 
-        build_form = partial(MappingForm, opened=self.opened, plan=self.plan, seen=request.POST.get(SNAPSHOT, ""))
+        sent = request.POST or request.GET
+        page_state = {"seen": request.POST.get(SNAPSHOT, ""), "edited": sent.get("edit", "")}
+        build_form = partial(MappingForm, request=request, opened=self.opened, plan=self.plan, **page_state)
         actions = dict.fromkeys(_PAGE_ACTIONS, Action("", self.save_choices, build_form, success="", edits=True))
         page_forms = InlineForms(request, actions, default_post=get_requested_action(request))
         if response := page_forms.submit(record.url):
@@ -340,6 +347,7 @@ class FillPage:
     def build_context(self) -> dict[str, Any]:
         """Return the template context that the page shares with those of its actions."""
         facts = {"fill": self.fill, "day": self.opened.day, "handover": self.setup}
+        facts["saved_lists"] = partial(list_saved_resident_lists, self.viewer)
         return facts | {"opened": self.opened, "plan": self.plan, "questions": self.questions}
 
     def _build_preview_context(self, form: MappingForm) -> dict[str, Any]:
@@ -350,7 +358,7 @@ class FillPage:
             "snapshot": get_form_snapshot(form),
             "columns": list_slot_rows(form, preview.table),
             "preview": preview,
-            "warnings": [question for question in self.questions if question.action != "columns"],
+            "warnings": [question for question in self.questions if question.action not in {"columns", "notes"}],
             "changes": compare_with_previous_list(self.fill, self.opened, self.plan),
             "limits": self._list_limits_of_day(),
             "others": list(enumerate(self.other_sheets, _FIRST_OTHER_SHEET_NUMBER)),

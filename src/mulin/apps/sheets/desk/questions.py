@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple
 
+from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -16,6 +18,7 @@ from mulin.apps.sheets.queries.stale_figures import list_stale_figures
 from mulin.apps.sheets.rules.setup import IDENTIFYING_SOURCES, LISTS, RowMode
 from mulin.core.places.parent_areas import describe_unknown_areas
 
+_LONGEST_NOTES = 600
 DOUBTS = {
     "sheet": gettext_lazy("文件中的其他工作表也含有表格，当前填写的是“%(sheet)s”。"),
     "heads": gettext_lazy("无法确定列名所在行，暂按第 %(first)s 至 %(last)s 行读取。"),
@@ -33,12 +36,8 @@ class Question(NamedTuple):
 
 def list_questions(opened: OpenForm, plan: FillPlan) -> list[Question]:
     """Return what is unsure, or makes no sense, in one sheet."""
-    questions = [*_list_layout_doubts(opened), *map(Question, plan.questions), *_list_proposals(opened, plan)]
-    questions += [
-        Question(_("%(act)s：%(subject)s") % {"act": count.slot.label, "subject": count.question}, action="columns")
-        for count in plan.counts.values()
-        if count.question
-    ]
+    questions = [*_list_layout_doubts(opened), *map(Question, plan.questions), *_list_count_doubts(plan)]
+    questions += [*_list_note_questions(opened, plan), *_list_proposals(opened, plan)]
 
     if unknown_areas := describe_unknown_areas(opened.place, {opened.setup.get(slot).fact for slot in opened.slots}):
         questions.append(Question(unknown_areas, action="areas"))
@@ -69,6 +68,28 @@ def list_other_sheet_questions(sheet: PlannedSheet) -> list[Question]:
     if sheet.plan.refusal:
         texts = [_("未填写。") + sheet.plan.refusal]
     return [Question(_("%(sheet)s：%(text)s") % {"sheet": sheet.opened.parsed.sheet, "text": text}) for text in texts]
+
+
+def _list_count_doubts(plan: FillPlan) -> Iterator[Question]:
+    """Yield each doubt once for all its labels; those about a written figure come before those about an empty cell."""
+    labels_by_doubt = defaultdict(list)
+    for count in sorted(plan.counts.values(), key=lambda count: not count.figures):
+        if count.question:
+            labels_by_doubt[count.question].append(count.slot.label)
+    for doubt, labels in labels_by_doubt.items():
+        yield Question(_("%(act)s：%(subject)s") % {"act": _("、").join(labels), "subject": doubt}, action="columns")
+
+
+def _list_note_questions(opened: OpenForm, plan: FillPlan) -> Iterator[Question]:
+    if not opened.has_unconfirmed_notes or plan.refusal:
+        return
+
+    question = _("现按“%(scope)s”、统计日期 %(day)s 填写，请核对是否符合表中说明：%(notes)s")
+    if not opened.notes:
+        question = _("现按“%(scope)s”、统计日期 %(day)s 填写。上次表中的说明已经没有了，请核对。")
+    notes = Truncator(" ".join(opened.notes)).chars(_LONGEST_NOTES)
+    text = question % {"scope": plan.scope_description, "day": opened.day, "notes": notes}
+    yield Question(text, action="notes" if opened.notes else "")
 
 
 def _list_layout_doubts(opened: OpenForm) -> Iterator[Question]:

@@ -4,43 +4,55 @@ from __future__ import annotations
 
 from collections import defaultdict
 from dataclasses import replace
+from datetime import date
 from decimal import Decimal
 from typing import Any
 
 from django import forms
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.forms.counts import CountFields, CountOptions
-from mulin.apps.sheets.forms.fills import EVERYBODY
+from mulin.apps.sheets.forms.counts import CountEditor
 from mulin.apps.sheets.queries import sources
 from mulin.apps.sheets.queries.form_loading import OpenForm, has_identity_number
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.stale_figures import list_stale_figures
 from mulin.apps.sheets.rules.setup import EMPTY, MEMBER, TYPED, FormSetup, RowMode, Slot, SlotAssignment
 from mulin.apps.sheets.rules.value_formats import Word, find_matching_choice
-from mulin.core.access.saved_lists import list_saved_resident_lists
 from mulin.core.forms.concurrent_edits import SNAPSHOT
 from mulin.core.forms.fields import DayField
 from mulin.core.imports.column_preview import Options
-from mulin.core.people.facts import FactType
+from mulin.core.people.forms.list_filters import SelectionForm
 from mulin.core.places.normalization import collapse_whitespace
+from mulin.engines.workbook.hints import format_date_by_pattern
 
-_MOST_EDITED_COUNTS = 120  # each has eight fields, and a request may have 2,000
+_DAY_PATTERNS = ("YYYY-MM-DD", "YYYY/MM/DD", "YYYY/M/D", "YYYY.MM.DD", "YYYYMMDD", "YYYY年M月D日", "YYYY年MM月DD日")
+_MONTH_PATTERNS = ("YYYY-MM", "YYYY/MM", "YYYY.MM", "YYYY.M", "YYYYMM", "YYYY年M月", "YYYY年MM月")
+_SAMPLE_DAY = date(1940, 3, 8)
 _MOST_CODE_FIELDS = 200  # values beyond this number get no field, and keep their proposed code
 
 
-class MappingForm(forms.Form):
-    """The choices on 核对表格. A field that is not sent keeps what is stored; `seen` is the page's snapshot."""
+class MappingForm(SelectionForm):
+    """The choices on 核对表格. A field that is not sent keeps what is stored; `seen` is the page's snapshot.
 
-    def __init__(self, *args: Any, opened: OpenForm, plan: FillPlan, seen: str = "", **kwargs: Any) -> None:
+    Its filters are those of the whole form, or of the count or group whose key is `edited`.
+    """
+
+    def __init__(
+        self, *args: Any, opened: OpenForm, plan: FillPlan, seen: str = "", edited: str = "", **kwargs: Any
+    ) -> None:
         super().__init__(*args, **kwargs)
         self.opened = opened
+        self.plan = plan
+        self._edited_source: str | None = None
         self.is_outdated = seen != self.data.get(SNAPSHOT, "")  # the roll or another window has changed the choices
         self.options: dict[str, Options] = {}  # by field name
         self.code_names: defaultdict[str, dict[str, str]] = defaultdict(dict)  # field names by slot key and word
         self.slots = {index: slot for index, slot in enumerate(opened.slots) if slot.writable}
-        if opened.setup.mode not in {RowMode.ONE, RowMode.RECORDS}:
-            self._add_scope_field()
+        edited_count = plan.counts.get(edited) or plan.groups.get(edited)
+        self.editor = CountEditor(self, opened, edited_count) if edited_count else None
+        is_for_lost_count = edited and self.is_bound  # its filters must not be taken for those of the whole form
+        if not (self.editor or is_for_lost_count) and opened.setup.mode not in {RowMode.ONE, RowMode.RECORDS}:
+            self.add_filters(opened.scope, opened.conditions)
         self.fields["day"] = DayField(label=_("统计时间"), initial=opened.day, required=False)
 
         data_options = sources.list_data_options(opened)
@@ -54,7 +66,10 @@ class MappingForm(forms.Form):
             for (key, word), formatted in codes:
                 if key == slot.key:
                     self._add_code_field(index, word, formatted.code)
-        self._add_count_fields(plan)
+            if slot.column and (
+                assignment.date_pattern or any(isinstance(row.cells.get(slot.key), date) for row in plan.rows)
+            ):
+                self._add_date_pattern_field(index, assignment.date_pattern)
 
         self.figures = []
         for name, figure in list_stale_figures(opened, plan).items():
@@ -62,15 +77,11 @@ class MappingForm(forms.Form):
             self.fields[name].initial = Decimal(opened.answers[name]) if opened.answers.get(name) else None
             self.figures.append(self[name])
 
-    def _add_count_fields(self, plan: FillPlan) -> None:
-        options = CountOptions(self.opened)
-        counts = {index: plan.counts[slot.key] for index, slot in self.slots.items() if slot.key in plan.counts}
-        doubtful_first = sorted(counts, key=lambda index: not counts[index].question)[:_MOST_EDITED_COUNTS]
-        self.count_fields = {index: CountFields(self, index, counts[index], options) for index in doubtful_first}
-        for index, count_fields in self.count_fields.items():
-            sent_source = self.data.get(f"source_{index}")
-            if sent_source and sent_source in count_fields.list_simple_sources():
-                self.fields[f"source_{index}"].choices = [(sent_source, "")]  # type: ignore[attr-defined]
+    def _add_date_pattern_field(self, index: int, initial: str) -> None:
+        samples = [
+            (pattern, format_date_by_pattern(_SAMPLE_DAY, pattern)) for pattern in _MONTH_PATTERNS + _DAY_PATTERNS
+        ]
+        self._add_drop_down(f"date_{index}", _("日期写法"), [("", [("", _("按表格格式")), *samples])], initial)
 
     def _add_drop_down(self, name: str, label: str, options: Options, initial: str) -> None:
         self.options[name] = options
@@ -79,22 +90,6 @@ class MappingForm(forms.Form):
 
     def _add_text_field(self, name: str, label: str, initial: str) -> None:
         self.fields[name] = forms.CharField(label=label, initial=initial, max_length=100, required=False)
-
-    def _add_scope_field(self) -> None:
-        """Offer everybody, each tag and each saved list; the empty choice keeps any other selection."""
-        opened = self.opened
-        scopes = {query or EVERYBODY: name for query, name in list_saved_resident_lists(opened.viewer)}
-        scopes[EVERYBODY] = _("全部居民")
-        scopes |= {f"{key}=yes": str(tag.label) for key, tag in opened.catalogue.items() if tag.type == FactType.YES_NO}
-
-        current = EVERYBODY if opened.setup.query == "" else opened.setup.query or ""
-        if opened.has_rows and not opened.setup.update_rows:
-            current = ""
-            scopes = {"": _("表中已有人员"), **scopes}
-        elif current not in scopes:
-            scopes = {"": _("按所设条件") if current else _("请选择"), **scopes}
-            current = ""
-        self._add_drop_down("scope", _("名单范围"), [("", list(scopes.items()))], current)
 
     def _add_code_field(self, index: int, word: str, code: str) -> None:
         slot = self.slots[index]
@@ -119,10 +114,13 @@ class MappingForm(forms.Form):
     @property
     def is_confirmed(self) -> bool:
         """Return whether the worker has accepted the values that she saw; those of a new choice are shown first."""
-        return "confirm" in self.data and not self.sent_changes and not self.is_outdated
+        is_changed = self.sent_changes or self.chosen_conditions is not None or self._edited_source
+        return "confirm" in self.data and not is_changed and not self.is_outdated
 
     def clean(self) -> None:
         """Leave in `assignments` what each slot is filled with."""
+        super().clean()
+        self._edited_source = self.editor.clean_source() if self.editor else None
         self.assignments = dict(self.opened.setup.slots)
         new_member_sources: dict[tuple[str, ...], str] = {}  # a small table's later lines follow its first
         for index, slot in self.slots.items():
@@ -133,6 +131,9 @@ class MappingForm(forms.Form):
             elif slot.line and slot.heads in new_member_sources and not is_new_source:
                 assignment = SlotAssignment(new_member_sources[slot.heads])
             self.assignments[slot.key] = assignment
+
+        if self.editor and self._edited_source:
+            self.assignments[self.editor.count.slot.key] = SlotAssignment(self._edited_source)
 
     def _clean_assignment(self, index: int, slot: Slot) -> SlotAssignment:
         saved = self.opened.setup.get(slot)
@@ -148,14 +149,20 @@ class MappingForm(forms.Form):
             return SlotAssignment(TYPED, self._validate_fixed_text(text_field, slot, text))
         if source != saved.source:
             return SlotAssignment(source)
-        count_source = self.count_fields[index].clean_source(self.sent_changes) if index in self.count_fields else None
-        if count_source is not None:
-            return SlotAssignment(count_source)
 
-        answered_names = self.data if self.is_confirmed else self.sent_changes
-        names = self.code_names[slot.key]
-        codes = {word: self.cleaned_data.get(name, "") for word, name in names.items() if name in answered_names}
-        return replace(saved, codes={**saved.codes, **codes}, guessed=saved.guessed and not self.is_confirmed)
+        codes = dict(saved.codes)
+        for word, name in self.code_names[slot.key].items():
+            is_accepted = self.is_confirmed and self.plan.codes[slot.key, word].needs_confirmation
+            if name in self.sent_changes or (is_accepted and name in self.data):
+                codes[word] = self.cleaned_data.get(name, "")
+
+        # A doubt about a figure is named again beside the tick before the download.
+        is_in_doubt = slot.key in self.plan.counts and self.plan.counts[slot.key].question
+        is_guessed = saved.guessed and bool(is_in_doubt or not self.is_confirmed)
+        date_pattern = (
+            self.cleaned_data.get(f"date_{index}", "") if f"date_{index}" in self.data else saved.date_pattern
+        )
+        return replace(saved, codes=codes, guessed=is_guessed, date_pattern=date_pattern)
 
     def _validate_fixed_text(self, name: str, slot: Slot, text: str) -> str:
         if has_identity_number(text):
@@ -167,9 +174,9 @@ class MappingForm(forms.Form):
         return text
 
     def build_setup(self) -> FormSetup:
-        """Return the setup with the worker's choices; a new scope brings an uploaded list up to date."""
+        """Return the setup with the worker's choices; a new selection brings an uploaded list up to date."""
         setup = self.opened.setup
         setup = replace(setup, slots=self.assignments, checked=setup.checked or self.is_confirmed)
-        if "scope" in self.sent_changes and (scope := self.cleaned_data["scope"]):
-            setup = replace(setup, query="" if scope == EVERYBODY else scope, update_rows=self.opened.has_rows)
+        if self.chosen_conditions is not None and not self.editor:
+            setup = setup.select(self.chosen_conditions, has_rows=self.opened.has_rows)
         return setup

@@ -34,15 +34,13 @@ class CellFormatter:
     def __init__(self, opened: OpenForm, plan: FillPlan) -> None:
         self.opened = opened
         self.plan = plan
-        self.notes = " ".join(opened.parsed.notes)  # the instructions printed on the form
         self.withheld_slot_keys = list_withheld_form_fields(opened)
-
-        nothing_symbol = opened.layout.nothing if opened.layout else ""
-        self.nothing_symbol = nothing_symbol or None  # what the form wants for "there is none", such as /
+        self.nothing_symbol = opened.setup.nothing or None
 
         columns = opened.record_type.columns if opened.record_type else ()
         self.optional_sources = {FACT + column.key for column in columns if column.optional}
         self.has_entrance_slot = opened.setup.uses_source(FACT + "entrance")
+        self.has_year_slot = any(slot.heading == "年" for slot in opened.slots)
         self.tick_slot_keys = _find_alternative_slot_keys(opened)
 
     def build_planned_row(self, subject: RowSubject, slots: Iterable[Slot], part: int = 0) -> PlannedRow:
@@ -90,7 +88,7 @@ class CellFormatter:
             return self.nothing_symbol
         if isinstance(value, bool) and slot.key in self.tick_slot_keys:
             return "√" if value else None
-        is_date_part = slot.heading in DAY_PARTS  # separate columns for year, month and day
+        is_date_part = slot.heading in DAY_PARTS and self.has_year_slot  # separate cells for year, month and day
         if assignment.fact == "birth_date" and value and is_date_part:
             return _extract_date_part(value, slot.heading)
 
@@ -119,7 +117,7 @@ class CellFormatter:
         return value
 
     def _spell_for_slot(self, value: Value, slot: Slot, assignment: SlotAssignment) -> FormattedValue:
-        """Spell a value as the form does: as one of the slot's choices or codes, or as the form's notes quote it."""
+        """Spell a value as the form does: as one of the slot's choices or codes."""
         # Some drop-downs offer the fact's name, such as 党员 (Party member), in place of "yes". That name is
         # passed as `title`.
         fact_name = ""
@@ -127,7 +125,7 @@ class CellFormatter:
             fact_name = get_fact_word(self.opened.catalogue[assignment.fact]).label
 
         return value_formats.format_value_for_form_field(
-            _strip_preprinted_place_suffix(value, slot), slot, assignment, title=fact_name, notes=self.notes
+            _strip_preprinted_place_suffix(value, slot), slot, assignment, title=fact_name
         )
 
     def _is_yes_no_fact(self, key: str) -> bool:

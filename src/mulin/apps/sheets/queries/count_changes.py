@@ -168,7 +168,7 @@ class ChangeCounter:
 
         last_day = min(self.opened.day, self.population.today)
         if last_day < get_report_period(self.opened.day, self._usual_unit or MONTH).last:
-            question = _("人口变动只统计到 %(day)s，本期尚未结束。如需填报其他时段，请在“范围和日期”中修改。")
+            question = _("人口变动只统计到 %(day)s，本期尚未结束。如需填报其他时段，请修改统计时间。")
             questions.append(question % {"day": last_day})
 
         unasked_terms = [term for term in (*INCREASES, *DECREASES) if term not in self._asked_terms]

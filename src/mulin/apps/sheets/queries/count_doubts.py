@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import replace
+from itertools import product
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries.count_labels import LabelReader
-from mulin.apps.sheets.queries.count_sentences import CountWording
 from mulin.apps.sheets.queries.count_titles import EVERYBODY
 from mulin.apps.sheets.queries.plan import PlannedCount
 from mulin.apps.sheets.rules.labels import TOTAL, Measure, list_bracketed_qualifiers
@@ -16,43 +15,36 @@ from mulin.apps.sheets.rules.setup import AS_LABELLED, LISTS
 from mulin.core.people.rules.population import Term
 
 
-def _normalize(count: PlannedCount, measure: Measure) -> Measure:
-    """Return a measure in a form that is equal for labels that always give the same figure."""
-    if not count.crossed.figure:
-        measure = measure.settle_period()
-    if measure.figure == Term.CLOSING:
-        measure = replace(measure, figure="", unit="")
-    conditions = tuple(sorted(measure.narrow_by_title(count.title).conditions, key=str))
-    return replace(measure, conditions=conditions, households=bool(measure.households), ignores_title=False)
+def _find_narrower_heading(reader: LabelReader, count: PlannedCount) -> str:
+    """Return the heading or title under which a total, such as 总户数, may count everybody or only that group."""
+    alone = reader.parse_total_of_everybody(count.slot)
+    in_group = reader.parse_label(count.slot)
+    if alone and in_group and set(alone.conditions) != set(in_group.conditions):
+        return " / ".join(count.slot.heads[:-1])
+
+    is_narrowed = alone and count.title.conditions != count.title.areas and not EVERYBODY.search(count.slot.label)
+    return reader.opened.parsed.title if is_narrowed else ""
 
 
-def find_other_reading(reader: LabelReader, count: PlannedCount) -> Measure | None:
-    """Return what else a total under a narrower heading or title may count: everybody, or only that group."""
-    of_everybody = reader.parse_total_of_everybody(count.slot)
-    of_group = reader.parse_label(count.slot)
-    if not (count.measure and of_everybody and of_group):
-        return None
-
-    of_group = replace(of_group, ignores_title=bool(EVERYBODY.search(count.slot.label)))
-    if _normalize(count, of_group) == _normalize(count, of_everybody):
-        return None
-    return of_group if _normalize(count, count.measure) == _normalize(count, of_everybody) else of_everybody
+def _are_told_apart(first: Measure, second: Measure) -> bool:
+    """Return whether two labels name different times or different values of a fact, and so are equal by chance."""
+    times = {(measure.figure.removeprefix(Term.CLOSING), measure.is_previous) for measure in (first, second)}
+    pairs = product(first.conditions, second.conditions)
+    return len(times) > 1 or any(own.key == other.key and own != other for own, other in pairs)
 
 
-def _find_twin_labels(counts: Sequence[PlannedCount]) -> dict[str, str]:
-    """Return, by key, another label of the axis that counts the same; a sum may well equal its only part."""
-    first_counts: dict[Measure, PlannedCount] = {}
-    twin_labels = {}
-    for count in counts:
-        if count.measure and not TOTAL.fullmatch(count.slot.label):
-            first = first_counts.setdefault(_normalize(count, count.measure), count)
-            if first.slot.label != count.slot.label:
-                twin_labels[count.slot.key] = first.slot.label
-                twin_labels[first.slot.key] = count.slot.label
-    return twin_labels
+def _find_twin_label(count: PlannedCount, counts: Sequence[PlannedCount]) -> str:
+    """Return another label of the axis with the same figures; a sum may well equal its only part."""
+    numbers = [figure.number for figure in count.figures]
+    for other in counts if any(numbers) else ():
+        is_total = TOTAL.fullmatch(count.slot.heading) or TOTAL.fullmatch(other.slot.heading)
+        is_equal = other.slot.label != count.slot.label and [figure.number for figure in other.figures] == numbers
+        if is_equal and not is_total and not _are_told_apart(count.measure or Measure(), other.measure or Measure()):
+            return other.slot.label
+    return ""
 
 
-def _describe_doubt(reader: LabelReader, wording: CountWording, count: PlannedCount, twin_label: str) -> str:
+def _describe_doubt(reader: LabelReader, count: PlannedCount, counts: Sequence[PlannedCount]) -> str:
     opened = reader.opened
     slot = count.slot
     is_beside_own_list = opened.setup.mode in LISTS and opened.has_rows and not opened.setup.update_rows
@@ -64,12 +56,10 @@ def _describe_doubt(reader: LabelReader, wording: CountWording, count: PlannedCo
             doubt = _("%(act)s：%(subject)s") % {"act": doubt, "subject": slot.printed}
     elif opened.setup.get(slot).source != AS_LABELLED:
         doubt = _("沿用其他表格的选择，请核对")
-    elif count.alternative:
-        heading = " / ".join(slot.heads[:-1]) or opened.parsed.title
-        placeholders = {"heading": heading, "other": wording.describe_subject(count, count.alternative)}
-        doubt = _("在“%(heading)s”之下，也可能指%(other)s") % placeholders
-    elif twin_label:
-        doubt = _("与“%(label)s”的统计内容相同") % {"label": twin_label}
+    elif heading := _find_narrower_heading(reader, count):
+        doubt = _("在“%(heading)s”之下，可能指全部居民，也可能只指其中一部分") % {"heading": heading}
+    elif twin_label := _find_twin_label(count, counts):
+        doubt = _("与“%(label)s”的数字相同，请核对条件") % {"label": twin_label}
     elif "累计" in slot.label and not (count.measure.figure or count.crossed.figure):
         doubt = _("未说明累计哪一项")
     elif is_beside_own_list:
@@ -77,9 +67,8 @@ def _describe_doubt(reader: LabelReader, wording: CountWording, count: PlannedCo
     return doubt
 
 
-def add_questions(reader: LabelReader, wording: CountWording, counts: Sequence[PlannedCount]) -> None:
+def add_questions(reader: LabelReader, counts: Sequence[PlannedCount]) -> None:
     """Give each doubtful one of a form's columns, rows or blanks its question."""
-    twin_labels = _find_twin_labels(counts)
     for count in counts:
-        if reader.opened.setup.get(count.slot).guessed:
-            count.question = _describe_doubt(reader, wording, count, twin_labels.get(count.slot.key, ""))
+        if reader.opened.setup.get(count.slot).guessed and not count.question:
+            count.question = _describe_doubt(reader, count, counts)

@@ -5,6 +5,7 @@ everybody, and None stands for a label that is not understood.
 
 A `Slot` is a row, a column or a single blank of the form. Its `heads` are its headings, outermost first, such as
 ("老年人", "女"). A label with 其中 ("of which") counts a part of an earlier row or column, which is its "whole".
+Rows or columns below one heading are a group, and what a worker has chosen for it replaces that heading's words.
 """
 
 from __future__ import annotations
@@ -22,7 +23,8 @@ from mulin.apps.sheets.rules import labels
 from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.parts import Whole, find_wholes
 from mulin.apps.sheets.rules.population_words import DECREASE
-from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, FACT, SERIAL, Slot
+from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, FACT, GROUP, SERIAL, Slot
+from mulin.core.parsing import normalize_input
 from mulin.core.people.facts import Condition
 from mulin.core.people.facts.marks import DISABILITY_GRADE, DISABILITY_GRADES
 from mulin.core.people.models import Person
@@ -32,7 +34,7 @@ REGISTERED_HERE = Condition("hukou", ("local", "away"))
 LIVING_HERE = Condition("hukou", ("living",))
 _GRADES = re.compile("(?:[一二三四]、?){1,4}级")  # 二级, 一、二级
 _AREA_NAME = re.compile(".+(?:社区|村|居委会|村委会|网格)|网格.+")
-_NARROWING_HINT = re.compile("[仅只指限岁级]|不含|不包括|除外")
+_ASKS_FOR_FIGURE = re.compile("[数计总全]|[居村]民|常住|实有")  # unlike 性别 or 其中 alone
 _UNIT_HINT = re.compile(r"(?!.*必填)[(（]?(?:单位[:：])?(?P<unit>\D{1,2}?)[)）]?")  # such as （户） or 单位：人
 _COUNTS_HOUSEHOLDS_BY_UNIT = {"": None, "人": False, "名": False, "户": True}  # None leaves it to the label's words
 
@@ -55,6 +57,7 @@ class LabelReader:
     def __init__(self, opened: OpenForm) -> None:
         self.opened = opened
         self.vocabulary = build_form_vocabulary(opened, " ".join(slot.printed for slot in opened.slots))
+        self.vocabulary |= labels.define_age_words(opened.parsed.title, opened.conditions)
         self.areas = Areas(opened.place, find_first_counted_day(opened))
 
     @cached_property
@@ -64,6 +67,17 @@ class LabelReader:
         columns = [slot for slot in self.opened.slots if slot.column]
         blanks = [slot for slot in self.opened.slots if slot.blank]
         return find_wholes(rows) | find_wholes(columns) | find_wholes(blanks)
+
+    def find_chosen_group(self, slot: Slot) -> tuple[Measure, int]:
+        """Return what was chosen for the groups that a slot is in, and for how many of its headings that stands."""
+        measure = Measure()
+        depth = 0
+        for group in list_groups(slot):
+            source = self.opened.setup.get(group).source
+            if source.startswith(COUNT):
+                measure = measure.combine_with(Measure.from_source(source))
+                depth = len(group.heads)
+        return measure, depth
 
     def parse_axis_measures(self, slots: Sequence[Slot]) -> list[Measure | None]:
         """Return whom each label of one axis (all rows, or all columns) counts.
@@ -85,7 +99,9 @@ class LabelReader:
             # In the rows 一网格, 二网格, 合计, the total counts those two grids. With several totals, or with both
             # communities and grids, it is unclear which areas each one adds up, so none is understood.
             bare_total = Measure()  # what a label without conditions, such as 合计, parses to
-            own_areas = tuple(dict.fromkeys(value for area in areas for value in self.areas.list_own_values(area)))
+            own_areas = tuple(
+                dict.fromkeys(value for area in areas for value in self.opened.scope.keep_own_areas(area).values)
+            )
             is_clear = own_areas and measures.count(bare_total) == 1 and len({area.key for area in areas}) == 1
             total = Measure((Condition(areas[0].key, own_areas),)) if is_clear else None
             return [total if measure == bare_total else measure for measure in measures]
@@ -115,17 +131,19 @@ class LabelReader:
         source = self.opened.setup.get(slot).source
         is_section = slot.row_number and slot.heading.endswith("情况")  # a heading between the rows
         if source.startswith(COUNT):  # a worker has chosen whom it counts
-            measure: Measure | None = Measure.from_source(source)
-        elif source == AS_LABELLED and not is_section:
-            measure = self._parse_likelier_reading(slot)
-        else:
+            group, _depth = self.find_chosen_group(slot)
+            return group.combine_with(Measure.from_source(source))
+        if is_section or not (source == AS_LABELLED or slot.key.startswith(GROUP)):
             return None
+
+        measure = self._parse_likelier_reading(slot)
         return replace(measure, ignores_title=True) if measure and EVERYBODY.search(slot.label) else measure
 
     def parse_total_of_everybody(self, slot: Slot) -> Measure | None:
         """Return what a label such as 总户数 counts if no group above it narrows it; None for other labels."""
         is_total = EVERYBODY.search(slot.heading) or GRAND_TOTAL.search(slot.heading)
-        in_group = self.parse_label(slot) if is_total and slot.key not in self.wholes else None
+        _group, chosen_depth = self.find_chosen_group(slot)
+        in_group = self.parse_label(slot) if is_total and not chosen_depth and slot.key not in self.wholes else None
         if in_group is None:
             return None
         alone = self._narrow_by_texts(Measure(), _list_label_texts(self.opened, slot, len(slot.heads) - 1))
@@ -156,16 +174,26 @@ class LabelReader:
         whole = self.wholes.get(slot.key)
         unit_hint = _UNIT_HINT.fullmatch(slot.hint)
         unit = slot.unit or (unit_hint["unit"] if unit_hint else "")
-        if not slot.heads or unit not in _COUNTS_HOUSEHOLDS_BY_UNIT:
+        is_named_by_unit = slot.row_number and slot.label in _COUNTS_HOUSEHOLDS_BY_UNIT
+        if not slot.heads or is_named_by_unit or unit not in _COUNTS_HOUSEHOLDS_BY_UNIT:
             return None
 
         base_measure = self._parse_whole(whole) if whole else Measure()
         if base_measure is None:
             return None
 
-        texts = _list_label_texts(self.opened, slot, shared_head_count=whole.shared_head_count if whole else 0)
+        group, chosen_depth = self.find_chosen_group(slot)
+        base_measure = group.combine_with(base_measure)
+        shared_head_count = max(chosen_depth, whole.shared_head_count if whole else 0)
+        texts = _list_label_texts(self.opened, slot, shared_head_count)
         measure = self._narrow_by_texts(base_measure, texts) or self._narrow_by_grade(base_measure, slot, texts)
         if measure is None:
+            return None
+
+        # The total of 特殊群体 (special groups) is not everybody.
+        has_caption = any(map(labels.CAPTION.fullmatch, slot.heads[shared_head_count:]))
+        says_nothing = measure == Measure() and not _ASKS_FOR_FIGURE.search(slot.heading)
+        if says_nothing or (has_caption and measure.conditions == measure.areas):
             return None
         return measure.combine_with(Measure(households=_COUNTS_HOUSEHOLDS_BY_UNIT[unit]))
 
@@ -200,14 +228,13 @@ class LabelReader:
 
     def _narrow_by_texts(self, measure: Measure, texts: Sequence[str]) -> Measure | None:
         """Add the conditions of each text to a measure; return None if a text is not understood."""
-        # Grids of different communities may share a name. Once a text has named a community, the grids in the
-        # following texts are looked up in that community only.
-        grid_search_path = self.opened.place.path
+        # Grids and buildings share names. Once a text has named a community or an estate, they are looked up there.
+        search_path = self.opened.place.path
         for text in texts:
-            if area := self.areas.parse_label(text, grid_search_path):
+            if area := self.areas.parse_label(text, search_path):
                 text_measure: Measure | None = Measure((area,))
-                if area.key == "community":
-                    grid_search_path = area.values[0]
+                if area.key != "grid":
+                    search_path = area.values[0]
             elif labels.TOTAL.fullmatch(text):
                 text_measure = Measure()
             else:
@@ -253,24 +280,24 @@ def _find_total_measure(other_measures: Sequence[Measure | None]) -> Measure | N
     return None
 
 
+def list_groups(slot: Slot) -> list[Slot]:
+    """Return a slot for each heading above a slot's own, the outermost first."""
+    axis = "row:" if slot.row_number or slot.key.startswith(f"{GROUP}row:") else ""
+    paths = (slot.heads[:depth] for depth in range(1, len(slot.heads)))
+    return [Slot(GROUP + axis + "/".join(heads), heads, " / ".join(heads)) for heads in paths]
+
+
 def _list_label_texts(opened: OpenForm, slot: Slot, shared_head_count: int) -> list[str]:
-    """Return all that narrows a label: its headings, brackets and hints, and its definition in the notes.
+    """Return every word of a label: its headings, brackets and hints, but no caption such as 特殊群体 (special groups).
 
-    The first `shared_head_count` headings only repeat those of the slot's whole, and are skipped.
+    The first `shared_head_count` headings are those of the slot's whole or group, and are skipped with their brackets.
     """
-    heads = _list_narrowing_heads(slot, shared_head_count)
+    heads = [head for head in slot.heads[shared_head_count:-1] if not labels.CAPTION.fullmatch(head)]
     is_about_age = re.search("年龄|老年人|老人|高龄", "".join((opened.parsed.title, *slot.heads)))
-    if is_about_age:
-        heads[-1] = labels.add_age_unit(heads[-1])
+    heads.append(labels.add_age_unit(slot.heading) if is_about_age else slot.heading)
 
-    # A hint such as 不含低保 (excluding welfare recipients) is read like a bracket in the label: 老年人(不含低保).
-    bracketed_hint = f"({slot.hint})" if _NARROWING_HINT.search(slot.hint) else ""
-    qualifiers = labels.list_bracketed_qualifiers(slot.printed + bracketed_hint, slot.heads)
-    definitions = [text for head in heads for text in labels.find_definitions(head, opened.parsed.notes)]
-    return [*heads, *qualifiers, *definitions]
-
-
-def _list_narrowing_heads(slot: Slot, shared_head_count: int) -> list[str]:
-    """Return a slot's headings without the shared ones, and without captions such as 特殊群体 (special groups)."""
-    *upper_heads, last_head = slot.heads
-    return [head for head in upper_heads[shared_head_count:] if not labels.GROUP.fullmatch(head)] + [last_head]
+    *upper_cells, own_cell = normalize_input(slot.printed).split(" / ")
+    own_cells = [cell for cell in upper_cells if not cell.startswith(slot.heads[:shared_head_count])]
+    hints = [f"({hint.strip('()')})" for hint in normalize_input(slot.hint).split()]
+    unprinted_hints = [hint for hint in hints if hint[1:-1] not in normalize_input(slot.printed)]
+    return [*heads, *labels.list_bracketed_qualifiers("".join((*own_cells, own_cell, *unprinted_hints)), slot.heads)]

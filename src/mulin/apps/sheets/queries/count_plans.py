@@ -1,16 +1,11 @@
 """Building the plan of a form's figures.
 
-A count table is an uploaded form that asks for numbers of residents. A `Slot` is a part of it that can be filled: a
-column, a labelled row (such as an age band), or a "blank", which is a single space outside any table.
-
-A measure is whom a label counts, or None if the label is not understood. A cell combines the measures of the
-title, its row and its column.
-
-The `formatter` is passed around for what it holds: the form (`opened`) and the `plan` that is being built.
+A cell combines the measures of the whole form, its row and its column; None stands for a label that is not understood.
 """
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace
 from decimal import Decimal
@@ -20,9 +15,8 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries import count_titles
 from mulin.apps.sheets.queries.cell_formatting import CellFormatter
-from mulin.apps.sheets.queries.count_areas import AreaRow, Areas
-from mulin.apps.sheets.queries.count_doubts import add_questions, find_other_reading
-from mulin.apps.sheets.queries.count_labels import LabelReader
+from mulin.apps.sheets.queries.count_doubts import add_questions
+from mulin.apps.sheets.queries.count_labels import LabelReader, list_groups
 from mulin.apps.sheets.queries.count_sentences import CountWording
 from mulin.apps.sheets.queries.count_tables import CountCell, ResidentCounter
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_writable_columns
@@ -31,7 +25,7 @@ from mulin.apps.sheets.queries.plan import CellDifference, PlannedCount, Planned
 from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.setup import FACT, TYPED, RowMode, Slot, list_count_table_rows
-from mulin.core.people.facts import Selection
+from mulin.core.people.facts.scope import AREAS
 from mulin.core.people.rules.population import Term
 from mulin.core.places.parent_areas import get_area_names
 from mulin.core.refusals import require
@@ -52,6 +46,8 @@ def plan_counts(formatter: CellFormatter) -> None:
         planner.plan_table()
     if blanks and not opened.setup.is_submission:
         planner.plan_blanks(blanks)
+    for counts in planner.axes:
+        add_questions(planner.reader, counts)
     for count in plan.counts.values():
         count.question = count.question or planner.ask_about_missing_data(count)
 
@@ -69,8 +65,9 @@ class _CountPlanner:
         self.opened = formatter.opened
         self.plan = formatter.plan
         self.reader = LabelReader(self.opened)
-        self.counter = ResidentCounter(self.opened, self.reader.areas)
-        self.wording = CountWording(self.opened, self.reader.areas)
+        self.counter = ResidentCounter(self.opened)
+        self.wording = CountWording(self.opened)
+        self.axes: list[list[PlannedCount]] = []
 
     def _add_axis(
         self,
@@ -81,48 +78,46 @@ class _CountPlanner:
     ) -> list[PlannedCount]:
         """Note the columns, the rows or the blanks in the plan; `others` are the measures that cross them."""
         crossed = reduce(Measure.combine_with, filter(None, others), Measure())
-        counts = [PlannedCount(slot, measure, title, crossed) for slot, measure in zip(slots, measures, strict=True)]
+
+        def plan_count(slot: Slot, measure: Measure | None) -> PlannedCount:
+            count = PlannedCount(slot, measure, title, crossed, group=self.reader.find_chosen_group(slot)[0])
+            count.sentence = self.wording.describe(count)
+            return count
+
+        counts = list(map(plan_count, slots, measures))
         own_counts = [count for count in counts if self.opened.setup.get(count.slot).is_count]
         for count in own_counts:
             key = count.slot.key
-            count.alternative = find_other_reading(self.reader, count)
             self.plan.counts[key] = count
-            count.sentence = self.wording.describe(count)
-            count.alternative_label = self._describe_alternative(count)
-            if count.measure and self.reader.areas.is_elsewhere(count.measure):
+            if count.measure and self.opened.scope.is_elsewhere(count.measure.narrow_by_title(title).conditions):
                 self.plan.elsewhere_keys.add(key)
 
-        add_questions(self.reader, self.wording, own_counts)
+        # A heading that is a row of its own is narrowed there.
+        own_heads = {slot.heads for slot in slots}
+        for group, size in Counter(group for count in own_counts for group in list_groups(count.slot)).items():
+            if size > 1 and group.heads not in own_heads:
+                self.plan.groups[group.key] = plan_count(group, self.reader.parse_slot_measure(group))
+
+        self.axes.append(own_counts)
         return counts
 
     def ask_about_missing_data(self, count: PlannedCount) -> str:
         """Ask once about a figure that may be far too low, because what it counts was seldom or never entered."""
-        figures = [cell.count for cell in count.cells if cell.count]
+        figures = count.figures
         if count.measure is None or not figures or not self.opened.setup.get(count.slot).guessed:
             return ""
 
         for condition in count.measure.narrow_by_title(count.title).conditions:
-            matches = self.counter.get_matching_residents(condition)
-            if condition.values == ("yes",) and matches and not matches.met:
-                return _("档案中无人登记为“%(tag)s”，请核对") % {"tag": self.opened.catalogue[condition.key].label}
+            matches = self.counter.get_matching_residents(condition) if condition.values == ("yes",) else None
+            if matches and not matches.met:
+                return _("档案中无人登记为“%(tag)s”，请核对") % {"tag": self.opened.scope.describe(condition)}
         if all(figure.uncounted > figure.number for figure in figures):
             return _("%(n)s 人无法判断") % {"n": max(figure.uncounted for figure in figures)}
         return ""
 
-    def _describe_alternative(self, count: PlannedCount) -> str:
-        """Return a count's other reading, with its figure if it has only one."""
-        if count.alternative is None:
-            return ""
-
-        subject = self.wording.describe_subject(count, count.alternative)
-        figure = self.counter.count_cell(count.alternative.narrow_by_title(count.title)).count
-        if figure is None or count.crossed != Measure():
-            return subject
-        return _("%(subject)s（%(n)s）") % {"subject": subject, "n": figure.number}
-
     def plan_blanks(self, slots: Sequence[Slot]) -> None:
         """Plan the figures beside a table. They replace last month's, but not without a question."""
-        title = Measure(Selection.from_query(self.opened.setup.query or "").conditions)
+        title = Measure(self.opened.conditions)
         for count in self._add_axis(slots, self.reader.parse_axis_measures(slots), title, others=()):
             cell = self._count_cell(Measure(), count)
             count.cells.append(cell)
@@ -151,12 +146,11 @@ class _CountPlanner:
         row_slots = [slot for slot in opened.slots if slot.row_number]
         column_measures = self.reader.parse_axis_measures(column_slots)
         row_measures = self.reader.parse_axis_measures(row_slots)
-        depends_on_title = count_titles.depends_on_title(opened, column_measures, row_measures)
-        _ask_about_title(self.formatter, depends_on_title=depends_on_title)
+        _require_known_group(opened, column_measures, row_measures or [Measure()])
 
         title = count_titles.get_title_measure(opened, column_measures + row_measures)
-        self.plan.scope_description = self.wording.describe_group(title.conditions) or _("全部居民")
-        areas = [] if row_slots else _list_areas(opened, self.reader.areas)
+        self.plan.scope_description = _("、").join(map(opened.scope.describe, title.conditions)) or _("全部居民")
+        areas = [] if row_slots else self._list_area_rows(title)
         area_measures = [measure for measure, _subject in areas if len(areas) > 1]
         columns = self._add_axis(column_slots, column_measures, title, others=[*row_measures, *area_measures])
         rows = self._add_axis(row_slots, row_measures, title, others=column_measures)
@@ -179,6 +173,27 @@ class _CountPlanner:
 
         if not table:
             self.plan.blanks = self.plan.rows[0].cells
+
+    def _list_area_rows(self, title: Measure) -> list[tuple[Measure, RowSubject]]:
+        """Return the rows of a table that names none: one for each area that it covers, or one for the whole place."""
+        # A column that is filled with the name of a building, say, shows that the form wants a row for each.
+        opened = self.opened
+        keys = [key for key in AREAS if opened.find_column_by_source(FACT + key)]
+        areas = [(Measure(), {"community": opened.place.name})]
+        if keys:
+            areas = [(Measure((area,)), names) for area, names in self.reader.areas.list_areas(keys[-1])]
+        if keys and title.areas:
+            areas = [
+                area for area in areas if self.counter.count_cell(area[0].combine_with(Measure(title.areas))).count
+            ]
+
+        parent_names = get_area_names(opened.place)
+        rows = []
+        for measure, names in areas:
+            subject = RowSubject(label=" ".join(filter(None, names.values())))
+            subject.values.update({FACT + key: name or None for key, name in {**parent_names, **names}.items()})
+            rows.append((measure, subject))
+        return rows
 
     def _count_cell(self, row_measure: Measure | None, column: PlannedCount) -> CountCell:
         if row_measure is None or column.measure is None:
@@ -223,49 +238,18 @@ def _clear_figures(row: Row, table: Layout) -> Row:
     return replace(row, values=texts, open=(*row.open, *(row.values.keys() - texts.keys())))
 
 
-def _list_areas(opened: OpenForm, areas: Areas) -> list[tuple[Measure, RowSubject]]:
-    """Return the rows of a table that names none: one for each community or grid, or one for the whole place."""
-    # A column that is filled with the name of a grid, or of a community, shows that the form wants a row for each.
-    by_grid = opened.find_column_by_source(FACT + "grid")
-    by_community = opened.find_column_by_source(FACT + "community")
-    area_rows = [AreaRow(Measure(), opened.place.name)]
-    if opened.layout and (by_grid or by_community):
-        area_rows = areas.list_area_rows(by_grid=bool(by_grid))
-
-    area_values = {FACT + key: name for key, name in get_area_names(opened.place).items()}
-    rows = []
-    for measure, community, grid in area_rows:
-        # The values are keyed by data source, and fill the form's columns for the community, grid and subdistrict.
-        subject = RowSubject(label=f"{community} {grid}".strip())
-        subject.values |= {**area_values, FACT + "community": community, FACT + "grid": grid}
-        rows.append((measure, subject))
-    return rows
-
-
-def _ask_about_title(formatter: CellFormatter, *, depends_on_title: bool) -> None:
-    """Refuse or question a title from which it cannot be read who is to be counted.
-
-    A title such as 老年人统计表 narrows every cell to the elderly. If a title is not understood and the labels do not
-    say who is counted either (`depends_on_title`), filling is refused. Otherwise all residents are counted, and the
-    worker is asked to confirm that.
-    """
-    opened = formatter.opened
-    # `setup.query` holds the conditions on who is counted, and is None until they have been chosen.
-    is_selection_chosen = opened.setup.query is not None
-    is_completed_by_community = opened.setup.is_submission
-    if is_selection_chosen or is_completed_by_community:
+def _require_known_group(opened: OpenForm, *axes: Sequence[Measure | None]) -> None:
+    """Refuse to count under a title with an unknown word, such as 空巢, until a worker has said whom it means."""
+    setup = opened.setup
+    if setup.query is not None or setup.is_submission:
         return
 
-    is_title_understood = propose_resident_query(opened, opened.parsed.title, counting=True) is not None
-    if is_title_understood:
-        return
-
-    refusal = _("无法从标题判断统计对象，请在“范围和日期”中选择。如需统计全部居民，不选条件直接保存即可。")
-    require(not depends_on_title, refusal)
-    has_worker_reviewed_setup = opened.setup.checked
-    if not has_worker_reviewed_setup:
-        question = _("标题中有无法识别的词，各栏暂按全部居民统计。如只统计部分居民，请在“范围和日期”中选择。")
-        formatter.plan.questions.append(question)
+    # A stored setup may have been confirmed without a selection. That will do if each cell's labels name its group.
+    needs_title = all(any(measure and measure.is_generic for measure in axis) for axis in axes)
+    needs_title &= not any(count_titles.EVERYBODY.search(slot.label) for slot in opened.main_slots)
+    if needs_title or not setup.checked or any(assignment.guessed for assignment in setup.slots.values()):
+        is_understood = propose_resident_query(opened, opened.parsed.title, counting=True) is not None
+        require(is_understood, _("无法从标题判断统计对象，请先设置条件；如需统计全部居民，请点击“不限条件”。"))
 
 
 def _add_manually_entered_counts(formatter: CellFormatter, planned_row: PlannedRow, row_slot: Slot) -> None:

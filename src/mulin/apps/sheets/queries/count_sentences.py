@@ -8,35 +8,30 @@ from datetime import date, timedelta
 from django.utils.translation import gettext as _
 from django.utils.translation import pgettext
 
-from mulin.apps.sheets.queries.count_areas import Areas
 from mulin.apps.sheets.queries.count_changes import ChangeCounter
 from mulin.apps.sheets.queries.count_labels import REGISTERED_HERE
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import PlannedCount
-from mulin.apps.sheets.rules.labels import AREAS, Measure
+from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.population_words import DECREASE, INCREASE
-from mulin.core.dates import last_day_of_month
+from mulin.core.dates import last_day_of_month, to_local_date
 from mulin.core.i18n.date_formats import format_month, format_short_date, format_year_month
-from mulin.core.people.facts import UNKNOWN, YES, Condition, FactContext
-from mulin.core.people.facts.marks import DISABILITY_GRADE
-from mulin.core.people.facts.selection import validate_resident_filter_condition
+from mulin.core.people.facts import Condition
+from mulin.core.people.facts.scope import AREAS
 from mulin.core.people.rules.population import Term
 from mulin.core.places.models import Kind
-from mulin.core.refusals import catch_refusal
 from mulin.core.worklog.periods import MONTH
 
 
 class CountWording:
     """The words for the counts of one form, and for their parts: when, where and who."""
 
-    def __init__(self, opened: OpenForm, areas: Areas) -> None:
+    def __init__(self, opened: OpenForm) -> None:
         self.opened = opened
-        self.areas = areas
         self._changes = ChangeCounter(opened)
-        self._context = FactContext(opened.viewer, opened.now)
 
     def _format_month(self, day: date) -> str:
-        return format_month(day) if day.year == self._context.day.year else format_year_month(day)
+        return format_month(day) if day.year == to_local_date(self.opened.now).year else format_year_month(day)
 
     def _format_day(self, day: date) -> str:
         if day == last_day_of_month(day):
@@ -64,30 +59,22 @@ class CountWording:
         return (pgettext("count", "%(period)s%(movement)s") % {"period": days, "movement": movement}).strip()
 
     def describe_area(self, conditions: Sequence[Condition], crossed: Measure) -> str:
-        """Return the names of communities or grids; "" if only the crossing labels say where."""
+        """Return the names of areas; "" if only the crossing labels say where."""
         if not conditions and not crossed.areas:
             return _("全街道") if self.opened.place.kind == Kind.STREET else _("全社区")
-
-        names = {community.path: community.name for community in self.areas.communities}
-        names |= {str(grid.uuid): grid.name for grid in self.areas.grids}
-        return _("、").join(names.get(value, _("不详")) for condition in conditions for value in condition.values)
+        return _("、").join(map(self.opened.scope.describe, conditions))
 
     def _describe_condition(self, condition: Condition) -> str:
         if condition == REGISTERED_HERE:
             return pgettext("count", "户籍")
         if condition.key == "sex" and condition.values in {("male",), ("female",)}:
             return pgettext("count", "男性") if "male" in condition.values else pgettext("count", "女性")
+        return self.opened.scope.describe(condition)
 
-        with catch_refusal():
-            fact = self.opened.catalogue.get(condition.key)
-            checked = validate_resident_filter_condition(condition, fact, self._context)
-            if condition.values == (YES,):
-                return str(checked.fact.label)
-            speaks_for_itself = checked.fact.choices or condition.key in {"age", "mark", DISABILITY_GRADE}
-            if speaks_for_itself and UNKNOWN not in condition.values:
-                return pgettext("count", "或").join(checked.values.values())
-            return _("%(act)s：%(subject)s") % {"act": checked.fact.label, "subject": checked.setting}
-        return _("没有权限，或此项已停用")
+    def describe_rows(self, table_key: str) -> str:
+        """Return the name of the unit in which a table's rows are counted."""
+        name = self.opened.table_names.get(table_key) or _("没有权限，或此项已停用")
+        return _("登记表“%(table)s”的行数") % {"table": name}
 
     def describe_group(self, conditions: Sequence[Condition]) -> str:
         """Return who meets some conditions, wherever they live; "" for everybody."""
@@ -97,19 +84,20 @@ class CountWording:
             self._describe_condition(condition) for condition in conditions if condition.key not in unsaid_keys
         )
 
-    def describe_subject(self, count: PlannedCount, measure: Measure) -> str:
+    def _describe_subject(self, count: PlannedCount, measure: Measure) -> str:
         """Return who is counted and by what, such as 低保户数."""
         unit = pgettext("count", "人数")
-        if measure.households:
+        if measure.table:
+            unit = self.describe_rows(measure.table)
+        elif measure.households:
             unit = pgettext("count", "户数")
         elif count.crossed.households:
             unit = pgettext("count", "人数或户数")
 
         if group := self.describe_group(measure.narrow_by_title(count.title).conditions):
             return pgettext("count", "%(group)s%(unit)s") % {"group": group, "unit": unit}
-        return (
-            unit if self.describe_group(count.crossed.conditions) else pgettext("count", "总%(unit)s") % {"unit": unit}
-        )
+        is_narrowed = measure.table or self.describe_group(count.crossed.conditions)
+        return unit if is_narrowed else pgettext("count", "总%(unit)s") % {"unit": unit}
 
     def describe(self, count: PlannedCount) -> str:
         """Return a count's sentence; "" if its label is not understood."""
@@ -119,7 +107,7 @@ class CountWording:
         areas = count.measure.narrow_by_title(count.title).areas
         parts = (self.describe_area(areas, count.crossed), self.describe_time(count.measure, count.crossed))
         scope = pgettext("count", "%(where)s%(when)s") % {"where": parts[0], "when": parts[1]}
-        subject = self.describe_subject(count, count.measure)
+        subject = self._describe_subject(count, count.measure)
         if not any(parts):
             return subject
         return pgettext("count", "%(scope)s的%(subject)s") % {"scope": scope.strip(", "), "subject": subject}

@@ -1,8 +1,4 @@
-"""How the title of a count table narrows its cells.
-
-A `Measure` holds the conditions on the residents whom a title or a label counts. The empty `Measure()` counts
-everybody, and None stands for a label that is not understood.
-"""
+"""Which conditions of the whole form narrow the cells of a count table."""
 
 from __future__ import annotations
 
@@ -10,8 +6,7 @@ import re
 from collections.abc import Sequence
 
 from mulin.apps.sheets.queries.form_loading import OpenForm
-from mulin.apps.sheets.rules.labels import AREAS, Measure
-from mulin.core.people.facts import Selection
+from mulin.apps.sheets.rules.labels import Measure
 
 # "Total population" and the like: such a label means all residents, whatever the title says.
 EVERYBODY = re.compile("总人口|实有人口|常住人口|(?:辖区|全村|全?社区|全街道)总?(?:人口|户数)")
@@ -25,47 +20,22 @@ def get_title_measure(opened: OpenForm, measures: Sequence[Measure | None]) -> M
     Normally the title narrows every cell: under a title about people over 60, 女性 counts the women over 60.
     Some labels show that the table covers more people than that, and conditions are then dropped.
     """
-    # `setup.query` is a query string such as "age=60..". It is proposed from the title, and a worker may change it.
-    title_conditions = Selection.from_query(opened.setup.query or "").conditions
+    # The form's conditions are proposed from the title, and a worker may change them. Their area always holds.
+    areas = Measure(opened.conditions).areas
+    title_conditions = tuple(condition for condition in opened.conditions if condition not in areas)
     label_measures = [measure for measure in measures if measure is not None]
 
     # In the columns 总人数 | 60岁以上人数 (total | over 60), a title "over 60" describes only the second.
     has_grand_total = any(GRAND_TOTAL.fullmatch(slot.label) for slot in opened.main_slots)
     label_repeats_title = any(measure.conditions == title_conditions for measure in label_measures)
     if has_grand_total and label_repeats_title:
-        return Measure()
+        return Measure(areas)
 
-    if not _has_label_for_everybody(opened):
-        return Measure(tuple(title_conditions))
+    if not any(EVERYBODY.search(slot.label) for slot in opened.main_slots):
+        return Measure(opened.conditions)
 
     # In the columns 总人口 | 80岁以上 (population | over 80), the title's age must not narrow 总人口. An attribute
     # that any label tests is therefore dropped from the title for all cells. The title's other conditions still
     # narrow the cells, except those of a label that matches `EVERYBODY`.
     label_keys = {condition.key for measure in label_measures for condition in measure.conditions}
-    return Measure(tuple(condition for condition in title_conditions if condition.key not in label_keys))
-
-
-def depends_on_title(
-    opened: OpenForm, column_measures: Sequence[Measure | None], row_measures: Sequence[Measure | None]
-) -> bool:
-    """Return whether only the title can say who is counted in some cell.
-
-    A label is generic if it names nothing but a place, sex or age. The cell in the generic column 女 (women) and
-    the generic row 一网格 (grid 1) could count all women there, or only those of the group that the title names.
-    """
-    if _has_label_for_everybody(opened):
-        return False
-
-    has_row_labels = bool(row_measures)
-    return _has_generic_label(column_measures) and (not has_row_labels or _has_generic_label(row_measures))
-
-
-def _has_generic_label(measures: Sequence[Measure | None]) -> bool:
-    generic_keys = {*AREAS, "sex", "age"}
-    return any(
-        measure and all(condition.key in generic_keys for condition in measure.conditions) for measure in measures
-    )
-
-
-def _has_label_for_everybody(opened: OpenForm) -> bool:
-    return any(EVERYBODY.search(slot.label) for slot in opened.main_slots)
+    return Measure((*areas, *(condition for condition in title_conditions if condition.key not in label_keys)))

@@ -88,11 +88,15 @@ def _fill_copies(opened: OpenForm, plan: FillPlan) -> Filled:
     return Filled([copy.files[0] for copy in copies], problems, copies[0].uncomputed)
 
 
-def _build_layout_with_serial_columns(opened: OpenForm) -> Layout:
-    """Return the form's layout, in which the setup decides which columns hold serial numbers."""
+def _apply_setup_to_layout(opened: OpenForm) -> Layout:
+    """Return the form's layout with the setup's serial number columns and date patterns."""
     layout = cast("Layout", opened.layout)
     serial_columns = {slot.column_number for slot in opened.slots if opened.setup.get(slot).source == SERIAL}
-    columns = tuple(replace(column, serial=column.number in serial_columns) for column in layout.columns)
+    own_columns = {slot.column.number: slot.column for slot in opened.slots if slot.column}
+    columns = tuple(
+        replace(own_columns.get(column.number, column), serial=column.number in serial_columns)
+        for column in layout.columns
+    )
     return replace(layout, columns=columns)
 
 
@@ -108,7 +112,7 @@ def _list_removed_row_numbers(plan: FillPlan) -> frozenset[int]:
 
 def _fill_sheet(opened: OpenForm, plan: FillPlan, data: bytes) -> Filled:
     """Write a plan into one sheet: add the new rows, and complete, correct or remove those that the file came with."""
-    layout = _build_layout_with_serial_columns(opened)
+    layout = _apply_setup_to_layout(opened)
     column_numbers = {slot.key: slot.column.number for slot in opened.slots if slot.column}
 
     def map_values_to_columns(planned_row: PlannedRow) -> dict[int, Any]:

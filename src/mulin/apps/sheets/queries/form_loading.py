@@ -17,14 +17,16 @@ from typing import Any, cast
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets.rules.labels import build_condition_vocabulary
+from mulin.apps.sheets.rules.notes import hash_note, keep_statements
 from mulin.apps.sheets.rules.setup import TABLE, FormSetup, RowMode, Slot, list_fillable_form_fields
 from mulin.core.exports import row_sources
-from mulin.core.exports.form_gaps import TableColumn, get_gap_filler
+from mulin.core.exports.form_gaps import RowCounter, TableColumn, get_gap_filler
 from mulin.core.gate import Viewer
 from mulin.core.imports.form_outline import build_role_finder
 from mulin.core.people import facts
 from mulin.core.people.facts import Condition, Fact, Selection
-from mulin.core.places.models import Kind, Place
+from mulin.core.people.facts.scope import SelectionScope
+from mulin.core.places.models import Place
 from mulin.core.records.attachments import BadFile
 from mulin.core.spreadsheet import ALL_BYTES, BadTable, SheetRow, read_all_sheets
 from mulin.core.spreadsheet.core_words import list_heading_spellings
@@ -69,7 +71,7 @@ def parse_form_file(data: bytes, setup: FormSetup, viewer: Viewer) -> Layout | D
     first_and_last_head_row = (setup.head_rows[0], max(setup.head_rows)) if setup.head_rows else None
     example_rows = None if setup.example_rows is None else tuple(setup.example_rows)
     try:
-        return read_form(
+        parsed = read_form(
             data,
             sheet=setup.sheet or None,
             head_rows=first_and_last_head_row,
@@ -78,9 +80,11 @@ def parse_form_file(data: bytes, setup: FormSetup, viewer: Viewer) -> Layout | D
             find_role=build_role_finder(setup.row_roles),
             kind=cast("Any", setup.kind or None),
             knows=lambda heading: not headings.isdisjoint(list_heading_spellings(heading)),
+            reads_notes=False,
         )
     except BadWorkbookError as error:
         raise BadFile(str(REFUSALS[error.reason])) from error
+    return parsed if isinstance(parsed, Layout) else replace(parsed, day=None)  # only its notes could name one
 
 
 def find_old_format(data: bytes) -> str:
@@ -198,8 +202,30 @@ class OpenForm:
 
     @cached_property
     def slots(self) -> list[Slot]:
-        """Return the form's fillable slots: columns, labelled rows and blanks."""
-        return list_fillable_form_fields(self.parsed)
+        """Return the form's fillable slots: columns, labelled rows and blanks; with the chosen date patterns."""
+        slots = []
+        for slot in list_fillable_form_fields(self.parsed):
+            pattern = self.setup.get(slot).date_pattern
+            column = replace(slot.column, date_pattern=pattern) if slot.column and pattern else slot.column
+            slots.append(replace(slot, column=column))
+        return slots
+
+    @cached_property
+    def note_digests(self) -> dict[str, list[str]]:
+        """Return the texts around the table and on instruction sheets, each with its digests."""
+        texts = (*self.parsed.notes, *(self.layout.sheet_notes if self.layout else ()))
+        return {text: hash_note(text, self.slots, self.setup.confirmed_notes) for text in texts}
+
+    @property
+    def notes(self) -> list[str]:
+        """Return those of the texts that say something, unlike a line for signatures."""
+        return [text for text, digests in self.note_digests.items() if keep_statements(digests)]
+
+    @property
+    def has_unconfirmed_notes(self) -> bool:
+        """Return whether the notes differ from those that a worker has checked the setup against."""
+        digests = (digest for digests in self.note_digests.values() for digest in digests)
+        return keep_statements(digests) != keep_statements(self.setup.confirmed_notes) and not self.setup.is_submission
 
     @cached_property
     def slots_by_key(self) -> dict[str, Slot]:
@@ -248,9 +274,14 @@ class OpenForm:
         return {TABLE + column.key: column for column in columns if column.of_household or not is_about_households}
 
     @cached_property
+    def scope(self) -> SelectionScope:
+        """Return the reader of conditions for the form's place."""
+        return SelectionScope(self.viewer, self.now, self.place)
+
+    @property
     def catalogue(self) -> dict[str, Fact]:
         """Return the resident data fields that the viewer may read at the form's place, by key."""
-        return {fact.key: fact for fact in facts.list_facts(self.viewer, self.place.path)}
+        return self.scope.catalogue
 
     @property
     def record_type(self) -> row_sources.RowSource | None:
@@ -267,15 +298,27 @@ class OpenForm:
 
     def select_residents(self, *conditions: Condition) -> Selection:
         """Return the selection of the place's residents who meet the conditions on the reference date."""
-        home = () if self.place.kind == Kind.STREET else (Condition("community", (self.place.path,)),)
-        return Selection(home, self.day).with_conditions(*conditions)
+        return Selection(self.scope.home, self.day).with_conditions(*map(self.scope.keep_own_areas, conditions))
+
+    @cached_property
+    def row_counter(self) -> RowCounter | None:
+        """Return the counter of the rows of the viewer's tables."""
+        return get_gap_filler().open_row_counter(self.viewer, self.now)
+
+    @cached_property
+    def table_names(self) -> dict[str, str]:
+        """Return by key the names of the tables whose rows can be counted."""
+        return dict(self.row_counter.list_tables()) if self.row_counter else {}
 
     @property
     def selection(self) -> Selection | None:
         """Return the selection of residents that the form lists, or None if none is chosen yet."""
-        if self.setup.query is None:
-            return None
-        return self.select_residents(*Selection.from_query(self.setup.query).conditions)
+        return None if self.setup.query is None else self.select_residents(*self.conditions)
+
+    @cached_property
+    def conditions(self) -> tuple[Condition, ...]:
+        """Return the conditions of the whole form, without its place and day."""
+        return Selection.from_query(self.setup.query or "").conditions
 
     def find_column_by_source(self, *sources: str) -> Slot | None:
         """Return the first column filled from one of the given data fields, preferring those given first."""

@@ -56,6 +56,7 @@ from mulin.core.dates import add_months, last_day_of_month, shift_month
 from mulin.core.exports import row_sources
 from mulin.core.people import facts
 from mulin.core.people.facts import Selection
+from mulin.core.people.facts.scope import AREAS
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.parent_areas import AREA_LABELS
 from mulin.core.places.queries import COMMUNITIES
@@ -71,11 +72,6 @@ _COUNTING_WORD = re.compile("数|计|人口|户|岁|其中")  # number, total, p
 _FIGURE_LABEL = re.compile("[人户]数|人口|其中")
 _VISIT_LOG_TITLE = re.compile("[走探]访.{0,4}(?:记录|台账|日志)")
 MONTH_DAYS = 30.44
-
-
-def is_for_public_posting(opened: OpenForm, title: str) -> bool:
-    """Return whether a form's title or notes say that the list will be posted publicly."""
-    return bool(_PUBLIC_POSTING.search(title) or re.search("(?:予|予以)公[示布]|公示期", " ".join(opened.parsed.notes)))
 
 
 def find_remembered_form(opened: OpenForm, title: str) -> RememberedForm | None:
@@ -192,8 +188,7 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     sources_by_heading = {key: assignment.source for key, assignment in by_heading.items()}
     record_type = _find_record_type_for_columns(opened, slots, default_to_first=mode == RowMode.RECORDS)
     if not mode:
-        texts = " ".join((title, *opened.parsed.notes))
-        mode = _infer_form_row_meaning(opened, slots, sources_by_heading, texts, has_source=record_type is not None)
+        mode = _infer_form_row_meaning(opened, slots, sources_by_heading, title, has_source=record_type is not None)
 
     # The final proposal depends on the mode.
     if mode == RowMode.ONE:  # only a form without a table has this mode, so `slots` are its blanks
@@ -222,7 +217,7 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
         source=record_type.name if record_type and mode == RowMode.RECORDS else "",  # not a slot's source
         slots=assignments,
         query=query,
-        wall=opened.setup.wall or is_for_public_posting(opened, title),
+        wall=opened.setup.wall or bool(_PUBLIC_POSTING.search(title)),
     )
     return recall_columns(replace(opened, setup=setup))
 
@@ -259,7 +254,7 @@ def _propose_sources_for_counts(slots: Sequence[Slot], by_heading: dict[str, str
     """
     # If the form does not name its rows, Mulin must number each row and say which area it is about.
     must_name_rows = not any(slot.row_number for slot in slots)
-    row_naming_sources = {SERIAL, *(FACT + key for key in (*AREA_LABELS, "community", "grid"))}
+    row_naming_sources = {SERIAL, *(FACT + key for key in (*AREA_LABELS, *AREAS))}
 
     proposed = dict.fromkeys(by_heading, AS_LABELLED)
     for slot in slots:

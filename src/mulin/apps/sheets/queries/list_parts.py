@@ -10,7 +10,7 @@ from mulin.apps.sheets.queries.count_labels import LabelReader
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.row_subjects import RowSubject
-from mulin.apps.sheets.rules.labels import Measure, trim_overlapping_age_bands
+from mulin.apps.sheets.rules.labels import trim_overlapping_age_bands
 from mulin.apps.sheets.rules.setup import RowMode
 from mulin.core.refusals import require
 
@@ -33,8 +33,10 @@ def assign_rows_to_sections(
 
     placements: list[tuple[int, RowSubject]] = []
     for part_index, conditions in enumerate(conditions_by_part):
-        if not reader.areas.is_elsewhere(Measure(conditions)):
-            residents = set(opened.select_residents(*conditions).run(opened.viewer, opened.now).people)
+        if not opened.scope.is_elsewhere(conditions):
+            residents = set(
+                opened.select_residents(*conditions, *opened.conditions).run(opened.viewer, opened.now).people
+            )
             placements += [(part_index, subject) for subject in subjects if subject.person in residents]
 
     placed_ids = {id(subject) for _part_index, subject in placements}

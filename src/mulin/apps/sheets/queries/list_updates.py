@@ -24,7 +24,7 @@ from mulin.apps.sheets.queries.list_parts import assign_rows_to_sections
 from mulin.apps.sheets.queries.matching import RowMatch, pass_rows_to_survivors
 from mulin.apps.sheets.queries.plan import CellDifference, FillPlan, PlannedRow, PlannedUpdate
 from mulin.apps.sheets.queries.row_subjects import RowSubject
-from mulin.apps.sheets.queries.written_cells import hash_cell
+from mulin.apps.sheets.queries.written_cells import EarlierDownload, hash_cell
 from mulin.apps.sheets.rules.population_words import find_title_period
 from mulin.apps.sheets.rules.setup import HOUSEHOLD_SERIAL, SERIAL, RowMode
 from mulin.apps.sheets.rules.titles import find_title_month
@@ -38,7 +38,7 @@ from mulin.engines.workbook import Layout
 KEEP = "keep"
 REMOVE = "remove"
 TAKE_ROLL = "take_roll"  # the key of the answer that typed cells are to follow the roll too
-_FILING_DAY = re.compile(r"填[报表](?:日期|时间)[:：]?(\d{4}\D\d\d?\D\d\d?日?)")
+_FILING_DAY = re.compile(r"填[报表](?:日期|时间)[:：]?(\d{4}\D\d\d?\D\d\d?日?)")  # a blank that was filled by hand
 FEWEST_TO_QUESTION = 3  # rows; where more than these and more than half go, the selection is probably wrong
 
 
@@ -54,7 +54,7 @@ def ask_about_day_after_title(opened: OpenForm, plan: FillPlan) -> None:
         plan.questions.append(question % {"day": opened.day})
 
 
-def start_list_update(opened: OpenForm, plan: FillPlan, download_days: Sequence[date]) -> PlannedUpdate:
+def start_list_update(opened: OpenForm, plan: FillPlan, download: EarlierDownload) -> PlannedUpdate:
     """Begin the update of a list whose rows are matched, before their values are loaded."""
     if passed_matches := pass_rows_to_survivors(opened, plan.matches):
         question = _("%(names)s已迁出或去世，该户仍有其他成员。请核对该行手工填写的内容（如银行账号）是否仍适用。")
@@ -62,16 +62,15 @@ def start_list_update(opened: OpenForm, plan: FillPlan, download_days: Sequence[
     ask_about_day_after_title(opened, plan)
 
     today = to_local_date(opened.now)
-    update = PlannedUpdate(days=dict.fromkeys(download_days, today))
+    # Wherever the texts around the table have the last download's reference date or its day, those move on.
+    days = dict.fromkeys(filter(None, [download.reference_day]), opened.day)
+    days |= dict.fromkeys(download.days, today)
     for text in _FILING_DAY.findall("".join("".join(opened.parsed.notes).split())):
         with catch_refusal():
             filed_on = parse_typed_date(text)
-            if filed_on < today:  # one that was typed in advance stays
-                update.days[filed_on] = today
-                update.filed_on = filed_on
-    if opened.parsed.day and opened.parsed.day != update.filed_on:
-        update.days[opened.parsed.day] = opened.day
-    return update
+            days[filed_on] = max(filed_on, today)  # one that was typed in advance stays
+    days |= dict.fromkeys(filter(None, [opened.parsed.day]), opened.day)
+    return PlannedUpdate(days=days)
 
 
 def plan_list_update(formatter: CellFormatter, update: PlannedUpdate, *, log: bool) -> None:
@@ -125,8 +124,8 @@ def _choose_rows_to_remove(
     belonging_uuids = {uuid for subject in wanted_subjects for uuid in _list_row_people(opened, subject)}
     for match in matches:
         if person := match.person:
-            no_longer_belongs = person.uuid not in belonging_uuids and person not in undecided_people
-            if match.reason == "left" or no_longer_belongs:
+            may_stay = person in undecided_people and match.reason != "left"
+            if person.uuid not in belonging_uuids and not may_stay:
                 update.outdated_row_numbers.add(match.row.number)
 
         answer = opened.answers.get(f"fate:{match.row.number}")  # whether the row stays

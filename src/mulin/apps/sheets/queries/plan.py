@@ -6,7 +6,7 @@ A slot is a column or a single blank of the form. The roll is the register of re
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from datetime import date
 from uuid import UUID
 
@@ -20,7 +20,7 @@ from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.setup import Slot
 from mulin.apps.sheets.rules.value_formats import FormattedValue, WrittenValue
-from mulin.core.people.facts import SelectionCount
+from mulin.core.people.facts import Selection, SelectionCount
 from mulin.core.people.models import Person
 from mulin.core.refusals import Refusal
 from mulin.engines.workbook import Row
@@ -75,23 +75,26 @@ class PlannedUpdate:
     moved: list[RowMatch] = field(default_factory=list)
     changes: list[CellDifference] = field(default_factory=list)
     days: dict[date, date] = field(default_factory=dict)  # the new day for each old one around the table
-    filed_on: date | None = None  # the filing date that the file came with, if it moves on
     outdated_row_numbers: set[int] = field(default_factory=set)  # the rows that would go unless the worker keeps them
 
 
 @dataclass
 class PlannedCount:
-    """A counted column, named row or blank: what it counts by itself, and its figures."""
+    """A counted column, named row or blank, or a group of them: what it counts by itself, and its figures."""
 
     slot: Slot
     measure: Measure | None  # None if its label is not understood
     title: Measure  # the group that the whole form is about
     crossed: Measure  # all that the labels of the table's other axis say
+    group: Measure  # what a worker has chosen for the headings above it, which is part of `measure`
     sentence: str = ""
     question: str = ""  # why a worker has to confirm it
     cells: list[CountCell] = field(default_factory=list)
-    alternative: Measure | None = None  # the other reading of a total under a narrower heading
-    alternative_label: str = ""
+
+    @property
+    def figures(self) -> list[SelectionCount]:
+        """Return the figures of those of its cells that could be counted."""
+        return [cell.count for cell in self.cells if cell.count]
 
 
 @dataclass
@@ -115,6 +118,8 @@ class FillPlan:
     not_found: list[tuple[int, str]] = field(default_factory=list)  # row number and key of each unknown record
     unplaced_subjects: list[RowSubject] = field(default_factory=list)  # selected, but of no part of the list
     counts: dict[str, PlannedCount] = field(default_factory=dict)  # by slot key
+    groups: dict[str, PlannedCount] = field(default_factory=dict)  # of counts, by key
+    note_digests: list[str] = field(default_factory=list)  # of the notes that are shown beside it
     questions: list[str] = field(default_factory=list)  # what a worker has to confirm before the file goes out
     update: PlannedUpdate | None = None  # set while an uploaded list is brought up to date
     elsewhere_keys: set[str] = field(default_factory=set)  # a count table's rows and columns about other communities
@@ -131,11 +136,14 @@ class FillPlan:
         selection = opened.selection
         if selection is None:
             raise Refusal(_("无法从标题判断填报对象，请先选择人员。"))
+        if opened.scope.is_elsewhere(opened.conditions):
+            self.scope_description = _("不在本次填报范围内")
+            return [], set()
 
         selected = selection.run(opened.viewer, opened.now)
         people = list(selected.people)
         undecided_people = set(selected.uncounted)
-        self.scope_description = selected.describe()
+        self.scope_description = replace(selected, selection=Selection()).describe()  # the day has its own field
         self.count = SelectionCount(len(people), len(undecided_people), selection.url, selection.uncounted_url)
         return people, undecided_people
 

@@ -42,7 +42,7 @@ def compute_form_fill_values(
     With `log`, access to everybody's sensitive values is logged. `reported` replaces the selection with
     the people that a community submitted.
     """
-    plan = FillPlan()
+    plan = FillPlan(note_digests=[digest for digests in opened.note_digests.values() for digest in digests])
     formatter = CellFormatter(opened, plan)
     plan.blanks = formatter.get_blank_values()
     with catch_refusal() as attempt:
@@ -144,14 +144,14 @@ def _compute_prefilled_row_values(formatter: CellFormatter, *, log: bool) -> Non
     id_number_slot = opened.find_column_by_source(FACT + "id_number")
     require(
         any(matching.read_cell_text(row, slot) for row in rows for slot in (identifying_slot, id_number_slot)),
-        _("表中各行已有内容，但没有姓名。请在“人员和日期”中勾选“清除表中原有的名单或数据”，或删除这些内容后重新上传。"),
+        _("表中各行已有内容，但没有姓名。请在“更多设置”中勾选“清除表中原有的名单或数据”，或删除这些内容后重新上传。"),
     )
 
     plan.matches = matching.match_rows_to_residents(opened)
     download = find_earlier_download(opened)
     matching.recognize_written_rows(opened, plan.matches, download)
     if opened.setup.update_rows:
-        plan.update = start_list_update(opened, plan, download.days)
+        plan.update = start_list_update(opened, plan, download)
     plan.scope_description = _("表中已有人员，仅补全空白")
 
     present_matches = [match for match in plan.matches if match.reason != "left"]
@@ -256,6 +256,8 @@ def _keep_visits_to_selection(opened: OpenForm, plan: FillPlan, visits: list[Row
         plan.questions.append(_("标题中有无法识别的词，暂填入全部走访。如只填部分居民的，请选择条件。"))
     if selection is None or not opened.setup.query:
         return visits
+    if opened.scope.is_elsewhere(opened.conditions):
+        return []
 
     selected_uuids: set[UUID] = set()
     for day in (row_subjects.get_form_period_start(opened), opened.day):

@@ -15,25 +15,28 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from datetime import date
 from decimal import Decimal
-from itertools import filterfalse
+from itertools import filterfalse, islice
 
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_columns_or_blanks
 from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
-from mulin.apps.sheets.rules.parts import find_wholes
+from mulin.apps.sheets.rules.parts import find_sums, find_wholes
 from mulin.apps.sheets.rules.setup import FACT, MEMBER, RELATIVES, SERIAL, RowMode, Slot
 from mulin.apps.sheets.rules.value_formats import matches_resident_roll_value
 from mulin.core.imports.questions import join_first_names
 from mulin.core.parsing.identity_numbers import extract_birth_date, parse_identity_number
+from mulin.core.people.facts.scope import AREAS
 from mulin.core.people.queries.personal_details import parse_sex_from_identity_number
 from mulin.core.places.parent_areas import AREA_LABELS
 from mulin.core.refusals import catch_refusal
 from mulin.engines.workbook import format_value_for_column
 
 MOST_NAMED = 5
+_MOST_SUMS = 3  # that are questioned for one total; a wrong condition spoils it in every row
+_Cell = tuple[PlannedRow, Slot]
 _IDENTITY_FACTS = ("id_number", "sex", "birth_date", "age")
-_LABEL_SOURCES = (SERIAL, *(FACT + key for key in (*AREA_LABELS, "community", "grid")))
+_LABEL_SOURCES = (SERIAL, *(FACT + key for key in (*AREA_LABELS, *AREAS)))
 _SEXES = {"male": "男", "female": "女"}
 
 
@@ -104,15 +107,37 @@ def _check_parts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     # planned rows but no row slots, hence the zip is not strict.
     named_rows = dict(zip((slot.key for slot in row_slots), plan.rows, strict=False))
 
+    figure_columns = [slot for slot in columns if opened.setup.get(slot).source not in _LABEL_SOURCES]
+    figure_columns = list(filterfalse(_is_label, figure_columns))
+
+    def list_cells(slot: Slot) -> list[_Cell]:
+        if slot.row_number:
+            return [(named_rows[slot.key], column) for column in figure_columns]
+        return [(planned_row, slot) for planned_row in plan.rows]
+
     for key, whole in (find_wholes(columns) | find_wholes(row_slots)).items():
-        if not whole.is_certain or _counts_households(whole.slot):  # such a whole sets no limit
-            continue
-        if key in named_rows:
-            for column in filterfalse(_is_label, columns):
-                yield from _check_part(named_rows[key], column, named_rows[whole.slot.key], column)
-        else:
-            for planned_row in plan.rows:
-                yield from _check_part(planned_row, opened.slots_by_key[key], planned_row, whole.slot)
+        if whole.is_certain and not _counts_households(whole.slot):  # households set no limit to their members
+            for cell, whole_cell in zip(list_cells(opened.slots_by_key[key]), list_cells(whole.slot), strict=True):
+                yield from _check_part(*cell, *whole_cell)
+
+    for total, parts in (*find_sums(figure_columns), *find_sums(row_slots)):
+        if len({_counts_households(slot) for slot in (total, *parts)}) == 1:
+            findings = map(_check_sum, list_cells(total), zip(*map(list_cells, parts), strict=True))
+            yield from islice(filter(None, findings), _MOST_SUMS)
+
+
+def _check_sum(total_cell: _Cell, part_cells: Sequence[_Cell]) -> str:
+    """Question figures that do not add up to their total; with an empty cell among them, nothing can be said."""
+    values = [planned_row.read_final_value(slot) for planned_row, slot in (total_cell, *part_cells)]
+    total, *parts = [value for value in values if isinstance(value, int | Decimal)] or [0]
+    if len(parts) < len(part_cells) or sum(parts) == total:
+        return ""
+
+    is_down_a_column = part_cells[0][1] is total_cell[1]
+    labels = [planned_row.subject.label if is_down_a_column else slot.heading for planned_row, slot in part_cells]
+    names = join_first_names(labels, MOST_NAMED)
+    question = _("“%(parts)s”相加为 %(n)s，与“%(whole)s”的 %(all)s 不符，请核对。")
+    return question % {"parts": names, "n": sum(parts), "whole": _name_cell(*total_cell), "all": total}
 
 
 def _check_part(planned_row: PlannedRow, slot: Slot, whole_row: PlannedRow, whole_slot: Slot) -> Iterator[str]:

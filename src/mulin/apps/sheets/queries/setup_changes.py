@@ -12,7 +12,7 @@ from datetime import date
 from mulin.apps.sheets.models import Fill
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.initial_setup import list_completed_form_fills, propose_title
-from mulin.apps.sheets.rules.setup import LISTS, FormSetup
+from mulin.apps.sheets.rules.setup import GROUP, LISTS, FormSetup
 
 
 def adjust_title(fill: Fill, opened: OpenForm, new_setup: FormSetup, day: date) -> FormSetup:
@@ -51,6 +51,6 @@ def keep_slot_assignments(old_setup: FormSetup, new_setup: FormSetup) -> FormSet
     kept_slots = {
         key: assignment
         for key, assignment in old_setup.slots.items()
-        if key in new_setup.slots or key.startswith("blank:")
+        if key in new_setup.slots or key.startswith(("blank:", GROUP))
     }
     return replace(new_setup, slots={**new_setup.slots, **kept_slots})

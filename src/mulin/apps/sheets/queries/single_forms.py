@@ -7,7 +7,6 @@ preview shows. A copy may have a small table with a line for each member of the 
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from dataclasses import replace
 
@@ -31,8 +30,6 @@ FOR_EACH = "for-each"  # the answer that a copy is wanted for everybody in the s
 RECORD = "record"  # the answer that holds a record's key
 MOST_COPIES = 300
 _MAX_QUOTED_LENGTH = 40  # characters of an unknown key that a refusal repeats
-# A note that wants the head listed among the members too, such as 含户主 or 第一行填本人.
-_INCLUDES_HEAD = re.compile("(?<!不)(?:含|包括)(?:户主|本人|申请人)|第一行.{0,3}(?:户主|本人)")
 
 
 def find_resident_for_individual_form(opened: OpenForm) -> Person | None:
@@ -99,8 +96,7 @@ def _is_subject_left_out_of_members(opened: OpenForm, household: HouseholdRow) -
     # A household's form names its head, which it can only if the roll records one. Another form names its resident if
     # it has a field for the name.
     is_named_above = household.has_head if setup.is_about_household else setup.uses_source(FACT + "name")
-    instructions = " ".join((*opened.parsed.notes, *(slot.hint for slot in opened.slots)))
-    return is_named_above and not _INCLUDES_HEAD.search(instructions)
+    return is_named_above and not setup.lists_self
 
 
 def _list_members(

@@ -27,6 +27,7 @@ from mulin.apps.sheets.rules.setup import (
 )
 from mulin.core.imports.column_preview import Options
 from mulin.core.people.facts import FactType
+from mulin.core.people.facts.scope import AREAS
 from mulin.core.places.parent_areas import AREA_LABELS
 
 Choices = list[tuple[str, str]]
@@ -46,12 +47,12 @@ def _list_count_table_choices(opened: OpenForm) -> Choices:
     catalogue = opened.catalogue
     choices = [(AS_LABELLED, _("按栏目名称统计"))]
 
-    # If the form prints no row labels, the rows are generated: one for each community or grid if a column takes that
+    # If the form prints no row labels, the rows are generated: one for each area of a kind if a column takes that
     # name, and otherwise one for the whole place. Only such rows have an area's name to put into a column.
     has_named_rows = any(slot.row_number for slot in opened.slots)
     if not has_named_rows:
-        area_keys = [key for key in (*AREA_LABELS, "community", "grid") if key in catalogue]
-        choices += [(FACT + key, str(catalogue[key].label)) for key in area_keys]
+        choices += [(FACT + key, str(catalogue[key].label)) for key in AREA_LABELS if key in catalogue]
+        choices += [(FACT + key, _("%(area)s（每个一行）") % {"area": catalogue[key].label}) for key in AREAS]
     return choices
 
 

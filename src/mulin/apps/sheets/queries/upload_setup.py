@@ -28,6 +28,7 @@ from mulin.apps.sheets.queries.recalled_columns import check_uploaded_values, re
 from mulin.apps.sheets.rules.population_words import find_title_period
 from mulin.apps.sheets.rules.setup import (
     AS_LABELLED,
+    GROUP,
     LISTS,
     FormSetup,
     RowMode,
@@ -163,6 +164,7 @@ def _take_over_selection(opened: OpenForm, last_setup: FormSetup) -> OpenForm:
         return opened
 
     slots = {key: last_setup.slots.get(key, assignment) for key, assignment in opened.setup.slots.items()}
+    slots |= {key: assignment for key, assignment in last_setup.slots.items() if key.startswith(GROUP)}
     setup = replace(
         opened.setup,
         slots=slots,
@@ -170,6 +172,8 @@ def _take_over_selection(opened: OpenForm, last_setup: FormSetup) -> OpenForm:
         query=last_setup.query,
         recipient=last_setup.recipient,
         purpose=last_setup.purpose,
+        nothing=last_setup.nothing,
+        confirmed_notes=last_setup.confirmed_notes,
     )
     return replace(opened, setup=setup)
 
@@ -206,7 +210,8 @@ def _keep_only_columns(setup: FormSetup) -> FormSetup:
     slots = setup.strip_local_values().slots  # without typed texts and counts that are tied to one place
     count_keys = [key for key, assignment in slots.items() if assignment.is_count]
     slots = {**slots, **{key: replace(slots[key], guessed=True) for key in count_keys}}  # the title may change them
-    return replace(setup, slots=slots, query=None, wall=False, recipient="", purpose="", replace_rows=False)
+    setup = replace(setup, slots=slots, query=None, confirmed_notes=())
+    return replace(setup, wall=False, recipient="", purpose="", replace_rows=False)
 
 
 def _apply_remembered_setup(

@@ -29,6 +29,7 @@ class EarlierDownload(NamedTuple):
 
     days: list[date]  # of all the form's recent downloads, which may differ in nothing else
     hashes: Mapping[int, set[str]]
+    reference_day: date | None
 
 
 def _hash_text(text: str) -> str:
@@ -71,15 +72,15 @@ def list_following_columns(opened: OpenForm) -> list[Slot]:
 def find_earlier_download(opened: OpenForm) -> EarlierDownload:
     """Return the place's download that is most like a file, since the file need not be the latest."""
     fills = Fill.objects.filter(place=opened.place, form__title_key=opened.title_key, done_at__isnull=False)
-    times = dict(fills.order_by("-done_at", "-pk").values_list("pk", "done_at")[:_MOST_DOWNLOADS])
+    latest = {fill.pk: fill for fill in fills.order_by("-done_at", "-pk").only("done_at", "day")[:_MOST_DOWNLOADS]}
     hashes_by_fill: dict[int, dict[int, set[str]]] = defaultdict(dict)
-    for listed in Listed.objects.filter(fill__in=times):
+    for listed in Listed.objects.filter(fill__in=latest):
         hashes_by_fill[listed.fill_id][listed.person_id] = set(listed.written.split())
 
     slots = list_following_columns(opened)
     title_hash = hash_title(opened.parsed.title)
     hashes_by_identity = {}
-    for row in opened.layout.rows if opened.layout and len(times) > 1 else ():
+    for row in opened.layout.rows if opened.layout and len(latest) > 1 else ():
         cells = read_cells_by_slot(opened, row)
         hashes_by_identity[hash_row_identity(opened, cells)] = {hash_cell(slot, cells[slot.key]) for slot in slots}
 
@@ -88,8 +89,9 @@ def find_earlier_download(opened: OpenForm) -> EarlierDownload:
         same_count = sum(len(row & hashes_by_identity[key]) for row in rows for key in row if key in hashes_by_identity)
         return any(title_hash in row for row in rows), same_count
 
-    days = [to_local_date(done_at) for done_at in times.values() if done_at]
-    return EarlierDownload(days, hashes_by_fill[max(times, key=measure_likeness)] if times else {})
+    days = [to_local_date(fill.done_at) for fill in latest.values() if fill.done_at]
+    likest = max(latest, key=measure_likeness, default=0)
+    return EarlierDownload(days, hashes_by_fill[likest], latest[likest].day if latest else None)
 
 
 def hash_title(title: str) -> str:

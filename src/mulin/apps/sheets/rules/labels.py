@@ -14,9 +14,10 @@ from mulin.core.parsing import normalize_input
 from mulin.core.parsing.numerals import convert_chinese_numerals
 from mulin.core.people.facts import Condition, Fact, FactType, Selection
 from mulin.core.people.facts.criteria import parse_number_range
+from mulin.core.people.facts.scope import AREAS
 from mulin.core.people.rules.population import Term
 
-AREAS = ("community", "grid")
+_SEVERAL_FACTS = ("mark", "table", "answer")  # keys whose conditions may each test something else
 _YEARS = "(?:周岁|岁)"
 _INCLUDED = r"(?:\(含\d*(?:周岁|岁)?\))?"
 _EXCLUDED = r"\(不含\d*(?:周岁|岁)?\)"
@@ -42,7 +43,7 @@ _AGE_RANGE_PATTERNS = (
     re.compile(rf"(?:不满|未满)(?P<under>\d{{1,3}}){_YEARS}"),
 )
 # Words for ages, which a figure in the same text overrules
-_AGE_WORDS = {
+AGE_WORDS = {
     "百岁": (100, None),
     "高龄": (80, None),
     "老年": (60, None),
@@ -61,9 +62,12 @@ _HOUSEHOLDS = re.compile("总?户数|家庭数?|户(?![籍口])")
 _PEOPLE = re.compile("人[口员]?(?:总?数量?)?")
 # Words and punctuation that do not change who is counted, such as 其中 (of which), 合计 (total) or a numbering.
 _FILLERS = re.compile(
-    "其中|其内|#|[内含]:|[合小总共]?计|总数|数量|数$|实有|常住|居民|村民|辖区|[全本](?:村|社区|街道)|全部|现有|享受|对象|总|共|中|的|按|分[布类组级]?|性别|年龄段?|"
-    "结构|构成|等级|(?:基[本础])?(?:情况|数据)|类别|指标|项目|各?(?:网格|社区)|[一二三四五六七八九十\\d]+[、.]|[:,()/]"
+    "其中|其内|#|[内含]:|[合小总共]计|总数|数量|数$|实有|常住|居民|村民|辖区|[全本](?:村|社区|街道)|全部|现有|总|共|的|按|分[布类组级]|"
+    "分?(?:性别|年龄段?)|结构|构成|(?:基[本础])?(?:情况|数据)|[一二三四五六七八九十\\d]+[、.]|[:,()/]|"
+    "享受|对象|中(?![老青])|计$|各?(?:等级|类别|指标|项目|网格|社区)(?!总?数(?!据))"  # 网格数 counts grids
 )
+# Words that say nothing beside the name of a group, as in 享受低保, but stand for an unknown group without one.
+_BESIDE_GROUP = re.compile("享受|对象")
 # Further such words in a title: the kind of document (花名册), its purpose (津贴, 体检), its occasion (春节) and dates.
 _TITLE_FILLERS = re.compile(
     "花名册|名册|名单|清册|台账|一览|明细|汇总|统计|登记|摸排|摸底|排查|调查|核对|核查|采集|导入|模板|申报|信息|公示|报?表|"
@@ -76,16 +80,8 @@ _NEUTRAL_BRACKET = re.compile(
 )
 # What a heading has around the name of a group: 是否 in front, or 户, 人员 and the like after two characters or more.
 _AROUND_GROUP_NAME = re.compile("^是否[为是]?|(?<=..)(?:户|人员?|家庭|对象|老年?人|情况)$")
-# The parts of a note that defines a term, such as “老年人”是指65周岁以上人员。
-_AFTER_TERM = '[人数量”"栏]{0,3}:?'  # an ending such as 人数, a closing quote, 栏 (column), a colon
-_MEANS = "(?:是?指的?是?)"  # 指, 是指 or 指的是
-_BEFORE_RESTRICTION = "(?=不含|不包括|仅|只)"  # "excludes" or "only"
-_REST_OF_CLAUSE = r"[^。;\n]+"
-_ONLY_COUNTS = re.compile("^[仅只](?:统计|填报?|包括|含|限)?")
-# The ending "number of" in a heading, after two characters or more.
-_COUNT_ENDING = re.compile("(?<=..)(?:总?数量?|人数)$")
 # A group heading that says nothing about who is counted below it.
-GROUP = re.compile("(?:居住|经济|健康|身体)(?:情况|状况)?|(?:特殊|重点)(?:群体|人群|人员)")
+CAPTION = re.compile("(?:居住|经济|健康|身体)(?:情况|状况)?|(?:特殊|重点)(?:群体|人群|人员)")
 TOTAL = re.compile("[合总小]计|全(?:街道|社区|镇|村)|总数")
 
 
@@ -103,11 +99,17 @@ class Measure:
     unit: str = ""
     is_previous: bool = False
     ignores_title: bool = False  # it counts among everybody, whichever group the form is about
+    table: str = ""  # the key of the table whose rows it counts in place of residents
 
     @property
     def areas(self) -> tuple[Condition, ...]:
-        """The conditions that restrict residents to a community or grid."""
+        """The conditions that restrict residents to an area, such as a grid or a building."""
         return tuple(condition for condition in self.conditions if condition.key in AREAS)
+
+    @property
+    def is_generic(self) -> bool:
+        """Whether it names nothing but a place, a sex or an age, and so may be meant within the title's group."""
+        return all(condition.key in {*AREAS, "sex", "age"} for condition in self.conditions)
 
     def combine_with(self, other: Measure) -> Measure:
         """Combine two labels' counting criteria; where both say the same kind of thing, `other` decides."""
@@ -118,15 +120,15 @@ class Measure:
             unit=other.unit or self.unit,
             is_previous=self.is_previous or other.is_previous,
             ignores_title=self.ignores_title or other.ignores_title,
+            table=other.table or self.table,
         )
 
     def narrow_by_title(self, title: Measure) -> Measure:
-        """Add the title's conditions on those facts that the labels do not test."""
-        if self.ignores_title:
-            return self
-        own_keys = {condition.key for condition in self.conditions}
-        title_conditions = (condition for condition in title.conditions if condition.key not in own_keys)
-        return replace(self, conditions=(*title_conditions, *self.conditions))
+        """Add the form's conditions on those facts that the labels do not test. Its area holds for every count."""
+        own_keys = {condition.key for condition in self.conditions if condition.key not in _SEVERAL_FACTS}
+        inherited = title.areas if self.ignores_title else title.conditions
+        conditions = (*(condition for condition in inherited if condition.key not in own_keys), *self.conditions)
+        return replace(self, conditions=tuple(dict.fromkeys(conditions)))
 
     def settle_period(self) -> Measure:
         """Read a period without a movement as its end: 上月人数 is the number with which this month opens."""
@@ -137,7 +139,7 @@ class Measure:
     def to_source(self) -> str:
         """Return the source under which a setup stores this count."""
         query = Selection(self.conditions).to_query()
-        options = {"figure": self.figure, "unit": self.unit}
+        options = {"figure": self.figure, "unit": self.unit, "rows_of": self.table}
         flags = {"households": self.households, "previous": self.is_previous, "everybody": self.ignores_title}
         query.update({name: value for name, value in options.items() if value})
         query.update({name: "1" for name, is_set in flags.items() if is_set})
@@ -154,6 +156,7 @@ class Measure:
             unit=query.get("unit", ""),
             is_previous="previous" in query,
             ignores_title="everybody" in query,
+            table=query.get("rows_of", ""),
         )
 
 
@@ -221,18 +224,17 @@ def _read_label_words(
 ) -> Measure | None:
     """Take one word after another from the start of a text and combine what they say; None at an unknown word.
 
-    Ages and known words are tried before fillers, because they may begin with one. For example, 中共党员 begins with
-    the filler 中, and in a title any digit is a filler.
+    Ages and known words are tried before fillers, because they may begin with one: in a title any digit is a filler.
     """
     measure = Measure()
     age_words = []
     figures = set()
     while text:
-        word = next((candidate for candidate in (*vocabulary, *_AGE_WORDS) if text.startswith(candidate)), "")
+        word = next((candidate for candidate in (*vocabulary, *AGE_WORDS) if text.startswith(candidate)), "")
         if age_range := _parse_age_range(text):
             age_condition, length = age_range
             measure = measure.combine_with(Measure((age_condition,)))
-        elif word in _AGE_WORDS:
+        elif word in AGE_WORDS:
             age_words.append(word)
             length = len(word)
         elif word:
@@ -258,8 +260,8 @@ def _read_label_words(
 
     # A word such as 高龄 implies an age range only when the label states none in figures.
     if age_words and not any(condition.key == "age" for condition in measure.conditions):
-        youngest, oldest = _AGE_WORDS[age_words[0]]
-        measure = measure.combine_with(Measure((Condition.between("age", youngest, oldest),)))
+        ages = vocabulary.get(age_words[0]) or Condition.between("age", *AGE_WORDS[age_words[0]])
+        measure = measure.combine_with(Measure((ages,)))
     names_several_figures = len(figures - {""}) > 1  # 迁入迁出
     return None if names_several_figures else measure
 
@@ -272,7 +274,7 @@ def parse_count_table_label(
     With `changes`, the words for periods and movements, such as 本月 and 出生, are known too.
     """
     measure = _read_label_words(_normalize_label(label), vocabulary, is_title=title, changes=changes)
-    if measure is None:
+    if measure is None or (_BESIDE_GROUP.search(label) and not (title or measure.conditions)):
         return None
 
     # A measure's conditions must all hold, so it cannot express a label that means "this or that".
@@ -309,21 +311,17 @@ def list_bracketed_qualifiers(printed: str, heads: Sequence[str]) -> list[str]:
     ]
 
 
-def find_definitions(heading: str, notes: Iterable[str]) -> list[str]:
-    """Return what a form's notes say a heading means, or leaves out.
+def define_age_words(title: str, selection: Iterable[Condition]) -> dict[str, Condition]:
+    """Return the words for the title's age group, with the ages that the form's selection gives that group.
 
-    >>> find_definitions("老年人数", ["注：1.老年人是指65周岁以上人员；2.残疾人不含智力残疾。"])
-    ['65周岁以上人员']
+    >>> define_age_words("老年人统计表", [Condition("age", ("65..",))])["老人"].values
+    ('65..',)
     """
-    name = _COUNT_ENDING.sub("", heading)  # 老年人数 becomes 老年
-    if len(name) <= 1:
-        return []
-
-    text = normalize_input("。".join(notes))
-    # A restriction such as 不含 (excludes) stays in the captured meaning, which would say the opposite without it.
-    definition_pattern = f"{re.escape(name)}{_AFTER_TERM}(?:{_MEANS}|{_BEFORE_RESTRICTION})({_REST_OF_CLAUSE})"
-    meanings = re.findall(definition_pattern, text)
-    return [_ONLY_COUNTS.sub("", meaning) for meaning in meanings]  # 仅统计低保 (only counts 低保) becomes 低保
+    title_word = re.search("|".join(AGE_WORDS), title)
+    ages = [condition for condition in selection if condition.key == "age"]
+    if not title_word or len(ages) != 1:
+        return {}
+    return {word: ages[0] for word, span in AGE_WORDS.items() if span == AGE_WORDS[title_word[0]]}
 
 
 def parse_title_conditions(
@@ -384,7 +382,7 @@ def trim_overlapping_age_bands(measures: Sequence[Measure | None]) -> list[Measu
     def trim_overlapping_band(condition: Condition) -> Condition:
         low, _dots, high = condition.values[0].partition("..")
         overlaps = condition.key == "age" and high and high != low and high in starts
-        return Condition("age", (f"{low}..{int(high) - 1}",)) if overlaps else condition
+        return Condition("age", (f"{low}..{int(high) - 1}", *condition.values[1:])) if overlaps else condition
 
     def trim_measure(measure: Measure) -> Measure:
         return replace(measure, conditions=tuple(map(trim_overlapping_band, measure.conditions)))

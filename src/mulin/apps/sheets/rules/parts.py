@@ -9,10 +9,12 @@ from __future__ import annotations
 import re
 from collections import Counter
 from collections.abc import Sequence
+from itertools import groupby, pairwise
 from typing import NamedTuple
 
 from mulin.apps.sheets.rules import labels
 from mulin.apps.sheets.rules.setup import Slot
+from mulin.core.people.facts.criteria import parse_number_range
 
 _OF_WHICH = re.compile("其中|其内|#|[内含]:")
 _BARE_SEX = re.compile("男|女|男性|女性")
@@ -60,7 +62,7 @@ def _find_enclosing_row(slot: Slot, earlier_slots: Sequence[Slot]) -> Whole | No
         depth = len(other.heads)
         if depth < len(slot.heads) and slot.heads[:depth] == other.heads:
             # A heading such as 特殊群体 (special groups) only gathers rows and counts nobody itself.
-            is_only_a_caption = labels.GROUP.fullmatch(other.heads[-1])
+            is_only_a_caption = labels.CAPTION.fullmatch(other.heads[-1])
             return None if is_only_a_caption else Whole(other, depth)
     return None
 
@@ -146,3 +148,55 @@ def _is_sex_after_category(slot: Slot, previous: Slot) -> bool:
     is_category = not any(pattern.fullmatch(previous_heading) for pattern in (_POPULATION, _BARE_SEX, _BARE_AGE))
     has_same_upper_headings = slot.heads[:-1] == previous.heads[:-1]
     return is_category and has_same_upper_headings
+
+
+def _read_ages(heading: str) -> tuple[int, int | None] | None:
+    measure = labels.parse_count_table_label(labels.add_age_unit(heading), {})
+    span = parse_number_range(measure.conditions[0].values[0]) if measure and measure.conditions else None
+    return (span[0] or 0, span[1]) if span else None
+
+
+def _name_division(slot: Slot) -> str:
+    """Return "sex" or "age" for a slot that names one sex or one band of ages, and otherwise ""."""
+    heading = _get_plain_heading(slot)
+    if _BARE_SEX.match(heading) and not heading.strip("男女性人口数"):
+        return "sex"
+    return "age" if heading[:1].isdigit() and _read_ages(heading) else ""
+
+
+def _covers_total(parts: Sequence[Slot], total: Slot) -> bool:
+    """Return whether neighbours name both sexes, or bands without gap or overlap for all ages of their total."""
+    headings = [_get_plain_heading(part) for part in parts]
+    if _name_division(parts[0]) == "sex":
+        return sorted(heading[0] for heading in headings) == ["女", "男"]
+
+    bands = list(filter(None, map(_read_ages, headings)))
+    are_adjacent = all(high is not None and low - high in {0, 1} for (_low, high), (low, _high) in pairwise(bands))
+    total_ages = _read_ages(_get_plain_heading(total)) or (0, None)
+    has_all_ages = labels.TOTAL.fullmatch(total.heading) or total_ages == (bands[0][0], bands[-1][1])
+    return len(bands) > 1 and are_adjacent and bool(has_all_ages)
+
+
+def find_sums(slots: Sequence[Slot]) -> list[tuple[Slot, list[Slot]]]:
+    """Return each total among a table's rows, or among its columns, with the parts that have to add up to it."""
+    slots = [slot for slot in slots if slot.heads]
+    wholes = find_wholes(slots)
+    totals = {slot.heads[:-1]: slot for slot in slots if labels.TOTAL.fullmatch(slot.heading)}
+    sums = []
+    last_category = None
+    for (group, division), neighbours in groupby(slots, key=lambda slot: (slot.heads[:-1], _name_division(slot))):
+        parts = list(neighbours)
+        if division == "age" and not _covers_total(parts, parts[0]) and _covers_total(parts[1:] or parts, parts[0]):
+            last_category, *parts = parts  # 60岁以上 | 60-79岁 | 80岁以上
+        whole = wholes.get(parts[0].key)
+        total = whole.slot if whole else totals.get(group, last_category)
+        if not division:
+            last_category = parts[-1]
+        elif total and _covers_total(parts, total):
+            sums.append((total, parts))
+
+    for group, total in totals.items():
+        parts = [slot for slot in slots if slot.heads[:-1] == group and slot.key not in {total.key, *wholes}]
+        if len(parts) > 1 and not any(_name_division(part) or labels.TOTAL.fullmatch(part.heading) for part in parts):
+            sums.append((total, parts))
+    return sums

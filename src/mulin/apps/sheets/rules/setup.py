@@ -13,6 +13,7 @@ from typing import Any
 
 from mulin.core.parsing import normalize_input
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
+from mulin.core.people.facts import Condition, Selection
 from mulin.engines.workbook import Blank, Column, Document, Layout, Row
 
 
@@ -56,11 +57,12 @@ IS = "is:"  # followed by a condition on sex or age: whether the resident meets 
 TABLE = "table:"  # followed by the key of a column of one of the community's own tables
 AS_LABELLED = "as-labelled"  # in a count table: count the residents whom the row's or column's own label describes
 COUNT = "count:"
+GROUP = "group:"  # begins the key under which the count of several rows or columns with one heading is stored
 # The sources by which a reader can tell whom a row is about.
 IDENTIFYING_SOURCES = {FACT + "name", FACT + "head_name", FACT + "id_number", "husband:name", "wife:name"}
 DAY_PARTS = {"年": "year", "月": "month", "日": "day"}  # the headings of a date that is split over three slots
-# A condition on a place within a source or a query, such as community= or grid%3A.
-_PLACE_CONDITION = re.compile(r"(?:^|[:&=])(?:community|grid|building|compound)(?:=|%3A)")
+# A condition on a place or a table within a source or a query, such as community= or grid%3A.
+_PLACE_CONDITION = re.compile(r"(?:^|[:&=])(?:community|grid|building|compound|table|answer|rows_of)(?:=|%3A)")
 _DATE_OR_BATCH_NUMBER = re.compile(
     r"[\d〇○零一二三四五六七八九]{4}年度?|[\d一二三四五六七八九十]+(?:月份?|日)|第?[\d一二三四]+(?:季度|批|期)|[上下]半年|"
     r"\d{4}[-./]?\d{1,2}(?:[-./]?\d{1,2})?|\(\d+\)|\s"
@@ -127,6 +129,7 @@ class SlotAssignment:
     text: str = ""
     codes: Mapping[str, str] = field(default_factory=dict)
     guessed: bool = False
+    date_pattern: str = ""  # such as YYYY.MM, in place of what the column itself shows
 
     @property
     def is_count(self) -> bool:
@@ -153,6 +156,7 @@ class FormSetup:
     `update_rows` brings the list that the file came with up to date, and `title` replaces its title. `is_submission`
     marks a community's completed file. `old_format` is xls or doc if the file was converted from that, and
     `returns_old` says that it goes back so. `others` are the setups of the further sheets that are filled, by name.
+    `confirmed_notes` are the digests of the notes that a worker has checked the setup against.
     """
 
     mode: str = RowMode.PEOPLE
@@ -177,6 +181,9 @@ class FormSetup:
     old_format: str = ""
     returns_old: bool = False
     others: Mapping[str, FormSetup] = field(default_factory=dict)
+    confirmed_notes: Sequence[str] = ()
+    nothing: str = ""  # what is written for "there is none", such as /
+    lists_self: bool = False  # the table of members in a form for one person includes that person
 
     def get(self, slot: Slot) -> SlotAssignment:
         """Return the data source assigned to a form field; an unassigned or read-only field gets an empty one."""
@@ -196,6 +203,11 @@ class FormSetup:
         slots = {key: SlotAssignment(**assignment) for key, assignment in stored["slots"].items()}
         others = {name: cls._from_dict(setup) for name, setup in stored.get("others", {}).items()}
         return cls(**{**stored, "slots": slots, "others": others})
+
+    def select(self, conditions: Sequence[Condition], *, has_rows: bool) -> FormSetup:
+        """Return the setup with another selection, by which a list that came with rows is brought up to date."""
+        query = Selection(tuple(conditions)).to_query().urlencode()
+        return replace(self, query=query, update_rows=has_rows if self.mode in LISTS else self.update_rows)
 
     def uses_source(self, source: str) -> bool:
         """Return whether any field is filled from a data source."""
@@ -220,11 +232,11 @@ class FormSetup:
                 slots[key] = SlotAssignment()
             else:
                 source = assignment.source.replace(OR_NO, FACT)
-                slots[key] = SlotAssignment(source, text="", codes=assignment.codes, guessed=assignment.guessed)
+                slots[key] = replace(assignment, source=source, text="")
 
         query = None if _PLACE_CONDITION.search(self.query or "") else self.query
         others = {name: setup.strip_local_values() for name, setup in self.others.items()}
-        return replace(self, slots=slots, query=query, update_rows=False, title="", others=others)
+        return replace(self, slots=slots, query=query, update_rows=False, title="", others=others, confirmed_notes=())
 
 
 def list_fillable_form_fields(parsed: Layout | Document) -> list[Slot]:

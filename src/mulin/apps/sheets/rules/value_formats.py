@@ -1,4 +1,4 @@
-"""Formatting values as a form wants them, judging by its drop-downs, code lists, notes and example row.
+"""Formatting values as a form wants them, judging by its drop-downs, code lists, hints and example row.
 
 The values come from the roll, which is the community's own list of residents. A `Slot` is the place to fill in: a
 `column` of a table, or a single `blank`, which may be a set of boxes to tick.
@@ -140,7 +140,7 @@ def has_code_in_example_row(slot: Slot) -> bool:
     return example.isdigit() or strip_choice_code(example) != example
 
 
-def _format_choice_value_for_form(word: Word, slot: Slot, assignment: SlotAssignment, notes: str) -> FormattedValue:
+def _format_choice_value_for_form(word: Word, slot: Slot, assignment: SlotAssignment) -> FormattedValue:
     """Write a value as the code that a worker has confirmed, else as one of the form's choices, else in words."""
     # `assignment.codes` holds what a worker has confirmed for this field, by the word's label.
     if word.label in assignment.codes:
@@ -154,7 +154,9 @@ def _format_choice_value_for_form(word: Word, slot: Slot, assignment: SlotAssign
         # A form without a list may still show one code, such as 2-女, in its example row. That is then the only choice.
         return _propose_choice(word, slot, choices=slot.choices or [example])
 
-    return FormattedValue(_choose_spelling(word, instructions=f"{slot.hint} {notes}", example=example))
+    # A word with other spellings is one of few, so the page can offer to write each of them differently.
+    spelling = _choose_spelling(word, instructions=slot.hint, example=example)
+    return FormattedValue(spelling, word=word.label if word.spellings else "")
 
 
 def _propose_choice(word: Word, slot: Slot, choices: Sequence[str]) -> FormattedValue:
@@ -168,7 +170,7 @@ def _propose_choice(word: Word, slot: Slot, choices: Sequence[str]) -> Formatted
 
 
 def _choose_spelling(word: Word, instructions: str, example: str) -> str:
-    """Return the spelling that the form's instructions or its example use, unless they use the roll's own."""
+    """Return the spelling that the column's hint or its example use, unless they use the roll's own."""
     printed_words: list[str] = _QUOTED_INSTRUCTION.findall(instructions)
     if example:
         printed_words.append(example)
@@ -185,7 +187,7 @@ def _format_yes_no(slot: Slot, assignment: SlotAssignment, title: str, *, value:
     if slot.column and slot.column.tick:
         return FormattedValue(value)
     word = Word("是", (*YES, title)) if value else Word("否", (*NO, f"非{title}"))
-    return _format_choice_value_for_form(word, slot, assignment, notes="")
+    return _format_choice_value_for_form(word, slot, assignment)
 
 
 def _format_resident_status_flags(words: tuple[Word, ...], slot: Slot, assignment: SlotAssignment) -> FormattedValue:
@@ -206,17 +208,17 @@ def _format_resident_status_flags(words: tuple[Word, ...], slot: Slot, assignmen
     # A cell holds only one choice. Several marks are therefore joined into one word, such as 低保、残疾, so that a
     # worker is asked which choice stands for that combination.
     word = words_to_write[0] if len(words_to_write) == 1 else Word("、".join(word.label for word in words_to_write))
-    return _format_choice_value_for_form(word, slot, assignment, notes="")
+    return _format_choice_value_for_form(word, slot, assignment)
 
 
 def format_value_for_form_field(
-    value: Value, slot: Slot, assignment: SlotAssignment, *, title: str = "", notes: str = ""
+    value: Value, slot: Slot, assignment: SlotAssignment, *, title: str = ""
 ) -> FormattedValue:
     """Format a value as a form field expects; `title` serves lists that offer "Party member" instead of "yes"."""
     if isinstance(value, bool):
         formatted = _format_yes_no(slot, assignment, title, value=value)
     elif isinstance(value, Word):
-        formatted = _format_choice_value_for_form(_refine_word(value, slot.choices), slot, assignment, notes)
+        formatted = _format_choice_value_for_form(_refine_word(value, slot.choices), slot, assignment)
     elif isinstance(value, tuple):
         words = tuple(_refine_word(word, slot.choices) for word in value)
         formatted = _format_resident_status_flags(words, slot, assignment)

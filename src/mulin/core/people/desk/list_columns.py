@@ -16,6 +16,7 @@ from mulin.core.people.desk.call_button import build_call_cell
 from mulin.core.people.desk.cell_editors import build_detail_editor, build_door_use_editor, build_mark_editor
 from mulin.core.people.desk.cells import build_age_cell, build_last_visit_cell, get_home_url
 from mulin.core.people.facts.marks import load_visible_resident_mark_kinds
+from mulin.core.people.facts.selection import DEPARTED
 from mulin.core.people.models import MarkKind, Person
 from mulin.core.people.models.residence import Dwelling
 from mulin.core.people.past.dwellings import load_dwellings
@@ -108,7 +109,7 @@ class ResidentColumns:
         basic_column = partial(Column, group=BASICS)
         has_communities = list_permitted_communities(self.viewer, "people.read").count() > 1
         states_of_departure = set(self.parameters.getlist("state")) - {"", "here"}
-        shows_departures = bool(states_of_departure)
+        shows_departures = bool(states_of_departure or selection.list_values(DEPARTED))
         # Showing a resident's badges is logged as an access to their data. Workers open the unfiltered list before
         # each search, so by default the badges appear only once there is a filter or a search text.
         shows_badges = bool(selection.conditions or self.parameters.get("q"))

@@ -17,7 +17,7 @@ from mulin.core.people.rules.choices import Arrival
 from mulin.core.places.queries import list_communities
 from mulin.core.workbench.action_pages import Text
 
-_PERIOD_LABELS = {"month": gettext_lazy("本月"), "last-month": gettext_lazy("上月"), "year": gettext_lazy("今年")}
+PERIOD_LABELS = {"month": gettext_lazy("本月"), "last-month": gettext_lazy("上月"), "year": gettext_lazy("今年")}
 
 
 def _build_entry_filter(_context: FactContext) -> Q:
@@ -28,7 +28,8 @@ def _build_entry_filter(_context: FactContext) -> Q:
     return (Q(field=Change.RETURN) | changes_community) & Q(day_unknown=False)
 
 
-def _parse_period(value: str, day: date) -> tuple[date | None, date | None]:
+def parse_period(value: str, day: date) -> tuple[date | None, date | None]:
+    """Return the first and last day of a span, or of a period that is named relative to `day`."""
     first_of_month = shift_month(day, 0)
     named_periods = {
         "month": (first_of_month, day),
@@ -39,7 +40,7 @@ def _parse_period(value: str, day: date) -> tuple[date | None, date | None]:
 
 
 def _build_arrival_filter(value: str, context: FactContext) -> ConditionMatch:
-    first, last = _parse_period(value, context.day)
+    first, last = parse_period(value, context.day)
     entries = list_dated_changes(Change.PLACE, Change.RETURN).filter(
         context.load_once(_build_entry_filter), build_range_filter("on", first, last), on__lte=context.day
     )
@@ -47,8 +48,8 @@ def _build_arrival_filter(value: str, context: FactContext) -> ConditionMatch:
     return ConditionMatch(first_arrived | Q(pk__in=entries.values("person")))
 
 
-def _describe_period(value: str, _context: FactContext) -> Text:
-    return _PERIOD_LABELS.get(value) or describe_range(parse_date_range(value))
+def describe_period(value: str, _context: FactContext) -> Text:
+    return PERIOD_LABELS.get(value) or describe_range(parse_date_range(value))
 
 
 def _load_arrival_days(context: FactContext) -> dict[int, Value]:
@@ -67,6 +68,6 @@ FACT = Fact(
     FactType.DAY,
     (),  # no heading, so that a community's own column of that name keeps its imports
     _load_arrival_days,
-    Criterion(_build_arrival_filter, _describe_period, offered=tuple(_PERIOD_LABELS)),
+    Criterion(_build_arrival_filter, describe_period, offered=tuple(PERIOD_LABELS)),
     on_walls=masks.show_value,
 )

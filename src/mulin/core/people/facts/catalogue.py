@@ -31,6 +31,7 @@ from mulin.core.workbench.action_pages import Text
 
 Value = str | int | bool | date | None  # None is unknown: neither no nor zero
 Shared = TypeVar("Shared")
+ListTicked = Callable[[str], list[str]]  # returns the values that a selection has for a fact's key
 
 # values of conditions
 UNKNOWN = "unknown"
@@ -125,13 +126,15 @@ class Criterion:
 
     A condition's values are short strings, as in a URL. `describe` turns a value into text, and returns ""
     for one it does not understand. `match` gets only understood values. `offered` are the values that the
-    residents' list offers as checkboxes. `join` merges adjacent values.
+    residents' list offers as checkboxes, and `offer` returns more that depend on the viewer or on what is ticked.
+    `join` merges adjacent values.
     """
 
     match: Callable[[str, FactContext], ConditionMatch]
     describe: Callable[[str, FactContext], Text]
     offered: tuple[str, ...] = ()
     join: Callable[[list[str], FactContext], list[str]] = lambda values, _context: values
+    offer: Callable[[FactContext, ListTicked], Iterable[str]] = lambda _context, _list_ticked: ()
 
 
 @dataclass(frozen=True)
@@ -171,6 +174,8 @@ class Fact:
         A worker's own note or means of contact: it is imported, but never offered to another body's form.
     load_owners
         Returns whose value stands beside each person, where it may be somebody else's. A read is logged for the owner.
+    filter_only
+        It selects residents but has no value to show, so `list_facts` leaves it out.
     """
 
     key: str
@@ -192,6 +197,7 @@ class Fact:
     verbatim: bool = False
     internal: bool = False
     load_owners: Callable[[FactContext], Mapping[int, Person]] | None = None
+    filter_only: bool = False
 
     @property
     def sensitive(self) -> bool:
@@ -261,6 +267,11 @@ class Fact:
         return str(value)
 
 
+def build_filter_fact(key: str, label: Text, criterion: Criterion, *, logged_as: str = "") -> Fact:
+    """Build a fact that is nothing but a filter of the residents' list."""
+    return Fact(key, label, FactType.TEXT, (), lambda _context: {}, criterion, logged_as=logged_as, filter_only=True)
+
+
 _facts: Registry[str, Fact] = Registry()
 _sources: Registry[str, Callable[[], Iterable[Fact]]] = Registry()
 
@@ -300,7 +311,7 @@ def list_facts(viewer: Viewer, path: str = "", *, internal: bool = False) -> lis
             for grant_path in grant_paths
         )
 
-    all_facts = list(_facts.values())
+    all_facts = [fact for fact in _facts.values() if not fact.filter_only]
     for source in _sources.values():
         all_facts.extend(source())
     return [fact for fact in all_facts if may_read_attribute(fact) and (internal or not fact.internal)]

@@ -4,10 +4,22 @@ from __future__ import annotations
 
 from datetime import date
 
+from django.db.models import Q
 from django.utils.translation import gettext_lazy
 
 from mulin.core.people.facts import masks
-from mulin.core.people.facts.catalogue import Fact, FactContext, FactType, Value
+from mulin.core.people.facts.arrivals import PERIOD_LABELS, describe_period, parse_period
+from mulin.core.people.facts.catalogue import (
+    ConditionMatch,
+    Criterion,
+    Fact,
+    FactContext,
+    FactType,
+    Value,
+    build_filter_fact,
+)
+from mulin.core.people.facts.criteria import build_range_filter
+from mulin.core.people.facts.selection import DEPARTED
 from mulin.core.people.models import Departure
 
 
@@ -39,7 +51,22 @@ def _load_days_of_moving(context: FactContext) -> dict[int, Value]:
     return {pk: day for pk, day in context.load_once(_load_stated_days).items() if pk in moved}
 
 
+def _build_departure_filter(value: str, context: FactContext) -> ConditionMatch:
+    """Match those who left in a period. Without a stated day, `left_on` is only the latest possible one."""
+    first, last = parse_period(value, context.day)
+    last = min(last or context.day, context.day)
+    left_then = build_range_filter("left_on", first, last) & Q(left_day_unknown=False)
+    later_deaths = Departure.objects.filter(build_range_filter("died_on", first, last))
+    may_have_left_then = build_range_filter("left_on", first, None) & Q(left_day_unknown=True)
+    return ConditionMatch(yes=left_then | Q(pk__in=later_deaths.values("person")), unknown=may_have_left_then)
+
+
 FACTS = (
+    build_filter_fact(
+        DEPARTED,
+        gettext_lazy("迁出或去世时间"),
+        Criterion(_build_departure_filter, describe_period, offered=tuple(PERIOD_LABELS)),
+    ),
     Fact(
         "died_on",
         gettext_lazy("去世日期"),

@@ -12,13 +12,14 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator
 from functools import partial
+from urllib.parse import quote, unquote
 
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.core import gate
-from mulin.core.people.facts.catalogue import ConditionMatch, Criterion, Fact, FactContext, FactType, Value
+from mulin.core.people.facts.catalogue import YES, ConditionMatch, Criterion, Fact, FactContext, FactType, Value
 from mulin.core.people.facts.criteria import build_flag_criterion
 from mulin.core.people.models import SENSITIVE, Mark, MarkKind
 from mulin.core.people.past.roll import annotate_entry_days
@@ -70,6 +71,8 @@ HEADINGS = {
     ),
     mark_kinds.REMARK: ("备注信息", "备注说明"),
 }
+_TEXT = "is:"  # a condition's value that names a text of a custom column
+_MOST_OFFERED_TEXTS = 30  # a column with more holds free text
 DISABILITY_GRADE = f"{PREFIX}.{mark_kinds.DISABLED}.detail"
 DISABILITY_GRADES = ("一级", "二级", "三级", "四级")
 DETAIL_HEADINGS = {
@@ -171,7 +174,41 @@ def _describe_disability_grade(grade: str, _context: FactContext) -> str:
     return dict(zip(DISABILITY_GRADES, labels, strict=True)).get(grade, "")
 
 
-_GRADE_CRITERION = Criterion(_build_disability_grade_filter, _describe_disability_grade)
+_GRADE_CRITERION = Criterion(_build_disability_grade_filter, _describe_disability_grade, DISABILITY_GRADES)
+
+
+def _load_column_texts(context: FactContext) -> dict[str, list[str]]:
+    """Return by code the texts that occur in the communities' own columns."""
+    kinds = context.load_once(load_visible_resident_mark_kinds).values()
+    codes = [kind.code for kind in kinds if kind.type == MarkKind.Type.TEXT and not kind.is_shipped]
+    marks = Mark.objects.in_force_on(context.day).filter(kind__in=codes) & _select_visible_marks(context)
+    texts = defaultdict(list)
+    for code, text in marks.exclude(value="").order_by("value").values_list("kind", "value").distinct():
+        texts[code].append(text)
+    return texts
+
+
+def _build_text_criterion(kind: MarkKind, is_filled: Criterion) -> Criterion:
+    """Build the filter of a custom column: whether it is filled, or which text it holds."""
+
+    def read_text(value: str) -> str:
+        return unquote(value.removeprefix(_TEXT)).replace("\0", "") if value.startswith(_TEXT) else ""
+
+    def match_text(value: str, context: FactContext) -> ConditionMatch:
+        if not read_text(value):
+            return is_filled.match(value, context)
+        marks = Mark.objects.in_force_on(context.day).filter(kind=kind.code) & _select_visible_marks(context)
+        has_text = Q(pk__in=marks.filter(value=read_text(value)).values("person"))
+        return ConditionMatch(yes=has_text, unknown=~Q(pk__in=marks.values("person")))
+
+    def offer_texts(context: FactContext, _list_ticked: object) -> list[str]:
+        texts = context.load_once(_load_column_texts)[kind.code]
+        return [_TEXT + quote(text, safe="") for text in texts] if len(texts) <= _MOST_OFFERED_TEXTS else []
+
+    def describe_text(value: str, context: FactContext) -> str:
+        return _("已填写") if value == YES else read_text(value) or str(is_filled.describe(value, context))
+
+    return Criterion(match_text, describe_text, is_filled.offered, offer=offer_texts)
 
 
 def _get_resident_mark_kind_title(code: str, context: FactContext) -> str:
@@ -207,13 +244,14 @@ def build_mark_facts(kind: MarkKind) -> Iterator[Fact]:
     load_details = partial(_load_resident_mark_detail_texts, kind.code)
 
     if not kind.is_flag:
+        has_own_texts = kind.type == MarkKind.Type.TEXT and not kind.is_shipped
         yield build_fact(
             key=key,
             label=kind.title,
             type=FactType.TEXT,
             headings=headings,
             load=_load_second_phones if kind.code == mark_kinds.SECOND_PHONE else load_details,
-            criterion=has_mark_criterion,
+            criterion=_build_text_criterion(kind, has_mark_criterion) if has_own_texts else has_mark_criterion,
             read=_read_phone if kind.type == MarkKind.Type.PHONE else None,  # parses an imported cell
             internal=kind.code == mark_kinds.REMARK,  # never offered for another body's form
         )

@@ -30,7 +30,14 @@ UNCOUNTED = "uncounted"
 # the list's two boxes for an age
 AGE_FROM = "age_from"
 AGE_TO = "age_to"
-STATE = "state"  # the fact whose condition lets those who have left be found
+# and its two for the day of leaving
+DEPARTED_FROM = "departed_from"
+DEPARTED_TO = "departed_to"
+# the keys of facts
+STATE = "state"
+DEPARTED = "departed"
+TABLE = "table"
+ANSWER = "answer"
 FIRST_YEAR = 1900
 LAST_YEAR = 2200
 MOST_VALUES = 100  # SQLite limits the depth of a condition
@@ -113,6 +120,11 @@ class Selection:
         if min_age is not None or max_age is not None:
             conditions.append(Condition.between("age", min_age, max_age))
 
+        ends = (last_values.get(name) for name in (DEPARTED_FROM, DEPARTED_TO))
+        first_day, last_day = (parse_resident_filter_date(end) if end else None for end in ends)
+        if first_day or last_day:
+            conditions.append(Condition.between(DEPARTED, first_day, last_day))
+
         day = parse_resident_filter_date(last_values[DAY]) if DAY in last_values else None
         return cls(tuple(conditions), day, uncounted=UNCOUNTED in values_by_key)
 
@@ -134,6 +146,15 @@ class Selection:
     def with_conditions(self, *conditions: Condition) -> Selection:
         """Return a copy of the selection with further conditions."""
         return replace(self, conditions=tuple(dict.fromkeys((*self.conditions, *conditions))))
+
+    def list_values(self, key: str) -> list[str]:
+        """Return the values of all conditions on one fact."""
+        return [value for condition in self.conditions if condition.key == key for value in condition.values]
+
+    @property
+    def includes_departed(self) -> bool:
+        """Whether a condition asks for those who have moved away or died, who are otherwise left out."""
+        return any(condition.key in {STATE, DEPARTED} for condition in self.conditions)
 
     @property
     def url(self) -> str:
@@ -160,7 +181,7 @@ class Selection:
             for condition in self.conditions
         ]
 
-        residents = select_residents(context, among=among, include_departed=STATE in facts)
+        residents = select_residents(context, among=among, include_departed=self.includes_departed)
         return SelectionResult(self, context, residents, checked)
 
 

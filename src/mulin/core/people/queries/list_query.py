@@ -12,6 +12,7 @@ from typing import Any
 
 from django import forms
 from django.db.models import F, Q, QuerySet
+from django.http import QueryDict
 from django.utils.translation import gettext as _
 
 from mulin.core.dates import end_of_day, to_local_date
@@ -19,19 +20,25 @@ from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.people import facts, queries
 from mulin.core.people.facts import Condition, FactContext, Selection, SelectionResult
 from mulin.core.people.facts.ages import OLDEST
-from mulin.core.people.facts.marks import load_visible_resident_mark_kinds
+from mulin.core.people.facts.criteria import describe_range
+from mulin.core.people.facts.marks import DISABILITY_GRADE, load_visible_resident_mark_kinds
 from mulin.core.people.facts.roll import adapt_to_day
 from mulin.core.people.facts.selection import (
     AGE_FROM,
     AGE_TO,
     ALSO,
+    ANSWER,
     DAY,
+    DEPARTED,
+    DEPARTED_FROM,
+    DEPARTED_TO,
     STATE,
+    TABLE,
     UNCOUNTED,
     CheckedCondition,
     validate_resident_filter_condition,
 )
-from mulin.core.people.models import Person
+from mulin.core.people.models import MarkKind, Person
 from mulin.core.people.past.limits import list_limits_of_past_roll
 from mulin.core.people.past.roll import HOME_PATH
 from mulin.core.places.grid_filters import PARAMETER as GRID
@@ -40,6 +47,7 @@ from mulin.core.places.list_filters import build_compound_filters
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_name_key, build_natural_sort_key
 from mulin.core.places.queries import list_permitted_communities
+from mulin.core.places.table import COMPOUNDS
 from mulin.core.refusals import Refusal, catch_refusal
 from mulin.core.web.pages import Request
 from mulin.core.workbench import ChoiceFilter, SearchFilter
@@ -50,7 +58,10 @@ READ = "people.read"
 MARK = "mark"
 # The keys of the filters that are shown before and after the one for an exact age and day.
 BEFORE_DAY = ("age",)
-AFTER_DAY = ("birthday", "sex", "hukou", "hukou_area", MARK, "door_use", "arrived", "last_visit", "lacks", STATE)
+AFTER_DAY = (
+    *("birthday", "sex", "hukou", "hukou_area", "party", MARK, DISABILITY_GRADE, TABLE, ANSWER),
+    *("door_use", "arrived", "last_visit", "lacks", STATE, DEPARTED),
+)
 
 
 def _leave_rows_unfiltered(rows: QuerySet[Person], _ticked: list[str]) -> QuerySet[Person]:
@@ -66,11 +77,25 @@ def _build_age_filter_fields() -> dict[str, forms.Field]:
     }
 
 
+def _build_departure_filter() -> Filter:
+    def build_fields() -> dict[str, forms.Field]:
+        return {
+            DEPARTED_FROM: DayField(label=_("从"), required=False),
+            DEPARTED_TO: DayField(label=_("到"), required=False),
+        }
+
+    def describe_days(values: dict[str, Any]) -> str:
+        days = values[DEPARTED_FROM], values[DEPARTED_TO]
+        return describe_range(days) if any(days) else ""
+
+    return FieldsFilter(_("指定迁出或去世日期"), build_fields, describe_days, bounds=(DEPARTED_FROM, DEPARTED_TO))
+
+
 class ResidentQuery:
     """The filters of one request to the residents' list; an invalid query has a `refusal` and no people.
 
     `selection` holds the conditions of the query string and `result` what they select. `reading` is the context in
-    which residents' attributes are loaded.
+    which residents' attributes are loaded. A page that stores a selection passes it as `parameters`.
 
     The list is narrowed in two stages. First `rows` applies the selection. Then `filters` apply the search text and
     the ticked grids (a grid is one worker's area). The grids come last because their menu counts the rows of every
@@ -80,20 +105,21 @@ class ResidentQuery:
     `selection.uncounted`, the list shows these people instead.
     """
 
-    def __init__(self, request: Request, now: datetime) -> None:
+    def __init__(self, request: Request, now: datetime, parameters: QueryDict | None = None) -> None:
         self.request = request
+        self.parameters = request.GET if parameters is None else parameters
         self.viewer = request.viewer
         self.now = now
 
         self.selection = Selection()
         self.result = None
         with catch_refusal() as attempt:
-            self.selection = Selection.from_query(request.GET)
+            self.selection = Selection.from_query(self.parameters)
             self.result = self.selection.run(self.viewer, now)
         self.refusal = attempt.refusal
         self.reading = self.result.reading if self.result else FactContext(self.viewer, now)
         self.home_column = HOME_PATH if self.reading.past else "place_path"
-        self.grids = GridListing(request, READ, self.home_column)
+        self.grids = GridListing(request, READ, self.home_column, self.parameters)
 
     @cached_property
     def rows(self) -> QuerySet[Person]:
@@ -125,11 +151,10 @@ class ResidentQuery:
         The parameter `ALSO` can add a second grid condition, as in "?grid=A&also=grid:B". The grid filter knows only
         the ticked grid A, so the condition for B is not left to it.
         """
-        return condition.fact.key == GRID and set(condition.values) == set(self.request.GET.getlist(GRID))
+        return condition.fact.key == GRID and set(condition.values) == set(self.parameters.getlist(GRID))
 
     def _filter_by_search_text(self, rows: QuerySet[Person], text: str) -> QuerySet[Person]:
-        filters_by_state = any(condition.key == STATE for condition in self.selection.conditions)
-        includes_departed = self.selection.day is not None or filters_by_state
+        includes_departed = self.selection.day is not None or self.selection.includes_departed
         matches = queries.search_people(text, viewer=self.viewer, include_departed=includes_departed)
         is_match = Q(pk__in=matches.order_by().values("pk"))
         if self.reading.past and (name_key := build_name_key(text)):  # the search knows nobody who has moved elsewhere
@@ -163,7 +188,7 @@ class ResidentQuery:
 
     def select_people(self) -> QuerySet[Person]:
         """Return the people in the residents' list with all filters applied."""
-        people: Any = FilterForm(self.request.GET, self.filters).filter_rows(self.rows)
+        people: Any = FilterForm(self.parameters, self.filters).filter_rows(self.rows)
         return people  # type: ignore[no-any-return]
 
     def count_with_missing_data(self) -> int:
@@ -172,10 +197,10 @@ class ResidentQuery:
         The count is of those whom the list leaves out, so it is 0 if the list shows these very people.
         """
         result: SelectionResult | None = self.result
-        if result is None or not FilterForm(self.request.GET, self.filters).is_valid():
+        if result is None or not FilterForm(self.parameters, self.filters).is_valid():
             return 0
 
-        text = self.request.GET.get("q", "").strip()
+        text = self.parameters.get("q", "").strip()
         left_out_people = result.uncounted
         if text:
             left_out_people = self._filter_by_search_text(left_out_people, text)
@@ -201,19 +226,37 @@ class ResidentQuery:
         # A fact with a `place_path` is a column that one community added for itself. Anybody can put its key in the
         # URL, so its name is replaced by the general word "condition".
         if fact is None or fact.place_path:
-            return _("条件")
+            return self._own_columns.get(key) or _("条件")
         return fact.label
 
     @cached_property
     def _facts(self) -> dict[str, facts.Fact]:
         """The resident attributes (facts) that the list's filters or the URL name, by key."""
-        also_keys = (Condition.from_text(text).key for text in self.request.GET.getlist(ALSO))
-        return facts.get_facts([*BEFORE_DAY, *AFTER_DAY, *self.request.GET, *also_keys])
+        also_keys = (Condition.from_text(text).key for text in self.parameters.getlist(ALSO))
+        return facts.get_facts([*BEFORE_DAY, *AFTER_DAY, *self._own_columns, *self.parameters, *also_keys])
+
+    @cached_property
+    def _own_columns(self) -> dict[str, str]:
+        """The names of the text columns that the viewer's communities have added, by the key of their fact."""
+        kinds = self.reading.load_once(load_visible_resident_mark_kinds).values()
+        # The columns of several communities together would be too many.
+        home = self._community_paths[0] if len(self._community_paths) == 1 else ""
+        return {
+            f"{MARK}.{kind.code}": kind.title
+            for kind in kinds
+            if kind.type == MarkKind.Type.TEXT and not kind.is_shipped and home.startswith(kind.place_path)
+        }
+
+    @cached_property
+    def _community_paths(self) -> list[str]:
+        """The ticked communities, or else all of the viewer's. PostgreSQL does not accept NUL characters in text."""
+        ticked_paths = [path for path in self.parameters.getlist("community") if path and "\0" not in path]
+        return ticked_paths or [place.path for place in list_permitted_communities(self.viewer, READ)]
 
     def _build_choice_filter(self, key: str, offered: Iterable[str] = ()) -> ChoiceFilter:
         """Build a checkbox filter with the offered values and any other valid values in the URL."""
         choices = []
-        for value in dict.fromkeys([*offered, *self.request.GET.getlist(key)]):
+        for value in dict.fromkeys([*offered, *self.parameters.getlist(key)]):
             _label, description = self._describe_filter_condition(Condition(key, (value,)))
             if description:
                 choices.append((value, description))
@@ -224,7 +267,8 @@ class ResidentQuery:
         criterion = self._facts[key].criterion
         if key == MARK:
             return self._build_choice_filter(key, self._list_flag_codes())
-        return self._build_choice_filter(key, criterion.offered if criterion else ())
+        offered = [*criterion.offer(self.reading, self.selection.list_values), *criterion.offered] if criterion else []
+        return self._build_choice_filter(key, offered)
 
     def _list_flag_codes(self) -> list[str]:
         kinds = self.reading.load_once(load_visible_resident_mark_kinds)
@@ -236,10 +280,10 @@ class ResidentQuery:
         In the ordinary filter for marks (tags on a resident), any one ticked mark suffices. To require a second mark,
         the user ticks it here, so the other marks are offered, as "mark:<code>", once a first one is ticked there.
         """
-        ticked_codes = set(self.request.GET.getlist(MARK)) - {""}
+        ticked_codes = set(self.parameters.getlist(MARK)) - {""}
         other_codes = [code for code in self._list_flag_codes() if code not in ticked_codes]
         mark_conditions = [f"{MARK}:{code}" for code in other_codes] if ticked_codes else []
-        condition_texts = dict.fromkeys([*mark_conditions, *self.request.GET.getlist(ALSO)])
+        condition_texts = dict.fromkeys([*mark_conditions, *self.parameters.getlist(ALSO)])
 
         choices = []
         for text in condition_texts:
@@ -249,27 +293,17 @@ class ResidentQuery:
                 choices.append((text, description if is_mark else f"{label} {description}"))
         return ChoiceFilter(ALSO, _("并且"), choices, apply=_leave_rows_unfiltered)
 
-    def _build_building_filter(self) -> ChoiceFilter:
-        """Build the building filter: all buildings if one community is in view, else only the chosen ones."""
-        viewer = self.viewer
-        parameters = self.request.GET
-        community_paths = parameters.getlist("community")
-        if not community_paths:
-            community_paths = [place.path for place in list_permitted_communities(viewer, READ)]
+    def _build_place_filter(self, key: str, label: str, kinds: Iterable[str]) -> ChoiceFilter:
+        """Build a filter by building or estate: all of them if one community is in view, else only the chosen ones."""
+        wanted = Q(path__in=[path for path in self.parameters.getlist(key) if "\0" not in path])
+        if len(self._community_paths) == 1:
+            wanted |= Q(path__startswith=self._community_paths[0], ended_on=None)
+        visible_places = Place.objects.filter(self.viewer.build_scope_filter(READ, "path"), wanted, kind__in=kinds)
 
-        # PostgreSQL does not accept NUL characters in text.
-        wanted = Q(path__in=[path for path in parameters.getlist("building") if "\0" not in path])
-        if len(community_paths) == 1 and "\0" not in community_paths[0]:
-            wanted |= Q(path__startswith=community_paths[0], ended_on=None)
-        places = Place.objects.filter(viewer.build_scope_filter(READ, "path"), wanted, kind=Kind.BUILDING)
-
-        buildings = sorted(places, key=lambda place: build_natural_sort_key(place.path))
-        has_several_compounds = len({place.parent_id for place in buildings}) > 1
-        choices = [
-            (building.path, building.title_with_area if has_several_compounds else building.title)
-            for building in buildings
-        ]
-        return ChoiceFilter("building", _("楼栋"), choices, apply=_leave_rows_unfiltered)
+        places = sorted(visible_places, key=lambda place: build_natural_sort_key(place.path))
+        has_several_parents = len({place.parent_id for place in places}) > 1
+        choices = [(place.path, place.title_with_area if has_several_parents else place.title) for place in places]
+        return ChoiceFilter(key, label, choices, apply=_leave_rows_unfiltered)
 
     def _describe_age_filter(self, values: dict[str, Any]) -> str:
         age_range = values[AGE_FROM], values[AGE_TO]
@@ -290,6 +324,8 @@ class ResidentQuery:
 
     def _build_compound_filters(self) -> list[Filter]:
         compound_filters = build_compound_filters(self.viewer, READ)
+        if any(list_filter.name == "community" for list_filter in compound_filters):
+            compound_filters.append(self._build_place_filter("compound", _("小区或自然村"), COMPOUNDS))
         return [replace(list_filter, apply=_leave_rows_unfiltered) for list_filter in compound_filters]
 
     def _build_attribute_filters(self) -> list[Filter]:
@@ -297,16 +333,18 @@ class ResidentQuery:
         filters: list[Filter] = [self._build_filter_with_default_choices(key) for key in BEFORE_DAY]
         filters.append(FieldsFilter(_("指定年龄和日期"), _build_age_filter_fields, self._describe_age_filter))
         for key in AFTER_DAY:
-            filters.append(self._build_filter_with_default_choices(key))
+            if key in self._facts:
+                filters.append(self._build_filter_with_default_choices(key))
             if key == MARK:
                 filters.append(self._build_and_also_filter())
-        return filters
+                filters += map(self._build_filter_with_default_choices, self._own_columns)
+        return [*filters, _build_departure_filter()]
 
     def _build_filters_for_other_parameters(self, usual_filters: list[Filter]) -> list[Filter]:
         """Build a filter for each condition in the URL that has no usual one, as when a count's link was followed."""
         field_names = {name for list_filter in usual_filters for name in list_filter.build_fields()}
         filters: list[Filter] = [
-            self._build_choice_filter(key) for key in self.request.GET if key in self._facts and key not in field_names
+            self._build_choice_filter(key) for key in self.parameters if key in self._facts and key not in field_names
         ]
         if self._shows_people_lacking_data:
             filters.append(
@@ -325,7 +363,7 @@ class ResidentQuery:
             SearchFilter(_("姓名、首字母、门牌、电话或卡号"), apply=self._filter_by_search_text),
             *self._build_compound_filters(),
             self._build_grid_filter(),
-            self._build_building_filter(),
+            self._build_place_filter("building", _("楼栋"), [Kind.BUILDING]),
             *self._build_attribute_filters(),
         ]
         return [*usual_filters, *self._build_filters_for_other_parameters(usual_filters)]

@@ -46,7 +46,7 @@ def list_remarks(opened: OpenForm, plan: FillPlan, filled: Filled | None) -> lis
 
     remarks += _explain_unfilled_rows(opened, plan)
     if filled is not None:
-        remarks += _list_file_warnings(opened, plan, filled)
+        remarks += _list_file_warnings(filled)
     return remarks
 
 
@@ -121,17 +121,9 @@ def _count_cells_awaiting_choice(opened: OpenForm, plan: FillPlan) -> int:
     return waiting_count
 
 
-def _list_file_warnings(opened: OpenForm, plan: FillPlan, filled: Filled) -> Iterator[str]:
+def _list_file_warnings(filled: Filled) -> Iterator[str]:
     for problem in filled.problems[:SHOWN_NAMES]:
         yield str(PROBLEMS[problem.reason]) % {"cell": problem.cell, "length": len(str(problem.wanted))}
-
-    update = plan.update
-    total_rows = opened.layout.total_rows if opened.layout else ()
-    # `row.values` leaves out empty cells and formulas, and labels are text. Anything else was typed as a figure.
-    has_typed_total = any(not isinstance(value, str) for row in total_rows for value in row.values.values())
-    changes_rows = update is not None and bool(update.added or update.removed)
-    if changes_rows and has_typed_total:
-        yield _("合计为手工填写的数字，未自动更新，请下载后重新计算。")
 
     if len(filled.files) > 1:
         yield _("表格受保护，无法增加行，已分为 %(n)s 份打包下载。") % {"n": len(filled.files)}

@@ -5,21 +5,28 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
+from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.desk.preview.table import PreviewTable
-from mulin.apps.sheets.forms.counts import CountFields
 from mulin.apps.sheets.forms.mapping import MappingForm
+from mulin.apps.sheets.queries.count_labels import list_groups
 from mulin.apps.sheets.queries.form_loading import OpenForm
-from mulin.apps.sheets.queries.plan import FillPlan
-from mulin.apps.sheets.rules.setup import TYPED, Slot
+from mulin.apps.sheets.queries.plan import FillPlan, PlannedCount
+from mulin.apps.sheets.rules.notes import find_sentences_about
+from mulin.apps.sheets.rules.setup import AS_LABELLED, TYPED, Slot
 from mulin.core.imports.column_preview import MAX_SAMPLES, PreviewColumn, PreviewValue
+
+_LONGEST_NOTE = 120
 
 
 def list_slot_rows(form: MappingForm, table: PreviewTable) -> list[PreviewColumn]:
     """Return a row for each slot; a small table's first line stands for the later ones that are filled alike."""
     opened = form.opened
     first_line_sources = {slot.heads: opened.setup.get(slot).source for slot in opened.slots if slot.line == 1}
+    plan = table.plan
+    unlisted_groups = dict(plan.groups)
+    notes = opened.notes if opened.has_unconfirmed_notes else []
     rows = []
     for index, slot in enumerate(opened.slots):
         source = opened.setup.get(slot).source
@@ -29,10 +36,13 @@ def list_slot_rows(form: MappingForm, table: PreviewTable) -> list[PreviewColumn
 
         letter = slot.column.letter if slot.column else str(slot.row_number or slot.line or "")
         row = PreviewColumn(letter=letter, heading=slot.label, samples=table.list_samples(slot))
-        if index in form.count_fields:
-            rows.append(_add_count(_add_choices(row, form, table.plan, index), form.count_fields[index]))
-        elif slot.writable:
-            rows.append(_add_choices(row, form, table.plan, index))
+        if slot.writable:
+            row = _add_choices(row, form, plan, index)
+            if slot.key in plan.counts:
+                groups = (unlisted_groups.pop(group.key, None) for group in list_groups(slot))
+                rows += [_add_notes(_build_group_row(group, plan), group.slot, notes) for group in groups if group]
+                row = _add_count(row, plan.counts[slot.key])
+            rows.append(_add_notes(row, slot, notes))
         elif slot.column:
             rows.append(replace(row, meaning=_("不修改")))
 
@@ -40,12 +50,33 @@ def list_slot_rows(form: MappingForm, table: PreviewTable) -> list[PreviewColumn
     return sorted(rows, key=lambda row: not (row.is_settled or row.choice))
 
 
-def _add_count(row: PreviewColumn, fields: CountFields) -> PreviewColumn:
+def _add_notes(row: PreviewColumn, slot: Slot, notes: list[str]) -> PreviewColumn:
+    sentences = find_sentences_about(slot, notes)
+    if not sentences:
+        return row
+    quotation = _("表中写明“%(text)s”") % {"text": Truncator(sentences).chars(_LONGEST_NOTE)}
+    return replace(row, is_sure=False, note=_("；").join(filter(None, (row.note, quotation))))
+
+
+def _build_group_row(group: PlannedCount, plan: FillPlan) -> PreviewColumn:
+    members = [count for count in plan.counts.values() if group.slot in list_groups(count.slot)]
+    return PreviewColumn(
+        letter="",
+        heading=group.slot.label,
+        choice=AS_LABELLED,  # keeps it in front of its members
+        meaning=group.sentence,
+        is_sure=bool(group.measure) or not any(count.question for count in members),
+        note=_("本组共 %(n)s 项，条件只需设置一次") % {"n": len(members)},
+        controls="sheets/count_fields.html",
+        context={"key": group.slot.key},
+    )
+
+
+def _add_count(row: PreviewColumn, count: PlannedCount) -> PreviewColumn:
     """Let a count's row say its sentence; the drop-down of sources moves to the controls below it."""
-    count = fields.count
     blank = count.slot.blank  # in a workbook, its key begins with its cell
-    figures = [cell.count for cell in count.cells if cell.count]
-    has_errors = any(field.errors for field in (*fields.age_fields, *row.context))
+    figures = count.figures
+    has_errors = any(field.errors for field in row.context)
     return replace(
         row,
         letter=blank.key.partition("@")[0] if blank and re.match(r"[A-Z]+\d+@", blank.key) else row.letter,
@@ -56,7 +87,7 @@ def _add_count(row: PreviewColumn, fields: CountFields) -> PreviewColumn:
         is_sure=not (count.question or has_errors),
         note=count.question,
         controls="sheets/count_fields.html",
-        context={"fields": fields, "source": row},
+        context={"key": count.slot.key, "source": row},
     )
 
 
@@ -80,6 +111,8 @@ def _add_choices(row: PreviewColumn, form: MappingForm, plan: FillPlan, index: i
     ]
 
     text_fields = [form[code_name] for code_name in code_names.values() if not slot.choices]
+    if f"date_{index}" in form.fields:
+        text_fields.append(form[f"date_{index}"])
     text_field = form[f"text_{index}"]
     awaits_text = bool(text_field.errors) or (assignment.source == TYPED and not assignment.text)
     if awaits_text or form.get_choice(name) == TYPED:
@@ -101,9 +134,7 @@ def _add_choices(row: PreviewColumn, form: MappingForm, plan: FillPlan, index: i
 def _describe_slot(opened: OpenForm, slot: Slot, plan: FillPlan, unsure_count: int) -> str:
     assignment = opened.setup.get(slot)
     notes = []
-    if slot.key in plan.counts:
-        notes.append(plan.counts[slot.key].question or plan.counts[slot.key].sentence)
-    elif slot.column and opened.has_rows and not assignment.source:
+    if slot.column and opened.has_rows and not assignment.source:
         notes.append(_("保留表中内容"))
     elif assignment.guessed:
         notes.append(_("系统推测，请核对") if assignment.source else _("未找到对应的档案项目"))

@@ -17,7 +17,7 @@ _RELATION = re.compile("[与同和].{1,4}关系|关系|称谓|称呼")
 
 
 def infer_person_or_household_rows(sources: Iterable[str], texts: str) -> RowMode:
-    """Return whether a list has one row per person, per household or per household member."""
+    """Return whether a list has one row per person, per household or per household member; `texts` has its title."""
     used_sources = set(sources)
     has_name = FACT + "name" in used_sources
     keys = {source.removeprefix(FACT) for source in used_sources}

@@ -41,6 +41,7 @@ _PERSON_BY_NAME_KEY = {"head_name": HEAD, "mark.contact": _CONTACT, "owner_name"
 _HOUSEHOLD_NUMBER = re.compile("(?:家庭|户)序号|户次")
 _BESIDE_A_NAME = re.compile(".*关系|称谓|.*单位|职务|职业")
 _DETAIL = re.compile("电话|手机|方式|号|址|签[字名]|意见|单位|时间|日期|地点|原因|身份$")
+_SOMEBODY = re.compile("(?!是否).+[人者]")  # an unknown heading such as 陪护者 may head their names
 _NOTICE = re.compile("公示|公告|通知|通告")
 
 
@@ -167,7 +168,7 @@ def _find_last_named(slot: Slot, reading: Reading, person: str, last_named: str)
     if reading.key == "name" or reading.key in _PERSON_BY_NAME_KEY:
         return _PERSON_BY_NAME_KEY.get(reading.key, person)
 
-    if is_about_third_party(slot):
+    if is_about_third_party(slot) or (not reading.key and _SOMEBODY.fullmatch(slot.heading)):
         return last_named if reading.key or _DETAIL.search(slot.heading) else _STRANGER
     is_further_detail = is_fact_of_anybody(reading.key) and person != FACT
     return last_named if last_named == HEAD or is_further_detail or _BESIDE_A_NAME.fullmatch(slot.heading) else FACT

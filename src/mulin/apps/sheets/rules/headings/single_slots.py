@@ -44,7 +44,8 @@ class Reading(NamedTuple):
 def read_slot(slot: Slot, find_fact: FindFact) -> Reading:
     """Return what a slot's headings, hint and drop-down ask for."""
     *groups, heading = slot.heads or ("",)
-    if groups and heading in {"本人", *DAY_PARTS}:  # below 联系方式 or 出生, which names the fact
+    is_split_word = groups and groups[-1].endswith("年") and heading == "月"  # 出生年 above 月
+    if groups and heading in {"本人", *DAY_PARTS} and not is_split_word:  # below 联系方式 or 出生, which names the fact
         heading = groups.pop()
     elif groups and find_fact(groups[-1] + heading):  # 户籍 above 地址
         heading = groups.pop() + heading

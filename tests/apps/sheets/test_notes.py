@@ -1,0 +1,58 @@
+"""A form's notes are shown and confirmed, never read. `test_count_tables` describes the residents."""
+
+from __future__ import annotations
+
+from datetime import date
+
+import pytest
+
+from mulin.apps.sheets.models import Fill
+from mulin.apps.sheets.rules.notes import hash_note, keep_statements
+from tests.apps.sheets.form_filling import build_sheet, read_rows
+
+
+def build_form(age: int) -> bytes:
+    note = f"说明：本表老年人指{age}周岁及以上人员。"
+    return build_sheet("老年人情况统计表（截至2026年6月30日）", "社区 老年人总数 男 女", free=1, note=note)
+
+
+def test_a_note_is_confirmed_once_and_again_when_it_changes(worker):
+    page = worker.upload(build_form(70))
+    assert "B 老年人总数 7 全社区6月末的60 岁及以上人数 表中写明“说明：本表老年人指70周岁及以上人员。”" in page
+
+    worker.do("columns", age_from="70")
+    assert worker.press("确认并下载")["Location"].endswith("?do=download")
+    assert "现按“70 岁及以上”、统计日期 2026-06-30 填写，请核对是否符合表中说明" in worker.read("?do=download")
+    assert worker.post("download").status_code == 422
+    assert read_rows(worker.download()) == ["桂花新村社区 6 3 3"]
+
+    assert "请据此核对" not in worker.upload(build_form(70))
+    assert read_rows(worker.press("确认并下载").content) == ["桂花新村社区 6 3 3"]
+    assert "请据此核对" in worker.upload(build_form(65))
+
+
+def test_no_note_sets_the_day_the_rows_the_masks_or_a_format(worker, roll):
+    note = "截至2026年3月31日，一户一行，现予公示。出生日期写成1940.03。性别：1.男 2.女。"
+    worker.upload(build_sheet("残疾人名单", "姓名 性别 出生日期 电话", note=note))
+    assert Fill.objects.get().day != date(2026, 3, 31)
+    assert read_rows(worker.download()) == ["吴月娥 女 1943-01-20 00:00:00 13800000005"]
+
+    worker.do("columns", date_2="YYYY.MM", **{f"code_1_{'女'.encode().hex()}": "2"})
+    assert read_rows(worker.download()) == ["吴月娥 2 1943.01 13800000005"]
+
+
+@pytest.mark.parametrize(
+    ("text", "says_something"),
+    [
+        ("负责人：            填表人： 联系电话：", False),
+        ("填报单位（盖章）：      填报日期：    年   月   日", False),
+        ("填报单位（盖章）：桂花新村社区     填报日期：2026年7月5日", False),  # they were confirmed while empty
+        ("填报单位（盖章）：      截至2026年6月30日", True),
+        ("注：高龄指90岁", True),
+        ("只统计本地户籍 填表人：", True),
+    ],
+)
+def test_labels_to_be_filled_are_no_notes(text, says_something):
+    confirmed = hash_note("填报单位（盖章）：      填报日期：", slots=(), confirmed=())
+
+    assert bool(keep_statements(hash_note(text, (), confirmed))) == says_something
