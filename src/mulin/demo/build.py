@@ -22,6 +22,7 @@ from mulin.core.records import checks, idempotency
 from mulin.core.records.models import Once
 from mulin.demo import (
     articles,
+    circulars,
     diaries,
     grids,
     layout,
@@ -213,6 +214,7 @@ def seed_database(options: DemoOptions, *, progress: Progress = _ignore_progress
         settle_unanswered_dispatches(now)
         grids.seed_grids_and_saved_lists(stage, now)
         sheets.seed_form_templates(stage, now)
+        circulars.seed_circulars(stage, now)
         worklog.seed_work_log(stage, now)
         store_monthly_indicators(now=now)  # only now, because the steps above add residents and events to last month
         idempotency.claim_form_token(BUILT_KEY, now=now)

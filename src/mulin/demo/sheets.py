@@ -100,6 +100,13 @@ def build_blank_population_spreadsheet(communities: Sequence[str]) -> bytes:
     return _save_document_with_fixed_timestamps(book)
 
 
+def build_adaptation_survey() -> bytes:
+    """Build a blank list of very old residents, with two columns that the records cannot fill."""
+    rows = [("序号", "姓名", "性别", "年龄", "家庭住址", "是否需要改造", "改造项目"), *[()] * 5]
+    book = _build_workbook("85周岁以上老年人名单", rows, note="说明：不用附照片。", widths=(6, 10, 6, 6, 24, 14, 24))
+    return _save_document_with_fixed_timestamps(book)
+
+
 def build_application_form() -> bytes:
     """Build a blank Word application form for one person's old-age allowance."""
     import docx  # loaded on first use
