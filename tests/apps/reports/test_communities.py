@@ -27,6 +27,8 @@ from mulin.apps.reports.models import Topic
 from mulin.apps.timebank.models import Help
 from mulin.apps.voice.actions import intake
 from mulin.apps.voice.models import Matter, Voice
+from mulin.core.circulars.actions.sending import CircularTerms, send_circular
+from mulin.core.circulars.models import Circular
 from mulin.core.dates import ZONE
 from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person
@@ -49,11 +51,11 @@ pytestmark = pytest.mark.django_db
 MARCH = "from=2026-03-01&to=2026-03-31"
 APRIL = "from=2026-04-01&to=2026-04-30"
 TABLE = "/office/communities/"
-HEADINGS = "居民 受理 单位办结 确认解决 期末逾期 入户 结对探访 调解 三会一课 恳谈议事 活动课程 志愿服务"
+HEADINGS = "居民 受理 单位办结 确认解决 期末逾期 入户 结对探访 调解 三会一课 恳谈议事 活动课程 志愿服务 下发"
 MARCH_ROWS = {
-    "桂花新村": "3 3 1 1 2 3 2 1 2 1 0 2.3",
-    "银杏里": "1 0 0 0 0 1 0 0 0 0 1 1",
-    "全街道": "4 3 1 1 2 4 2 1 2 2 1 3.3",
+    "桂花新村": "3 3 1 1 2 3 2 1 2 1 0 2.3 0",
+    "银杏里": "1 0 0 0 0 1 0 0 0 0 1 1 0",
+    "全街道": "4 3 1 1 2 4 2 1 2 2 1 3.3 0",
 }
 MARCH_SENTENCES = {
     "BG/GH/": (
@@ -258,11 +260,11 @@ def test_what_is_off_or_cannot_be_known_is_no_zero(world: World, time_machine: T
     switch_feature(code="timebank", place=world.street, on=False, by=SYSTEM, now=at(3, 16))
 
     last_week = Page(sign_in_office(world), TABLE)
-    assert read_headings(last_week) == HEADINGS.removesuffix(" 志愿服务")
+    assert read_headings(last_week) == HEADINGS.replace(" 志愿服务", "")
     assert read_rows(last_week) == {
-        "桂花新村": "2 0 0 0 0 0 0 0 0 0 0",
-        "银杏里": "不详 0 0 0 0 0 — 0 0 0 0",
-        "全街道": "2 0 0 0 0 0 0 0 0 0 0",
+        "桂花新村": "2 0 0 0 0 0 0 0 0 0 0 0",
+        "银杏里": "不详 0 0 0 0 0 — 0 0 0 0 0",
+        "全街道": "2 0 0 0 0 0 0 0 0 0 0 0",
     }
     assert "“—”为未启用该功能。 “不详”为当时尚未建立居民档案，人数无法得知。" in last_week.text
     assert "目前没有需要街道协调的事。" in last_week.text
@@ -321,13 +323,45 @@ def test_the_office_is_shown_the_escalated_then_the_overdue_then_the_recurring(
     assert "电动车" not in paper.text
 
 
+def send(world: World, title: str, communities: list[Place], sent_on: int, due_on: int | None = None) -> Circular:
+    """Send a task in March, or without a deadline a notice."""
+    terms = CircularTerms(title=title, communities=communities, due_on=date(2026, 3, due_on) if due_on else None)
+    office = world.clerk.with_grant("office.see", world.street.path)
+    return send_circular(kind="task" if due_on else "notice", terms=terms, by=office, now=at(3, sent_on))
+
+
+def test_the_page_and_its_paper_say_what_the_office_has_asked(world: World, time_machine: TimeMachineFixture) -> None:
+    time_machine.move_to(at(3, 20))  # last week was from the 9th to the 15th
+    both = [world.gh, world.yx]
+    send(world, "例会改期", both, 9)
+    send(world, "报值班表", [world.gh], 10, due_on=11)
+    send(world, "灭鼠投药", both, 13, due_on=27)
+    send(world, "防汛排查", both, 16, due_on=28)
+    mistake = send(world, "发错了", both, 12, due_on=23)
+    Circular.objects.filter(pk=mistake.pk).update(is_withdrawn=True, ended_at=at(3, 12))
+
+    page = Page(sign_in_office(world), TABLE)
+    assert [row.split()[-1] for row in read_rows(page).values()] == ["3", "2", "3"]
+    assert map_unlisted_counts(page) == {}
+    assert page.main.xpath(".//*[contains(@class, 'split__side')]//li/a/text()") == ["灭鼠投药"]
+
+    figures = "本期下发 3 件，其中要回复或填表的 2 件，只给了不到 3 个工作日的 1 件。"
+    assert figures in page.text
+    for text in (page.follow_main_button().text, read_word_text(page.follow("Word").content)):
+        assert f"{figures}未来 7 天到期的：灭鼠投药（3月27日截止）。" in text
+
+    own_row = Page(sign_in_secretary(world.yx), "/office/community/")
+    own_list = own_row.open(f"{TABLE}circulars/")
+    assert [title.strip() for title in own_list.main.xpath(".//tbody//a/text()")] == ["灭鼠投药", "例会改期"]
+
+
 def test_word_and_excel_hold_the_table_in_chinese(march: World) -> None:
     page = Page(sign_in_office(march), f"{TABLE}?{MARCH}")
     page.client.cookies["language"] = "en"
 
     heads, *rows = load_workbook(io.BytesIO(page.follow("Excel / WPS").content)).active.values
     assert heads[:4] == ("社区 / 村", "统计期间", "居民（人）", "受理（件）")
-    assert rows[0] == ("桂花新村", "2026年3月", 3, 3, 1, 1, 2, 3, 2, 1, 2, 1, 0, 2.3)
+    assert rows[0] == ("桂花新村", "2026年3月", 3, 3, 1, 1, 2, 3, 2, 1, 2, 1, 0, 2.3, 0)
     assert [row[0] for row in rows] == list(MARCH_ROWS)
 
     word_file = page.follow("Word").content
@@ -372,6 +406,7 @@ def test_the_word_file_of_fifteen_communities_is_one_page(
     add_communities(world, 13)
     for index in range(9):
         open_matter(world, f"第{index}处" + "排水沟堵塞" * 11, due_at=at(3, 10))
+        send(world, f"第{index}批电动车充电设施排查", [world.gh], 10, due_on=23)
     (tmp_path / "paper.docx").write_bytes(Page(sign_in_office(world), f"{TABLE}?save=docx").content)
 
     profile = f"-env:UserInstallation={(tmp_path / 'profile').as_uri()}"

@@ -15,8 +15,9 @@ from django.utils.translation import pgettext
 
 from mulin.apps.reports.rules.map_drawing import shorten_community_name
 from mulin.core.places.models import Place
+from mulin.core.places.queries import is_community_alone
 from mulin.core.practices.state import get_feature_switches
-from mulin.core.publications.community_figures import CommunityFigure, FigureCounts, list_figures
+from mulin.core.publications.community_figures import CommunityFigure, FigureCounts, FigureGroup, list_figures
 from mulin.core.publications.results import ResultScope
 from mulin.core.worklog.periods import Period
 from mulin.rounding import divide_half_up
@@ -121,6 +122,8 @@ class _RowBuilder:
         }
 
     def _is_on(self, figure: CommunityFigure, place: Place) -> bool:
+        if figure.group == FigureGroup.OFFICE:
+            return not is_community_alone()
         return not figure.practice or self.switches.is_on(figure.practice, place.path)
 
     def _build_cell(self, figure: CommunityFigure, count: int | None, query: str) -> FigureCell:

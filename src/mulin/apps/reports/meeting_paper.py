@@ -14,6 +14,7 @@ from docx.table import Table, _Cell
 
 from mulin.apps.reports.community_table import CommunityTable
 from mulin.apps.reports.coordination import Coordination
+from mulin.apps.reports.office_requests import AskedWork
 from mulin.core.exports import word
 from mulin.core.i18n.date_formats import format_short_date
 
@@ -32,6 +33,7 @@ class MeetingPaper:
     period_title: str
     table: CommunityTable
     coordination: Coordination
+    asked_work: AskedWork | None
     made_at: datetime
 
     @property
@@ -153,4 +155,8 @@ def render_meeting_docx(paper: MeetingPaper) -> bytes:
     _add_text(document, _("二、各社区情况"), "Heading 1")
     _add_table(document, paper.table)
     _add_text(document, "".join(paper.notes), word.SMALL)
+
+    if paper.asked_work:
+        _add_text(document, _("三、街道给社区布置的工作"), "Heading 1")
+        _add_text(document, "".join(paper.asked_work.sentences))
     return word.save_document(document)

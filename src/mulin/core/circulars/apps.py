@@ -13,11 +13,12 @@ class CircularsConfig(AppConfig):
     verbose_name = "街道下发"
 
     def ready(self) -> None:
-        """Register the policies, tasks, retention periods and the job that sends reminders."""
-        from mulin.core.circulars import policies, retention, tasks
+        """Register the policies, tasks, retention periods, the column of 各社区 and the job that sends reminders."""
+        from mulin.core.circulars import community_figures, policies, retention, tasks
         from mulin.core.circulars.actions import reminders
 
         policies.register_policies()
         tasks.register_tasks()
         retention.register_retention()
+        community_figures.register_figures()
         reminders.register_reminder_job()

@@ -28,17 +28,20 @@ class FigureGroup(TextChoices):
     VISITS = "visits", pgettext_lazy("figure", "走访帮扶")
     MEETINGS = "meetings", pgettext_lazy("figure", "党建议事")
     ACTIVITIES = "activities", pgettext_lazy("figure", "活动")
+    OFFICE = "office", pgettext_lazy("figure", "街道")
 
 
 @dataclass(frozen=True)
 class FigureCounts:
     """A figure by community; what happened in none stands under the sub-district's path.
 
-    `known_in` has the communities for which it can be known, unless that is all of them.
+    `known_in` has the communities for which it can be known, unless that is all of them. `total` is given where one
+    record counts for several communities, so that the figure of the whole is not their sum.
     """
 
     by_community: Counter[str]
     known_in: Collection[str] | None = None
+    total: int | None = None
 
     def find_count(self, path: str) -> int | None:
         """Return a community's figure, or None if it cannot be known."""
@@ -47,6 +50,9 @@ class FigureCounts:
 
     def find_total(self) -> int | None:
         """Return the figure of the whole scope, or None if it cannot be known anywhere."""
+        if self.total is not None:
+            return self.total
+
         is_known = self.known_in is None or bool(self.known_in)
         return self.by_community.total() if is_known else None
 

@@ -17,6 +17,7 @@ from mulin.apps.reports.by_community import render_figure_rows
 from mulin.apps.reports.community_table import build_community_table, list_table_export_rows, to_shown_number
 from mulin.apps.reports.coordination import build_coordination
 from mulin.apps.reports.meeting_paper import MeetingPaper, render_meeting_docx
+from mulin.apps.reports.office_requests import build_asked_work
 from mulin.apps.reports.queries.overview import COMMUNITY, OFFICE
 from mulin.apps.reports.queries.summary import SummarySubject
 from mulin.apps.reports.work_summary import build_summary_scope
@@ -111,7 +112,8 @@ def _build_paper(viewer: Viewer, chosen: _ChosenPeriod, now: datetime) -> Meetin
     scope = _build_scope(street, chosen.period, viewer, now)
     places = list(list_permitted_communities(viewer, OFFICE, ended=True))
     table = build_community_table(scope, chosen.period, places, with_total=viewer.can(OFFICE, street.path))
-    return MeetingPaper(street.title, chosen.title, table, build_coordination(scope), now)
+    asked_work = build_asked_work(viewer, chosen.period, chosen.today)
+    return MeetingPaper(street.title, chosen.title, table, build_coordination(scope), asked_work, now)
 
 
 @translation.override("zh-hans")
