@@ -60,7 +60,8 @@ for query in ("", "?fill=table:inspection"):
     page("circulars:new", query=query, sign_in=as_office, desk=True)
 for visitor in (as_office, as_worker):
     page("circulars:list", sign_in=visitor, desk=True)
-page("sheets:answer", name_answer("form"), query="?do=upload", sign_in=as_worker, desk=True)
+for query in ("?do=start", "?do=upload"):
+    page("sheets:answer", name_answer("form"), query=query, sign_in=as_worker, desk=True)
 
 not_a_page("circulars:file", "a file")
 for name in ("sheets:collections", "sheets:collection"):

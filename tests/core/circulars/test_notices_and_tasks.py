@@ -29,6 +29,7 @@ from tests.core.circulars.circular_pages import (
     read_workbook,
     send_task,
 )
+from tests.portal.full_export.archives import export_all
 from tests.sent_messages import take_messages  # noqa: F401 - a fixture
 
 TASK_ROW = "街道 春季灭鼠投药 办完回复 12月31日 已办好"
@@ -248,6 +249,20 @@ def test_bad_attachments_are_refused_and_files_go_with_their_circular(town):
     assert not Answer.objects.exists()
 
 
+def test_the_full_export_holds_what_a_community_was_sent_and_its_own_answers(town):
+    task = send_task(town, new_files=build_document("方案.docx"))
+    send_task(town, "秸秆禁烧", audience="village", new_files=build_document("村里的.docx"))
+    town.open(task.url, "worker").press("已办好", words="另加了四处", new_files=build_document("照片说明.docx"))
+    town.open(task.url, "neighbour").press("无此情况", words="没有地下室", new_files=build_document("邻居的.docx"))
+
+    archive = export_all(town)
+    exported = archive.read_all_text() + " ".join(archive.zip.namelist())
+    own_words = ["春季灭鼠投药", "另加了四处", "方案.docx", "照片说明.docx"]
+    other_words = ["秸秆禁烧", "没有地下室", "村里的.docx", "邻居的.docx"]
+    assert [words for words in own_words + other_words if words in exported] == own_words
+    assert [archive.zip.read(name) for name in archive.zip.namelist() if name.endswith(".docx")] == [b"PK words"] * 2
+
+
 def test_a_community_alone_has_no_circulars(street):
     assert "/desk/circulars/" in street.open("/desk/").response.text
 
@@ -256,3 +271,4 @@ def test_a_community_alone_has_no_circulars(street):
 
     assert "/desk/circulars/" not in street.open("/desk/").response.text
     assert street.open("/desk/circulars/").status == street.open(NEW, "office").status == 404
+    assert "下发" not in street.open("/office/communities/", "office").text

@@ -101,6 +101,7 @@ EXEMPTIONS = (
             r"access:new_\w+ \w+ display_name",
             r"collective:members admit \w+",
             "sheets:fill download recipient",
+            "circulars:answer record told_by",
         ),
     ),
     Exemption("it names an official of another body", {Promise.DEAD}, (r"voice:petition_desk \w+ authority",)),

@@ -9,7 +9,7 @@ STORE_NOTHING = {
     ),
     "it only begins or ends a session, or leads to another page": (
         "access:sign_out access:staff access:unit surveys:new_stack voice:job_code voice:new_stack voice:slip_clear"
-        " voice:slip_door mine"
+        " voice:slip_door mine sheets:collection sheets:collections"
     ),
     "it deletes an uploaded file": "imports:drop",
     "it is a sample or a dry run": (

@@ -33,7 +33,7 @@ BASICS = (
     "voice reports: notifications people places: grids groups records. takedown access: privacy. reporting upkeep desk "
     "press:home_photo press:picture press:theme press:motifs practices checklist district worklog: care:follow_up "
     "search.units search.held search.staff search.matters search.elsewhere search.others "
-    "diary: search.diary steps."
+    "diary: search.diary steps. circulars"
 )
 PRACTICES = (
     Practice(

@@ -14,6 +14,7 @@ from datetime import date, datetime
 from django.db.models import Count, Max, QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
+from django.utils.translation import pgettext
 
 from mulin.apps.rounds.actions.tables import LONGEST_TITLE, TableTerms, create_tables, has_results, set_table_closed
 from mulin.apps.rounds.desk.shown_rows import ShownRow, load_shown_rows
@@ -189,7 +190,7 @@ class TableKind(CircularKind):
         tables = select_latest_periods(_select_sendable_tables(viewer)).only("uuid", "title", "series", "place_path")
         for table in tables.order_by("-pk").iterator():
             if table.series is None or table.series not in listed_series:
-                origin = _("街道下发") if table.series else get_community_title(table.place_path)
+                origin = pgettext("table", "街道下发") if table.series else get_community_title(table.place_path)
                 labels[str(table.uuid)] = _("%(name)s（%(title)s）") % {"name": table.title, "title": origin}
                 listed_series.add(table.series)
             if len(labels) == _MOST_LISTED_TABLES:

@@ -268,11 +268,15 @@ class TableQuery:
     def _own_row_ids(self) -> list[int]:
         return list(list_own_row_ids(self.rows.filter(WAITING), self.viewer, self.now))
 
+    def _build_state_condition(self, state: str) -> Q:
+        if state == UNFILLED:
+            return build_unfilled_filter(self.columns)
+        return STATES.get(state) or Q(pk__in=self._own_row_ids)
+
     @cached_property
     def state_filter(self) -> ChoiceFilter:
         """The filter by how far a row has come."""
-        states = {**STATES, UNFILLED: build_unfilled_filter(self.columns)}
-        keep_rows = build_any_choice_filter(lambda state: states.get(state) or Q(pk__in=self._own_row_ids))
+        keep_rows = build_any_choice_filter(self._build_state_condition)
         return ChoiceFilter("state", _("状态"), STATE_LABELS.items(), apply=keep_rows)
 
     @cached_property

@@ -14,7 +14,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.html import format_html
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.apps.rounds.desk.table_templates import list_tiles
 from mulin.apps.rounds.models import TABLE_PERMISSION, Answer, HandOut, Row, Table
@@ -128,7 +128,7 @@ def _build_title_cell(listed: ListedTable) -> Cell:
         f"{listed.total} {table.get_target_display()}",
         *dict.fromkeys(hand_out.get_way_display() for hand_out in listed.hand_outs),
         listed.handler,
-        _("街道下发") if table.series else "",
+        pgettext("table", "街道下发") if table.series else "",
     )
     url = reverse("rounds:round", args=[table.uuid])
     return Cell(table.title, href=url, note=" · ".join(filter(None, parts)))

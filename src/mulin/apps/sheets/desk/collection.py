@@ -64,7 +64,11 @@ def _build_repeated_fill(collection: Collection, viewer: Viewer, now: datetime) 
 
 def _open_source(source: str, viewer: Viewer, now: datetime, *, saved: bool = False) -> tuple[Fill, OpenForm]:
     """Return the office's fill with its form, or refuse one that cannot be sent."""
+    deleted = _("上传的文件已删除，请重新上传。")
     uuid = parse_uuid(source)
+    if uuid is None:
+        raise Refusal(deleted)
+
     fill = Fill.objects.filter(uuid=uuid, place=get_sending_place(viewer), made_by=viewer.ref).first()
     if collection := Collection.objects.filter(circular__uuid=uuid).first():
         fill = _build_repeated_fill(collection, viewer, now)
@@ -75,7 +79,7 @@ def _open_source(source: str, viewer: Viewer, now: datetime, *, saved: bool = Fa
     require(not (fill and fill.sealed), collections.NOT_BLANK)
     opened = open_stored_form_file(fill, viewer, now) if fill else None
     if fill is None or opened is None:
-        raise Refusal(_("上传的文件已删除，请重新上传。"))
+        raise Refusal(deleted)
 
     collections.require_mergeable_form(opened)
     if saved and fill.pk is None:
@@ -133,11 +137,14 @@ class FormKind(CircularKind):
         if opened.setup.others:
             warnings.append(_("仅收集工作表“%(sheet)s”。") % {"sheet": opened.parsed.sheet})
 
-        shape = _("统计日期 %(day)s · 共 %(n)s 列") % {"day": format_short_date(opened.day), "n": len(slots)}
+        scope = "" if plan.refusal else plan.scope_description
+        if opened.day.isoformat() not in scope:  # a selection of residents names its day itself
+            scope = " · ".join(filter(None, (scope, f"{_('统计日期')} {format_short_date(opened.day)}")))
+
         return Workload(
             title=opened.setup.title or fill.title,
             name=fill.file_name,
-            description=" · ".join(filter(None, ("" if plan.refusal else plan.scope_description, shape))),
+            description=_("%(scope)s · 共 %(n)s 列") % {"scope": scope, "n": len(slots)},
             row_counts=Counter(get_community_path(person.place_path) for person in plan.listed_residents),
             added_columns=added_columns,
             filled_column_count=sum(slot.label not in empty_counts for slot in filled_slots),

@@ -13,7 +13,7 @@ from django.urls import reverse
 from django.utils import timezone
 from django.utils.html import format_html
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, pgettext
 
 from mulin.core import gate
 from mulin.core.access.actor_names import get_public_actor_names
@@ -57,7 +57,7 @@ def _load_listed_circulars(circulars: list[Circular]) -> list[ListedCircular]:
 
 def _build_title_cell(circular: Circular, url: str, today: date, sender: str = "") -> Cell:
     parts = (circular.get_kind_display(), format_short_date(to_local_date(circular.sent_at), today), sender)
-    tags = ((_("已撤销"), ""),) if circular.is_withdrawn else ()
+    tags = ((pgettext("circular", "已撤销"), ""),) if circular.is_withdrawn else ()
     return Cell(circular.title, href=url, tags=tags, note=" · ".join(filter(None, parts)))
 
 

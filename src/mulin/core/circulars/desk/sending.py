@@ -131,7 +131,7 @@ class SendingPage:
         }
         # A table that the address names may be too old for the list.
         if self.workload and values.get("table") and not any(self.token in labels for labels in tables.values()):
-            tables[_("已选")] = {self.token: self.workload.name}
+            tables[_("已选的表")] = {self.token: self.workload.name}
 
         files = list_named_files(values.get("kept_files", ()), self.viewer)
         values["kept_files"] = [str(file.uuid) for file in files]
