@@ -29,6 +29,7 @@ from tests.core.circulars.circular_pages import (
     read_table,
     read_workbook,
 )
+from tests.portal.full_export.archives import export_all
 from tests.round_pages import type_cell
 
 NEEDS = build_sheet("80岁以上老人名单", "序号 姓名 是否需要改造 备注")
@@ -73,6 +74,13 @@ def test_a_blank_form_is_measured_checked_sent_completed_in_mulin_and_joined(tow
     assert "有 1 格没填，也可以先报" in answer.text
     answer.press("报送", words="贺敏住在女儿家")
     assert read_lines(circular)[0] == "桂花社区 已报送 12月28日 2 行 1 格没填 是否需要改造 1 贺敏住在女儿家"
+
+    # The full export has the columns that it had for collections.
+    archive = export_all(town)
+    [file_name] = [name for name in archive.zip.namelist() if name.endswith("报表上交记录.xlsx")]
+    [exported] = archive.read_table(file_name)
+    assert exported["报表（collection）"] == Circular.objects.get().pk
+    assert exported["填表记录（fill）"] == Fill.objects.get(answer__isnull=False).pk
 
     town.open(circular.url, "office").follow("代录").submit(outcome="nil", told_by="周敏")
     joined = read_workbook(circular.open(circular.url).follow("下载汇总").submit(recipient="区民政局"))

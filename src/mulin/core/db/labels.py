@@ -38,6 +38,7 @@ ABSORBED = {"rounds.Table": "rounds.SavedTemplate"}
 _CURRENT_BY_STORED_LABEL = {stored: label for label, stored in MOVED.items()} | _RENAMED_MODELS
 # By today's label in lower case: today's name of a field, and the stored one.
 _RENAMED_FIELDS = {
+    "circulars.answer": {"circular": "collection"},
     "rounds.answer": {"column": "question"},
     "rounds.attempt": {"row": "stop"},
     "rounds.handout": {"table": "round"},

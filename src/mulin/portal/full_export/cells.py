@@ -9,10 +9,12 @@ from dataclasses import dataclass
 from typing import Any
 from uuid import UUID
 
-from django.db.models import F, JSONField
+from django.db.models import F, JSONField, OuterRef, Subquery
 
+from mulin.apps.sheets.models import Fill
 from mulin.apps.voice.models import Petition, Voice
 from mulin.core.access.actor_names import get_public_actor_names
+from mulin.core.circulars.models import Answer
 from mulin.core.db.labels import get_stored_field_name
 from mulin.core.groups.models import Group
 from mulin.core.people.models import Person
@@ -62,6 +64,8 @@ def _list_columns(table: Table) -> list[_Column]:
         columns.append(_Column(_TEXTS, "文字"))
     if table.label == "people.Mark":
         columns.append(_Column("kind.name", "标签名称"))
+    if table.model is Answer:  # a released column, whose link is now stored on the other side
+        columns.append(_Column("fill", "填表记录（fill）"))
     return columns
 
 
@@ -127,6 +131,8 @@ class TableReader:
             sources[field.name] = F(f"{field.name}__{natural_key}" if natural_key else field.name)
         if table.model is Entry:
             sources["payload"] = SHOWN_PAYLOAD  # without the words that were taken down
+        if table.model is Answer:
+            sources["fill"] = Subquery(Fill.objects.filter(answer=OuterRef("pk")).values("pk"))
         if table.thread:
             sources[_THREAD] = F(table.thread)
 
