@@ -447,8 +447,8 @@ def test_long_list_needs_few_queries(town, django_assert_max_num_queries):
     rows = [f"居民{index},GH,3-{index + 300},1380000{index:04}\n" for index in range(1000)]
     text = "姓名,社区,门牌,电话\n" + "".join(rows)
 
-    # SQLite takes 999 values a statement: some forty residents, or seventy lines of their history.
-    with django_assert_max_num_queries(108):
+    # SQLite takes 999 values a statement: some forty residents or doors, or seventy lines of their history.
+    with django_assert_max_num_queries(112):
         plan = import_text("people", text)
 
     assert count_outcomes(plan) == Counts(new=1000)
