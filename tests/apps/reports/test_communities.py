@@ -335,7 +335,8 @@ def test_the_page_and_its_paper_say_what_the_office_has_asked(world: World, time
     both = [world.gh, world.yx]
     send(world, "例会改期", both, 9)
     send(world, "报值班表", [world.gh], 10, due_on=11)
-    send(world, "灭鼠投药", both, 13, due_on=27)
+    task = send(world, "灭鼠投药", both, 13, due_on=27)
+    task.answers.filter(place=world.yx).update(state="submitted")
     send(world, "防汛排查", both, 16, due_on=28)
     mistake = send(world, "发错了", both, 12, due_on=23)
     Circular.objects.filter(pk=mistake.pk).update(is_withdrawn=True, ended_at=at(3, 12))
@@ -348,7 +349,7 @@ def test_the_page_and_its_paper_say_what_the_office_has_asked(world: World, time
     figures = "本期下发 3 件，其中要回复或填表的 2 件，只给了不到 3 个工作日的 1 件。"
     assert figures in page.text
     for text in (page.follow_main_button().text, read_word_text(page.follow("Word").content)):
-        assert f"{figures}未来 7 天到期的：灭鼠投药（3月27日截止）。" in text
+        assert f"{figures}未来 7 天到期的：灭鼠投药（3月27日截止，2 个中已报送 1 个）。" in text
 
     own_row = Page(sign_in_secretary(world.yx), "/office/community/")
     own_list = own_row.open(f"{TABLE}circulars/")

@@ -9,8 +9,8 @@ from datetime import date, timedelta
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from mulin.core.circulars.models import Circular
-from mulin.core.circulars.queries import OfficeRequests, count_office_requests, list_awaited_circulars
+from mulin.core.circulars.models import Answer, Circular
+from mulin.core.circulars.queries import COUNTED, OfficeRequests, count_office_requests, list_awaited_circulars
 from mulin.core.gate import Viewer
 from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.places.queries import is_community_alone
@@ -26,6 +26,7 @@ class AskedWork:
 
     figures: OfficeRequests
     due_soon: Sequence[Circular]
+    answer_states: Sequence[tuple[int, str]]  # each with its circular's primary key
 
     @property
     def sentence(self) -> str:
@@ -47,14 +48,19 @@ class AskedWork:
         sentence = ngettext("另有 %(n)s 件未列出。", "另有 %(n)s 件未列出。", rest_count)
         return sentence % {"n": rest_count} if rest_count else ""
 
+    def _describe_due_circular(self, circular: Circular) -> str:
+        states = [state for circular_id, state in self.answer_states if circular_id == circular.pk]
+        return _("%(title)s（%(day)s截止，%(asked)s 个中已报送 %(submitted)s 个）") % {
+            "title": circular.title,
+            "day": format_short_date(circular.due_on or circular.last_day),
+            "asked": len(states),
+            "submitted": states.count(Answer.State.SUBMITTED),
+        }
+
     @property
     def sentences(self) -> list[str]:
         """The paper's paragraph: the figures, and what is due."""
-        titles = _("、").join(
-            _("%(title)s（%(day)s截止）") % {"title": circular.title, "day": format_short_date(circular.due_on)}
-            for circular in self.listed
-            if circular.due_on
-        )
+        titles = _("、").join(map(self._describe_due_circular, self.listed))
         deadlines = _("未来 7 天到期的：%(titles)s。") % {"titles": titles} if titles else ""
         return list(filter(None, (self.sentence, deadlines, self.closing)))
 
@@ -68,4 +74,5 @@ def build_asked_work(viewer: Viewer, period: Period, today: date) -> AskedWork |
     due_soon = [
         circular for circular in awaited if circular.due_on and today <= circular.due_on <= today + _LOOKING_AHEAD
     ]
-    return AskedWork(count_office_requests(period.first, period.last), due_soon)
+    answer_states = Answer.objects.filter(COUNTED, circular__in=due_soon).values_list("circular", "state")
+    return AskedWork(count_office_requests(period.first, period.last), due_soon, list(answer_states))

@@ -8,7 +8,7 @@ from uuid import UUID
 
 from django import forms
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, ngettext
 
 from mulin.core.circulars.actions.answers import Reply
 from mulin.core.circulars.actions.sending import CircularTerms
@@ -131,7 +131,7 @@ class NewCircularForm(DependentFieldsForm, TokenForm, CircularForm):
         audiences = [(EVERYBODY, _("全部 %(n)s 个") % {"n": len(self.places)})]
         if 0 < village_count < len(self.places):
             audiences.append((Kind.COMMUNITY, _("%(n)s 个社区") % {"n": len(self.places) - village_count}))
-            audiences.append((Kind.VILLAGE, _("%(n)s 个村") % {"n": village_count}))
+            audiences.append((Kind.VILLAGE, ngettext("%(n)s 个村", "%(n)s 个村", village_count) % {"n": village_count}))
         return [*audiences, (CHOSEN, _("自选"))]
 
     def list_chosen_communities(self) -> list[Place]:
