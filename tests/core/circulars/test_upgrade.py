@@ -22,9 +22,9 @@ def test_running_collections_and_shared_tables_survive_with_their_claims_and_not
 
     assert json.loads(output.splitlines()[-1]) == {
         "circulars": [
-            "人口表 form 2126-03-09 False 周五前报",
-            "低保名册 form 2126-03-09 True 周五前报",
-            "用印登记 table 2126-03-09 True ",
+            "人口表 form 2020-03-09 False 周五前报",
+            "低保名册 form 2020-03-09 True 周五前报",
+            "用印登记 table 2020-03-09 True ",
         ],
         "answers": [
             "人口表 BG/GH/ read ",

@@ -12,6 +12,7 @@ from django.db import connection
 from django.db.migrations.executor import MigrationExecutor
 from django.db.models import TextField
 from django.db.models.functions import Cast
+from django.utils import timezone
 
 from mulin.core.access.models import Login
 from mulin.core.access.viewers import build_login_viewer
@@ -25,8 +26,8 @@ from tests.new_street import NewStreet
 from tests.roll_pages import add_neighbouring_community
 
 FORMER = [("sheets", "0007_written_cells"), ("rounds", "0024_repeating_hand_outs")]
-SENT_AT = datetime(2126, 3, 2, 10, tzinfo=ZONE)  # the staff's roles begin on the day on which the test runs
-DUE_ON = date(2126, 3, 9)
+SENT_AT = datetime(2020, 3, 2, 10, tzinfo=ZONE)
+DUE_ON = date(2020, 3, 9)  # long past, yet what nobody has ended runs on
 SERIES = UUID(int=7)
 
 
@@ -84,8 +85,9 @@ def _store_tables(apps: Any, street: NewStreet) -> None:
 
 
 def _describe_upgraded(street: NewStreet) -> dict[str, object]:
-    secretary = build_login_viewer(street.logins["secretary"], today=SENT_AT.date())
-    items = [item for item in list_task_items(secretary, SENT_AT) if item.task.kind.name.startswith(("circ", "rounds"))]
+    now = timezone.now()
+    secretary = build_login_viewer(street.logins["secretary"], today=timezone.localdate(now))
+    items = [item for item in list_task_items(secretary, now) if item.task.kind.name.startswith(("circ", "rounds"))]
     circulars = Circular.objects.order_by("kind", "-pk")
     answers = Answer.objects.order_by("circular__kind", "-circular", "place_path")
     with connection.cursor() as cursor:

@@ -30,6 +30,7 @@ def create_circular(apps, series, tables):
     # The deadline is the office's, not that of a hand-out which a community made afterwards.
     due_on = hand_outs.filter(made_at=first_table.made_at).aggregate(last=Max("due_on"))["last"]
     street_code = first_table.place_path.partition("/")[0]
+    today = timezone.localdate()
     ends = [table.closed_at for table in tables]
 
     circular = apps.get_model("circulars", "Circular").objects.create(
@@ -38,7 +39,7 @@ def create_circular(apps, series, tables):
         kind="table",
         title=first_table.title,
         due_on=due_on,
-        last_day=(due_on or timezone.localdate(first_table.made_at)) + RUNS_ON,
+        last_day=max(due_on or today, today) + RUNS_ON,  # an overdue one is still running
         sent_by=first_table.made_by,
         sent_at=first_table.made_at,
         ended_at=max(ends) if all(ends) else None,

@@ -4,6 +4,7 @@ import hashlib
 from datetime import timedelta
 
 from django.db import migrations
+from django.utils import timezone
 
 RUNS_ON = timedelta(days=30)
 LONGEST_NOTE = 300
@@ -35,7 +36,7 @@ def create_circulars(apps, _schema_editor):
             title=collection.title,
             text=collection.note,
             due_on=collection.due_on,
-            last_day=collection.due_on + RUNS_ON,
+            last_day=max(collection.due_on, timezone.localdate()) + RUNS_ON,  # an overdue one is still running
             sent_by=collection.sent_by,
             sent_at=collection.sent_at,
             ended_at=collection.closed_at,
