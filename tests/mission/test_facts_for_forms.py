@@ -9,7 +9,7 @@ from django.utils import timezone
 from mulin.core.access.models import Look
 from mulin.core.access.viewers import get_viewer_by_ref
 from mulin.core.people import facts
-from mulin.core.people.actions import record_departure
+from mulin.core.people.actions import record_departure, withdraw_consent
 from mulin.core.people.models import Person
 from mulin.core.places.models import Place
 from tests.browsing import Page
@@ -50,6 +50,11 @@ def test_landlords_second_numbers_and_days_of_departure(small_site: Installation
     now = timezone.now()
     people = Person.objects.filter(name__in=["甄一心", "禹二喜", "祁三多"]).order_by("pk")
     viewer = get_viewer_by_ref(look.viewer, today=now.date())
+
+    withdraw_consent(person=people.get(name="甄一心"), purpose="contact", by=viewer, now=now)
+    page = upload_form(small_site, "核对表 姓名|房东|联系电话|备用电话 甄一心|||")
+    assert "139****1232" not in page.text
+    assert download_rows(page)[2] == ["甄一心", "钱有房", "13900001231", None]
 
     def load_days(day: date | None) -> list[list[object]]:
         values = facts.load_fact_values(people, ["moved_on", "died_on", "left_on"], viewer=viewer, now=now, day=day)

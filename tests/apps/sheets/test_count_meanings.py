@@ -17,7 +17,7 @@ from mulin.apps.sheets.rules.population_words import find_title_period
 from mulin.core.people.actions import add_person
 from mulin.core.people.changes.contacts import replace_contacts
 from mulin.core.people.models import ContactRecord, Mark, Person
-from tests.apps.sheets.form_filling import build_sheet, read_rows, type_into
+from tests.apps.sheets.form_filling import build_sheet, read_rows, read_text, type_into
 from tests.apps.sheets.test_count_tables import JUNE
 from tests.sample_month import TYPED, type_june
 
@@ -44,6 +44,26 @@ def test_a_total_under_a_narrower_heading_is_asked_about_once(worker):
     assert "已全部填写" not in page
     assert read_rows(worker.download(), first=4) == ["桂花新村社区 6 2 10 1"]
     assert "请确认" not in worker.upload(GROUPED)
+
+
+def test_ages_under_a_heading_that_may_name_a_group_are_asked_about(worker):
+    def upload(*rows):
+        return worker.upload(build_sheet("统计表", *rows, free=0))
+
+    assert "在“失能老人年龄段”之下" in upload("失能老人年龄段 人数", "60-79岁 _", "80岁以上 _", "合计 _")
+    assert "在“低保情况”之下" in upload("项目 人数", "总人口 _", "二、低保情况 _", "60岁以上 _")
+    assert "请确认" not in upload("年龄段 人数", "60-79岁 _", "80岁以上 _", "合计 _")
+    assert "请确认" not in upload("代码 指标名称 计量单位 数量", "01 总户数 户 _", "02 60岁以上 人 _")
+
+
+def test_an_open_range_of_ages_ends_with_its_group(worker):
+    worker.upload(build_sheet("统计表", "社区 80岁以下老年人 50岁以上老人 36岁以上育龄妇女", note=JUNE))
+    assert read_rows(worker.download()) == ["桂花新村社区 2 8 0"]
+
+    worker.upload(build_sheet("老年人统计表", "社区 合计 80岁以下 80岁及以上", note=JUNE))
+    assert read_rows(worker.download()) == ["桂花新村社区 7 2 5"]
+    links = lxml.html.fromstring(worker.client.get(worker.url).text).xpath("//a[contains(@href, 'also=')]/@href")
+    assert "筛选出 2 项" in read_text(worker.client.get(links[1]))  # the first is the total
 
 
 def test_she_narrows_a_total_or_leaves_it_to_herself(worker):

@@ -8,7 +8,7 @@ import pytest
 
 from mulin.apps.sheets.models import Fill
 from mulin.apps.sheets.rules.notes import hash_note, keep_statements
-from tests.apps.sheets.form_filling import build_sheet, read_rows
+from tests.apps.sheets.form_filling import build_sheet, read_rows, type_into
 
 
 def build_form(age: int) -> bytes:
@@ -29,6 +29,31 @@ def test_a_note_is_confirmed_once_and_again_when_it_changes(worker):
     assert "请据此核对" not in worker.upload(build_form(70))
     assert read_rows(worker.press("确认并下载").content) == ["桂花新村社区 6 3 3"]
     assert "请据此核对" in worker.upload(build_form(65))
+
+
+def test_a_note_beside_a_table_or_in_its_row_is_confirmed_too(worker):
+    note = "高龄指90周岁及以上"
+    for heads, cell in (("社区 总数 男 女", "F4"), ("序号 姓名 性别 年龄", "F4"), ("序号 姓名 性别 年龄", "F2")):
+        worker.upload(type_into(build_sheet("高龄老人统计表", heads), **{cell: note}))
+        assert f"请核对是否符合表中说明：{note}" in worker.read("?do=download")
+
+    def build_remarked(age: int) -> bytes:
+        return build_sheet("统计表", "指标 数量 备注", f"老年人数 _ 指{age}周岁及以上", "总人口 _ _", free=0)
+
+    assert "表中写明“老年人数：指70周岁及以上”" in worker.upload(build_remarked(70))
+    worker.download()
+    assert "请据此核对" not in worker.upload(build_remarked(70))
+    assert "请据此核对" in worker.upload(build_remarked(65))
+
+
+def test_a_title_with_words_that_were_passed_over_is_confirmed_once(worker):
+    assert "请据此核对" in worker.upload(build_sheet("困难城乡老年人名单", "姓名 性别"))
+    assert "请据此核对" not in worker.upload(build_sheet("百果街道高龄津贴名单", "姓名 性别"))
+
+    worker.upload(build_sheet("2026年6月免费体检统计表", "社区 总人数 男 女"))
+    assert "请核对是否符合表中说明：2026年6月免费体检统计表" in worker.read("?do=download")
+    worker.download()
+    assert "请据此核对" not in worker.upload(build_sheet("2026年7月免费体检统计表", "社区 总人数 男 女"))
 
 
 def test_no_note_sets_the_day_the_rows_the_masks_or_a_format(worker, roll):

@@ -135,6 +135,7 @@ class Layout:
     tables: tuple[str, ...] = ()  # the sheets that hold a table, this one among them
     figures: tuple[Blank, ...] = ()  # written in the texts and totals of a list with rows; filled as `blanks` are
     sheet_notes: tuple[str, ...] = ()  # the rows of the workbook's instruction sheets
+    side_notes: tuple[str, ...] = ()  # the texts beside the table, and among the figures of a count table
 
 
 @dataclass(frozen=True)

@@ -28,6 +28,8 @@ from mulin.engines.workbook.titles import find_form_title
 
 _MAX_INSTRUCTION_ROW = 100
 _MAX_ROWS_OUTSIDE_TABLE = 40  # so many are read for the title, notes and blanks
+_MIN_SIDE_NOTE_LENGTH = 5  # a shorter text is a name, a unit or an entry of a drop-down
+_MAX_NOTES_BESIDE_ENTRIES = 3  # more are a column without a heading
 
 
 RoleFinder = Callable[[Sequence[str]], RowRole | None]
@@ -150,11 +152,43 @@ def _add_texts_around_table(
         columns=columns,
         notes=notes,
         sheet_notes=tuple(filter(None, sheet_notes)),
+        side_notes=tuple(dict.fromkeys([*_list_texts_beside(grid, header, layout), *_list_row_remarks(layout)])),
         blanks=tuple(blanks),
         figures=tuple(location.blank for location in list_figures_around_list(grid, layout)),
         day=hints.find_form_as_of_date([*instructions, title, *(column.label for column in columns)]),
         nothing=hints.find_nothing_to_report_symbol(instructions),
     )
+
+
+def _is_long_text(value: object) -> bool:
+    return isinstance(value, str) and len(value.strip()) >= _MIN_SIDE_NOTE_LENGTH
+
+
+def _list_texts_beside(grid: SheetView, header: TableHeader, layout: Layout) -> list[str]:
+    """Return the texts to the left and right of a table's first rows."""
+    table_rows = {*layout.free_rows, *layout.example_rows, *(row.number for row in (*layout.rows, *layout.total_rows))}
+    rows = [*range(header.top, header.bottom + 1), *sorted(table_rows)[:_MAX_ROWS_OUTSIDE_TABLE]]
+    # A text level with the headings is read as the last of them, even if a bare cell stands before it.
+    gap = header.right - 1
+    is_in_table = gap <= header.left or grid.read_text(header.bottom, gap) or grid.is_ruled(header.bottom, [gap])
+    right = header.right if is_in_table else gap
+    texts = [
+        str(value).strip()
+        for row in rows
+        for column, value in grid.read_row(row).items()
+        if not header.left <= column <= right and _is_long_text(value)
+    ]
+    return [] if layout.kind == "rows" and len(texts) > _MAX_NOTES_BESIDE_ENTRIES else texts
+
+
+def _list_row_remarks(layout: Layout) -> list[str]:
+    """Return the texts that follow the labels of a count table's rows, each behind its label."""
+    return [
+        f"{row.heads[-1]}：{str(value).strip()}"
+        for row in layout.rows
+        for column, value in row.values.items()
+        if row.heads and column > max(layout.label_columns, default=0) and _is_long_text(value)
+    ]
 
 
 def _reserve_blank_if_locked(grid: SheetView, location: BlankLocation) -> Blank:

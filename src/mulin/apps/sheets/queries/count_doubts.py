@@ -9,8 +9,9 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries.count_labels import LabelReader
 from mulin.apps.sheets.queries.count_titles import EVERYBODY
+from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import PlannedCount
-from mulin.apps.sheets.rules.labels import TOTAL, Measure, list_bracketed_qualifiers
+from mulin.apps.sheets.rules.labels import TOTAL, Measure, list_bracketed_qualifiers, parse_count_table_label
 from mulin.apps.sheets.rules.setup import AS_LABELLED, LISTS
 from mulin.core.people.rules.population import Term
 
@@ -24,6 +25,28 @@ def _find_narrower_heading(reader: LabelReader, count: PlannedCount) -> str:
 
     is_narrowed = alone and count.title.conditions != count.title.areas and not EVERYBODY.search(count.slot.label)
     return reader.opened.parsed.title if is_narrowed else ""
+
+
+def _find_unread_heading(opened: OpenForm, count: PlannedCount, counts: Sequence[PlannedCount]) -> str:
+    """Return the section, or the heading over the labels, that may say whose sexes or ages a row counts."""
+    layout = opened.layout
+    if not (layout and count.slot.row_number and _divides_by_sex_or_age(count)):
+        return ""
+
+    rows_above = [slot for slot in opened.slots if 0 < slot.row_number < count.slot.row_number]
+    sections = [slot.heading for slot in rows_above if slot.heading.endswith("情况") and len(count.slot.heads) == 1]
+    corners = [column.heading for column in layout.columns if column.number in layout.label_columns]
+    has_other_rows = any(
+        other.slot.row_number and not (_divides_by_sex_or_age(other) or TOTAL.fullmatch(other.slot.heading))
+        for other in counts
+    )
+    headings = sections[-1:] if has_other_rows else corners
+    return next((heading for heading in headings if parse_count_table_label(heading, {}) != Measure()), "")
+
+
+def _divides_by_sex_or_age(count: PlannedCount) -> bool:
+    keys = {condition.key for condition in count.measure.conditions} if count.measure else set()
+    return bool(keys) and keys <= {"sex", "age"}
 
 
 def _are_told_apart(first: Measure, second: Measure) -> bool:
@@ -50,13 +73,14 @@ def _describe_doubt(reader: LabelReader, count: PlannedCount, counts: Sequence[P
     is_beside_own_list = opened.setup.mode in LISTS and opened.has_rows and not opened.setup.update_rows
     doubt = ""
     if count.measure is None:
-        takes_no_figure = slot.heading.endswith(("情况", "备注", "序号"))
+        has_no_open_cell = slot.column and not (count.cells or opened.setup.update_rows)  # codes or units
+        takes_no_figure = has_no_open_cell or slot.heading.endswith(("情况", "备注", "序号"))
         doubt = "" if takes_no_figure else _("无法识别统计内容，已留空")
         if doubt and list_bracketed_qualifiers(slot.printed, slot.heads):  # the row shows only the bare heading
             doubt = _("%(act)s：%(subject)s") % {"act": doubt, "subject": slot.printed}
     elif opened.setup.get(slot).source != AS_LABELLED:
         doubt = _("沿用其他表格的选择，请核对")
-    elif heading := _find_narrower_heading(reader, count):
+    elif heading := _find_narrower_heading(reader, count) or _find_unread_heading(opened, count, counts):
         doubt = _("在“%(heading)s”之下，可能指全部居民，也可能只指其中一部分") % {"heading": heading}
     elif twin_label := _find_twin_label(count, counts):
         doubt = _("与“%(label)s”的数字相同，请核对条件") % {"label": twin_label}

@@ -108,9 +108,7 @@ class LabelReader:
 
         # If labels look like communities or grids but none is known here, a total is left to count everybody.
         has_unknown_areas = any(_AREA_NAME.fullmatch(slot.heading) for slot in slots)
-        if has_unknown_areas:
-            return measures
-        return _interpret_total_labels(slots, measures)
+        return measures if has_unknown_areas else _interpret_total_labels(slots, measures)
 
     def _interpret_exits(self, slots: Sequence[Slot], measures: list[Measure | None]) -> list[Measure | None]:
         """Let 退出 count all who left the group, unless deaths or moves have labels of their own beside it."""
@@ -269,11 +267,8 @@ def _find_total_measure(other_measures: Sequence[Measure | None]) -> Measure | N
         age_bands = tuple(dict.fromkeys(condition.values[0] for condition in conditions))
         return Measure((Condition("age", age_bands),))
 
-    if attributes == {DISABILITY_GRADE}:  # only the title can have said that these are disabled people
-        return Measure()
-
-    # Alone, or beside labels that divide people by sex or age in some other way, it counts everybody.
-    if not other_measures or attributes & {"sex", "age"}:
+    # Alone, or beside labels that divide the title's people by sex, age or grade of disability, it counts them all.
+    if not other_measures or attributes & {"sex", "age"} or attributes == {DISABILITY_GRADE}:
         return Measure()
 
     # Beside groups such as 党员 (party members) and 残疾人 (the disabled), it could mean their sum or everybody.

@@ -16,9 +16,9 @@ from typing import Any, cast
 
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.sheets.rules.labels import build_condition_vocabulary
+from mulin.apps.sheets.rules.labels import build_condition_vocabulary, find_skipped_title_words
 from mulin.apps.sheets.rules.notes import hash_note, keep_statements
-from mulin.apps.sheets.rules.setup import TABLE, FormSetup, RowMode, Slot, list_fillable_form_fields
+from mulin.apps.sheets.rules.setup import LISTS, TABLE, FormSetup, RowMode, Slot, list_fillable_form_fields
 from mulin.core.exports import row_sources
 from mulin.core.exports.form_gaps import RowCounter, TableColumn, get_gap_filler
 from mulin.core.gate import Viewer
@@ -26,7 +26,8 @@ from mulin.core.imports.form_outline import build_role_finder
 from mulin.core.people import facts
 from mulin.core.people.facts import Condition, Fact, Selection
 from mulin.core.people.facts.scope import SelectionScope
-from mulin.core.places.models import Place
+from mulin.core.places.models import Kind, Place
+from mulin.core.places.queries import COMMUNITIES
 from mulin.core.records.attachments import BadFile
 from mulin.core.spreadsheet import ALL_BYTES, BadTable, SheetRow, read_all_sheets
 from mulin.core.spreadsheet.core_words import list_heading_spellings
@@ -211,10 +212,20 @@ class OpenForm:
         return slots
 
     @cached_property
+    def place_names(self) -> list[str]:
+        """Return the names of the sub-district and its communities, which in a title say nothing about residents."""
+        return list(Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).values_list("name", flat=True))
+
+    @cached_property
     def note_digests(self) -> dict[str, list[str]]:
-        """Return the texts around the table and on instruction sheets, each with its digests."""
-        texts = (*self.parsed.notes, *(self.layout.sheet_notes if self.layout else ()))
-        return {text: hash_note(text, self.slots, self.setup.confirmed_notes) for text in texts}
+        """Return the texts that Mulin does not act on, each with its digests. A title read only in part is one."""
+        texts = (*self.parsed.notes, *((*self.layout.side_notes, *self.layout.sheet_notes) if self.layout else ()))
+        unread = {text: text for text in texts}
+        title = self.parsed.title
+        is_counting = self.setup.mode == RowMode.COUNTS
+        if is_counting or (self.setup.mode in LISTS and self.layout):
+            unread[title] = find_skipped_title_words(title, self.place_names, counting=is_counting)
+        return {text: hash_note(words, self.slots, self.setup.confirmed_notes) for text, words in unread.items()}
 
     @property
     def notes(self) -> list[str]:

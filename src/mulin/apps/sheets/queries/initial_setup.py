@@ -57,9 +57,8 @@ from mulin.core.exports import row_sources
 from mulin.core.people import facts
 from mulin.core.people.facts import Selection
 from mulin.core.people.facts.scope import AREAS
-from mulin.core.places.models import Kind, Place
+from mulin.core.places.models import Place
 from mulin.core.places.parent_areas import AREA_LABELS
-from mulin.core.places.queries import COMMUNITIES
 from mulin.core.spreadsheet.recognition import is_sure_reading
 from mulin.engines.workbook import Document
 
@@ -72,6 +71,7 @@ _COUNTING_WORD = re.compile("数|计|人口|户|岁|其中")  # number, total, p
 _FIGURE_LABEL = re.compile("[人户]数|人口|其中")
 _VISIT_LOG_TITLE = re.compile("[走探]访.{0,4}(?:记录|台账|日志)")
 MONTH_DAYS = 30.44
+ROW_NAMING_SOURCES = (SERIAL, *(FACT + key for key in (*AREA_LABELS, *AREAS)))
 
 
 def find_remembered_form(opened: OpenForm, title: str) -> RememberedForm | None:
@@ -157,11 +157,10 @@ def _move_by_months(day: date, months: int) -> date:
 def propose_resident_query(opened: OpenForm, *candidates: str, counting: bool = False) -> str | None:
     """Return the resident query implied by the first title that can be understood, or None."""
     vocabulary = build_form_vocabulary(opened, " ".join(candidates))
-    place_names = list(Place.objects.filter(kind__in=(Kind.STREET, *COMMUNITIES)).values_list("name", flat=True))
     if asks_for_changes(opened) or propose_counted_blanks(opened):
         candidates = tuple(map(strip_population_words, candidates))
     parsed_titles = (
-        labels.parse_title_conditions(title, vocabulary, place_names, counting=counting) for title in candidates
+        labels.parse_title_conditions(title, vocabulary, opened.place_names, counting=counting) for title in candidates
     )
     conditions = next((parsed for parsed in parsed_titles if parsed is not None), None)
     return None if conditions is None else Selection(conditions).to_query().urlencode()
@@ -254,7 +253,6 @@ def _propose_sources_for_counts(slots: Sequence[Slot], by_heading: dict[str, str
     """
     # If the form does not name its rows, Mulin must number each row and say which area it is about.
     must_name_rows = not any(slot.row_number for slot in slots)
-    row_naming_sources = {SERIAL, *(FACT + key for key in (*AREA_LABELS, *AREAS))}
 
     proposed = dict.fromkeys(by_heading, AS_LABELLED)
     for slot in slots:
@@ -262,7 +260,7 @@ def _propose_sources_for_counts(slots: Sequence[Slot], by_heading: dict[str, str
             proposed[slot.key] = EMPTY
         elif must_name_rows and _REPORTING_UNIT_LABEL.fullmatch(slot.label):
             proposed[slot.key] = FACT + "community"
-        elif must_name_rows and by_heading[slot.key] in row_naming_sources:
+        elif must_name_rows and by_heading[slot.key] in ROW_NAMING_SOURCES:
             proposed[slot.key] = by_heading[slot.key]
     return proposed
 

@@ -20,15 +20,14 @@ from itertools import filterfalse, islice
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_columns_or_blanks
+from mulin.apps.sheets.queries.initial_setup import ROW_NAMING_SOURCES
 from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
 from mulin.apps.sheets.rules.parts import find_sums, find_wholes
-from mulin.apps.sheets.rules.setup import FACT, MEMBER, RELATIVES, SERIAL, RowMode, Slot
+from mulin.apps.sheets.rules.setup import FACT, MEMBER, RELATIVES, RowMode, Slot
 from mulin.apps.sheets.rules.value_formats import matches_resident_roll_value
 from mulin.core.imports.questions import join_first_names
 from mulin.core.parsing.identity_numbers import extract_birth_date, parse_identity_number
-from mulin.core.people.facts.scope import AREAS
 from mulin.core.people.queries.personal_details import parse_sex_from_identity_number
-from mulin.core.places.parent_areas import AREA_LABELS
 from mulin.core.refusals import catch_refusal
 from mulin.engines.workbook import format_value_for_column
 
@@ -36,7 +35,6 @@ MOST_NAMED = 5
 _MOST_SUMS = 3  # that are questioned for one total; a wrong condition spoils it in every row
 _Cell = tuple[PlannedRow, Slot]
 _IDENTITY_FACTS = ("id_number", "sex", "birth_date", "age")
-_LABEL_SOURCES = (SERIAL, *(FACT + key for key in (*AREA_LABELS, *AREAS)))
 _SEXES = {"male": "男", "female": "女"}
 
 
@@ -49,7 +47,7 @@ def check_plan_for_sense(opened: OpenForm, plan: FillPlan) -> None:
         plan.questions += _check_owners(opened, plan)
         plan.questions += _check_identity_numbers(opened, plan)
 
-    keys = [slot.key for slot in opened.slots if opened.setup.get(slot).source not in _LABEL_SOURCES]
+    keys = [slot.key for slot in opened.slots if opened.setup.get(slot).source not in ROW_NAMING_SOURCES]
     plan.is_empty = all(planned_row.cells.get(key) is None for planned_row in plan.rows for key in keys)
     plan.is_empty &= not any(planned_row.changed_cells for planned_row in plan.rows)
 
@@ -107,7 +105,7 @@ def _check_parts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
     # planned rows but no row slots, hence the zip is not strict.
     named_rows = dict(zip((slot.key for slot in row_slots), plan.rows, strict=False))
 
-    figure_columns = [slot for slot in columns if opened.setup.get(slot).source not in _LABEL_SOURCES]
+    figure_columns = [slot for slot in columns if opened.setup.get(slot).source not in ROW_NAMING_SOURCES]
     figure_columns = list(filterfalse(_is_label, figure_columns))
 
     def list_cells(slot: Slot) -> list[_Cell]:

@@ -57,7 +57,8 @@ _COUNTED_BY = ("sex", "hukou", "hukou_area", "ethnicity", "politics")
 # Spellings of those choices that mean something else in a label. 其他 (other) depends on the labels around it. 本地 and
 # 户籍人口 spell one kind of household registration, but a form means all locally registered people by them. A bare 农村
 # (rural) and the like may belong to another term: 农村低保 is the name of a benefit, not a rural registration.
-_VAGUE = re.compile("其他|本地|户籍人口|(?:农村|农业|城镇|非农业?|流动|外来)$")
+# A single character other than a sex could be a piece of any word.
+_VAGUE = re.compile("[^男女]$|其他|本地|户籍人口|(?:农村|农业|城镇|非农业?|流动|外来)$")
 _HOUSEHOLDS = re.compile("总?户数|家庭数?|户(?![籍口])")
 _PEOPLE = re.compile("人[口员]?(?:总?数量?)?")
 # Words and punctuation that do not change who is counted, such as 其中 (of which), 合计 (total) or a numbering.
@@ -68,10 +69,13 @@ _FILLERS = re.compile(
 )
 # Words that say nothing beside the name of a group, as in 享受低保, but stand for an unknown group without one.
 _BESIDE_GROUP = re.compile("享受|对象")
+_PURPOSE = "津贴|补贴|补助|金|拟?发放|拟?领取|慰问|走访|探访|入户|(?:免费|健康)*体检"
+# The office that sends a form names itself first, and need not be a place that Mulin knows.
+_SENDER = re.compile("^.{1,12}?(?:街道办事处|街道|[镇乡]|社区)")
 # Further such words in a title: the kind of document (花名册), its purpose (津贴, 体检), its occasion (春节) and dates.
 _TITLE_FILLERS = re.compile(
     "花名册|名册|名单|清册|台账|一览|明细|汇总|统计|登记|摸排|摸底|排查|调查|核对|核查|采集|导入|模板|申报|信息|公示|报?表|"
-    "截[至止]到?|分析|[概状]况|全?街道|津贴|补贴|补助|金|拟?发放|拟?领取|慰问|走访|探访|入户|记录|日志|(?:免费|健康)*体检|"
+    f"截[至止]到?|分析|[概状]况|全?街道|{_PURPOSE}|记录|日志|"
     "成员|春节|中秋节?|重阳节?|八一|七一|附件\\d*|一[户人]一行|月度?|年度|[末底]|[-_\\d]"
 )
 # What a bracket may say without changing who is counted: a unit, a formula, a day, how to fill the cell.
@@ -124,10 +128,9 @@ class Measure:
         )
 
     def narrow_by_title(self, title: Measure) -> Measure:
-        """Add the form's conditions on those facts that the labels do not test. Its area holds for every count."""
-        own_keys = {condition.key for condition in self.conditions if condition.key not in _SEVERAL_FACTS}
+        """Add the form's conditions that the labels do not overrule. Its area holds for every count."""
         inherited = title.areas if self.ignores_title else title.conditions
-        conditions = (*(condition for condition in inherited if condition.key not in own_keys), *self.conditions)
+        conditions = (*(outer for outer in inherited if not _is_overruled(outer, self.conditions)), *self.conditions)
         return replace(self, conditions=tuple(dict.fromkeys(conditions)))
 
     def settle_period(self) -> Measure:
@@ -160,13 +163,15 @@ class Measure:
         )
 
 
-def _is_usable_in_label(spelling: str) -> bool:
-    """Return whether a choice's spelling is clear enough to be looked for in a label.
-
-    A single character could be a piece of any other word, so of those only the sexes 男 and 女 are accepted.
-    """
-    is_long_enough = len(spelling) > 1 or spelling in "男女"
-    return is_long_enough and not _VAGUE.match(spelling)
+def _is_overruled(outer: Condition, conditions: Iterable[Condition]) -> bool:
+    """Return whether a label tests a fact itself. An open range of ages still ends with its group: 80岁以下老年人."""
+    values = [value for own in conditions if own.key == outer.key for value in own.values]
+    low, high = (outer.key == "age" and parse_number_range(outer.values[0])) or (None, None)
+    for own_low, own_high in filter(None, map(parse_number_range, values)):
+        reaches_below = low and own_low is None and (own_high or 0) >= low
+        if reaches_below or (high and own_high is None and (own_low or 0) <= high):
+            return False
+    return bool(values) and outer.key not in _SEVERAL_FACTS
 
 
 def build_condition_vocabulary(catalogue: Iterable[Fact]) -> dict[str, Condition]:
@@ -186,18 +191,11 @@ def build_condition_vocabulary(catalogue: Iterable[Fact]) -> dict[str, Condition
             words |= {name: Condition(fact.key, ("yes",)) for name in group_names if name}
         elif fact.key in _COUNTED_BY:
             for choice in fact.choices:
-                names = filter(_is_usable_in_label, choice.spellings)
+                names = (name for name in choice.spellings if not _VAGUE.match(name))
                 words |= {name: Condition(fact.key, (choice.code,)) for name in names}
 
     words |= {word: words[synonym] for word, synonym in _SYNONYMS.items() if synonym in words}
     return {word: words[word] for word in sorted(words, key=len, reverse=True)}
-
-
-def _match_filler(text: str, *, is_title: bool) -> re.Match[str] | None:
-    """Match a word at the start of a text that says nothing about who is counted."""
-    if is_title and (match := _TITLE_FILLERS.match(text)):
-        return match
-    return _FILLERS.match(text)
 
 
 def _parse_age_range(text: str) -> tuple[Condition, int] | None:
@@ -245,7 +243,7 @@ def _read_label_words(
             figures.add(figure)
             is_previous = text.startswith("上") and not figure
             measure = measure.combine_with(Measure(figure=figure, unit=unit, is_previous=is_previous))
-        elif match := _match_filler(text, is_title=is_title):
+        elif match := (is_title and _TITLE_FILLERS.match(text)) or _FILLERS.match(text):
             length = match.end()
         elif match := _HOUSEHOLDS.match(text):
             measure = replace(measure, households=True)
@@ -258,10 +256,9 @@ def _read_label_words(
 
         text = text[length:]
 
-    # A word such as 高龄 implies an age range only when the label states none in figures.
-    if age_words and not any(condition.key == "age" for condition in measure.conditions):
+    if age_words:
         ages = vocabulary.get(age_words[0]) or Condition.between("age", *AGE_WORDS[age_words[0]])
-        measure = measure.combine_with(Measure((ages,)))
+        measure = measure.combine_with(Measure(() if _is_overruled(ages, measure.conditions) else (ages,)))
     names_several_figures = len(figures - {""}) > 1  # 迁入迁出
     return None if names_several_figures else measure
 
@@ -324,6 +321,26 @@ def define_age_words(title: str, selection: Iterable[Condition]) -> dict[str, Co
     return {word: ages[0] for word, span in AGE_WORDS.items() if span == AGE_WORDS[title_word[0]]}
 
 
+def _strip_dates_and_places(title: str, places: Iterable[str]) -> str:
+    text = strip_dates_from_title(title)
+    for name in sorted(places, key=len, reverse=True):
+        text = text.replace(name, "")
+    return text
+
+
+def find_skipped_title_words(title: str, places: Iterable[str], *, counting: bool) -> str:
+    """Return the words that reading a title passes over, though they may narrow whom it means.
+
+    They are an unknown sender and, in a count table, a purpose: it may want only those who were visited.
+
+    >>> [find_skipped_title_words("困难城乡老人慰问表", [], counting=counting) for counting in (False, True)]
+    ['困难城乡', '困难城乡慰问']
+    """
+    text = _strip_dates_and_places(title, places)
+    senders = [name for name in _SENDER.findall(text) if parse_count_table_label(name, {}, title=True) is None]
+    return "".join((*senders, *(re.findall(_PURPOSE, text) if counting else ())))
+
+
 def parse_title_conditions(
     title: str, vocabulary: Mapping[str, Condition], places: Iterable[str], *, counting: bool = False
 ) -> tuple[Condition, ...] | None:
@@ -332,12 +349,8 @@ def parse_title_conditions(
     The empty tuple means everybody. `counting` says that the form is a count table, which counts everybody if its
     title names no group. A list's title has to name a group, or say outright that it lists all residents.
     """
-    text = strip_dates_from_title(title)
-    for name in sorted(places, key=len, reverse=True):
-        text = text.replace(name, "")
-
-    # The office that sends a form names itself first, and need not be a place that Mulin knows.
-    for candidate in (text, re.sub("^.{1,12}?(?:街道办事处|街道|[镇乡]|社区)", "", text)):
+    text = _strip_dates_and_places(title, places)
+    for candidate in (text, _SENDER.sub("", text)):
         measure = parse_count_table_label(candidate, vocabulary, title=True)
         if measure and (measure.conditions or counting):
             return measure.conditions
@@ -346,9 +359,7 @@ def parse_title_conditions(
     lists_everybody = re.fullmatch(
         "(?:全体|全部|实有|常住)?(?:居民|人口|住户)(?:基本)?(?:信息|情况)?(?:花?名册|登记表|台账)", text
     )
-    if lists_everybody:
-        return ()
-    return None
+    return () if lists_everybody else None
 
 
 def is_value_within_condition(condition: Condition, value: object) -> bool:
