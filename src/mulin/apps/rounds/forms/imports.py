@@ -3,17 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any
 
 from django import forms
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.rounds.models import Row
 from mulin.apps.rounds.queries.import_plan import ImportPlan
 from mulin.apps.rounds.queries.import_sources import ALL_SHEETS, ImportSource
 from mulin.apps.rounds.queries.listed_rows import ListedRow
-from mulin.apps.rounds.queries.targets import Target
 from mulin.apps.rounds.rules.kinds import ROW_LABELS
 from mulin.core import spreadsheet
 from mulin.core.places.models import Place
@@ -100,23 +97,3 @@ class PreviewFields(forms.Form):
     def questions(self) -> list[forms.BoundField]:
         """The fields that ask whom a row means."""
         return [field for field in self if field.name.startswith("who-")]
-
-
-class MatchForm(forms.Form):
-    """A question for each unmatched row for which the roll has candidates."""
-
-    def __init__(self, *args: Any, rows: Mapping[Row, ListedRow]) -> None:
-        super().__init__(*args)
-        self._rows = dict(list(rows.items())[:MOST_QUESTIONS])
-        if self.is_bound:  # a row may have gained a candidate since the form was shown
-            self._rows = {row: listed_row for row, listed_row in rows.items() if f"who-{row.uuid}" in self.data}
-        for row, listed_row in self._rows.items():
-            self.fields[f"who-{row.uuid}"] = _build_who_field(listed_row.label, listed_row)
-
-    def read_targets(self) -> dict[Row, Target]:
-        """Return the targets that were chosen in a valid form."""
-        matches = {
-            row: listed_row.find_candidate(self.cleaned_data[f"who-{row.uuid}"])
-            for row, listed_row in self._rows.items()
-        }
-        return {row: match.target for row, match in matches.items() if match}
