@@ -65,6 +65,7 @@ def test_worker_counts_only_her_own_community(worker):
     page = worker.upload(BY_COMMUNITY)
 
     assert "不在本次填报范围内" in page
+    assert not re.search("不在本次填报范围内[0-9]", page)  # the reason stands alone, without the day
     assert read_rows(worker.download(), first=4) == ["河埠头 _ _ _ _ _ _", GH, QS, "合计 10 7 4 2 5 2"]
 
 

@@ -103,6 +103,8 @@ class CountWording:
         """Return a count's sentence; "" if its label is not understood."""
         if count.measure is None:
             return ""
+        if self.opened.scope.is_elsewhere(count.measure.conditions):
+            return _("不在本次填报范围内")
 
         areas = count.measure.narrow_by_title(count.title).areas
         parts = (self.describe_area(areas, count.crossed), self.describe_time(count.measure, count.crossed))

@@ -163,14 +163,20 @@ class Measure:
         )
 
 
+def _is_open_towards(label_ages: str, group_ages: str) -> bool:
+    """Return whether a label's ages overlap their group's, and lack a bound that it has: 80岁以下 of 老年人."""
+    low, high = parse_number_range(label_ages) or (None, None)
+    group_low, group_high = parse_number_range(group_ages) or (None, None)
+    if low is None:
+        return group_low is not None and high is not None and high >= group_low
+    return high is None and group_high is not None and low <= group_high
+
+
 def _is_overruled(outer: Condition, conditions: Iterable[Condition]) -> bool:
-    """Return whether a label tests a fact itself. An open range of ages still ends with its group: 80岁以下老年人."""
+    """Return whether a label tests a fact itself, so that its group's condition on that fact does not hold."""
     values = [value for own in conditions if own.key == outer.key for value in own.values]
-    low, high = (outer.key == "age" and parse_number_range(outer.values[0])) or (None, None)
-    for own_low, own_high in filter(None, map(parse_number_range, values)):
-        reaches_below = low and own_low is None and (own_high or 0) >= low
-        if reaches_below or (high and own_high is None and (own_low or 0) <= high):
-            return False
+    if outer.key == "age" and any(_is_open_towards(value, outer.values[0]) for value in values):
+        return False
     return bool(values) and outer.key not in _SEVERAL_FACTS
 
 
