@@ -47,9 +47,9 @@ WALK = pytest.mark.postgresql if os.environ.get("DATABASE_URL") else pytest.mark
 Cookies = dict[str, str]
 SHAPES = ("what", "kind", "name", "role", "value")  # arguments that make another page of the same view
 TYPED = frozenset(["text", "search", "tel", "email", "url", "textarea"])
-# All that a GET may leave: that somebody looked at a resident's data, and that a unit has opened its matter, which
-# ends the call to it.
-WRITTEN_BY_READING = {"access_look", "voice_dispatch", "voice_nextstep"}
+# All that a GET may leave: that somebody looked at a resident's data, that a unit has opened its matter, which
+# ends the call to it, and that a community has read a circular.
+WRITTEN_BY_READING = {"access_look", "voice_dispatch", "voice_nextstep", "circulars_answer"}
 WRITING = re.compile(r'(?:INSERT (?:OR \w+ )?INTO|UPDATE|DELETE FROM) "?(\w+)')
 
 

@@ -22,7 +22,7 @@ ALLOWED_REPEATS = {
     "tasks": 4,  # the same list
     "practices": 4,  # before a feature is switched off, its open tasks are counted
     "sheets:fill": 8,  # each look-up of a fact by its key reads the kinds of tag
-    "sheets:other_sheet": 8,  # the same page
+    "sheets:other_sheet": 9,  # the same page, which also opens the first sheet
     "nearby:standing": 5,  # it asks for the map of today and of four quarters before
     "people:person": 4,  # it logs one look each for the person's record, care, ethnicity and marks
 }
