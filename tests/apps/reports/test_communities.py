@@ -343,6 +343,7 @@ def test_the_page_and_its_paper_say_what_the_office_has_asked(world: World, time
 
     page = Page(sign_in_office(world), TABLE)
     assert [row.split()[-1] for row in read_rows(page).values()] == ["3", "2", "3"]
+    assert "同一件下发，全街道只计一次。" in page.text
     assert map_unlisted_counts(page) == {}
     assert page.main.xpath(".//*[contains(@class, 'split__side')]//li/a/text()") == ["灭鼠投药"]
 

@@ -89,14 +89,19 @@ class CommunityTable:
             yield _("“—”为未启用该功能。")
         if any(cell.n is None and not cell.is_off for cell in cells):
             yield _("“不详”为当时尚未建立居民档案，人数无法得知。")
-        if self._has_more_than_its_rows():
-            yield _("全街道的数字另含街道本级等未列出的记录。")
 
-    def _has_more_than_its_rows(self) -> bool:
+        differences = self._compare_total_with_rows()
+        if any(difference > 0 for difference in differences):
+            yield _("全街道的数字另含街道本级等未列出的记录。")
+        if any(difference < 0 for difference in differences):
+            yield _("同一件下发，全街道只计一次。")
+
+    def _compare_total_with_rows(self) -> list[int]:
+        """Return by how much each column's total exceeds the sum of its rows."""
         if self.total is None:
-            return False
+            return []
         sums = [sum(row.cells[index].n or 0 for row in self.rows) for index in range(len(self.figures))]
-        return any((cell.n or 0) > row_sum for cell, row_sum in zip(self.total.cells, sums, strict=True))
+        return [(cell.n or 0) - row_sum for cell, row_sum in zip(self.total.cells, sums, strict=True)]
 
 
 def to_shown_number(figure: CommunityFigure, count: int) -> int | Decimal:
