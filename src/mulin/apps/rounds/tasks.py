@@ -26,6 +26,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.rounds.models import TABLE_PERMISSION, HandOut, Reply, Row, Table
+from mulin.apps.rounds.queries.circulars import build_ended_circular_filter
 from mulin.apps.rounds.queries.new_tables import select_new_tables
 from mulin.apps.rounds.queries.rows import (
     HANDED_OUT,
@@ -88,13 +89,14 @@ def _select_replies(viewer: Viewer, _now: datetime, *, needs_help: bool) -> Quer
     return gate.filter_visible(Reply.objects.filter(needs_help=needs_help), viewer, "list")
 
 
-def _select_due_rows(viewer: Viewer, _now: datetime) -> QuerySet[Row]:
+def _select_due_rows(viewer: Viewer, now: datetime) -> QuerySet[Row]:
     """Return the rows that are to be dealt with by a deadline."""
     # Starting from the few hand-outs that run spares reading the rows of all plain tables.
     tables = Table.objects.filter(closed_at=None).exclude(kind=Table.Kind.PAIRING)
     hand_outs = HandOut.objects.filter(
         table__in=gate.filter_visible(tables, viewer, "list"), ended_at=None, due_on__isnull=False
     )
+    hand_outs = hand_outs.exclude(build_ended_circular_filter(to_local_date(now)))
     return select_counted_rows(viewer).filter(WAITING, hand_out__in=hand_outs)
 
 
