@@ -43,7 +43,7 @@ def upload_blank_form(office: Desk, form: bytes) -> Page:
 
 def send_form_to_communities(office: Desk, form: bytes) -> None:
     due_on = to_local_date(timezone.now()) + timedelta(days=5)
-    office.url = upload_blank_form(office, form).submit(due_on=due_on).url
+    office.url = upload_blank_form(office, form).submit(due_on=due_on, confirm="on").url
 
 
 def start_filling_answer(desk: Desk, path: str) -> None:

@@ -82,9 +82,11 @@ def test_the_office_reads_one_submission_and_sends_it_back(submitted, office, wo
     assert len(read_rows(office.download("one"))) == 3
 
     office.do("return", reason="困难原因没有填全")
-    assert {bytes(fill.submitted_rows) for fill in Fill.objects.all()} == {b""}
+    returned_fill = Fill.objects.exclude(submitted_rows=b"").get()
+    assert returned_fill.answer is None
 
     submit_completed(worker, "BG/GH/", type_into(DIBAO, C3="吴月娥", D3=300, E3="因残"))
+    assert Fill.objects.exclude(submitted_rows=b"").get() != returned_fill
     assert read_rows(office.download("join")) == ["1 桂花新村社区 吴月娥 300 因残"]
 
 

@@ -87,6 +87,9 @@ def test_a_blank_form_is_measured_checked_sent_completed_in_mulin_and_joined(tow
     assert joined[2:4] == ["1 高立群 是", "2 贺敏"]
     assert joined[-1] == "以下社区尚未报送，未计入汇总表：荷塘村。"
 
+    circular.open(circular.url).follow("结束下发").submit()
+    assert "贺敏" not in town.open("/desk/", "worker").text
+
     again = circular.open(circular.url).follow("照此再发一次")
     assert "空白表.xlsx" in again.text
     assert "已下发" in again.press("下发", due_on="2027-01-08").text
@@ -102,6 +105,34 @@ def test_a_form_that_the_records_fill_is_downloaded_and_nothing_is_sent(town, el
     assert rows[2:5] == ["1 桂花社区 高立群", "2 桂花社区 贺敏", "3 银杏社区 白露"]
     assert list(Handover.objects.values_list("recipient", "count")) == [("区老龄办", 3)]
     assert not Circular.objects.exists()
+
+
+def test_a_note_is_confirmed_before_anything_leaves_and_again_next_time(town, elders):
+    blank = build_sheet("80岁以上老人名单", "序号 社区 姓名", note="注：只填户籍在本街道的老人")
+    form = upload_blank(town, blank, due_on="2026-12-31", recipient="区老龄办", confirm="on")
+    assert "请核对是否符合表中说明：注：只填户籍在本街道的老人" in form.text
+
+    assert form.send(do="download").status == form.send().status == 422
+    assert not Handover.objects.exists()
+    assert not Circular.objects.exists()
+
+    circular = form.press("仍要下发", confirm="on")
+    assert "已核对以上内容" not in town.open(circular.url, "secretary").text
+    assert circular.follow("照此再发一次").send(due_on="2027-12-20").status == 422
+
+
+def test_a_doubt_about_the_rows_of_a_community_is_confirmed_before_they_are_submitted(town, elders):
+    blank = build_sheet("80岁以上老人名单", "序号 姓名 住址", lists={"C": "3幢101,3幢103"})
+    circular = upload_blank(town, blank).press("下发", due_on="2026-12-31", confirm="on")
+    doubt = "请核对后勾选：住址：内容不在下拉选项中"
+
+    assert doubt in town.open(circular.url, "secretary").send(outcome="done").text
+    refused = circular.follow("代录").send(outcome="done", told_by="王芳")
+    assert doubt in refused.text
+
+    refused.submit(confirm="on")
+    town.open(circular.url, "neighbour").press("报送")
+    assert "已报送 2" in circular.open(circular.url).text
 
 
 def test_a_form_without_rows_is_uploaded_or_answered_with_nil_also_once_forms_are_off(town):
@@ -122,11 +153,19 @@ def test_a_form_without_rows_is_uploaded_or_answered_with_nil_also_once_forms_ar
     assert read_table(answer) == ["南车棚 12", "北门 没填"]
     assert "表中已有内容" in stale_page.send(outcome="nil").text
 
-    # Changing the words keeps the file.
-    answer.press("重新报送", words="北门还没通电")
+    # A return keeps the file, and so does changing the words.
+    circular.open(circular.url).follow("退回").submit(reason="北门漏了插座数")
+    answer = town.open(circular.url, "worker")
+    assert read_table(answer) == ["南车棚 12", "北门 没填"]
+    assert "已报送的合起来 0 行" in circular.open(circular.url).text
+    answer = answer.press("报送").press("重新报送", words="北门还没通电")
     joined = read_workbook(circular.open(circular.url).follow("下载汇总").submit(recipient="区应急局"))
     assert joined[2:4] == ["1 南车棚 12", "2 北门"]
     assert joined[-1] == "以下社区尚未报送，未计入汇总表：荷塘村。"
+
+    circular.open(circular.url).follow("退回").submit(reason="这两处不归桂花")
+    town.open(circular.url, "worker").press("无此情况")
+    assert not Fill.objects.exclude(submitted_rows=b"").exists()
 
 
 def test_a_joined_word_file_names_the_missing_communities_too(town, elders):
@@ -170,6 +209,12 @@ def test_a_table_of_the_office_is_copied_filled_shared_out_and_joined(town, elde
     joined = read_workbook(circular.open(circular.url).press("下载汇总"))
     assert [row.split()[1] for row in joined if row[0].isdigit()] == ["高立群", "贺敏"]
     assert "注：以下社区尚未报送，未计入汇总表：银杏社区、荷塘村。" in joined
+
+    # The shared rows leave 待办 with the circular, and come back with it.
+    ended = circular.open(circular.url).follow("结束下发").submit()
+    assert "贺敏" not in town.open("/desk/", "worker").text
+    ended.follow("重新开启").submit()
+    assert "贺敏" in town.open("/desk/", "worker").text
 
     # A cell that is filled later reaches the office, with its day.
     move_to(town, time_machine, "2026-12-29T10:00")

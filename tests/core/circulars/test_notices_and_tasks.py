@@ -78,6 +78,9 @@ def test_a_task_is_answered_with_one_press_and_the_sender_gets_a_row_when_all_ha
     assert todo.url == "/desk/"
     assert read_own_tasks(town, "secretary") == []
 
+    # A press by mistake is taken back from the message.
+    todo.follow("撤回报送").submit().press("已办好")
+
     town.open(task.url, "neighbour").press("无此情况", words="没有地下室", new_files=build_document("说明.docx"))
     assert read_workbook(task.open(task.url).press("下载汇总"))[1:] == [
         "桂花社区 已报送 2026-12-28 00:00:00 已办好",
@@ -89,6 +92,7 @@ def test_a_task_is_answered_with_one_press_and_the_sender_gets_a_row_when_all_ha
     assert form.send(outcome="done").status == 422
     form.submit(outcome="done", told_by="周丽")
     assert read_lines(task)[2] == "荷塘村 已报送 12月28日 已办好 周丽告知，赵刚代录"
+    assert "代录" not in task.open(task.url).follow("银杏社区").text
     assert [row[:13] for row in read_own_tasks(town, "office")] == ["查看报送情况：春季灭鼠投药"]
 
     task.open(task.url).follow_main_button().submit()
@@ -131,6 +135,13 @@ def test_an_answer_is_returned_taken_back_and_not_overwritten_unseen(town, time_
 
     town.open(task.url, "office").follow("重新开启").submit(due_on="2027-02-02")
     assert read_own_tasks(town, "secretary") == ["街道 春季灭鼠投药 南车棚漏了 退回 2月2日 修改"]
+
+    # A return on the last day keeps it running for a working day.
+    town.open(task.url, "secretary").press("已办好")
+    move_to(town, time_machine, "2027-03-04T16:00")
+    town.open(task.url, "office").follow("退回").submit(reason="北门也漏了")
+    move_to(town, time_machine, "2027-03-05T16:00")
+    assert "已报送" in town.open(task.url, "secretary").press("已办好").text
 
 
 def test_a_reminder_goes_once_a_day_to_whom_it_concerns_and_never_at_night(town, time_machine, take_messages):  # noqa: F811
@@ -184,6 +195,11 @@ def test_communities_are_added_left_out_and_merged_while_a_task_runs(town):
     town.open("/desk/", "secretary").press("已办好")
     add_place(parent=town.street, kind="community", code="XQ", name="新区社区", by=SYSTEM, now=timezone.now())
     assert "没有发给 新区社区、荷塘村" in task.open(task.url).text
+    assert "不用您办理" in town.open(send_task(town, audience="village").url, "worker").text
+
+    task.open(task.url).follow("修改内容或延期").submit(text="地下室也要投")
+    assert "报送后街道有修改" in town.open("/desk/", "secretary").text
+    assert read_own_tasks(town, "neighbour") == ["街道 春季灭鼠投药 有修改 地下室也要投 办完回复 12月31日 已办好"]
 
     form = task.open(task.url).follow("修改内容或延期")
     assert "桂花社区已报送，不能去掉" in form.send(communities=["BG/YX/"]).text
@@ -207,7 +223,6 @@ def test_a_mistake_is_withdrawn_and_sent_again_and_the_figures_measure_the_offic
     form = town.open(NEW, "office").send(title="灭鼠", text="药到仓库领", want="task", new_files=build_document())
     assert "请填写截止日期" in form.text
     mistake = form.press("下发", due_on="2026-12-29", audience="chosen", communities=["BG/GH/"])
-    town.open(mistake.url, "worker")
 
     withdrawn = mistake.follow("撤销下发").submit()
     assert read_own_tasks(town, "secretary") == []

@@ -106,6 +106,7 @@ class NewCircularForm(DependentFieldsForm, TokenForm, CircularForm):
         max_length=120,
         required=False,
     )
+    confirm = forms.BooleanField(label=gettext_lazy("已核对以上内容"), required=False)
 
     field_conditions = {
         "table": Needs("want", [FILL]),
@@ -177,10 +178,22 @@ class WordsForm(VersionForm):
         )
 
 
+class SubmissionForm(WordsForm):
+    """The words with which a checked form is submitted to the office. `confirm` is required if anything was guessed."""
+
+    confirm = forms.BooleanField(label=gettext_lazy("已核对以上内容"))
+
+    def __init__(self, *args: Any, needs_confirmation: bool, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if not needs_confirmation:
+            del self.fields["confirm"]
+
+
 class AnswerForm(WordsForm, FilesForm):
     """An answer. The community presses its `outcome`, and the office chooses it."""
 
     outcome = forms.ChoiceField(label=gettext_lazy("社区的回复"), widget=forms.RadioSelect)
+    confirm = forms.BooleanField(label=gettext_lazy("已核对以上内容"), required=False)
     field_order = ("outcome", "told_by", "words")
 
     def __init__(self, *args: Any, answer: Answer, **kwargs: Any) -> None:

@@ -30,6 +30,7 @@ class Workload:
     """What a source would ask of the communities; `row_counts` go by their paths, and are empty if they add all rows.
 
     If the records fill everything, it `is_complete`. `recipient` is then proposed for a download that names people.
+    `questions` are doubts and notes, which the office confirms before anything leaves.
     """
 
     title: str
@@ -39,6 +40,7 @@ class Workload:
     added_columns: Sequence[str]
     filled_column_count: int
     warnings: Sequence[str] = ()
+    questions: Sequence[str] = ()
     is_complete: bool = False
     recipient: str | None = None
 
@@ -56,7 +58,8 @@ class PreviewColumn:
 class Work:
     """What a community's form or table holds now, and the buttons that lead on; each has an `href` or a `post`.
 
-    `refusal` says why there is nothing to submit yet.
+    `refusal` says why there is nothing to submit yet, and `warnings` are confirmed before submitting. It `is_upload` if
+    the rows are those of a file that the community has completed.
     """
 
     columns: Sequence[PreviewColumn] = ()
@@ -64,6 +67,7 @@ class Work:
     gap_count: int = 0
     warnings: Sequence[str] = ()
     refusal: str = ""
+    is_upload: bool = False
     fill: Cell | None = None
     share: Cell | None = None
     links: Sequence[Link] = ()
@@ -130,7 +134,7 @@ class CircularKind:
         return None
 
     def release_submission(self, answer: Answer) -> None:
-        """Forget what a community had submitted."""
+        """Forget what a community had submitted, except what it needs to correct a returned answer."""
 
     def measure_answers(self, answers: Sequence[Answer], viewer: Viewer) -> Mapping[int, Figures]:
         """Return the figures of one circular's submitted answers by primary key."""

@@ -118,6 +118,16 @@ class Answer(models.Model):
         return self.state == self.State.SUBMITTED
 
     @property
+    def has_unseen_correction(self) -> bool:
+        """Whether the circular was corrected after the community last read it, or after its answer was returned."""
+        corrected_at = self.circular.corrected_at
+        if corrected_at is None:
+            return False
+        if self.state == self.State.RETURNED:
+            return self.changed_at is None or self.changed_at < corrected_at
+        return self.state == self.State.UNREAD
+
+    @property
     def community(self) -> Place:
         """The community that was asked, or the one into which it has since been merged."""
         return find_latest_successor(self.place)

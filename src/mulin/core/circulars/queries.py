@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import date, datetime
 from typing import NamedTuple
 
-from django.db.models import Count, Exists, OuterRef, Q, QuerySet
+from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet
 from django.db.models.functions import Coalesce
 from django.utils.translation import gettext as _
 
@@ -75,19 +75,23 @@ def describe_missing_communities(circular: Circular) -> str:
 def list_shown_notices(viewer: Viewer, now: datetime) -> list[Answer]:
     """Return the viewer's answers to what stands under 街道通知, the latest first.
 
-    That is a notice for a week, or for longer while it is unread; and for a week the withdrawal of anything read.
+    That is a notice for a week, or for longer while it is unread. For a week it is also a correction of what the
+    community has answered, and any withdrawal: a row of 待办 may have been acted on without being opened.
     """
     if not list_own_community_paths(viewer):
         return []
 
     week_ago = now - rules.NOTICE_SHOWN
     is_unread = Q(state=Answer.State.UNREAD)
-    is_notice = Q(circular__kind=Circular.Kind.NOTICE) & build_running_filter(to_local_date(now), "circular__")
-    is_withdrawn = Q(circular__is_withdrawn=True, circular__ended_at__gte=week_ago) & ~is_unread
+    is_recent = Q(news_at__gte=week_ago)
+    is_running = build_running_filter(to_local_date(now), "circular__")
+    is_notice = is_running & Q(circular__kind=Circular.Kind.NOTICE) & (is_unread | is_recent)
+    is_corrected = is_running & SUBMITTED & Q(circular__corrected_at__gt=F("changed_at")) & is_recent
+    is_withdrawn = Q(circular__is_withdrawn=True) & is_recent
 
     answers = Answer.objects.annotate(
         news_at=Coalesce("circular__ended_at", "circular__corrected_at", "circular__sent_at")
-    ).filter(_STILL_ASKED, (is_notice & (is_unread | Q(news_at__gte=week_ago))) | is_withdrawn)
+    ).filter(_STILL_ASKED, is_notice | is_corrected | is_withdrawn)
     return list(keep_own_answers(answers, viewer).select_related("circular").order_by("-news_at", "-pk"))
 
 

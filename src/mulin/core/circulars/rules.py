@@ -66,6 +66,12 @@ def require_answerable(circular: Circular, today: date) -> None:
     require_running(circular, today)
 
 
+def require_recordable(answer: Answer, today: date) -> None:
+    """Refuse that the office records an answer over one that the community has given itself."""
+    require_answerable(answer.circular, today)
+    require(answer.told_by or not answer.is_submitted, _("社区自己报送的，请用“退回”并说明原因。"))
+
+
 def require_submitted(answer: Answer, today: date) -> None:
     """Refuse to take back or return an answer that the office does not have."""
     require_running(answer.circular, today)

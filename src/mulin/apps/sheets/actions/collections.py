@@ -6,7 +6,7 @@ import re
 from dataclasses import replace
 from datetime import datetime
 
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -99,6 +99,12 @@ def build_requested_fill(collection: Collection, answer: Answer, viewer: Viewer,
         made_by=viewer.ref,
         made_at=now,
     )
+
+
+def select_released_fills(answer: Answer) -> QuerySet[Fill]:
+    """Return a community's former submissions that still have their rows or figures."""
+    fills = Fill.objects.filter(collection__circular=answer.circular, place=answer.community, answer=None)
+    return fills.exclude(figures="", submitted_rows=b"")
 
 
 def start_filling_requested_form(*, answer: Answer, by: Viewer, now: datetime) -> Fill:

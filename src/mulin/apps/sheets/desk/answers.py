@@ -95,6 +95,8 @@ class RequestedForm:
         self.url = reverse("sheets:answer", args=[answer.uuid])
 
         self.submitted_fill = Fill.objects.filter(answer=answer).defer("file").first()
+        if answer.state == Answer.State.RETURNED and not answer.is_nil:
+            self.submitted_fill = collections.select_released_fills(answer).order_by("done_at").last()
         self.has_own_file = bool(self.submitted_fill and FormSetup.from_json(self.submitted_fill.setup).is_submission)
         self.blank = open_collected_form(self.collection, viewer, now)
         self.fill = collections.build_requested_fill(self.collection, answer, viewer, now)
@@ -185,11 +187,12 @@ class RequestedForm:
             row_count=len(self.rows),
             gap_count=sum(empty_counts.values()),
             links=self._list_links(),
+            is_upload=self.has_own_file,
         )
-        if self.submitted_fill and gate.has_permission(self.viewer, "steer", self.answer.circular):
-            work = replace(
-                work, actions={"one": build_join_action(self.collection, self.viewer, self.now, self.answer)}
-            )
+        is_joined = self.submitted_fill and self.answer.is_submitted
+        if is_joined and gate.has_permission(self.viewer, "steer", self.answer.circular):
+            download = build_join_action(self.collection, self.viewer, self.now, self.answer)
+            work = replace(work, actions={"one": download})
         if self.has_own_file or not self.is_open:
             return work
         if self.plan.refusal:
@@ -210,6 +213,7 @@ class RequestedForm:
         """Return the function that submits what `build_work` shows."""
         if self.submitted_fill and self.has_own_file:  # only the words have changed
             kept_fill = self.submitted_fill
+            kept_fill.answer = self.answer
             return lambda _answer: kept_fill.save(update_fields=["answer", "submitted_rows"])
         return submissions.prepare_form_submission(self.fill, self.opened, self.now)
 

@@ -20,11 +20,12 @@ from django.utils.translation import gettext as _
 from mulin.apps.sheets.actions import collections, fills, uploads
 from mulin.apps.sheets.desk.answers import RequestedForm, build_join_action
 from mulin.apps.sheets.desk.fill import serve_filled_file
-from mulin.apps.sheets.desk.questions import list_questions
+from mulin.apps.sheets.desk.questions import list_other_sheet_questions, list_questions
 from mulin.apps.sheets.forms.fills import MAX_UPLOAD_MEGABYTES
 from mulin.apps.sheets.models import Collection, Fill
 from mulin.apps.sheets.queries.fills import find_conversion_job, open_stored_form_file
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm, list_writable_columns
+from mulin.apps.sheets.queries.other_sheets import plan_other_sheets
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
 from mulin.apps.sheets.queries.submissions import SubmissionGaps, count_empty_cells, open_collected_form
 from mulin.apps.sheets.rules.setup import SERIAL, RowMode
@@ -55,7 +56,7 @@ def _build_repeated_fill(collection: Collection, viewer: Viewer, now: datetime) 
         title=collection.circular.title,
         file_name=collection.file_name,
         file=blank.data,
-        setup=replace(blank.setup, first_day="").to_json(),
+        setup=replace(blank.setup, first_day="", confirmed_notes=()).to_json(),
         day=blank.parsed.day or to_local_date(now),
         made_by=viewer.ref,
         made_at=now,
@@ -131,9 +132,8 @@ class FormKind(CircularKind):
             ]
         filled_slots = [slot for slot in slots if any(planned_row.is_filled(slot) for planned_row in plan.rows)]
 
-        warnings = [question.text for question in list_questions(opened, plan)]
-        if plan.refusal:
-            warnings = [_("这张表目前不能按档案自动填写。如果填的是居民，请点“核对各列”。")]
+        questions = [*list_questions(opened, plan), *list_other_sheet_questions(plan_other_sheets(opened))]
+        warnings = [_("这张表目前不能按档案自动填写。如果填的是居民，请点“核对各列”。")] if plan.refusal else []
         if opened.setup.others:
             warnings.append(_("仅收集工作表“%(sheet)s”。") % {"sheet": opened.parsed.sheet})
 
@@ -149,6 +149,7 @@ class FormKind(CircularKind):
             added_columns=added_columns,
             filled_column_count=sum(slot.label not in empty_counts for slot in filled_slots),
             warnings=warnings,
+            questions=[] if plan.refusal else [question.text for question in questions],
             is_complete=bool(filled_slots) and not added_columns and not plan.refusal,
             recipient=None if opened.setup.mode == RowMode.COUNTS else opened.setup.recipient,
         )
@@ -185,8 +186,10 @@ class FormKind(CircularKind):
         return RequestedForm(answer, viewer, now).prepare_submission()
 
     def release_submission(self, answer: Answer) -> None:
-        """Delete the rows of a submission that is replaced or sent back; the community has its own file."""
-        Fill.objects.filter(answer=answer).update(answer=None, submitted_rows=b"")
+        """Take a submission out of the joined file, and delete its rows unless they are returned to be corrected."""
+        Fill.objects.filter(answer=answer).update(answer=None)
+        if answer.state != Answer.State.RETURNED:
+            collections.select_released_fills(answer).update(submitted_rows=b"")
 
     def measure_answers(self, answers: Sequence[Answer], viewer: Viewer) -> Mapping[int, Figures]:
         """Return the rows and gaps that the forms had when they were submitted."""

@@ -34,7 +34,7 @@ from mulin.apps.sheets.desk.preview.page import FillPreview
 from mulin.apps.sheets.desk.preview.remarks import SHOWN_NAMES
 from mulin.apps.sheets.desk.preview.slots import list_slot_rows
 from mulin.apps.sheets.desk.questions import Question, list_other_sheet_questions, list_questions
-from mulin.apps.sheets.forms.fills import FileRecipientForm, SubmissionForm
+from mulin.apps.sheets.forms.fills import FileRecipientForm
 from mulin.apps.sheets.forms.mapping import MappingForm
 from mulin.apps.sheets.forms.setup import MODES
 from mulin.apps.sheets.models import Fill
@@ -53,6 +53,7 @@ from mulin.core.access.actor_names import get_public_actor_names
 from mulin.core.access.saved_lists import list_saved_resident_lists
 from mulin.core.circulars.actions.answers import submit_answer
 from mulin.core.circulars.desk.sending import build_sending_url, is_being_sent
+from mulin.core.circulars.forms import SubmissionForm
 from mulin.core.circulars.models import Answer, Circular
 from mulin.core.circulars.policies import SEND_PERMISSION, is_own_answer
 from mulin.core.circulars.queries import find_answer_of_community
@@ -111,10 +112,7 @@ class FillPage:
     @cached_property
     def questions(self) -> list[Question]:
         """Return what is unsure, or makes no sense, in any sheet."""
-        other_sheet_questions = (
-            question for sheet in self.other_sheets for question in list_other_sheet_questions(sheet)
-        )
-        return [*list_questions(self.opened, self.plan), *other_sheet_questions]
+        return [*list_questions(self.opened, self.plan), *list_other_sheet_questions(self.other_sheets)]
 
     @property
     def purpose(self) -> str:

@@ -62,12 +62,12 @@ def list_questions(opened: OpenForm, plan: FillPlan) -> list[Question]:
     return questions
 
 
-def list_other_sheet_questions(sheet: PlannedSheet) -> list[Question]:
-    """Return the questions of a further sheet, each under its name; one that cannot be filled says why."""
-    texts = [question.text for question in list_questions(sheet.opened, sheet.plan)]
-    if sheet.plan.refusal:
-        texts = [_("未填写。") + sheet.plan.refusal]
-    return [Question(_("%(sheet)s：%(text)s") % {"sheet": sheet.opened.parsed.sheet, "text": text}) for text in texts]
+def list_other_sheet_questions(sheets: list[PlannedSheet]) -> Iterator[Question]:
+    """Yield the questions of the further sheets, each under its name; one that cannot be filled says why."""
+    for opened, plan in sheets:
+        texts = [question.text for question in list_questions(opened, plan)]
+        for text in [_("未填写。") + plan.refusal] if plan.refusal else texts:
+            yield Question(_("%(sheet)s：%(text)s") % {"sheet": opened.parsed.sheet, "text": text})
 
 
 def _list_count_doubts(plan: FillPlan) -> Iterator[Question]:

@@ -16,7 +16,6 @@ from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm
 from mulin.apps.sheets.queries.single_forms import FOR_EACH
 from mulin.apps.sheets.rules.setup import LISTS, VISITS, FormSetup, RowMode
 from mulin.apps.sheets.rules.titles import find_title_month
-from mulin.core.circulars.forms import WordsForm
 from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.gate import Viewer
 from mulin.core.people.forms.list_filters import SelectionForm
@@ -217,14 +216,3 @@ class FileRecipientForm(forms.Form):
             self.fields["old_format"].label = _("转回原 .%(old)s 格式（不勾选则为 .%(new)s）") % extensions
         else:
             del self.fields["old_format"]
-
-
-class SubmissionForm(WordsForm):
-    """The words with which a checked form is submitted to the office. `confirm` is required if anything was guessed."""
-
-    confirm = forms.BooleanField(label=gettext_lazy("已核对以上内容"))
-
-    def __init__(self, *args: Any, needs_confirmation: bool, **kwargs: Any) -> None:
-        super().__init__(*args, **kwargs)
-        if not needs_confirmation:
-            del self.fields["confirm"]

@@ -50,8 +50,8 @@ def _lock_answer(answer: Answer, based_on: int | None) -> Answer:
 
 
 def _save_step(answer: Answer, state: str, by: Viewer, now: datetime) -> None:
-    get_circular_kind(answer.circular.kind).release_submission(answer)
     answer.state = state
+    get_circular_kind(answer.circular.kind).release_submission(answer)
     answer.changed_by = by.ref
     answer.changed_at = now
     answer.version += 1
@@ -84,6 +84,8 @@ def submit_answer(
     with transaction.atomic():
         stored = _lock_answer(answer, based_on)
         rules.require_running(stored.circular, today)
+        if not is_own:
+            rules.require_recordable(stored, today)
 
         stored.is_nil = reply.is_nil
         stored.words = reply.words

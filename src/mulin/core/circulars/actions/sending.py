@@ -179,7 +179,7 @@ def require_withdrawable(circular: Circular, today: date) -> None:
 
 
 def withdraw_circular(*, circular: Circular, by: Viewer, now: datetime) -> None:
-    """Withdraw a circular that was sent by mistake. Those who have read it are shown that under 街道通知."""
+    """Withdraw a circular that was sent by mistake. The communities are shown that under 街道通知."""
     with transaction.atomic():
         stored = lock_circular(circular, by)
         require_withdrawable(stored, to_local_date(now))

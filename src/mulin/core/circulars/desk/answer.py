@@ -13,6 +13,7 @@ from django.db.models import Q
 from django.http import Http404, HttpResponse
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.html import format_html
 from django.utils.translation import gettext as _
 
 from mulin.core import gate
@@ -25,13 +26,13 @@ from mulin.core.circulars.desk.answer_lines import load_answer_lines
 from mulin.core.circulars.desk.uploads import HeldUploads
 from mulin.core.circulars.forms import AnswerForm, ReturnForm, VersionForm
 from mulin.core.circulars.kinds import PreviewColumn, Work, get_circular_kind
-from mulin.core.circulars.models import Answer, File
+from mulin.core.circulars.models import Answer, Circular, File
 from mulin.core.circulars.policies import ANSWER_PERMISSION, is_own_answer
 from mulin.core.circulars.tasks import ANSWER_TASK
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.records.tasks import list_open_tasks
-from mulin.core.refusals import require
+from mulin.core.refusals import FieldRefusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code
 from mulin.core.workbench import Action, InlineForms, Link, Record, render_record, serve_record
@@ -70,21 +71,36 @@ class AnswerPage:
             return Work()
         return get_circular_kind(self.circular.kind).load_work(self.request, self.answer, self.now)
 
+    @property
+    def _questions(self) -> Sequence[str]:
+        """The doubts about the rows that would be submitted; only a blank form has any."""
+        has_planned_rows = self.circular.kind == Circular.Kind.FORM and self.work.row_count
+        return self.work.warnings if has_planned_rows else ()
+
     def _build_form(self, *form_data: Any) -> AnswerForm:
         files = list(self.answer.files.defer("content").order_by("pk"))
         return self.uploads.build_form(AnswerForm, files, *form_data, answer=self.answer, is_own=self.is_own)
 
+    @property
+    def may_be_nil(self) -> bool:
+        """Whether the community can answer 无此情况: it has no rows, or only those of a file that came back."""
+        is_returned_upload = self.work.is_upload and self.answer.state == Answer.State.RETURNED
+        return is_returned_upload or not self.work.row_count
+
     def _submit(self, form: AnswerForm) -> str:
         reply = form.read_reply()
         if reply.is_nil and self.is_own:
-            require(not self.work.row_count, _("表中已有内容，不能报“无此情况”。请核对后报送。"))
+            require(self.may_be_nil, _("表中已有内容，不能报“无此情况”。请核对后报送。"))
+        if not reply.is_nil and not form.cleaned_data["confirm"] and self._questions:
+            raise FieldRefusal("confirm", _("请核对后勾选：%(questions)s") % {"questions": " ".join(self._questions)})
         answers.submit_answer(reply=reply, based_on=form.cleaned_data["based_on"], **self._acting)
 
         if not self.is_own:
             messages.success(self.request, _("已代录。"))
             return self.circular.url
-        message = _("“%(title)s”已报送。街道结束前，可在“街道下发”中修改或撤回。")
-        messages.success(self.request, message % {"title": self.circular.title})
+        message = _("“%(title)s”已报送。街道结束前，可在“街道下发”中修改或撤回。") % {"title": self.circular.title}
+        way_back = format_html('<a class="link" href="{}?do=take_back">{}</a>', self.answer.url, _("撤回报送"))
+        messages.success(self.request, format_html("{} {}", message, way_back))
         return reverse("desk") if "back" in self.request.POST else ""
 
     def _return(self, form: ReturnForm) -> str:
@@ -95,6 +111,10 @@ class AnswerPage:
         """Return the actions on the answer itself."""
         answer = self.answer
         require_submitted = partial(rules.require_submitted, answer, self.today)
+        take_back_notes = [_("撤回后重新列入社区的待办，不再计入汇总。")]
+        if self.circular.kind == Circular.Kind.FORM:
+            take_back_notes.append(_("上传过的表将删除，再报送时要重新上传。"))
+
         actions = {
             "take_back": Action(
                 _("撤回报送") if self.is_own else _("撤回代录"),
@@ -102,7 +122,7 @@ class AnswerPage:
                 partial(VersionForm, answer=answer),
                 guard=require_submitted,
                 offered=self.is_own or bool(answer.told_by),
-                note=_("撤回后重新列入社区的待办，不再计入汇总。"),
+                note=" ".join(take_back_notes),
                 success=_("已撤回。"),
                 icon="undo-2",
             )
@@ -112,7 +132,7 @@ class AnswerPage:
                 _("代录"),
                 self._submit,
                 self._build_form,
-                guard=partial(rules.require_answerable, self.circular, self.today),
+                guard=partial(rules.require_recordable, answer, self.today),
                 note=_("记下社区通过电话或微信给出的回复。社区可以看到，也可以修改。"),
                 success="",
                 fields="circulars/record_fields.html",

@@ -151,7 +151,9 @@ class CircularPage:
                 lambda form: sending.update_circular(terms=form.read_terms(), **self._acting),
                 partial(self._build_edit_form, HeldUploads(self.request)),
                 guard=partial(rules.require_not_withdrawn, self.circular),
-                note=_("修改内容或提前截止后，还没报送的社区重新显示为未读。已报送的不受影响。"),
+                note=_(
+                    "修改内容或提前截止后，还没报送的社区重新显示为未读。已报送的仍然有效，社区会在“街道通知”中看到有修改。"
+                ),
                 button=_("保存"),
                 fields="circulars/edit_fields.html",
                 icon="pencil-line",
@@ -169,7 +171,7 @@ class CircularPage:
                 _("撤销下发"),
                 lambda _form: sending.withdraw_circular(**self._acting),
                 guard=partial(sending.require_withdrawable, self.circular, self.today),
-                note=_("用于发错的。已读的社区会在“街道通知”中看到已撤销。之后可以照此再发一次。"),
+                note=_("用于发错的。各社区会在“街道通知”中看到已撤销。之后可以照此再发一次。"),
                 success=_("已撤销。"),
                 icon="undo-2",
             ),
@@ -250,6 +252,13 @@ def show_circular(request: Request, uuid: UUID) -> HttpResponse:
 
     answers = queries.keep_own_answers(Answer.objects.filter(circular__uuid=uuid), viewer)
     answer = answers.filter(place__ended_on=None).order_by("pk").first() or answers.order_by("pk").first()
-    if answer is None or request.method == "POST":
+    if request.method == "POST":
         raise Http404
-    return redirect(answer.url)
+    if answer:
+        return redirect(answer.url)
+    if not Circular.objects.filter(uuid=uuid).exists():
+        raise Http404
+
+    # The group also has communities that were not asked, or no longer are.
+    messages.info(request, _("这项下发不用您办理。"))
+    return redirect("circulars:list")

@@ -122,6 +122,7 @@ class SendingPage:
             values["title"] = values.get("title") or self.workload.title
         if self.workload and not is_bound:
             values["recipient"] = values.get("recipient") or self.workload.recipient
+            values["confirm"] = False  # a tick that came along was for another file, or another setup
 
         table_kind = get_circular_kind(Circular.Kind.TABLE)
         sources = table_kind.list_sources(self.viewer) if table_kind.is_offered(self.viewer) else {}
@@ -143,6 +144,10 @@ class SendingPage:
             tables=tables,
             takes_blank=get_circular_kind(Circular.Kind.FORM).is_offered(self.viewer),
         )
+
+    def _require_confirmation(self, form: NewCircularForm) -> None:
+        if self.workload and self.workload.questions and not form.cleaned_data["confirm"]:
+            raise FieldRefusal("confirm", _("请核对后勾选。有不对的，请点“核对各列”修改。"))
 
     def _send(self, form: NewCircularForm) -> HttpResponse:
         deliver = None
@@ -190,6 +195,7 @@ class SendingPage:
         form = self.build_form(is_bound=True)
         if form.is_valid():
             with refusal_as_form_error(form):
+                self._require_confirmation(form)
                 return self._download(form) if button == "download" else self._send(form)
         return self.render(form)
 
