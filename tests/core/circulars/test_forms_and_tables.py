@@ -47,6 +47,7 @@ def upload_blank(town, data: bytes, name: str = "空白表.xlsx", **typed: str) 
     return town.open(NEW, "office").send(want="fill", blank=SimpleUploadedFile(name, data), **typed)
 
 
+@pytest.mark.both_databases
 def test_a_blank_form_is_measured_checked_sent_completed_in_mulin_and_joined(town, elders):
     form = upload_blank(town, NEEDS, text="不用交照片", due_on="2026-12-31")
     assert "还没有下发" in form.text
