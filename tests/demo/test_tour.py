@@ -121,8 +121,8 @@ def test_form_is_filled_from_the_resident_records_with_two_presses(visitor: Clie
     assert len(rows) > 3
     _serial_number, name, *_other_cells = rows[0].split()
     assert Person.objects.filter(name=name, place_path__contains="/GH/").exists()
-    # The demo has three saved forms, and each offers to be filled in again.
-    assert visitor.get("/desk/sheets/").text.count("再次填写") == 3
+    # The demo has four saved forms, one of them sent down, and each offers to be filled in again.
+    assert visitor.get("/desk/sheets/").text.count("再次填写") == 4
 
 
 def test_her_excel_file_becomes_a_table_with_two_presses(visitor: Client) -> None:
