@@ -75,7 +75,7 @@ _SENDER = re.compile("^.{1,12}?(?:街道办事处|街道|[镇乡]|社区)")
 # Further such words in a title: the kind of document (花名册), its purpose (津贴, 体检), its occasion (春节) and dates.
 _TITLE_FILLERS = re.compile(
     "花名册|名册|名单|清册|台账|一览|明细|汇总|统计|登记|摸排|摸底|排查|调查|核对|核查|采集|导入|模板|申报|信息|公示|报?表|"
-    f"截[至止]到?|分析|[概状]况|全?街道|{_PURPOSE}|记录|日志|"
+    f"截[至止]到?|分析|[概状]况|全?街道|(?:{_PURPOSE})|记录|日志|"
     "成员|春节|中秋节?|重阳节?|八一|七一|附件\\d*|一[户人]一行|月度?|年度|[末底]|[-_\\d]"
 )
 # What a bracket may say without changing who is counted: a unit, a formula, a day, how to fill the cell.
