@@ -82,7 +82,8 @@ def limit_postgresql_table() -> Iterator[None]:
 
         def set_file_size_limit(limit: int | str) -> None:
             # PostgreSQL runs the program under its own system user, who may change the limits of that process.
-            cursor.execute(f"COPY (SELECT 1) TO PROGRAM 'prlimit --pid {pid} --fsize={limit}:'")
+            # It gets no row: it reads none, and writing one after it has ended would break the pipe.
+            cursor.execute(f"COPY (SELECT 1 WHERE false) TO PROGRAM 'prlimit --pid {pid} --fsize={limit}:'")
 
         set_file_size_limit(size)
         try:
