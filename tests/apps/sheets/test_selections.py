@@ -93,7 +93,8 @@ def test_the_offices_buildings_survive_being_sent_down(office, worker, roll):
     office.upload(build_sheet("老年人名单", "姓名 性别", note=JUNE))
     office.do("columns", community="BG/GH/")
     office.do("columns", community=False, building=roll.buildings["3"].path)
-    Page(office.client, f"{office.url}?do=send").submit(due_on=to_local_date(timezone.now()) + timedelta(days=5))
+    due_on = to_local_date(timezone.now()) + timedelta(days=5)
+    Page(office.client, f"{office.url}?do=send").submit(due_on=due_on, confirm="on")  # the form has a note
 
     start_filling_answer(worker, "BG/GH/")
     assert read_rows(worker.download()) == ["沈桂英 女", "蒋宝林 男"]
