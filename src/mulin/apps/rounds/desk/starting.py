@@ -188,9 +188,12 @@ class StartPage:
 
         self.slug = slug
         self.template = build_template(self.copied_table) if self.copied_table else TEMPLATES[slug]
-        if self.copied_table:  # a copy stays in its community
-            own_paths = follow_places([self.copied_table.place_path])
-            self.community_paths = [path for path in self.community_paths if path in own_paths]
+        self.copied_areas = []
+        if self.copied_table:  # a copy belongs to the community in which its places lie now
+            self.copied_areas = follow_places(self.copied_table.areas.split() or [self.copied_table.place_path])
+            own_paths = set(map(get_community_path, self.copied_areas))
+            own_communities = [path for path in self.community_paths if path in own_paths]
+            self.community_paths = own_communities or self.community_paths
 
         # The copy of a table that was started for a hand-out is handed out likewise.
         self.copied_hand_out = None
@@ -203,17 +206,14 @@ class StartPage:
         template = self.template
         sources = SOURCES
         source = PASTED if template.selection is None else BY_RULE
-        areas = []
-        if self.copied_table:
-            areas = follow_places(self.copied_table.areas.split() or [self.copied_table.place_path])
-            if template.selection is None and template.target != Table.Target.FREE:
-                sources = {REPEATED: _("沿用原表名单"), **SOURCES}
-                source = REPEATED
+        if self.copied_table and template.selection is None and template.target != Table.Target.FREE:
+            sources = {REPEATED: _("沿用原表名单"), **SOURCES}
+            source = REPEATED
 
         return RowChoices(
             source=source,
             sources=sources,
-            rule=RowRule(template.target, template.selection or "", areas, template.matches_any),
+            rule=RowRule(template.target, template.selection or "", self.copied_areas, template.matches_any),
             community_paths=self.community_paths,
             facts=self.facts,
             viewer=self.viewer,
