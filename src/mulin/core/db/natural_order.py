@@ -41,8 +41,10 @@ def _choose_collation(connection: BaseDatabaseWrapper) -> str:
     """Return PostgreSQL's collation by pinyin, or that by code point if the server was built without ICU."""
     if connection.alias not in _collations_by_alias:
         connection.ensure_connection()
-        found = connection.connection.execute("SELECT 1 FROM pg_collation WHERE collname = %s", [_PINYIN_COLLATION])
-        _collations_by_alias[connection.alias] = _PINYIN_COLLATION if found.fetchone() else "C"
+        collations = connection.connection.execute(
+            "SELECT 1 FROM pg_collation WHERE collname = %s", [_PINYIN_COLLATION]
+        )
+        _collations_by_alias[connection.alias] = _PINYIN_COLLATION if collations.fetchone() else "C"
     return _collations_by_alias[connection.alias]
 
 

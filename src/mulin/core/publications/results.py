@@ -221,13 +221,13 @@ def _remove_unprintable_words(results: Sequence[Result]) -> Iterator[Result]:
         if not printable[result.sentences[0]]:
             continue
 
-        kept = {text: text for text in result.naming if TAKEN_DOWN not in text}
+        naming_sentences = {text: text for text in result.naming if TAKEN_DOWN not in text}
         table = result.table
         if table:
             table = replace(table, rows=tuple(tuple(printable[cell] or "—" for cell in row) for row in table.rows))
         yield replace(
             result,
-            sentences=[kept.get(text, printable[text]) for text in result.sentences if printable[text]],
+            sentences=[naming_sentences.get(text, printable[text]) for text in result.sentences if printable[text]],
             headline=printable[result.headline] or printable[result.deck],
             deck=printable[result.deck] if printable[result.headline] else "",
             details=[text for text in result.details if TAKEN_DOWN not in text],  # their names may be printed

@@ -29,13 +29,13 @@ _CHANNELS = {
 
 def _select_made_contacts(kind: str, records: QuerySet[ContactRecord]) -> QuerySet[Any]:
     """Return the records of a kind at which somebody was reached; those with one `occasion` count once."""
-    made = records.filter(channel__in=_CHANNELS[kind], place__isnull=False)
-    made = made.exclude(finding=ContactRecord.Finding.MISSED)
+    made_contacts = records.filter(channel__in=_CHANNELS[kind], place__isnull=False)
+    made_contacts = made_contacts.exclude(finding=ContactRecord.Finding.MISSED)
 
     # A resident without a door counts as a door.
     is_at_door = Q(place__kind=Kind.DOOR) & ~Q(channel=ContactRecord.Channel.CALL)
     door_or_person = Case(When(is_at_door, then=F("place__path")), default=Cast("person", CharField()))
-    return made.order_by().annotate(
+    return made_contacts.order_by().annotate(
         community=select_community_path("place__path"),
         day=TruncDate("at"),
         occasion=Concat("actor", Value(" "), Cast("day", CharField()), Value(" "), door_or_person),
@@ -49,8 +49,12 @@ def select_contacts_in_scope(scope: SummaryScope) -> QuerySet[ContactRecord]:
 
 def count_contacts(kind: str, scope: SummaryScope) -> Counter[str]:
     """Count a period's visits or calls by community, with those whose records were deleted since."""
-    erased = select_erased_counts(kind, scope.first_day, scope.last_day).filter(place_path__startswith=scope.path)
-    counts = sum_erased_counts_by_place(erased.filter(actor=scope.viewer.ref) if scope.own_work else erased)
+    erased_counts = select_erased_counts(kind, scope.first_day, scope.last_day).filter(
+        place_path__startswith=scope.path
+    )
+    counts = sum_erased_counts_by_place(
+        erased_counts.filter(actor=scope.viewer.ref) if scope.own_work else erased_counts
+    )
 
     communities = _select_made_contacts(kind, select_contacts_in_scope(scope)).values_list("community")
     counts.update(dict(communities.annotate(n=Count("occasion", distinct=True))))
