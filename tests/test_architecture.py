@@ -79,6 +79,8 @@ NO_POLICY = {
     "places.Survey": "the ways of a map in one piece; only `places.walking_network` reads it",
     "places.GridPlace": "reached only from its grid, which has a policy; a door is shown only through its own",
     "places.FormerHours": "the earlier opening hours of a public facility; never shown",
+    "places.PicturePin": "never shown; it says which positions move with a picture",
+    "places.DeclaredAbsence": "that a community lacks a kind of facility or an estate a wall; shown to everybody",
     "places.MapVersion": "a token that says whether the map changed",
     "access.LookTombstone": "hashes of looks that are gone; only the check reads it",
     "access.SecondFactor": "never listed; only signing in reads it",

@@ -568,6 +568,16 @@ class FileRemoved:
 
 
 @dataclass(frozen=True)
+class MapPictureMoved:
+    """Event: a community's picture got a new scale or position; both frames are the fields of a `PictureFrame`."""
+
+    place_path: str
+    old_frame: tuple[int, int, tuple[int, int], float, float]
+    new_frame: tuple[int, int, tuple[int, int], float, float]
+    at: datetime
+
+
+@dataclass(frozen=True)
 class FormRoundExtended:
     """Event: a round for the form at `form_url` got a later deadline, and needs its file until `needed_until`."""
 

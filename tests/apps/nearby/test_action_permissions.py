@@ -15,6 +15,8 @@ from functools import partial
 from django.core.files.base import ContentFile
 
 from mulin.apps.nearby.actions import (
+    alignment,
+    drawing,
     errands,
     error_reports,
     facilities,
@@ -22,6 +24,7 @@ from mulin.apps.nearby.actions import (
     map_corrections,
     map_files,
     path_network,
+    pictures,
     positions,
     siting,
 )
@@ -31,7 +34,7 @@ from mulin.apps.nearby.rules.siting import FOUND, SitingQuestion
 from mulin.core.places.models import EditKind, Facility, Survey
 from mulin.core.records.models import Thread
 from mulin.engines import reach
-from tests import street_map
+from tests import drawn_map, street_map
 from tests.actions.permission_lines import Open
 from tests.actions.scenarios import Scene, who_may
 from tests.world import build_jpeg
@@ -148,3 +151,64 @@ def test_who_may_handle_map_files(s: Scene) -> None:
     do(map_files.activate_uploaded_map, row=map_file)
     do(map_files.revert_to_previous_map, survey=Survey.objects.latest("pk").pk, place=place)
     do(map_files.delete_map_file, row=map_file)
+
+
+@who_may(
+    {
+        pictures.add_picture: EDITOR,
+        pictures.set_picture_source: EDITOR,
+        pictures.set_picture_scale: EDITOR,
+        pictures.replace_picture: EDITOR,
+        pictures.fit_picture_to_marks: EDITOR,
+        pictures.delete_picture_file: EDITOR,
+        pictures.publish_drawing: "meeting.call",
+        pictures.withdraw_drawing: "meeting.call",
+        pictures.discard_picture: "map.edit and meeting.call",
+        alignment.align_picture: EDITOR,
+        alignment.undo_alignment: EDITOR,
+        drawing.add_wall: EDITOR,
+        drawing.reshape_wall: EDITOR,
+        drawing.rename_mark: EDITOR,
+        drawing.add_gate: EDITOR,
+        drawing.move_gate: EDITOR,
+        drawing.take_back_mark: EDITOR,
+        drawing.restore_mark: EDITOR,
+        drawing.place_building: EDITOR,
+        drawing.place_facility: EDITOR,
+        drawing.add_facility_on_picture: EDITOR,
+        drawing.set_need_absent: EDITOR,
+        drawing.set_wall_absent: EDITOR,
+    }
+)
+def test_who_may_draw_on_a_picture(s: Scene) -> None:
+    do = partial(s.do, by=s.secretary)
+    community = s.world.gh
+    building = s.world.door.parent
+    corners = ((0, 0), (1000, 0))
+    picture = do(pictures.add_picture, community=community, file=drawn_map.build_picture_file())
+    do(pictures.set_picture_source, picture=picture, source="自绘", review_number="")
+    do(pictures.set_picture_scale, picture=picture, pixels=corners, metres=1000)
+
+    wall = do(drawing.add_wall, picture=picture, pixels=[(100, 100)])
+    do(drawing.reshape_wall, wall=wall, pixels=[(100, 100), (300, 100), (300, 300)], closed=True)
+    do(drawing.rename_mark, mark=wall, name="小学")
+    gate = do(drawing.add_gate, picture=picture, pixel=(200, 100))
+    do(drawing.move_gate, gate=gate, pixel=(220, 100))
+    do(drawing.take_back_mark, mark=gate)
+    do(drawing.restore_mark, mark=gate)
+    do(drawing.set_wall_absent, estate=building.parent, absent=True)
+
+    do(drawing.place_building, picture=picture, building=building, pixel=(500, 500))
+    facility = do(drawing.add_facility_on_picture, picture=picture, need="pharmacy", pixel=(600, 500))
+    do(drawing.place_facility, picture=picture, facility=facility, pixel=(650, 500))
+    do(drawing.set_need_absent, community=community, need="market", absent=True)
+    do(pictures.publish_drawing, community=community)
+    do(pictures.withdraw_drawing, community=community)
+
+    known_points = ((1200000000, 300000000), (1200103642, 300000000))
+    do(alignment.align_picture, picture=picture, pixels=corners, points=known_points)
+    do(pictures.replace_picture, picture=picture, file=drawn_map.build_picture_file())
+    do(pictures.fit_picture_to_marks, picture=picture, pixels=corners, points=known_points)
+    do(alignment.undo_alignment, picture=picture)
+    do(pictures.delete_picture_file, picture=picture)
+    do(pictures.discard_picture, picture=picture)

@@ -35,6 +35,11 @@ def _describe_checked_report(fact: Fact) -> tuple[str, str]:
     return sentence % fact, ""
 
 
+def _describe_need_absence(fact: Fact) -> tuple[str, str]:
+    sentence = _("已记为附近没有：%(need_name)s") if fact["absent"] else _("已撤销“附近没有”：%(need_name)s")
+    return sentence % fact, ""
+
+
 # By verb, a function that returns an entry's sentence and its detail text.
 ENTRY_TEXTS: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "place_opened": _describe_opened_place,
@@ -61,6 +66,14 @@ ENTRY_TEXTS: dict[str, Callable[[Fact], tuple[str, str]]] = {
         _("已删除路网标注：%(what)s") % {"what": _format_map_correction_name(fact["kind"], fact["name"])},
         "",
     ),
+    "picture_added": lambda _fact: (_("已上传底图"), ""),
+    "picture_scaled": lambda fact: (_("已确定底图比例：图宽 %(width_m)s 米") % fact, ""),
+    "picture_aligned": lambda _fact: (_("已对齐底图"), ""),
+    "picture_unaligned": lambda _fact: (_("已撤销底图的对齐"), ""),
+    "picture_discarded": lambda _fact: (_("已删除底图及其标注"), ""),
+    "drawing_published": lambda _fact: (_("已公布估计的步行时间"), ""),
+    "drawing_withdrawn": lambda _fact: (_("已撤回估计的步行时间"), ""),
+    "need_absence_set": _describe_need_absence,
     "siting_asked": lambda fact: (_("已发起选址测算：新增 %(count)s 处设施") % fact, ""),
     "siting_found": lambda fact: (
         _("选址测算完成，已证明为最优方案") if fact["proven"] else _("选址测算完成，尚未证明为最优方案"),

@@ -27,7 +27,7 @@ class PressConfig(AppConfig):
             tasks,
             working_methods,
         )
-        from mulin.apps.press.actions import issues, photos, redaction
+        from mulin.apps.press.actions import issues, photos, redaction, street_signs
         from mulin.core import events
 
         policies.register_policies()
@@ -46,4 +46,5 @@ class PressConfig(AppConfig):
         issue_checks.register_issue_checks()
         events.subscribe(events.ConsentWithdrawn, photos.on_consent_withdrawn)
         events.subscribe(events.FileRemoved, redaction.on_file_removed)
+        events.subscribe(events.MapPictureMoved, street_signs.on_map_picture_moved)
         public_texts.register_public_texts()

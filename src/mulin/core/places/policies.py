@@ -6,7 +6,7 @@ from django.db.models import QuerySet
 
 from mulin.core import gate
 from mulin.core.gate import Viewer
-from mulin.core.places.models import Facility, Grid, Kind, Place, PlaceChange, WayEdit
+from mulin.core.places.models import Facility, Grid, Kind, MapPicture, Place, PlaceChange, WayEdit
 
 
 class PlacePolicy:
@@ -28,4 +28,5 @@ def register_policies() -> None:
     gate.register(PlaceChange, gate.PermissionPolicy("places.edit", "place__path"))
     gate.register(Grid, gate.PublicPolicy("places.edit"))
     gate.register(Facility, gate.PublicPolicy("map.edit"))
+    gate.register(MapPicture, gate.PermissionPolicy("map.edit"))
     gate.register(WayEdit, gate.PublicPolicy("map.edit"))

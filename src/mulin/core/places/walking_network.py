@@ -238,7 +238,7 @@ def _build_walking_map(version: str, day: date) -> WalkingMap | None:
     if survey is None:
         return None
 
-    edits = tuple(WayEdit.objects.filter(build_in_force_filter(day)).order_by("pk"))
+    edits = tuple(WayEdit.objects.filter(build_in_force_filter(day), picture=None).order_by("pk"))
     ways = _get_or_build_walking_network(version, survey.pk, edits)
 
     all_facilities = list(Facility.objects.filter(build_in_force_filter(day)).order_by("pk"))

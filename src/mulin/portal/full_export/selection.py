@@ -14,10 +14,10 @@ from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.notifications.models import Notification
 from mulin.core.people.models import Change, Consent, DwellingChange, Edit
-from mulin.core.places.models import Place
+from mulin.core.places.models import MapPicture, Place
 from mulin.core.places.paths import list_path_prefixes
 from mulin.core.places.queries import is_community_alone
-from mulin.core.records.models import Thread
+from mulin.core.records.models import Attachment, Thread
 from mulin.portal.full_export.catalogue import Table, get_tables
 
 # Columns that tie a resident to a register number. They would give away the party to a hidden record, or a caller
@@ -40,6 +40,8 @@ class CommunityRows:
         rows = model._base_manager.filter(self._build_ownership_filter(table))
         if model is Thread:
             rows = rows.exclude(pk__in=self._hidden_thread_ids)
+        if model is Attachment:  # a community may draw on a map that it may not pass on
+            rows = rows.exclude(role=MapPicture.FILE_ROLE)
         for column in _NUMBER_COLUMNS.get(model, ()):
             withheld_threads = Thread.objects.filter(Q(voice__confidential=True) | Q(pk__in=self._hidden_thread_ids))
             rows = rows.exclude(**{f"{column}__in": withheld_threads.values("number")})

@@ -176,6 +176,9 @@ FOLLOWING = (
     Following("notifications.Setback", Q(handled_at=None)),
     Following("places.Facility", Q(ends_on=None), title=pgettext_lazy("place change", "设施")),
     Following("places.WayEdit", ALL),
+    Following("places.MapPicture", ALL),
+    # What one community lacks nearby, the other may have.
+    Following("places.DeclaredAbsence", Q(need="")),
     MATTERS,
     Following("voice.Voice", _is_open_voice, title=pgettext_lazy("place change", "诉求")),
     Following("voice.Round", _is_open_round),

@@ -24,6 +24,8 @@ Point = tuple[int, int]  # lon_e7, lat_e7
 
 def require_enough_map_correction_points(kind: str, points: Sequence[Point]) -> None:
     """Refuse a map correction without a point, and a path with fewer than two."""
+    if kind in {EditKind.WALL, EditKind.RIVER}:
+        raise Refusal(_("围墙和河流只能画在底图上。"))
     if kind == EditKind.PATH and len(points) < 2:
         raise Refusal(_("标注小路至少需要两个点。"))
     if not points:

@@ -25,23 +25,30 @@ class Survey(models.Model):
 
 
 class EditKind(models.TextChoices):
-    """The kind of a local correction to the walking network: a gate, a path, a ramp or a closure."""
+    """The kind of a local correction to the walking network: a gate, a path, a ramp or a closure.
+
+    Walls and rivers are only drawn on a picture, and gates there too.
+    """
 
     GATE = "gate", _("出入口")
     PATH = "path", _("小路")
     RAMP = "ramp", _("台阶旁有坡道")
     CLOSED = "closed", _("施工封闭")
+    WALL = "wall", _("围墙")
+    RIVER = "river", _("河流或有护栏的马路")
 
 
 class WayEdit(models.Model):
-    """A dated local correction to the walking network; it can be ended but is never changed.
+    """A dated local correction to the walking network, or a mark on a `picture`, which alone can be moved.
 
-    `points` is JSON text, [[lon_e7, lat_e7], …]: one point, or the course of a path. `hours` are those of a gate.
+    `points` is JSON text, [[lon_e7, lat_e7], …]: one point, or the course of a path or wall.
+    `hours` are those of a gate.
     """
 
     uuid = models.UUIDField(unique=True, default=uuid.uuid4)
     kind = models.CharField(max_length=10, choices=CurrentChoices(EditKind))
     place_path = models.CharField(max_length=120, db_index=True)
+    picture = models.ForeignKey("places.MapPicture", on_delete=models.CASCADE, null=True, blank=True, related_name="+")
     name = models.CharField(max_length=80, blank=True)
     points = models.TextField()
     steps = models.BooleanField(default=False)  # a path that is stairs
