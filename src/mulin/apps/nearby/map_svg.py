@@ -151,7 +151,7 @@ def list_visible_lines(walking_map: WalkingMap, frame: Frame) -> list[MapLine]:
     way_of_each_position = np.searchsorted(network.start, visible_positions, side="right") - 1
     visible_ways = np.unique(way_of_each_position)
     lines = []
-    for way in visible_ways.tolist():
+    for way in visible_ways[walking_map.is_way_shown[visible_ways]].tolist():
         nodes = network.refs[network.start[way] : network.start[way + 1]]
         points = xy[nodes].tolist()
         kind = classify_map_line(int(network.flags[way]))

@@ -14,6 +14,7 @@ from mulin.core.places.models import DeclaredAbsence, Facility, MapPicture, Plac
 from mulin.core.places.paths import list_path_prefixes
 from mulin.core.places.picture_frames import PictureFrame, measure_offset
 
+SOURCE = "底图标注"  # as stored with what was marked
 EDGE_METRES = 500  # a ten-minute walk from a building nearer to the edge may leave the pictures
 
 

@@ -1,7 +1,8 @@
 """The walking network, buildings and facilities as the engine's arrays, built once per version of the map.
 
 Code that changes ways, edits, needs, facilities or a building's location calls `invalidate_walking_map()` in the same
-transaction. A page queries only the version, and finds everything else in its process's memory.
+transaction. The ways are those of a street map, or else a lattice over the communities' pictures.
+A page queries only the version, and finds everything else in its process's memory.
 """
 
 from __future__ import annotations
@@ -18,17 +19,24 @@ from typing import Any, TypeVar
 
 import numpy as np
 from django.db.models import Q
+from numpy.typing import NDArray
 
 from mulin.core.dates import to_local_date
-from mulin.core.places.models import EditKind, Facility, Kind, MapVersion, Need, Place, Survey, WayEdit
+from mulin.core.places import drawn_map
+from mulin.core.places.geometry import Point
+from mulin.core.places.models import EditKind, Facility, Kind, MapPicture, MapVersion, Need, Place, Survey, WayEdit
 from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.picture_frames import PictureFrame, has_invented_position
 from mulin.core.places.queries import get_community_path
 from mulin.engines import reach
+from mulin.engines.reach._lattice import build_lattice
 
 NAMES = "names"
 HOURS = "hours"
 MAX_CACHED_RESULTS = 24  # per version of the map, such as results for different paces and hours of the day
 MAX_CACHED_DAYS = 6  # days in memory: today, and those it is compared with
+MAX_CACHED_LATTICES = 3  # each takes some megabytes for a square kilometre
+WALL_FLAGS = {EditKind.WALL.value: reach.Way.WALL, EditKind.RIVER.value: reach.Way.WATER}
 
 
 K = TypeVar("K")
@@ -74,6 +82,9 @@ def convert_map_edit_for_engine(edit: WayEdit) -> reach.Edit:
             flags |= reach.Way.STEPS
         return reach.Path(points, int(flags), edit.name)
 
+    if edit.kind in WALL_FLAGS:
+        return reach.Path(points, int(WALL_FLAGS[edit.kind]), edit.name)
+
     if edit.kind == EditKind.GATE:
         hours = parse_opening_hours(edit.hours)
         open_intervals = hours.week if hours else ()
@@ -103,7 +114,8 @@ class WalkingMap:
     """The walking network with its buildings and facilities, as of one day.
 
     `facilities` and `places` are parallel; `edits` are those whose outcomes are in `net.outcomes`.
-    `unplaced` facilities have no coordinates, so no walking time counts them.
+    `unplaced` facilities have no coordinates on this map, so no walking time counts them.
+    A drawn map has the `frames` of its pictures, and its walls, rivers and gates as `marks`.
     """
 
     version: str
@@ -116,6 +128,8 @@ class WalkingMap:
     facilities: tuple[Facility, ...]
     places: reach.Snap
     unplaced: tuple[Facility, ...] = ()
+    frames: tuple[PictureFrame, ...] = ()
+    marks: tuple[WayEdit, ...] = ()
     _made: dict[Any, Any] = field(default_factory=dict, repr=False, compare=False)
 
     def memoize(self, key: Any, make: Callable[[], T]) -> T:
@@ -125,6 +139,17 @@ class WalkingMap:
                 store_in_bounded_cache(self._made, key, make(), MAX_CACHED_RESULTS)
             value: T = self._made[key]
             return value
+
+    @property
+    def is_drawn(self) -> bool:
+        """Return whether the ways are a lattice over pictures, so that walking times are estimates."""
+        return bool(self.frames)
+
+    @cached_property
+    def is_way_shown(self) -> NDArray[np.bool_]:
+        """Return for each way of `net.raw` whether a map may show it: of a lattice, only the walls and rivers."""
+        flags = self.net.raw.flags
+        return flags > 0 if self.is_drawn else np.ones(len(flags), bool)
 
     @property
     def net(self) -> reach.Network:
@@ -161,6 +186,7 @@ class WalkingMap:
 
 _cached_maps: dict[tuple[str, date], WalkingMap | None] = {}
 _cached_networks: dict[tuple[str, tuple[int, ...]], WalkingNetwork] = {}
+_cached_lattices: dict[tuple[Any, ...], reach.Network] = {}
 _lock = RLock()
 
 
@@ -172,8 +198,8 @@ def invalidate_walking_map() -> None:
 
 
 def has_walking_network() -> bool:
-    """Return whether a walking network has been imported; without one no walking time is known."""
-    return Survey.objects.exists()
+    """Return whether a walking network has been imported or drawn; without one no walking time is known."""
+    return Survey.objects.exists() or MapPicture.objects.exclude(metres_per_pixel=None).exists()
 
 
 def load_walking_map(now: datetime, *, day: date | None = None) -> WalkingMap | None:
@@ -215,6 +241,24 @@ def _snap_rows_to_walking_network(net: reach.Network, rows: Sequence[Any]) -> re
     return reach.snap(net, lon7, lat7)
 
 
+def _is_on_map(point: Point | None, frames: Sequence[PictureFrame]) -> bool:
+    """Return whether a point lies on one of the pictures, or for a street map (no `frames`) on the real earth."""
+    if point is None:
+        return False
+    return any(frame.contains(point) for frame in frames) if frames else not has_invented_position(*point)
+
+
+def _attach_buildings(net: reach.Network, frames: Sequence[PictureFrame] = ()) -> WalkingNetwork:
+    placed = Place.objects.standing().filter(kind=Kind.BUILDING, lat_e7__isnull=False).order_by("path")
+    buildings = [
+        building
+        for building in placed.only("path", "lon_e7", "lat_e7")
+        if _is_on_map((building.lon_e7 or 0, building.lat_e7 or 0), frames)
+    ]
+    doors = _snap_rows_to_walking_network(net, buildings)
+    return WalkingNetwork(net, tuple(building.path for building in buildings), doors)
+
+
 def _get_or_build_walking_network(version: str, survey_id: int, edits: tuple[WayEdit, ...]) -> WalkingNetwork:
     """Return the walking network with its buildings, cached apart from facilities for days with equal edits."""
     key = (version, tuple(edit.pk for edit in edits))
@@ -224,38 +268,53 @@ def _get_or_build_walking_network(version: str, survey_id: int, edits: tuple[Way
     survey_data = Survey.objects.values_list("data", flat=True).get(pk=survey_id)
     raw = deserialize_walking_network(bytes(survey_data))
     net = reach.build(raw, [convert_map_edit_for_engine(edit) for edit in edits])
+    return store_in_bounded_cache(_cached_networks, key, _attach_buildings(net), MAX_CACHED_DAYS)
 
-    mapped_buildings = Place.objects.standing().filter(kind=Kind.BUILDING, lat_e7__isnull=False).order_by("path")
-    buildings = list(mapped_buildings.only("path", "lon_e7", "lat_e7"))
-    doors = _snap_rows_to_walking_network(net, buildings)
 
-    network = WalkingNetwork(net, tuple(building.path for building in buildings), doors)
-    return store_in_bounded_cache(_cached_networks, key, network, MAX_CACHED_DAYS)
+def _get_or_build_lattice(frames: tuple[PictureFrame, ...], marks: tuple[WayEdit, ...]) -> reach.Network:
+    """Return the lattice, cached by all that it is made from, so that placing a building does not build it again."""
+    edits = tuple(convert_map_edit_for_engine(mark) for mark in marks)
+    key = (frames, edits)
+    if key in _cached_lattices:
+        return _cached_lattices[key]
+
+    walls = [edit for edit in edits if isinstance(edit, reach.Path)]
+    gates = [edit for edit in edits if isinstance(edit, reach.Gate)]
+    net = build_lattice([frame.corners for frame in frames], walls, gates)
+    return store_in_bounded_cache(_cached_lattices, key, net, MAX_CACHED_LATTICES)
 
 
 def _build_walking_map(version: str, day: date) -> WalkingMap | None:
-    survey = Survey.objects.defer("data").order_by("-pk").first()
-    if survey is None:
+    edits: tuple[WayEdit, ...] = ()
+    marks: tuple[WayEdit, ...] = ()
+    frames: tuple[PictureFrame, ...] = ()
+    if survey := Survey.objects.defer("data").order_by("-pk").first():
+        edits = tuple(WayEdit.objects.filter(build_in_force_filter(day), picture=None).order_by("pk"))
+        ways = _get_or_build_walking_network(version, survey.pk, edits)
+    elif pictures := list(drawn_map.select_pictures_in_use()):
+        marks = tuple(drawn_map.select_marks_in_force(pictures, day))
+        frames = tuple(picture.frame for picture in pictures)
+        ways = _attach_buildings(_get_or_build_lattice(frames, marks), frames)
+    else:
         return None
 
-    edits = tuple(WayEdit.objects.filter(build_in_force_filter(day), picture=None).order_by("pk"))
-    ways = _get_or_build_walking_network(version, survey.pk, edits)
-
     all_facilities = list(Facility.objects.filter(build_in_force_filter(day)).order_by("pk"))
-    placed = tuple(facility for facility in all_facilities if facility.point)
-    unplaced = tuple(facility for facility in all_facilities if not facility.point)
+    placed = tuple(facility for facility in all_facilities if _is_on_map(facility.point, frames))
+    unplaced = tuple(facility for facility in all_facilities if not _is_on_map(facility.point, frames))
     places = _snap_rows_to_walking_network(ways.net, placed)
 
     needs = tuple(Need.objects.filter(build_in_force_filter(day)).order_by("order", "pk"))
     return WalkingMap(
         version=version,
         day=day,
-        credit=survey.credit,
-        source=survey.source,
+        credit=survey.credit if survey else "",
+        source=survey.source if survey else drawn_map.SOURCE,
         edits=edits,
         needs=needs,
         ways=ways,
         facilities=placed,
         places=places,
         unplaced=unplaced,
+        frames=frames,
+        marks=marks,
     )

@@ -25,6 +25,7 @@ from mulin.apps.nearby.actions.picture_moves import (
 from mulin.apps.nearby.queries.drawing import find_spot_on_wall, get_point
 from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
+from mulin.core.places.drawn_map import SOURCE
 from mulin.core.places.geometry import Point
 from mulin.core.places.models import (
     DeclaredAbsence,
@@ -48,7 +49,6 @@ from mulin.core.records import idempotency
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import Changed, Refusal, require
 
-SOURCE = "底图标注"
 MAX_CORNERS = 200
 WALL_KINDS = (EditKind.WALL, EditKind.RIVER)
 

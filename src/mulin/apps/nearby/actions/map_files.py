@@ -15,6 +15,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from mulin.apps.nearby.actions.map_thread import map_transaction
+from mulin.apps.nearby.actions.path_network import require_no_unaligned_drawing
 from mulin.apps.nearby.models import MapFile
 from mulin.apps.nearby.queries.map_clipping import add_box_margin, clip_map_to_area, measure_map_extent
 from mulin.apps.nearby.queries.map_features import extract_map_features
@@ -136,6 +137,7 @@ def activate_uploaded_map(*, row: MapFile, by: Viewer, now: datetime, based_on: 
             return
 
         require_map_read(locked_file)
+        require_no_unaligned_drawing()
         require(based_on in {None, locked_file.readings}, _("范围已被他人修改，请查看最新预览后再启用。"))
 
         network = walking_network.deserialize_walking_network(bytes(locked_file.data))

@@ -14,6 +14,7 @@ from django.utils.translation import gettext_lazy
 from mulin import canon
 from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries import population, room_plans, siting, siting_proof
+from mulin.apps.nearby.queries.drawing import count_separate_sheets
 from mulin.apps.nearby.rules import room_plans as room_plans_rules
 from mulin.apps.nearby.rules import siting as rules
 from mulin.core import jobs
@@ -37,6 +38,13 @@ PUBLISH_PERMISSION = "meeting.call"
 
 def _require_map(now: datetime) -> None:
     require(load_walking_map(now) is not None, _("尚未导入路网，无法计算步行时间。"))
+
+
+def _require_joined_pictures(place: Place, now: datetime) -> None:
+    """Refuse a study for residents between whom no walk is known, which would serve one picture and drop the rest."""
+    walking_map = load_walking_map(now)
+    is_joined = walking_map is None or count_separate_sheets(walking_map, place.path) <= 1
+    require(is_joined, _("该范围内的楼栋分布在几张尚未对齐的底图上。请先在“标注地图”中对齐，或缩小测算范围。"))
 
 
 def require_study_computable(question: rules.SitingQuestion, now: datetime) -> Need:
@@ -76,6 +84,7 @@ def _create_siting_study(
     kind: str, title: str, question: dict[str, Any], *, place: Place, by: Viewer, now: datetime, key: str
 ) -> Study:
     _require_map(now)
+    _require_joined_pictures(place, now)
     verb = f"{kind}_{rules.ASKED}"
     with write_to_register(by=by, now=now) as writer:
         earlier_number = idempotency.claim_form_token(key, now=now)

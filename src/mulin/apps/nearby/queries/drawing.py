@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import NamedTuple
 
+import numpy as np
 import shapely
 from django.db.models import QuerySet
 
@@ -23,6 +24,8 @@ from mulin.core.places.drawn_map import (
 from mulin.core.places.geometry import Point
 from mulin.core.places.models import DeclaredAbsence, EditKind, Facility, Kind, MapPicture, Place, WayEdit
 from mulin.core.places.picture_frames import Pixel, has_invented_position, match_invented_position
+from mulin.core.places.walking_network import WalkingMap
+from mulin.engines.reach._lattice import GATE_REACH_M, GATE_WIDTH_M, join_areas
 
 __all__ = [
     "find_needs_declared_absent",
@@ -32,9 +35,6 @@ __all__ = [
     "is_published",
     "match_invented_position",
 ]
-
-GATE_REACH_METRES = 30  # a gate belongs to the nearest wall within this distance
-GATE_WIDTH_METRES = 3  # and opens every wall this near to that spot, such as one that two estates share
 
 
 class OffPicture(NamedTuple):
@@ -96,7 +96,7 @@ def _trace_walls(picture: MapPicture) -> dict[WayEdit, shapely.LineString]:
 def _find_spot_on_lines(lines: Sequence[shapely.LineString], pixel: Pixel, picture: MapPicture) -> Pixel | None:
     click = shapely.Point(pixel)
     nearest = min(lines, key=click.distance, default=None)
-    if nearest is None or click.distance(nearest) * picture.frame.metres_per_pixel > GATE_REACH_METRES:
+    if nearest is None or click.distance(nearest) * picture.frame.metres_per_pixel > GATE_REACH_M:
         return None
     spot = nearest.interpolate(nearest.project(click))
     return spot.x, spot.y
@@ -120,7 +120,7 @@ def count_gates_by_wall(picture: MapPicture) -> dict[WayEdit, int]:
 
         spot = _find_spot_on_lines(list(lines.values()), frame.convert_to_pixel(point), picture)
         for wall in counts:
-            if spot and lines[wall].distance(shapely.Point(spot)) * frame.metres_per_pixel < GATE_WIDTH_METRES:
+            if spot and lines[wall].distance(shapely.Point(spot)) * frame.metres_per_pixel < GATE_WIDTH_M:
                 counts[wall] += 1
 
     return counts
@@ -161,3 +161,14 @@ def list_off_picture(community: Place) -> OffPicture:
         [building for building in _select_buildings(community) if is_off_picture(building)],
         [facility for facility in facilities if is_off_picture(facility)],
     )
+
+
+def count_separate_sheets(walking_map: WalkingMap, path: str) -> int:
+    """Return on how many pictures with no walk between them a place's buildings lie; 0 on a street map."""
+    if not walking_map.is_drawn:
+        return 0
+
+    is_in_place = np.array([building.startswith(path) for building in walking_map.buildings], bool)
+    doors = walking_map.doors.take(is_in_place)
+    sheets = join_areas([frame.corners for frame in walking_map.frames])
+    return sum(bool(shapely.intersects_xy(sheet, doors.lon7, doors.lat7).any()) for sheet in sheets)

@@ -12,6 +12,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.nearby.rules.points import Point, format_map_points, parse_map_points
 from mulin.core.places.models import Facility, Place
 from mulin.core.places.normalization import build_name_key
+from mulin.core.places.picture_frames import match_invented_position
 from mulin.core.places.queries import find_subdistrict
 from mulin.core.refusals import Refusal
 from mulin.engines import reach
@@ -42,10 +43,10 @@ def add_box_margin(box: Box) -> Box:
 
 
 def list_place_and_facility_coordinates() -> list[Point]:
-    """Return every place and open facility that has coordinates."""
+    """Return every place and open facility that has real coordinates."""
     coordinates: list[Point] = []
     for queryset in (Place.objects.all(), Facility.objects.filter(ends_on=None)):
-        pairs = queryset.exclude(lat_e7=None).values_list("lon_e7", "lat_e7")
+        pairs = queryset.exclude(lat_e7=None).exclude(match_invented_position()).values_list("lon_e7", "lat_e7")
         coordinates += [(lon, lat) for lon, lat in pairs if lon is not None and lat is not None]
     return coordinates
 

@@ -205,8 +205,8 @@ def find_route_to_nearest_facility(times: WalkingTimes, building: int, need: str
 
 
 def compute_ten_minute_walking_area(times: WalkingTimes, building: int) -> reach.Area | None:
-    """Compute the area within a ten-minute walk of a building; None if it is not on the network."""
+    """Compute the area within a ten-minute walk of a building; None off the network, and on a drawn map."""
     door = times.walking_map.doors.take([building])
-    if door.edge[0] < 0:  # on no path
+    if door.edge[0] < 0 or times.walking_map.is_drawn:  # on a lattice the area is a guess, and takes a minute
         return None
     return reach.isochrone(times.reach.cost, door, [WALK_LIMIT_SECONDS])[0]

@@ -34,11 +34,15 @@ def _find_nearby_ways(net: reach.Network, sign_point: NDArray[np.float64]) -> li
     return ways
 
 
-def _list_nearby_lines(net: reach.Network, sign_point: NDArray[np.float64]) -> list[identity.Line]:
+def _list_nearby_lines(walking_map: WalkingMap, sign_point: NDArray[np.float64]) -> list[identity.Line]:
     """Return the line to draw for each way near the sign."""
+    net = walking_map.net
     raw = net.raw
     lines = []
     for way in _find_nearby_ways(net, sign_point):
+        if not walking_map.is_way_shown[way]:
+            continue
+
         nodes = raw.refs[raw.start[way] : raw.start[way + 1]]
         kind = classify_map_line(int(raw.flags[way]))
         name_index = int(raw.name[way])
@@ -85,7 +89,7 @@ def build_sign_surroundings(
     sign_point: NDArray[np.float64] = net.project(np.array([spot.lon_e7]), np.array([spot.lat_e7]))[0]
     houses = _to_metres_from(sign_point, net.project(walking_map.doors.lon7, walking_map.doors.lat7))
     return identity.Surroundings(
-        lines=_list_nearby_lines(net, sign_point),
+        lines=_list_nearby_lines(walking_map, sign_point),
         houses=[(x, y) for x, y in houses if abs(x) <= FAR_M and abs(y) <= FAR_M],
         goals=_list_goals(walking_map, sign_point, arrows),
         reached=_compute_walking_area(walking_map, spot, sign_point),
@@ -98,7 +102,7 @@ def _compute_walking_area(
 ) -> list[list[Metres]]:
     """Return the outlines of the area that an older person reaches from the sign in `MINUTES`."""
     door = reach.snap(walking_map.net, [spot.lon_e7], [spot.lat_e7])
-    if door.edge[0] < 0:  # the sign is too far from any way
+    if door.edge[0] < 0 or walking_map.is_drawn:  # too far from any way, or on a lattice, which has no true area
         return []
 
     cost = reach.costs(walking_map.net, reach.walkers()[OLD])
