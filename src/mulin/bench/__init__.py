@@ -23,7 +23,7 @@ from mulin import __version__, operating_system
 
 # The modules of this package that measure nothing; every other module is a benchmark.
 HELPER_MODULES = frozenset(
-    {"backup_disk", "cluster", "command", "contract", "pabulib", "repeat_data", "report", "text_data"}
+    {"backup_disk", "cluster", "command", "contract", "pabulib", "reach_lattice", "repeat_data", "report", "text_data"}
 )
 
 

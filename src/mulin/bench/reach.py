@@ -26,6 +26,8 @@ from scipy.sparse import csr_array
 from scipy.sparse.csgraph import dijkstra
 
 from mulin.bench import Figure, Options, is_comparison_library_installed, time_callables_in_alternation
+from mulin.bench.pages import bench_drawn_circle
+from mulin.bench.reach_lattice import bench_lattice
 from mulin.engines import reach
 
 TITLE = "Reach: nearest facility of ten needs from every junction, what-if, reading an extract"
@@ -62,6 +64,8 @@ def run(options: Options) -> Iterator[Figure]:
         yield from _bench_osm_reading(path, rounds=1 if options.quick else 5)
 
     yield from _bench_scaling_with_network_size(cost, quick=options.quick)
+    yield from bench_lattice(rounds)
+    yield from bench_drawn_circle(options)
 
 
 def _find_osm_extract(options: Options) -> Path | None:

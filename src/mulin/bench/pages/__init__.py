@@ -49,6 +49,15 @@ def bench_community_page(options: Options) -> Iterator[Figure]:
         yield replace(figures["community.anew_ms"], name="public_page.anew_ms")
 
 
+def bench_drawn_circle(options: Options) -> Iterator[Figure]:
+    """Measure the pages of the ten-minute circle in the small benchmark town, with a drawing for its map."""
+    # The drawing replaces the town's street map, and only on SQLite is the town a copy that is thrown away.
+    with _use_benchmark_town(QUICK, replace(options, database="sqlite")):
+        from mulin.bench.pages import drawn_circle
+
+        yield from drawn_circle.bench_drawn_circle()
+
+
 @contextmanager
 def _use_benchmark_town(size: TownSize, options: Options) -> Iterator[None]:
     """Set up Django on the benchmark town's database, building the town first if needed."""
