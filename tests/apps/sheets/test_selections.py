@@ -6,6 +6,7 @@ import json
 from datetime import timedelta
 
 import lxml.html
+import pytest
 from django.utils import timezone
 
 from mulin.apps.sheets.models import Fill
@@ -32,6 +33,10 @@ def test_a_list_is_chosen_in_place_by_estate_own_column_and_day_of_leaving(world
     MarkKind.objects.create(code="school", name="文化程度", type="text", **kind)
     for name, schooling in (("lu", "小学"), ("zhou", "小学"), ("wu", "初中,肄业")):
         Mark.objects.create(person=roll[name], kind="school", value=schooling, checked_on=DAY, check_due_on=DAY)
+    worker.upload(build_sheet("统计表", "项目 人数", "小学文化 _", free=0, note=JUNE))
+    worker.count("row:小学文化", **{"mark.school": list_offered(worker, "mark.school", "?edit=row:小学文化")["小学"]})
+    assert read_rows(worker.download()) == ["小学文化 2"]
+
     worker.upload(build_sheet("慰问名单", "姓名 性别", note=JUNE))
 
     worker.do("columns", compound=list_offered(worker, "compound")["桂花北院"])
@@ -120,3 +125,15 @@ def test_a_setup_that_the_former_filters_stored_means_the_same(worker):
 
     assert FormSetup.from_json(Fill.objects.get().setup).query == setup.query
     assert read_rows(worker.download()) == ["桂花新村社区 3 3 3"]
+
+
+@pytest.mark.parametrize("note", ["", JUNE], ids=["today", "past day"])
+def test_a_figure_of_households_opens_one_resident_of_each(worker, note):
+    worker.upload(build_sheet("统计表", "指标 数量", "低保户 _", "低保人数 _", free=0, note=note))
+    assert read_rows(worker.download()) == ["低保户 2", "低保人数 4"]
+
+    page = lxml.html.fromstring(worker.client.get(worker.url).text)
+    households = read_text(worker.client.get(page.xpath("//a[contains(@href, 'per_household')]/@href")[0]))
+    assert "筛选出 2 项" in households
+    assert "周德明" in households
+    assert "吴月娥" not in households

@@ -149,6 +149,7 @@ def test_values_are_typed_and_unknown_is_none(world: World, roll: Roll) -> None:
         "head_name": ["周德明", "陆阿根", "蒋宝林"],
         "household_size": [3, 2, 1],
         "politics": [None, "party", None],
+        "party_branch": [None, "桂花新村社区党支部", None],
         "mark": ["低保、残疾", "退役军人", None],
         "mark.alone": [None, None, False],  # None if never recorded, and False only once the mark has ended
         "mark.disabled.detail": ["二级", None, None],

@@ -15,6 +15,7 @@ from uuid import UUID
 
 from django.db.models import Model
 
+from mulin.core.exports.row_sources import RowSource
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Condition, SelectionCount
 from mulin.core.people.models import Person
@@ -116,6 +117,7 @@ class GapFiller:
 
     `build_action` returns the button that starts a round, or None if the user may not start one. `list_rounds` and
     `load_answers` take a form's key, a place path and the viewer; `list_columns` takes the last two.
+    `list_row_sources` returns the tables at a place that are not about residents, whose rows a form can list.
 
     `load_answers` returns the answers by the person's primary key and then by column. A bool answers a yes-or-no
     question. "" means that the resident was asked and the cell is to stay empty.
@@ -133,6 +135,7 @@ class GapFiller:
     count_unfilled: Callable[[GappedForm, Viewer], int | None] = lambda _form, _viewer: None
     open_table: Callable[[GappedForm, date, Viewer, datetime], tuple[str, str]] = lambda *_arguments: ("", "")
     open_row_counter: Callable[[Viewer, datetime], RowCounter | None] = lambda _viewer, _now: None
+    list_row_sources: Callable[[str, Viewer, datetime], list[RowSource]] = lambda _path, _viewer, _now: []
 
 
 _fillers: Registry[str, GapFiller] = Registry()

@@ -9,14 +9,16 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import date
+from decimal import Decimal
 from uuid import UUID
 
 from django.utils.functional import Promise
 
 from mulin.core.gate import Viewer
+from mulin.core.people.facts import Condition
 from mulin.core.registry import Registry
 
-Value = str | int | bool | date | None
+Value = str | int | Decimal | bool | date | None
 
 
 @dataclass(frozen=True)
@@ -47,13 +49,17 @@ class SourceRow:
 
 @dataclass(frozen=True)
 class RowQuery:
-    """A query for an app's spreadsheet rows at a place, either by their keys or between two dates."""
+    """A query for an app's spreadsheet rows at a place, either by their keys or between two dates.
+
+    The rows of a table have no date, and are narrowed by `conditions` instead.
+    """
 
     viewer: Viewer
     path: str
     first_day: date
     last_day: date
     keys: Collection[str] | None = None
+    conditions: Sequence[Condition] = ()
 
 
 @dataclass(frozen=True)
@@ -65,6 +71,7 @@ class RowSource:
 
     `list_rows` must return only the rows that the query's viewer may read, in the order in which they are written.
     `field` is the kind of personal data that the access log records as read; "words" is what a resident said.
+    `table` is the key of the community's own table whose rows these are, if they are a table's.
     """
 
     name: str
@@ -74,6 +81,7 @@ class RowSource:
     key: str
     list_rows: Callable[[RowQuery], Sequence[SourceRow]]
     field: str = "words"
+    table: str = ""
 
 
 _SOURCES: Registry[str, RowSource] = Registry()

@@ -23,12 +23,17 @@ def _load_party_members(context: facts.FactContext) -> list[int]:
     return list(_list_party_memberships(context).filter(context.build_people_filter()).values_list("person", flat=True))
 
 
+def _load_branch_names(context: facts.FactContext) -> dict[int, facts.Value]:
+    memberships = _list_party_memberships(context).filter(context.build_people_filter())
+    return dict(memberships.order_by("starts_on", "pk").values_list("person", "group__name"))
+
+
 def _build_party_member_filter(context: facts.FactContext) -> facts.ConditionMatch:
     return facts.ConditionMatch(Q(pk__in=_list_party_memberships(context).values("person")))
 
 
 def register_facts() -> None:
-    """Register the filterable resident attributes Party member (党员) and political status (政治面貌)."""
+    """Register the facts Party member (党员), political status (政治面貌) and branch (所在党支部)."""
     facts.register(
         facts.Fact(
             key="party",
@@ -48,5 +53,13 @@ def register_facts() -> None:
             choices=(MEMBER,),
             on_walls=masks.show_value,
             of_anybody=True,  # a form's column with this heading need not be about the resident
+        ),
+        facts.Fact(
+            key="party_branch",
+            label=gettext_lazy("所在党支部"),
+            type=facts.FactType.TEXT,
+            headings=("所在党支部", "所属党支部"),
+            load=_load_branch_names,
+            on_walls=masks.show_value,
         ),
     )

@@ -34,6 +34,7 @@ from mulin.apps.rounds.models import TABLE_PERMISSION, Row, Table
 from mulin.apps.rounds.policies import RESULTS
 from mulin.apps.rounds.queries.circulars import build_unfilled_filter
 from mulin.apps.rounds.queries.form_columns import is_no_answer, list_table_columns
+from mulin.apps.rounds.queries.form_rows import list_table_row_sources
 from mulin.apps.rounds.queries.hand_outs import Progress, count_progress
 from mulin.apps.rounds.queries.resident_filters import RowCounter
 from mulin.apps.rounds.queries.rows import STILL_HERE, load_progress, select_rows
@@ -308,5 +309,6 @@ def register_gap_filler() -> None:
             _count_unfilled,
             _open_answer_table,
             RowCounter,
+            list_table_row_sources,
         )
     )

@@ -57,6 +57,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.gate import Viewer
 from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.people.facts import list_facts
+from mulin.core.people.facts.selection import PER_HOUSEHOLD
 from mulin.core.people.models import Person
 from mulin.core.people.queries.list_query import ResidentQuery
 from mulin.core.places.grids import list_grids
@@ -133,7 +134,7 @@ class ListedResidents:
         self.ticked_uuids = [parsing.parse_uuid(text) for text in query.pop("id", [])]
         self.viewer = request.viewer
         self.list_query = ResidentQuery(request, now)
-        self.is_searched = bool(query.get("q"))
+        self.is_searched = bool(query.get("q") or query.get(PER_HOUSEHOLD))  # a table can follow neither
 
         # Invalid filters leave a `refusal` and may leave no conditions. They still count as a choice of residents,
         # which is then empty.

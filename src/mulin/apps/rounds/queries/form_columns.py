@@ -33,7 +33,7 @@ def is_no_answer(column: Column, text: str) -> bool:
     return text == DECLINED or (text == UNSURE and text not in column.options)
 
 
-def _convert_cell(column: Column, text: str) -> TableValue | None:
+def convert_cell(column: Column, text: str) -> TableValue | None:
     if is_no_answer(column, text):
         return None
     if column.kind == YES_NO and text in YES_NO_OPTIONS:
@@ -72,7 +72,7 @@ class ColumnReader:
         return {person.pk: values.get(_build_row_key(target, person)) for person in people}
 
     def load_values(self, people: Sequence[Person]) -> dict[int, TableValue | None]:
-        return {pk: _convert_cell(self.column, text or "") for pk, text in self._load_cells(people, "value").items()}
+        return {pk: convert_cell(self.column, text or "") for pk, text in self._load_cells(people, "value").items()}
 
     def list_named_people(self, people: Sequence[Person]) -> set[UUID]:
         return set(filter(None, self._load_cells(people, "person__uuid").values()))

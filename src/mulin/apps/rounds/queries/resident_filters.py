@@ -189,26 +189,34 @@ class RowCounter:
         """Return the key and the name of each table, the newest first."""
         return [(key, _describe_table(key, self._context)) for key in self._context.load_once(_group_visible_tables)]
 
+    def get_tables(self, key: str) -> list[Table]:
+        """Return the visible tables that share a key, the newest first."""
+        return _list_tables(key, self._context)
+
     def count(self, key: str, conditions: Sequence[Condition]) -> SelectionCount:
-        """Count a table's rows in an area that give some answers; refuse any other condition."""
+        """Count the rows that `select_rows` returns."""
+        rows, url = self.select_rows(key, conditions)
+        return SelectionCount(rows.count(), 0, url, url)
+
+    def select_rows(self, key: str, conditions: Sequence[Condition]) -> tuple[QuerySet[Row], str]:
+        """Return a table's rows in an area that give some answers, and their address; refuse any other condition."""
         context = self._context
         areas = [condition for condition in conditions if condition.key in AREA_KEYS]
         values = Selection(tuple(conditions)).list_values(ANSWER)
         answers = [answer for answer in _list_answers(values, context) if answer.table_key == key]
         has_other_conditions = any(condition.key not in {*AREA_KEYS, ANSWER} for condition in conditions)
-        require(not has_other_conditions, _("登记表的行数只能按范围和登记内容统计"))
+        require(not has_other_conditions, _("登记表的行只能按范围和登记内容筛选"))
 
         communities = tuple(Selection(tuple(areas)).list_values("community")) or ("",)
         tables = [table for table in _list_tables(key, context) if table.place_path.startswith(communities)]
         require(tables and len(answers) == len(values), _("没有权限，或此项已停用"))
         is_unplaced = tables[0].target == Table.Target.FREE and any(area.key != "community" for area in areas)
-        require(not is_unplaced, _("该登记表的行没有地址，只能按社区统计"))
+        require(not is_unplaced, _("该登记表的行没有地址，只能按社区筛选"))
 
         rows = _select_rows(key, answers, context)
         for area in areas:
             rows = rows.filter(_build_area_filter(area))
-        url = _build_table_url(tables, answers, areas)
-        return SelectionCount(rows.count(), 0, url, url)
+        return rows, _build_table_url(tables, answers, areas)
 
 
 def register_resident_filters() -> None:

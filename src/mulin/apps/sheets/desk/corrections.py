@@ -197,11 +197,11 @@ class SheetCorrections:
         # Another sheet or another shape amounts to another table, so its mode is inferred anew and the answers are
         # cleared. If the worker has changed the mode as well, that mode and the answers are kept.
         has_header_moved = is_new_sheet or form.changes_shape
-        if has_header_moved and "mode" not in form.changed_data:
+        if has_header_moved and "mode" not in form.changed_data and not reopened.listed_table:
             proposed_setup = propose_form_setup(reopened, title)
             cleared_answers = dict.fromkeys(self.opened.answers, "")  # a stored answer can only be overwritten
         else:
-            proposed_setup = propose_form_setup(reopened, title, mode=form.cleaned_data["mode"])
+            proposed_setup = propose_form_setup(reopened, title, mode=reopened.setup.mode)
             cleared_answers = {}
 
         self._store(setup=setup_changes.keep_slot_assignments(self.setup, proposed_setup), answers=cleared_answers)

@@ -14,8 +14,6 @@ from mulin.apps.sheets.queries.plan import PlannedCount
 from mulin.apps.sheets.rules.labels import Measure
 from mulin.apps.sheets.rules.population_words import TERMS_BY_FIGURE
 from mulin.apps.sheets.rules.setup import AS_LABELLED
-from mulin.core.people.facts import Condition
-from mulin.core.people.facts.selection import TABLE
 from mulin.core.people.forms.list_filters import SelectionForm
 from mulin.core.worklog.periods import YEAR
 
@@ -35,9 +33,7 @@ class CountEditor:
         self._own_conditions = tuple(
             condition for condition in measure.conditions if condition not in count.group.conditions
         )
-        form.add_filters(
-            opened.scope, self._own_conditions, *([Condition(TABLE, (measure.table,))] if measure.table else [])
-        )
+        form.add_filters(opened.scope, self._own_conditions, measure.table)
 
         own_time = Measure(figure=measure.figure, unit=measure.unit, is_previous=measure.is_previous)
         times = [Measure(figure=figure, unit=unit) for unit in ("", YEAR) for figure in ("", *TERMS_BY_FIGURE)]

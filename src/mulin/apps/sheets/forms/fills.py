@@ -14,7 +14,7 @@ from mulin.apps.sheets.forms.setup import LAST_HEAD_ROW
 from mulin.apps.sheets.queries import row_subjects
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm
 from mulin.apps.sheets.queries.single_forms import FOR_EACH
-from mulin.apps.sheets.rules.setup import LISTS, VISITS, FormSetup, RowMode
+from mulin.apps.sheets.rules.setup import LISTS, FormSetup, RowMode
 from mulin.apps.sheets.rules.titles import find_title_month
 from mulin.core.forms.fields import DayField, WholeNumberField
 from mulin.core.gate import Viewer
@@ -126,7 +126,7 @@ class ResidentSelectionForm(SelectionForm):
         # A table's title can be edited if it names a month or quarter, so that last month's file can be used again.
         is_shown_by_field = {
             "day": True,
-            "first_day": setup.mode == RowMode.RECORDS,
+            "first_day": setup.mode == RowMode.RECORDS and not opened.listed_table,
             "wall": setup.mode != RowMode.COUNTS,
             "replace_rows": opened.came_filled,
             "for_each": setup.mode == RowMode.ONE,
@@ -134,8 +134,8 @@ class ResidentSelectionForm(SelectionForm):
             "nothing": setup.mode in {*LISTS, RowMode.ONE},
             "title": opened.layout and find_title_month(opened.parsed.title, opened.day),
         }
-        if setup.mode != RowMode.RECORDS or setup.source == VISITS:  # the rows are about residents
-            self.add_filters(opened.scope, opened.conditions)
+        if opened.takes_conditions:
+            self.add_filters(opened.scope, opened.conditions, opened.listed_table)
 
         self.fields = {name: field for name, field in self.fields.items() if is_shown_by_field[name]}
         if not fixed_place:

@@ -51,8 +51,8 @@ class MappingForm(SelectionForm):
         edited_count = plan.counts.get(edited) or plan.groups.get(edited)
         self.editor = CountEditor(self, opened, edited_count) if edited_count else None
         is_for_lost_count = edited and self.is_bound  # its filters must not be taken for those of the whole form
-        if not (self.editor or is_for_lost_count) and opened.setup.mode not in {RowMode.ONE, RowMode.RECORDS}:
-            self.add_filters(opened.scope, opened.conditions)
+        if not (self.editor or is_for_lost_count) and opened.setup.mode != RowMode.ONE and opened.takes_conditions:
+            self.add_filters(opened.scope, opened.conditions, opened.listed_table)
         self.fields["day"] = DayField(label=_("统计时间"), initial=opened.day, required=False)
 
         data_options = sources.list_data_options(opened)

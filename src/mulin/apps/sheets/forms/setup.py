@@ -12,7 +12,6 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.other_sheets import list_other_sheet_names, propose_other_sheet
 from mulin.apps.sheets.rules.setup import FormSetup, RowMode
-from mulin.core.exports import row_sources
 from mulin.core.imports.form_outline import build_form_outline, digest_row_roles
 from mulin.core.imports.shape_form import ShapeForm
 
@@ -40,7 +39,7 @@ class LayoutForm(ShapeForm):
         outline = build_form_outline(opened.data, layout, setup.head_rows, setup.label_column, setup.row_roles)
 
         super().__init__(*args, outline=outline, **kwargs)
-        self.initial = {"sheet": layout.sheet, "mode": str(setup.mode)}
+        self.initial = {"sheet": layout.sheet, "mode": setup.source or str(setup.mode)}
         self.opened = opened
 
         sheets = [layout.sheet] if opened.is_other_sheet else layout.sheets
@@ -48,17 +47,11 @@ class LayoutForm(ShapeForm):
 
         # ONE is the mode of a form without a table, and this form is offered only for tables.
         modes: list[tuple[str, Any]] = [(mode.value, label) for mode, label in MODES.items() if mode != RowMode.ONE]
-        # RECORDS means that the rows are records other than residents. It is a single choice for all types of
-        # record; on saving, the type is picked from the columns, and the first is the fallback.
-        if record_types := row_sources.list_row_sources(opened.viewer):
-            modes.append((RowMode.RECORDS.value, _("、").join(str(record_type.title) for record_type in record_types)))
+        modes += [(record_type.name, record_type.title) for record_type in opened.record_types]
         self.fields["mode"].choices = modes  # type: ignore[attr-defined]
 
     def build_setup(self) -> FormSetup:
-        """Return the setup with which the file is to be parsed again; another worksheet resets the other overrides.
-
-        The chosen `mode` is not stored here: the caller applies it once the file has been parsed with this setup.
-        """
+        """Return the setup with which the file is to be parsed again; another worksheet resets the other overrides."""
         values = self.cleaned_data
         setup = self.opened.setup
         changed_fields = set(self.changed_data)
@@ -85,6 +78,14 @@ class LayoutForm(ShapeForm):
                 row_roles=digest_row_roles(self.outline, self.shape),
                 example_rows=setup.example_rows if self.shape else None,
             )
+
+        if "mode" in changed_fields:
+            source = "" if values["mode"] in MODES else values["mode"]
+            setup = replace(setup, mode=RowMode.RECORDS if source else values["mode"], source=source)
+            if replace(self.opened, setup=setup).listed_table:  # what the title says of residents does not hold
+                setup = replace(setup, query="")
+            elif self.opened.listed_table:
+                setup = replace(setup, query=None)
 
         # `kind` tells the parser how to read the rows that a table already has: as a list ("rows") or as a count
         # table ("counts"). A table of the kind "blank" has no rows, so there is nothing to override.

@@ -165,7 +165,8 @@ class ResidentCounter:
                 return CountCell(blank_reason=_("档案中尚未登记门牌"))
 
         selection = self.opened.select_residents(*measure.conditions)
-        return CountCell(SelectionCount(number, uncounted, selection.url, selection.uncounted_url))
+        url = selection.households_url if measure.households else selection.url
+        return CountCell(SelectionCount(number, uncounted, url, selection.uncounted_url))
 
     def _asks_for_unrecorded_data(
         self, community_paths: set[str], community_ids: set[int], matches_by_condition: dict[Condition, _Matches]

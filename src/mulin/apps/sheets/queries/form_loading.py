@@ -18,7 +18,7 @@ from django.utils.translation import gettext_lazy
 
 from mulin.apps.sheets.rules.labels import build_condition_vocabulary, find_skipped_title_words
 from mulin.apps.sheets.rules.notes import hash_note, keep_statements
-from mulin.apps.sheets.rules.setup import LISTS, TABLE, FormSetup, RowMode, Slot, list_fillable_form_fields
+from mulin.apps.sheets.rules.setup import LISTS, TABLE, VISITS, FormSetup, RowMode, Slot, list_fillable_form_fields
 from mulin.core.exports import row_sources
 from mulin.core.exports.form_gaps import RowCounter, TableColumn, get_gap_filler
 from mulin.core.gate import Viewer
@@ -294,14 +294,29 @@ class OpenForm:
         """Return the resident data fields that the viewer may read at the form's place, by key."""
         return self.scope.catalogue
 
+    @cached_property
+    def record_types(self) -> list[row_sources.RowSource]:
+        """Return what the viewer can list besides residents: other apps' records, and the rows of her tables."""
+        tables = get_gap_filler().list_row_sources(self.place.path, self.viewer, self.now)
+        return [*row_sources.list_row_sources(self.viewer), *tables]
+
     @property
     def record_type(self) -> row_sources.RowSource | None:
         """Return the form's type of record, such as hotline tickets; None for residents or without permission."""
         if self.setup.mode != RowMode.RECORDS:
             return None
+        return next((record_type for record_type in self.record_types if record_type.name == self.setup.source), None)
 
-        permitted_types = row_sources.list_row_sources(self.viewer)
-        return next((record_type for record_type in permitted_types if record_type.name == self.setup.source), None)
+    @property
+    def listed_table(self) -> str:
+        """Return the key of the table whose own rows the form lists, or ""."""
+        return self.record_type.table if self.record_type else ""
+
+    @property
+    def takes_conditions(self) -> bool:
+        """Return whether a selection narrows the form's rows; records that came with the file are only completed."""
+        is_about_residents = self.setup.mode != RowMode.RECORDS or self.setup.source == VISITS
+        return is_about_residents or bool(self.listed_table and not self.has_rows)
 
     def reread(self, setup: FormSetup) -> OpenForm:
         """Return the form as it is parsed with another setup's sheet, header rows and examples."""

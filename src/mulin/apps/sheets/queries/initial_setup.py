@@ -185,7 +185,7 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
     # The first proposal reads each heading as a fact about a resident. Its result helps to infer the mode.
     by_heading = propose_assignments(slots, find_fact_key, title)
     sources_by_heading = {key: assignment.source for key, assignment in by_heading.items()}
-    record_type = _find_record_type_for_columns(opened, slots, default_to_first=mode == RowMode.RECORDS)
+    record_type = opened.record_type if mode else _find_record_type_for_columns(opened, slots)
     if not mode:
         mode = _infer_form_row_meaning(opened, slots, sources_by_heading, title, has_source=record_type is not None)
 
@@ -335,18 +335,12 @@ def find_printed_record_key(opened: OpenForm, record_type: row_sources.RowSource
     return next((text for label, text in entries if label in key_headings), "")
 
 
-def _find_record_type_for_columns(
-    opened: OpenForm, slots: Sequence[Slot], *, default_to_first: bool
-) -> row_sources.RowSource | None:
-    """Return the type of record whose key and at least two other fields appear among a worksheet's columns.
-
-    If no type fits, the result is None or, with `default_to_first`, the first type available to the viewer.
-    """
-    record_types = row_sources.list_row_sources(opened.viewer)
+def _find_record_type_for_columns(opened: OpenForm, slots: Sequence[Slot]) -> row_sources.RowSource | None:
+    """Return the type of record whose key and at least two other fields appear among a worksheet's columns."""
     # A list of people to be visited has the same columns as a log, and differs only in its title.
     is_empty_log = _VISIT_LOG_TITLE.search(opened.parsed.title) and opened.layout and not opened.came_filled
-    for record_type in record_types:
-        if record_type.name == VISITS and not (is_empty_log or default_to_first):
+    for record_type in row_sources.list_row_sources(opened.viewer):
+        if record_type.name == VISITS and not is_empty_log:
             continue
 
         matched_fields = set(map_form_fields_to_record_fields(slots, record_type).values())
@@ -357,7 +351,7 @@ def _find_record_type_for_columns(
         if key_field in matched_fields and len(matched_fields - {key_field}) >= 2:
             return record_type
 
-    return record_types[0] if default_to_first and record_types else None
+    return None
 
 
 def _list_tickable_slots(opened: OpenForm, slots: Sequence[Slot]) -> list[Slot]:

@@ -182,7 +182,7 @@ def _compute_record_values(formatter: CellFormatter) -> None:
     plan = formatter.plan
     record_type = opened.record_type
     if record_type is None:
-        raise Refusal(_("您没有填写此类表格的权限。"))
+        raise Refusal(_("您没有填写此类表格的权限，或所用的登记表不在此处。可在“表头和数据行”中改选表格类型。"))
 
     if opened.layout is None:
         plan_form_for_one_record(formatter, record_type)
@@ -196,7 +196,12 @@ def _compute_record_values(formatter: CellFormatter) -> None:
             "last": opened.day,
         }
         plan.scope_description = _("%(what)s，%(first)s 至 %(last)s") % placeholders
-        subjects = row_subjects.load_non_resident_record_rows(opened, record_type)
+        if record_type.table:
+            plan.scope_description = " · ".join(
+                [str(record_type.title), *map(opened.scope.describe, opened.conditions)]
+            )
+        is_elsewhere = opened.takes_conditions and opened.scope.is_elsewhere(opened.conditions)
+        subjects = [] if is_elsewhere else row_subjects.load_non_resident_record_rows(opened, record_type)
         if record_type.name == VISITS:
             subjects = _keep_visits_to_selection(opened, plan, subjects)
         if opened.has_rows:
@@ -205,7 +210,8 @@ def _compute_record_values(formatter: CellFormatter) -> None:
         return
 
     key_slot = opened.find_column_by_source(FACT + record_type.key)
-    require(key_slot, _("表中已有内容，但未识别到编号列。请在下方选择。"))
+    key_title = next(column.title for column in record_type.columns if column.key == record_type.key)
+    require(key_slot, _("表中已有内容，请在下方选择“%(column)s”所在的列。") % {"column": key_title})
     keys = [matching.read_cell_text(row, key_slot) for row in opened.layout.rows]
     records = row_subjects.load_non_resident_record_rows(opened, record_type, [key for key in keys if key])
     record_by_key = {_normalize_record_key(subject.values.get(FACT + record_type.key)): subject for subject in records}
@@ -254,10 +260,8 @@ def _keep_visits_to_selection(opened: OpenForm, plan: FillPlan, visits: list[Row
     selection = opened.selection
     if selection is None and propose_resident_query(opened, opened.parsed.title, counting=True) is None:
         plan.questions.append(_("标题中有无法识别的词，暂填入全部走访。如只填部分居民的，请选择条件。"))
-    if selection is None or not opened.setup.query:
+    if selection is None or not opened.setup.query or opened.scope.is_elsewhere(opened.conditions):
         return visits
-    if opened.scope.is_elsewhere(opened.conditions):
-        return []
 
     selected_uuids: set[UUID] = set()
     for day in (row_subjects.get_form_period_start(opened), opened.day):

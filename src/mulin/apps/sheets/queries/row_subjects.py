@@ -88,8 +88,9 @@ def get_fact_word(fact: Fact) -> Word:
 
 def list_withheld_form_fields(opened: OpenForm) -> set[str]:
     """Return the keys of form fields left empty because the viewer may not read them or the list is public."""
-    # Other apps' records and count tables do not show a resident's facts.
-    if opened.setup.mode in {RowMode.RECORDS, RowMode.COUNTS}:
+    if opened.listed_table and opened.setup.wall:  # Mulin cannot tell what a community's own column holds
+        return {slot.key for slot in opened.slots if opened.setup.get(slot).fact}
+    if opened.setup.mode in {RowMode.RECORDS, RowMode.COUNTS}:  # these do not show a resident's facts
         return set()
 
     is_posted_publicly = opened.setup.wall  # as on a notice wall
@@ -382,7 +383,8 @@ def load_non_resident_record_rows(
     opened: OpenForm, record_type: RowSource, keys: Collection[str] | None = None
 ) -> list[RowSubject]:
     """Return the non-resident records for a form: those with the given keys, or those in its period."""
-    query = RowQuery(opened.viewer, opened.place.path, get_form_period_start(opened), opened.day, keys)
+    conditions = opened.select_residents(*(opened.conditions if keys is None else ())).conditions
+    query = RowQuery(opened.viewer, opened.place.path, get_form_period_start(opened), opened.day, keys, conditions)
     return [
         RowSubject(record.label, record.url, {FACT + key: value for key, value in record.values.items()}, record.people)
         for record in record_type.list_rows(query)

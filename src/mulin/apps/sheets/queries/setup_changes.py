@@ -45,7 +45,7 @@ def keep_slot_assignments(old_setup: FormSetup, new_setup: FormSetup) -> FormSet
     All choices are dropped if the mode has changed, except from one kind of list to another.
     """
     stays_a_list = new_setup.mode in LISTS and old_setup.mode in LISTS
-    if new_setup.mode != old_setup.mode and not stays_a_list:
+    if (new_setup.mode, new_setup.source) != (old_setup.mode, old_setup.source) and not stays_a_list:
         return new_setup
 
     kept_slots = {

@@ -7,7 +7,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from datetime import date, datetime
 
-from django.db.models import Q
+from django.db.models import F, IntegerField, Min, Q, QuerySet
+from django.db.models.functions import Coalesce
 from django.utils import timezone
 from django.utils.translation import gettext_lazy
 
@@ -58,6 +59,20 @@ def build_household_key(household: int | None, place: int, kind: str) -> Househo
     if household is not None:
         return "household", household
     return ("door", place) if kind == Kind.DOOR else None
+
+
+def select_one_per_household(people: QuerySet[Person], context: FactContext) -> QuerySet[Person]:
+    """Keep one person for each key of `build_household_key`: the head, if she is among these people."""
+    if context.past:  # the database knows only the present households
+        head_ids = set(people.filter(context.past.rewrite(Q(relation=Relation.HEAD))).values_list("pk", flat=True))
+        homes = sorted(context.past.iter_homes(people), key=lambda entry: (entry[0] in head_ids, -entry[0]))
+        id_by_key = {build_household_key(home.household, home.place, home.kind): pk for pk, home in homes}
+        return people.filter(pk__in=[pk for key, pk in id_by_key.items() if key])
+
+    members = Person.records.filter(Q(household__isnull=False) | Q(place__kind=Kind.DOOR), pk__in=people.values("pk"))
+    households = members.order_by().values(key=Coalesce("household", -F("place"), output_field=IntegerField()))
+    chosen_id = Coalesce(Min("pk", filter=Q(relation=Relation.HEAD)), Min("pk"))
+    return people.filter(pk__in=households.annotate(chosen_id=chosen_id).values("chosen_id"))
 
 
 def get_member_sort_key(person: Person) -> tuple[int, date, int]:

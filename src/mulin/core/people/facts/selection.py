@@ -26,6 +26,7 @@ from mulin.core.refusals import Refusal
 # parameters beside the facts' keys
 DAY = "on"
 ALSO = "also"
+PER_HOUSEHOLD = "per_household"  # a way of showing the list, and no part of a selection
 UNCOUNTED = "uncounted"
 # the list's two boxes for an age
 AGE_FROM = "age_from"
@@ -160,6 +161,13 @@ class Selection:
     def url(self) -> str:
         """The URL of the list of selected residents."""
         return reverse("people:list", query=self.to_query())
+
+    @property
+    def households_url(self) -> str:
+        """The URL of the list with one of the selected residents for each household."""
+        query = self.to_query()
+        query[PER_HOUSEHOLD] = "1"
+        return reverse("people:list", query=query)
 
     @property
     def uncounted_url(self) -> str:

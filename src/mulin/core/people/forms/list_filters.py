@@ -12,8 +12,8 @@ from django.utils.translation import gettext as _
 
 from mulin.core.people.facts import YES, Condition, Selection
 from mulin.core.people.facts.ages import parse_age_range
-from mulin.core.people.facts.scope import SelectionScope
-from mulin.core.people.facts.selection import AGE_FROM, AGE_TO, DAY, DEPARTED, DEPARTED_FROM, DEPARTED_TO
+from mulin.core.people.facts.scope import AREAS, SelectionScope
+from mulin.core.people.facts.selection import AGE_FROM, AGE_TO, ANSWER, DAY, DEPARTED, DEPARTED_FROM, DEPARTED_TO, TABLE
 from mulin.core.people.queries.list_query import MARK, ResidentQuery
 from mulin.core.refusals import catch_refusal
 from mulin.core.web.pages import Request
@@ -60,10 +60,11 @@ class SelectionForm(forms.Form):
         super().__init__(*args, **kwargs)
         self.request = request
 
-    def add_filters(self, scope: SelectionScope, conditions: Sequence[Condition], *given: Condition) -> None:
-        """Open the filters with some conditions. The scope's place and what is `given` only decide what they offer."""
+    def add_filters(self, scope: SelectionScope, conditions: Sequence[Condition], table: str = "") -> None:
+        """Open the filters with some conditions: on the residents of the scope's place, or on the rows of a `table`."""
         self._scope = scope
-        self._given = (*scope.home, *given)
+        self.selects_table_rows = bool(table)
+        self._given = (*scope.home, Condition(TABLE, (table,))) if table else scope.home
         self._stored = [condition for condition in conditions if scope.keep_own_areas(condition) not in self._given]
         # No filter shows a deleted tag or another community's building. If it were lost, the list would grow.
         self._unshown = [condition for condition in self._stored if not scope.check(condition)]
@@ -76,6 +77,8 @@ class SelectionForm(forms.Form):
 
         hidden_names = {"q", *(condition.key for condition in self._given)}
         controls = (control for control in self._filter_form.controls if control.fields[0].name not in hidden_names)
+        if table:  # its rows have no age and no tags
+            controls = (control for control in controls if control.fields[0].name in {*AREAS, ANSWER})
         self.controls = list(map(_drop_day, controls))
 
     def _build_parameters(self) -> QueryDict:

@@ -21,6 +21,7 @@ from mulin.core.people import facts, queries
 from mulin.core.people.facts import Condition, FactContext, Selection, SelectionResult
 from mulin.core.people.facts.ages import OLDEST
 from mulin.core.people.facts.criteria import describe_range
+from mulin.core.people.facts.households import select_one_per_household
 from mulin.core.people.facts.marks import DISABILITY_GRADE, load_visible_resident_mark_kinds
 from mulin.core.people.facts.roll import adapt_to_day
 from mulin.core.people.facts.selection import (
@@ -32,6 +33,7 @@ from mulin.core.people.facts.selection import (
     DEPARTED,
     DEPARTED_FROM,
     DEPARTED_TO,
+    PER_HOUSEHOLD,
     STATE,
     TABLE,
     UNCOUNTED,
@@ -164,6 +166,9 @@ class ResidentQuery:
     def _filter_by_grids(self, rows: QuerySet[Person], ticked: list[str]) -> QuerySet[Person]:
         lives_in_grid = reduce(or_, map(self.grids.map.build_condition, ticked))
         return rows.filter(adapt_to_day(lives_in_grid, self.reading))
+
+    def _filter_by_household(self, rows: QuerySet[Person], _ticked: list[str]) -> QuerySet[Person]:
+        return select_one_per_household(rows, self.reading)
 
     def _count_by_grid(self, rows: QuerySet[Person]) -> Counter[str]:
         if self.reading.past:
@@ -350,14 +355,18 @@ class ResidentQuery:
             filters.append(
                 ChoiceFilter(UNCOUNTED, _("只看"), [("1", _("资料不全的居民"))], apply=_leave_rows_unfiltered)
             )
+        if PER_HOUSEHOLD in self.parameters:
+            filters.append(
+                ChoiceFilter(PER_HOUSEHOLD, _("只看"), [("1", _("每户一人"))], apply=self._filter_by_household)
+            )
         return filters
 
     @cached_property
     def filters(self) -> list[Filter]:
         """The list's filters, in the order in which they are shown.
 
-        Only the search and the grid filter narrow `rows`. All the others merely draw their menus, because `selection`
-        has already read their parameters from the query string and applied them.
+        Only the search, the grids and 每户一人 narrow `rows`. All the others merely draw their menus, because
+        `selection` has already read their parameters from the query string and applied them.
         """
         usual_filters: list[Filter] = [
             SearchFilter(_("姓名、首字母、门牌、电话或卡号"), apply=self._filter_by_search_text),
