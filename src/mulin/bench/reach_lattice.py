@@ -23,7 +23,9 @@ def list_estates() -> list[tuple[list[Metres], list[Metres]]]:
     estates: list[tuple[list[Metres], list[Metres]]] = []
     for west, north in product(range(73, SIDE_M, 400), repeat=2):
         east, south, middle = west + ESTATE_M, north + ESTATE_M, west + ESTATE_M / 2
-        estates.append(([(west, north), (east, north), (east, south), (west, south)], [(middle, north), (middle, south)]))
+        estates.append(
+            ([(west, north), (east, north), (east, south), (west, south)], [(middle, north), (middle, south)])
+        )
     return estates
 
 

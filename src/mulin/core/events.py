@@ -569,10 +569,13 @@ class FileRemoved:
 
 @dataclass(frozen=True)
 class MapPictureMoved:
-    """Event: a community's picture got a new scale or position; both frames are the fields of a `PictureFrame`."""
+    """Event: a community's picture got a new scale or position, and those aligned to it went along.
 
-    place_path: str
-    old_frame: tuple[int, int, tuple[int, int], float, float]
+    `place_paths` are their communities. The frames are the fields of a `picture_frames.PictureMove`.
+    """
+
+    place_paths: tuple[str, ...]
+    old_frames: tuple[tuple[int, int, tuple[int, int], float, float], ...]
     new_frame: tuple[int, int, tuple[int, int], float, float]
     at: datetime
 

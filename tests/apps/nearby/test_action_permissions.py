@@ -24,6 +24,7 @@ from mulin.apps.nearby.actions import (
     map_corrections,
     map_files,
     path_network,
+    picture_moves,
     pictures,
     positions,
     siting,
@@ -35,13 +36,15 @@ from mulin.core.places.models import EditKind, Facility, Survey
 from mulin.core.records.models import Thread
 from mulin.engines import reach
 from tests import drawn_map, street_map
-from tests.actions.permission_lines import Open
+from tests.actions.permission_lines import Open, Step
 from tests.actions.scenarios import Scene, who_may
 from tests.world import build_jpeg
 
 EDITOR = "map.edit"
 UNCHECKED = {
-    error_reports.report_facility_error: Open("anybody may say that a facility is not as listed; a worker then looks")
+    error_reports.report_facility_error: Open("anybody may say that a facility is not as listed; a worker then looks"),
+    picture_moves.save_point: Step(drawing.place_building),
+    picture_moves.move_picture: Step(pictures.set_picture_scale),
 }
 
 

@@ -21,6 +21,7 @@ from mulin.apps.nearby.queries import drawing as queries
 from mulin.apps.nearby.queries import walking_times
 from mulin.apps.nearby.rules.map_layout import Frame
 from mulin.apps.nearby.rules.siting import SitingQuestion
+from mulin.apps.press.models import Sign
 from mulin.core import gate, storage
 from mulin.core.gate import SYSTEM
 from mulin.core.places.actions import set_place_location
@@ -211,7 +212,15 @@ def test_neighbours_walk_to_each_other_once_aligned_and_then_move_together(world
         align_east(pixels=((0, 0), (0, 200)), points=(top, bottom))
     east = align_east(pixels=((0, 0), (0, 800)), points=(top, bottom))
     assert measure_seconds(west_building) == about(675)  # 400 m x 1.35 / 0.8
-    request_study(place=world.street)
+
+    # The office asks about a spot that it clicked, where the two pictures overlap.
+    lon, lat = west.frame.convert_to_point((900, 400))
+    question = SitingQuestion("canteen", only=(f"{lon},{lat}",))
+    study = request_study(place=world.street, asked=question)
+    assert json.loads(Entry.objects.get(verb="siting_asked").payload)["only"] == [""]
+    sign = Sign.objects.create(
+        place=world.yx, place_path=world.yx.path, lon_e7=lon, lat_e7=lat, heading=0, computed_at=timezone.now()
+    )
 
     with pytest.raises(Refusal, match="不能作为依据"):
         do(alignment.align_picture, picture=west, pixels=TOP_CORNERS, points=east.frame.corners[1:3])
@@ -219,6 +228,10 @@ def test_neighbours_walk_to_each_other_once_aligned_and_then_move_together(world
     pharmacy.refresh_from_db()
     assert pharmacy.point == pytest.approx((1200114006, 299963916), abs=30)  # 1100 m east and 400 m south
     assert (measure_seconds(west_building), list_findings()) == (about(675), [])
+    study.refresh_from_db()
+    sign.refresh_from_db()
+    assert json.loads(study.asked)["only"] == [f"{sign.lon_e7},{sign.lat_e7}"]
+    assert (sign.lon_e7, sign.lat_e7) == pytest.approx((1200093278, 299963916), abs=30)  # 900 m east
 
     east = do(alignment.undo_alignment, picture=east)
     pharmacy.refresh_from_db()

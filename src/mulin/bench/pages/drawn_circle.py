@@ -37,7 +37,9 @@ def _draw_community(community: Place, buildings: list[Place]) -> MapPicture:
     content = io.BytesIO()
     Image.new("L", (SIDE_M, SIDE_M), "white").save(content, "PNG")
     picture = pictures.add_picture(community=community, file=ContentFile(content.getvalue()), by=SYSTEM, now=now)
-    picture = pictures.set_picture_scale(picture=picture, pixels=((0, 0), (SIDE_M, 0)), metres=SIDE_M, by=SYSTEM, now=now)
+    picture = pictures.set_picture_scale(
+        picture=picture, pixels=((0, 0), (SIDE_M, 0)), metres=SIDE_M, by=SYSTEM, now=now
+    )
     estates = list_estates()
     for corners, gates in estates:
         drawing.add_wall(picture=picture, pixels=corners, closed=True, by=SYSTEM, now=now)

@@ -13,6 +13,7 @@ from functools import cached_property
 import numpy as np
 from django.db.models import Q
 
+from mulin.core.events import MapPictureMoved
 from mulin.core.places.geometry import E7, Point
 from mulin.engines.reach.ways import metres_per_degree
 
@@ -116,3 +117,24 @@ class PictureFrame:
         step = measure_offset(*points) / (second - first)
         at_first_point = replace(self, origin=points[0], metres_per_pixel=abs(step), rotation=cmath.phase(step))
         return replace(at_first_point, origin=at_first_point.convert_to_point((-pixels[0][0], -pixels[0][1])))
+
+
+@dataclass(frozen=True)
+class PictureMove:
+    """The move of a picture from the first of `old_frames` to `new_frame`; the others are those aligned to it."""
+
+    old_frames: tuple[PictureFrame, ...]
+    new_frame: PictureFrame
+
+    @classmethod
+    def from_event(cls, event: MapPictureMoved) -> PictureMove:
+        """Return the move that an event reports."""
+        return cls(tuple(PictureFrame(*fields) for fields in event.old_frames), PictureFrame(*event.new_frame))
+
+    def move_point(self, point: Point) -> Point:
+        """Return the point that has the same pixel after the move."""
+        return self.new_frame.convert_to_point(self.old_frames[0].convert_to_pixel(point))
+
+    def carry_point(self, point: Point) -> Point:
+        """Move a point if it lies on one of the pictures, and else return it as it is."""
+        return self.move_point(point) if any(frame.contains(point) for frame in self.old_frames) else point

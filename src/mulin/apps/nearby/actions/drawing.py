@@ -229,10 +229,14 @@ def restore_mark(*, mark: WayEdit, by: Viewer, now: datetime) -> None:
 def _find_typed_point(row: Place | Facility) -> Point | None:
     """Return the real coordinates that a building or facility has, or had before it was clicked onto a picture."""
     point = get_point(row)
-    pin = PicturePin.objects.filter(subject=row.uuid).first()
-    if pin and point == (pin.lon_e7, pin.lat_e7):
+    if point is None:
+        return None
+
+    # A building that went to another community is a new row at its predecessor's pin.
+    pins = PicturePin.objects.filter(lon_e7=point[0], lat_e7=point[1])
+    if pin := pins.filter(subject=row.uuid).first() or pins.first():
         return pin.typed_point
-    return None if point is None or has_invented_position(*point) else point
+    return None if has_invented_position(*point) else point
 
 
 def _pin_row(row: Place | Facility, picture: MapPicture, pixel: Pixel | None, *, by: Viewer, now: datetime) -> None:

@@ -11,16 +11,25 @@ from datetime import datetime
 from django.db.models import Q
 from django.utils.translation import gettext as _
 
+from mulin import canon
 from mulin.apps.nearby.actions.map_thread import map_transaction
+from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries.drawing import get_point
 from mulin.apps.nearby.rules.facility_payload import build_facility_payload
+from mulin.apps.nearby.rules.study_points import convert_study_points
 from mulin.core.events import MapPictureMoved, publish_event
 from mulin.core.gate import Viewer
 from mulin.core.places.drawn_map import read_mark_points
 from mulin.core.places.geometry import Point
 from mulin.core.places.models import Facility, Kind, MapPicture, PicturePin, Place, Survey, WayEdit
 from mulin.core.places.permission import require_permission_at
-from mulin.core.places.picture_frames import PictureFrame, Pixel, has_invented_position, match_invented_position
+from mulin.core.places.picture_frames import (
+    PictureFrame,
+    PictureMove,
+    Pixel,
+    has_invented_position,
+    match_invented_position,
+)
 from mulin.core.places.place_entries import PlaceEntryWriter
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.refusals import require
@@ -110,33 +119,55 @@ def save_point(row: Place | Facility, point: Point | None, *, by: Viewer, now: d
             entry_writer.add_entry("place_changed", **build_facility_payload(row))
 
 
-def move_picture(picture: MapPicture, frame: PictureFrame, *, by: Viewer, now: datetime) -> None:
-    """Give a picture a new frame; all that was clicked on it keeps its pixel, and so do pictures aligned to it."""
-    old_frame = picture.frame
+def _list_with_followers(picture: MapPicture) -> list[MapPicture]:
+    """Return a locked picture, and lock and add those that are aligned to it, directly or through others."""
+    followers = picture.followers.select_for_update(no_key=True)
+    return [picture, *(member for follower in followers for member in _list_with_followers(follower))]
 
-    def move_point(point: Point) -> Point:
-        return frame.convert_to_point(old_frame.convert_to_pixel(point))
 
-    for row in list_placed_rows(picture):
-        if point := get_point(row):
-            save_point(row, move_point(point), by=by, now=now)
-
-    pins = list(picture.pins.all())
+def _move_pins_and_marks(group: Sequence[MapPicture], move: PictureMove) -> None:
+    pins = list(PicturePin.objects.filter(picture__in=group))
     for pin in pins:
-        pin.lon_e7, pin.lat_e7 = move_point((pin.lon_e7, pin.lat_e7))
+        pin.lon_e7, pin.lat_e7 = move.move_point((pin.lon_e7, pin.lat_e7))
     PicturePin.objects.bulk_update(pins, ["lon_e7", "lat_e7"], batch_size=200)
 
-    marks = list(WayEdit.objects.filter(picture=picture))
+    marks = list(WayEdit.objects.filter(picture__in=group))
     for mark in marks:
-        mark.points = json.dumps([move_point(point) for point in read_mark_points(mark)])
+        mark.points = json.dumps([move.move_point(point) for point in read_mark_points(mark)])
     WayEdit.objects.bulk_update(marks, ["points"], batch_size=200)
 
-    if picture.has_invented_origin or has_invented_position(*frame.origin):
-        publish_event(MapPictureMoved(picture.place_path, astuple(old_frame), astuple(frame), now))
-    save_frame(picture, frame)
 
-    for follower in picture.followers.select_for_update(no_key=True):
-        top_left, _top_right, bottom_right, _bottom_left = follower.frame.corners
+def _move_studies(paths: tuple[str, ...], move: PictureMove, *, is_whole_sheet: bool) -> None:
+    """Keep the sites of these communities' studies at their spots, and the office's unless a neighbour stays behind."""
+    for study in Study.objects.only("place_path", "asked", "answer"):
+        is_above = is_whole_sheet and any(path.startswith(study.place_path) for path in paths)
+        if not (is_above or study.place_path.startswith(paths)):
+            continue
+
+        study.asked = canon.to_canonical_json(convert_study_points(json.loads(study.asked), move.carry_point))
+        if study.answer:
+            study.answer = canon.to_canonical_json(convert_study_points(json.loads(study.answer), move.carry_point))
+        study.save(update_fields=["asked", "answer"])
+
+
+def move_picture(picture: MapPicture, frame: PictureFrame, *, by: Viewer, now: datetime) -> None:
+    """Give a picture a new frame; all that was clicked on it keeps its pixel, and so do pictures aligned to it."""
+    group = _list_with_followers(picture)
+    move = PictureMove(tuple(member.frame for member in group), frame)
+
+    for row in dict.fromkeys(row for member in group for row in list_placed_rows(member)):
+        if point := get_point(row):
+            save_point(row, move.move_point(point), by=by, now=now)
+    _move_pins_and_marks(group, move)
+
+    # Signs and studies have no pins. Between two real positions they stay, as they may have been typed.
+    if picture.has_invented_origin or has_invented_position(*frame.origin):
+        paths = tuple(member.place_path for member in group)
+        _move_studies(paths, move, is_whole_sheet=picture.anchor_id is None)
+        publish_event(MapPictureMoved(paths, tuple(map(astuple, move.old_frames)), astuple(frame), now))
+
+    save_frame(picture, frame)
+    for follower in group[1:]:
+        top_left, _top_right, bottom_right, _bottom_left = map(move.move_point, follower.frame.corners)
         diagonal = ((0, 0), (follower.width, follower.height))
-        follower_frame = follower.frame.fit(diagonal, (move_point(top_left), move_point(bottom_right)))
-        move_picture(follower, follower_frame, by=by, now=now)
+        save_frame(follower, follower.frame.fit(diagonal, (top_left, bottom_right)))

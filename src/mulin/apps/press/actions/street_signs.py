@@ -19,7 +19,7 @@ from mulin.core.events import MapPictureMoved
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
-from mulin.core.places.picture_frames import PictureFrame
+from mulin.core.places.picture_frames import PictureMove
 from mulin.core.places.walking_network import WalkingMap, load_walking_map
 from mulin.core.records import idempotency
 from mulin.core.records.act_days import build_day_fact
@@ -144,10 +144,8 @@ def record_sign_removed(*, sign: Sign, by: Viewer, now: datetime, on: date | Non
 
 def on_map_picture_moved(event: MapPictureMoved) -> None:
     """Keep a community's signs at their spots on its picture, when that gets a new scale or position."""
-    old_frame = PictureFrame(*event.old_frame)
-    new_frame = PictureFrame(*event.new_frame)
-    for sign in Sign.objects.filter(place_path__startswith=event.place_path):
-        point = (sign.lon_e7, sign.lat_e7)
-        if old_frame.contains(point):
-            sign.lon_e7, sign.lat_e7 = new_frame.convert_to_point(old_frame.convert_to_pixel(point))
+    move = PictureMove.from_event(event)
+    for sign in Sign.objects.all():
+        if sign.place_path.startswith(event.place_paths):
+            sign.lon_e7, sign.lat_e7 = move.carry_point((sign.lon_e7, sign.lat_e7))
             sign.save(update_fields=["lon_e7", "lat_e7"])
