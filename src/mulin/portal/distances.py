@@ -45,6 +45,7 @@ from mulin.engines.typeset import Block, Heading, Paragraph, Point, Points, Post
 from mulin.portal.indicator_text import (
     IndicatorSection,
     IndicatorText,
+    choose_indicator_wording,
     format_indicator_value,
     join_sentences,
     list_indicator_sections,
@@ -502,7 +503,10 @@ def _wrap_indicator_as_citable_figure(indicator: IndicatorDefinition) -> figures
     unit = gettext_lazy("（截至上月底）") if is_median else gettext_lazy("（百分比，截至上月底）")
     title = format_lazy("{}{}", indicator.title, unit)
     return figures.QuotableFigure(
-        f"distance-{indicator.key}", title, partial(_get_stored_indicator_value, indicator.key)
+        f"distance-{indicator.key}",
+        title,
+        partial(_get_stored_indicator_value, indicator.key),
+        reword=lambda: format_lazy("{}{}", choose_indicator_wording(indicator).title, unit),
     )
 
 

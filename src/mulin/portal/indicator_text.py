@@ -15,8 +15,16 @@ from mulin.core.dates import to_local_date
 from mulin.core.i18n.date_formats import format_full_date, format_short_date, format_year_month
 from mulin.core.i18n.language import is_english_active
 from mulin.core.indicators.queries import IndicatorCell, IndicatorCount, IndicatorHistory
+from mulin.core.places.drawn_map import is_estimated
 from mulin.core.records import indicator_definitions
-from mulin.core.records.indicator_definitions import DISTANCES, OUTCOMES, Aggregation, IndicatorDefinition, Text
+from mulin.core.records.indicator_definitions import (
+    DISTANCES,
+    OUTCOMES,
+    Aggregation,
+    EstimateWording,
+    IndicatorDefinition,
+    Text,
+)
 from mulin.core.records.rates import MIN_SAMPLE_SIZE, Rate
 
 
@@ -28,6 +36,11 @@ def join_sentences(sentences: list[str]) -> str:
 def explain_why_figure_is_withheld() -> str:
     """Return the sentence explaining that a figure is withheld because it covers too few people."""
     return _("该数据涉及人数过少，或可能推算出少数人的情况，为保护隐私不予显示。")
+
+
+def choose_indicator_wording(indicator: IndicatorDefinition) -> IndicatorDefinition | EstimateWording:
+    """Return an indicator's own texts, or those that say 估计 if it counts walks on a drawing."""
+    return indicator.estimate if indicator.estimate and is_estimated() else indicator
 
 
 def format_indicator_value(indicator: IndicatorDefinition, cell: IndicatorCell) -> str:
@@ -88,12 +101,17 @@ class IndicatorText:
         """Return whether the place's figure is withheld because it covers too few people."""
         return self.place in self.withheld_places
 
+    @cached_property
+    def wording(self) -> IndicatorDefinition | EstimateWording:
+        """Return the source of the indicator's title, sentence and method."""
+        return choose_indicator_wording(self.definition)
+
     @property
     def sentence(self) -> str:
         """Return the indicator's value as a sentence, or the reason why there is none."""
         if self.cell:
-            return str(self.definition.sentence) % {"n": self.cell.figure}
-        return _("%(title)s：%(words)s") % {"title": self.definition.title, "words": self._explain_missing_figure()}
+            return str(self.wording.sentence) % {"n": self.cell.figure}
+        return _("%(title)s：%(words)s") % {"title": self.wording.title, "words": self._explain_missing_figure()}
 
     @property
     def _is_from_survey(self) -> bool:
@@ -115,7 +133,7 @@ class IndicatorText:
             return conditional_escape(self.sentence)
 
         # A line break stands in for the figure, to split the sentence around it.
-        before, after = (str(self.definition.sentence) % {"n": "\n"}).split("\n")
+        before, after = (str(self.wording.sentence) % {"n": "\n"}).split("\n")
         return format_html("{}<b>{}</b>{}", before, self.cell.figure, after)
 
     @property

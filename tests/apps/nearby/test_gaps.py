@@ -14,7 +14,9 @@ from mulin.apps.nearby.queries.coverage import (
 )
 from mulin.apps.nearby.queries.gaps import count_unserved_people_per_service, find_service_gaps
 from mulin.apps.nearby.queries.walking_times import WalkingTimes
+from mulin.core.people.models import Person
 from mulin.core.places import walking_network
+from mulin.core.places.models import Place
 from mulin.core.places.walking_network import load_walking_map
 from tests import street_map
 from tests.world import NOON, build_world
@@ -111,3 +113,18 @@ def test_coverage_is_kept_as_whole_numbers_of_needs_and_people(times: WalkingTim
     coverage_by_community = compute_community_coverage(times, served_counts, residents, ["BG/GH/", "BG/YX/"])
     assert coverage_by_community["BG/YX/"].text == "—"
     assert np.array_equal(served_counts[residents > 0], [1])
+
+
+def test_people_in_an_unconnected_building_are_named_and_not_counted_as_unserved(times: WalkingTimes) -> None:
+    unconnected = Place.objects.get(path="BG/GH/88/")
+    Person.objects.filter(pk=Person.objects.earliest("pk").pk).update(place=unconnected, place_path=unconnected.path)
+    residents = population.count_residents_by_building(times.walking_map, NOON)
+    shortfalls = count_unserved_people_per_service(times, residents, ["BG/GH/"])
+
+    assert [(lack.people, lack.total) for lack in shortfalls if lack.need.code == "market"] == [(0, 1)]
+    assert find_service_gaps(times, residents, ["BG/GH/"], "market") == []
+    assert population.count_uncounted_residents(times.walking_map, ["BG/GH/"], NOON) == (1, 1, 0)
+
+    cache.clear()
+    Person.objects.filter(place=unconnected).update(place=unconnected.parent, place_path="BG/GH/")
+    assert population.count_uncounted_residents(times.walking_map, ["BG/GH/"], NOON) == (0, 0, 1)

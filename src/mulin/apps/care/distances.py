@@ -18,7 +18,6 @@ from mulin.apps.care.models import Ask, Assessment, Contact, Pair, Visit
 from mulin.apps.care.models.pairing import ENTERED
 from mulin.apps.care.policies import CARE_PERMISSION
 from mulin.apps.care.queries import contacts
-from mulin.apps.care.queries.proposals import round_up_to_minutes
 from mulin.apps.care.queries.walking_times import (
     TOO_FAR_S,
     compute_walk_seconds,
@@ -33,11 +32,14 @@ from mulin.core.people.participation import get_home_at_end
 from mulin.core.people.queries.act_places import Act, locate_acts
 from mulin.core.people.rules.presence import build_presence_filter
 from mulin.core.places.doors import group_doors_by_building
+from mulin.core.places.drawn_map import is_estimated
 from mulin.core.places.past_communities import LaterMoves
+from mulin.core.places.walk_time import WalkTime
 from mulin.core.records import indicator_definitions
 from mulin.core.records.indicator_definitions import (
     DOORS,
     Aggregation,
+    EstimateWording,
     IndicatorDefinition,
     IndicatorLink,
     MonthRange,
@@ -175,12 +177,15 @@ def _measure_visits_on_time(span: MonthRange) -> Iterator[Observation]:
 
 def _measure_walking_times(span: MonthRange) -> Iterator[Observation]:
     walks = _list_pair_walking_times(span)
-    yield from (Observation(walk.path, round_up_to_minutes(walk.seconds)) for walk in walks if not walk.is_guessed)
+    estimated = is_estimated()  # then the figure is the top of the range
+    for walk in walks:
+        if not walk.is_guessed:
+            yield Observation(walk.path, WalkTime(walk.seconds, estimated).longest)
     if any(walk.is_guessed for walk in walks):
-        yield from _remeasure_estimated_walking_times(span)
+        yield from _remeasure_estimated_walking_times(span, estimated=estimated)
 
 
-def _remeasure_estimated_walking_times(span: MonthRange) -> Iterator[Observation]:
+def _remeasure_estimated_walking_times(span: MonthRange, *, estimated: bool) -> Iterator[Observation]:
     """Yield mapped walking times for pairs whose walk was only estimated, once both buildings are on the map."""
     guessed_pairs = _select_pairs_at_period_end(span).filter(walk_guessed=True).values_list("person", "helper__person")
     sides = [(Act(resident, span.last), Act(helper, span.last)) for resident, helper in guessed_pairs]
@@ -201,7 +206,7 @@ def _remeasure_estimated_walking_times(span: MonthRange) -> Iterator[Observation
             walk_seconds = int(seconds_table[index_by_building[resident_building], index_by_building[helper_building]])
             if walk_seconds < 0:  # beyond the distance that is searched
                 walk_seconds = TOO_FAR_S
-            yield Observation(door, round_up_to_minutes(walk_seconds))
+            yield Observation(door, WalkTime(walk_seconds, estimated).longest)
         else:
             yield Observation(door, good=None, silent=True)
 
@@ -300,6 +305,11 @@ def register_distances() -> None:
             silent=_("另有 %(n)s 对因楼栋未在地图上标注而无法计算，可由社区补标。"),
             nobody=_("暂无结对，或楼栋尚未在地图上标注。"),
             how=_("按成年人步速沿地图道路计算两幢楼之间的步行时间，取中位数。未在地图上标注的楼栋不计入。"),
+            estimate=EstimateWording(
+                title=_("帮扶人上门步行时间（估计）"),
+                sentence=_("半数以上的帮扶人步行上门估计不超过 %(n)s 分钟。"),
+                how=_("按成年人步速和社区标注的围墙、出入口估计，未实地测量，取估计上限的中位数。未标注的楼栋不计入。"),
+            ),
             count=_measure_walking_times,
             version=2,  # version 1 guessed from addresses where a building was not on the map
             shape=Aggregation.MEDIAN,

@@ -21,13 +21,16 @@ from mulin.core.people.queries.act_places import Act, locate_acts
 from mulin.core.places.doors import group_doors_by_building
 from mulin.core.places.models import Facility
 from mulin.core.places.past_communities import LaterMoves, map_present_buildings
+from mulin.core.places.published_walks import find_published_buildings
 from mulin.core.places.queries import get_community_path
+from mulin.core.places.walk_time import compute_sure_limit
 from mulin.core.places.walking_network import WalkingMap, load_walking_map
 from mulin.core.records import indicator_definitions
 from mulin.core.records.indicator_definitions import (
     DOORS,
     PEOPLE,
     Aggregation,
+    EstimateWording,
     IndicatorDefinition,
     IndicatorLink,
     MonthRange,
@@ -35,7 +38,6 @@ from mulin.core.records.indicator_definitions import (
 )
 from mulin.engines import reach
 
-WALK_LIMIT_S = 600
 ELDERLY_AGE = 75
 WHAT_IS_ON = (IndicatorLink(_("查看近期活动"), "calendar", query="place={path}"),)
 
@@ -49,7 +51,7 @@ def _find_buildings_near_rooms(walking_map: WalkingMap, room_points: NDArray[np.
     longitudes = room_points[:, 0]
     latitudes = room_points[:, 1]
     rooms_by_facility_type = {"on": reach.snap(walking_map.net, longitudes, latitudes)}
-    nearest_rooms = reach.nearest(cost, rooms_by_facility_type, WALK_LIMIT_S)
+    nearest_rooms = reach.nearest(cost, rooms_by_facility_type, compute_sure_limit(estimated=walking_map.is_drawn))
 
     # One row for each building and one column for each type of facility; -1 where no room is within the limit.
     _milliseconds, room_indexes = nearest_rooms.at(walking_map.doors)
@@ -80,7 +82,7 @@ def _count_doors_near_activities(span: MonthRange) -> Counter[Observation]:
     is_reached_by_path = {}  # of the buildings from which walks can be measured
     if walking_map:
         is_reached = _find_buildings_near_rooms(walking_map, room_points)
-        connected = [(path, index) for path, index in walking_map.number.items() if walking_map.is_connected(path)]
+        connected = find_published_buildings(walking_map).items()
         is_reached_by_path = {path: int(is_reached[index]) for path, index in connected}
 
     present_paths = map_present_buildings(span.last)  # the map knows only these
@@ -162,6 +164,14 @@ def register_distances() -> None:
             silent=_("另有 %(n)s 户因楼栋或活动场地未在地图上标注而无法统计，可由社区补充。"),
             nobody=_("暂无地图，或楼栋和活动场地尚未标注，无法统计。可由街道办或社区补充。"),
             how=_("按老年人的步行速度沿地图道路计算。只统计近三个月内举办过、有到场记录且场地已在地图上标注的活动。"),
+            estimate=EstimateWording(
+                title=_("估计步行十分钟内有活动的住户"),
+                sentence=_("每 100 户中，有 %(n)s 户估计步行十分钟内可到达近期举办过活动的场地。"),
+                how=_(
+                    "按老年人步速和社区标注的围墙、出入口估计，未实地测量，十分钟上下的不算在内。"
+                    "只统计近三个月内举办过、有到场记录且场地已标注的活动。"
+                ),
+            ),
             count=_count_doors_near_activities,
             version=2,  # version 1 overlooked a venue that was typed in words
             months=3,

@@ -30,6 +30,20 @@ def _describe_opened_place(fact: Fact) -> tuple[str, str]:
     return sentence % fact, ""
 
 
+def _describe_found_sites(fact: Fact) -> tuple[str, str]:
+    if fact.get("estimated"):
+        return _("选址测算完成，结果为估计"), _("校验码：%(code)s") % fact
+    sentence = _("选址测算完成，已证明为最优方案") if fact["proven"] else _("选址测算完成，尚未证明为最优方案")
+    return sentence, _("证明校验码：%(code)s") % fact
+
+
+def _describe_found_rooms(fact: Fact) -> tuple[str, str]:
+    if fact.get("estimated"):
+        return _("中心功能测算完成，结果为估计"), _("校验码：%(code)s") % fact
+    sentence = _("中心功能测算完成，已证明为最优方案") if fact["proven"] else _("中心功能测算完成，尚未证明为最优方案")
+    return sentence, _("证明校验码：%(code)s") % fact
+
+
 def _describe_checked_report(fact: Fact) -> tuple[str, str]:
     sentence = _("已现场核实%(name)s，情况属实") if fact["right"] else _("已现场核实%(name)s，情况不属实")
     return sentence % fact, ""
@@ -75,16 +89,10 @@ ENTRY_TEXTS: dict[str, Callable[[Fact], tuple[str, str]]] = {
     "drawing_withdrawn": lambda _fact: (_("已撤回估计的步行时间"), ""),
     "need_absence_set": _describe_need_absence,
     "siting_asked": lambda fact: (_("已发起选址测算：新增 %(count)s 处设施") % fact, ""),
-    "siting_found": lambda fact: (
-        _("选址测算完成，已证明为最优方案") if fact["proven"] else _("选址测算完成，尚未证明为最优方案"),
-        _("证明校验码：%(code)s") % fact,
-    ),
+    "siting_found": _describe_found_sites,
     "siting_shown": lambda _fact: (_("已公开选址测算结果"), ""),
     "rooms_asked": lambda fact: (_("已发起中心功能测算：面积 %(area_m2)s 平方米") % fact, ""),
-    "rooms_found": lambda fact: (
-        _("中心功能测算完成，已证明为最优方案") if fact["proven"] else _("中心功能测算完成，尚未证明为最优方案"),
-        _("证明校验码：%(code)s") % fact,
-    ),
+    "rooms_found": _describe_found_rooms,
     "rooms_shown": lambda _fact: (_("已公开中心功能测算结果"), ""),
     "redacted": lambda _fact: (_("已删除一张照片"), ""),
 }

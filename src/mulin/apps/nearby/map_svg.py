@@ -17,6 +17,7 @@ from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 from numpy.typing import NDArray
 
+from mulin.apps.nearby import sketch_svg
 from mulin.apps.nearby.queries.wall_gates import ProposedGate
 from mulin.apps.nearby.rules.map_layout import (
     LABEL_FONT_SIZE,
@@ -290,7 +291,18 @@ def draw_base_layers(
     """Draw a map's background: walking area, paths, houses and street names.
 
     `own_building` is the index of a building to leave out because the caller marks it; -1 leaves out none.
+    A drawing has its walls and gates in place of paths.
     """
+    if walking_map.is_drawn:
+        houses = walking_map.net.project(walking_map.doors.lon7, walking_map.doors.lat7).tolist()
+        house_spots = [frame.to_drawing_units(house) for house in houses if frame.contains_point(house)]
+        return [
+            sketch_svg.draw_walls(walking_map, frame),
+            _draw_houses(walking_map, frame, own_building),
+            sketch_svg.draw_names(walking_map, frame, house_spots),
+            sketch_svg.draw_gates(walking_map, frame),
+        ]
+
     map_lines = list_visible_lines(walking_map, frame)
     area_layers = [_draw_walking_area(walking_map, frame, area)] if area else []
     return [
@@ -307,7 +319,7 @@ def draw_picker_map(
     """Draw a section of the map with the clicked points joined in order."""
     spots = [frame.to_drawing_units(project_to_metres(walking_map, *point)) for point in points]
     parts = draw_base_layers(walking_map, frame)
-    if spots:
+    if spots and not walking_map.is_drawn:  # only a street map has paths to draw
         parts.append(_draw_stroke(_format_svg_path(spots), colour=WARM, width=10))
     parts += [_draw_pin(spot) for spot in spots]
     return render_svg(label, parts)

@@ -40,9 +40,11 @@ def _build_walking_time_poster_row(nearest: NearestFacility) -> list[str]:
     if nearest.unmapped_facility:
         return [nearest.need.title, _("暂无数据"), nearest.unmapped_facility.title]
 
+    if nearest.is_unregistered:
+        return [nearest.need.title, "—", _("尚未登记")]
     if not nearest.facility:
         return [nearest.need.title, "—", _("附近暂无")]
-    return [nearest.need.title, _("%(n)s 分钟") % {"n": nearest.minutes}, nearest.facility.title]
+    return [nearest.need.title, nearest.time.bare, nearest.facility.title]
 
 
 def render_stairwell_poster(
@@ -52,19 +54,31 @@ def render_stairwell_poster(
     home_services: Sequence[HomeService],
     *,
     today: date,
+    estimated: bool,
+    near_edge: bool,
 ) -> HttpResponse:
     """Render a building's A4 poster of walking times for older people; a QR code leads to opening hours."""
     columns = [
         typeset.Column(_("类别"), 3),
-        typeset.Column(_("步行时间"), 2),
+        typeset.Column(_("估计步行时间"), 3) if estimated else typeset.Column(_("步行时间"), 2),
         typeset.Column(_("地点"), 5),
     ]
 
     scored_needs = [nearest for nearest in nearest_facilities if nearest.need.counts]
     # Needs without a facility in reach come last.
-    rows = sorted(scored_needs, key=lambda nearest: nearest.seconds if nearest.facility else math.inf)
+    rows = sorted(
+        scored_needs,
+        key=lambda nearest: nearest.seconds if nearest.facility and not nearest.is_unregistered else math.inf,
+    )
     table = typeset.Table(columns, [_build_walking_time_poster_row(nearest) for nearest in rows])
-    return _render_poster_pdf(request, place, table, home_services, today=today, measured=True)
+    parts: list[typeset.Block] = [table]
+    if estimated:
+        parts.append(typeset.Paragraph(_("按老年人步速估计，没有实地走过。等红灯、走台阶可能更久。")))
+    if near_edge:
+        parts.append(typeset.Paragraph(_("本楼靠近已标注范围的边缘，范围以外可能有更近的设施。")))
+
+    scan_hint = _("扫码查看示意图") if estimated else _("扫码查看地图和路线")
+    return _render_poster_pdf(request, place, parts, home_services, today=today, measured=True, scan_hint=scan_hint)
 
 
 def render_facility_poster(
@@ -85,19 +99,21 @@ def render_facility_poster(
         rows = [["—", _("社区暂未登记"), "—"]]
 
     table = typeset.Table(columns, rows)
-    return _render_poster_pdf(request, place, table, home_services, today=today, measured=False)
+    scan_hint = _("扫码查看全部设施")
+    return _render_poster_pdf(request, place, [table], home_services, today=today, measured=False, scan_hint=scan_hint)
 
 
 def _render_poster_pdf(
     request: HttpRequest,
     place: Place,
-    table: typeset.Table,
+    facility_parts: Sequence[typeset.Block],
     home_services: Sequence[HomeService],
     *,
     today: date,
     measured: bool,
+    scan_hint: str,
 ) -> HttpResponse:
-    parts: list[typeset.Block] = [table]
+    parts = list(facility_parts)
     if home_services:
         service_lines = [
             (_shorten_service_description(service.work), f"{service.title} {service.phone}")
@@ -114,11 +130,9 @@ def _render_poster_pdf(
     if measured:
         kind = _("步行可达")
         title = _("从%(place)s步行出发") % {"place": address}
-        scan_hint = _("扫码查看地图和路线")
     else:
         kind = _("附近有什么")
         title = _("社区设施一览")
-        scan_hint = _("扫码查看全部设施")
 
     poster = typeset.Poster(
         community=community_title,

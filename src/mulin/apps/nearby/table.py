@@ -8,11 +8,11 @@ from django.db.models import QuerySet
 
 from mulin.apps.nearby.models import HomeService
 from mulin.apps.nearby.queries.gaps import ServiceGap
-from mulin.core.places.geometry import format_degrees
 from mulin.core.places.models import Facility, Need, Place
 from mulin.core.places.opening_hours import describe_opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
 from mulin.core.places.queries import get_community_path, get_community_title, list_communities
+from mulin.core.places.real_points import format_real_point
 from mulin.core.places.table import POINT
 
 STEP_FREE_LABELS = {"yes": "是", "no": "否"}
@@ -27,7 +27,7 @@ def build_facility_export_rows(rows: QuerySet[Facility]) -> Iterator[tuple[objec
     for facility in rows.iterator(chunk_size=2000):
         community = community_names.get(get_community_path(facility.place_path), "")
         hours = describe_opening_hours(parse_opening_hours(facility.hours)) if facility.hours else ""
-        point = format_degrees(facility.lat_e7), format_degrees(facility.lon_e7)
+        point = format_real_point(facility)
         step_free = STEP_FREE_LABELS.get(facility.step_free, "")
         yield (
             facility.name,
@@ -66,7 +66,9 @@ def build_service_gap_export_rows(rows: Sequence[ServiceGap]) -> Iterator[tuple[
         Place.objects.filter(path__in=[gap.compound_path for gap in rows]).values_list("path", "name")
     )
     for gap in rows:
-        nearest_minutes = "45 以上" if gap.nearest is None else gap.nearest
+        nearest_minutes: object = "45 以上" if gap.nearest is None else gap.nearest
+        if gap.is_estimated:
+            nearest_minutes = "附近暂无" if gap.nearest_walk is None else str(gap.nearest_walk)
         straight_metres = gap.straight_m if gap.straight_m >= 0 else ""  # -1 if there is no such facility at all
         compound_path = gap.compound_path
         yield (

@@ -32,7 +32,7 @@ def build_sign_export_rows(rows: QuerySet[Sign]) -> Iterator[tuple[object, ...]]
     """Yield the header and one spreadsheet row per street sign, with its text for the sign maker."""
     yield "立在哪里", "社区", "是什么", "现在", "从哪天起", "牌子上写什么"
     for sign in rows:
-        sign_text = "\n".join(f"{arrow.name} {arrow.minutes} 分钟" for arrow in sign.printed)
+        sign_text = "\n".join(f"{arrow.name} {arrow.time}" for arrow in sign.printed)
         yield (
             sign.name,
             get_community_title(sign.place_path),

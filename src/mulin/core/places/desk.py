@@ -21,13 +21,14 @@ from mulin.core import gate
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.list_download import build_spreadsheet_response
 from mulin.core.gate import Viewer
-from mulin.core.places import actions, geometry, queries, renaming
+from mulin.core.places import actions, queries, renaming
 from mulin.core.places.building_list import list_place_tabs
 from mulin.core.places.forms import NewPlaceForm, PlaceForm
 from mulin.core.places.list_filters import build_ended_filter, filter_standing_unless_asked
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.parent_area_form import build_parent_areas_action
 from mulin.core.places.parent_areas import get_area_names
+from mulin.core.places.real_points import find_real_point, format_real_point
 from mulin.core.places.table import build_place_table
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -121,11 +122,10 @@ def _build_place_detail_page(request: Request, place: Place) -> Record:
             "kind", Length("code"), "code"
         )
         page = Paginator(children, ROWS).get_page(request.GET.get("page"))
-        point = geometry.format_degrees(place.lat_e7), geometry.format_degrees(place.lon_e7)
         return {
             "place": place,
             "successor": build_successor_link(place, request.viewer),
-            "point": point,
+            "point": format_real_point(place),
             "areas": get_area_names(place) if place.kind in actions.TOP_KINDS else {},
             "describe_former_names": partial(renaming.describe_former_names, place),
             "describe_names_of_others": partial(renaming.describe_names_of_others, place),
@@ -191,13 +191,14 @@ def show_place(request: Request, uuid: UUID) -> HttpResponse:
 
 
 def _build_place_form_initial(place: Place) -> dict[str, Any]:
+    lat, lon = format_real_point(place)
     initial = {
         "name": place.name,
         "former_names": place.former_names,
         "name_en": place.name_en,
         "phone": place.phone,
-        "lat": geometry.format_degrees(place.lat_e7),
-        "lon": geometry.format_degrees(place.lon_e7),
+        "lat": lat,
+        "lon": lon,
         "shape": place.shape,
         "based_on": actions.compute_place_version(place),
     }
@@ -211,6 +212,10 @@ def _save_place_form(request: Request, form: PlaceForm, place: Place) -> None:
     cleaned_data = form.cleaned_data
     # Numbers that shift or are swapped pass through each other, so a name of another place is no mistake.
     warning = renaming.describe_taken_name(place, cleaned_data["name"])
+
+    lat, lon = cleaned_data["lat"], cleaned_data["lon"]
+    if lat is None and lon is None and find_real_point(place) is None:  # the form does not show a mark on a picture
+        lat, lon = place.lat_e7, place.lon_e7
 
     now = timezone.now()
     with transaction.atomic():
@@ -228,8 +233,8 @@ def _save_place_form(request: Request, form: PlaceForm, place: Place) -> None:
         )
         actions.set_place_location(
             place=renamed_place,
-            lat_e7=cleaned_data["lat"],
-            lon_e7=cleaned_data["lon"],
+            lat_e7=lat,
+            lon_e7=lon,
             shape=cleaned_data["shape"],
             by=viewer,
             now=now,

@@ -59,6 +59,13 @@ class WalkTime:
             return _("估计 %(a)s～%(b)s 分钟") % {"a": self.shortest, "b": self.longest}
         return self.bare
 
+    @property
+    def on_foot(self) -> str:
+        """Return the time as a phrase that says that it is a walk."""
+        if self.estimated:
+            return _("步行估计 %(a)s～%(b)s 分钟") % {"a": self.shortest, "b": self.longest}
+        return _("步行 %(n)s 分钟") % {"n": self.shortest}
+
     def _scale_to_minutes(self, percent: int) -> int:
         seconds_rounded_up = -(-self.seconds * percent // 100)
         return round_up_minutes(seconds_rounded_up)

@@ -34,6 +34,8 @@ class QuotableFigure:
         The same question for the threads behind the number.
     against
         The figure or figures to be shown beside this one, because this one alone looks too good.
+    reword
+        Returns the title to show today, where that varies. Articles refer to the figure by `title`.
     """
 
     key: str
@@ -41,6 +43,12 @@ class QuotableFigure:
     ask: Callable[[str, date, date], int | None]
     rows: Callable[[str, date, date], QuerySet[Thread]] | None = None
     against: QuotableFigure | tuple[QuotableFigure, ...] | None = None
+    reword: Callable[[], Text] | None = None
+
+    @property
+    def shown_title(self) -> Text:
+        """Return the line to show under the number."""
+        return self.reword() if self.reword else self.title
 
     @property
     def caveats(self) -> tuple[QuotableFigure, ...]:
@@ -51,7 +59,7 @@ class QuotableFigure:
 
     def count_caveats(self, place: str, first: date, last: date) -> list[tuple[Text, int]]:
         """Return the title and value of each companion statistic shown beside this one, unless it is withheld."""
-        counted = ((caveat.title, caveat.ask(place, first, last)) for caveat in self.caveats)
+        counted = ((caveat.shown_title, caveat.ask(place, first, last)) for caveat in self.caveats)
         return [(title, number) for title, number in counted if number is not None]
 
 

@@ -123,6 +123,14 @@ class IndicatorLink(NamedTuple):
     query: str = ""  # may hold {path} and {code}
 
 
+class EstimateWording(NamedTuple):
+    """The texts that replace those of an indicator of walks while the map is a drawing."""
+
+    title: Text
+    sentence: Text
+    how: Text
+
+
 @dataclass(frozen=True, kw_only=True)
 class IndicatorDefinition:
     """The definition of one indicator: its wording and how it is counted.
@@ -152,6 +160,8 @@ class IndicatorDefinition:
         The key of an indicator whose items, if there are any, make that zero a finding, so that it is shown.
     how
         The explanation, for readers, of how the indicator is counted.
+    estimate
+        For an indicator of walks, its wording where these are estimates.
     count
         Returns the observations in a range of months. Where many are alike, a `Counter` of them is faster.
     months
@@ -180,6 +190,7 @@ class IndicatorDefinition:
     nobody: Text
     how: Text
     count: Callable[[MonthRange], Iterable[Observation]]
+    estimate: EstimateWording | None = None
     silent: Text = ""
     unrecorded: Text = ""
     evidence: str = ""

@@ -57,6 +57,7 @@ class Goal(NamedTuple):
     minutes: int
     name_en: str = ""
     step_free: bool | None = None  # None where nobody knows
+    most_minutes: int | None = None  # if given, the time is an estimate from `minutes` to this
 
 
 @dataclass(frozen=True)
@@ -290,8 +291,14 @@ def _draw_destination_entry(
     time_baseline = top + 18
     unit_width = 27  # of 分钟, with the gap before it
     drawing.words("分钟", (right, time_baseline), 12, type_.bold, colours.main, anchor="end")
-    drawing.words(str(goal.minutes), (right - unit_width, time_baseline), 26, type_.bold, colours.main, anchor="end")
+    minutes_end = (right - unit_width, time_baseline)
+    if goal.most_minutes:
+        minutes_range = f"{goal.minutes}~{goal.most_minutes}"
+        drawing.words(minutes_range, minutes_end, 20, type_.bold, colours.main, anchor="end", most=42)
+        drawing.words("估计 estimated", (right, top + 32), 10, type_.plain, colours.ink, anchor="end")
+        return
 
+    drawing.words(str(goal.minutes), minutes_end, 26, type_.bold, colours.main, anchor="end")
     if goal.step_free is not None:
         symbol, label, _english = STEP_FREE_LABEL if goal.step_free else STEPS_LABEL
         label_width = drawing.words(label, (right, top + 32), 11, type_.plain, colours.ink, anchor="end")

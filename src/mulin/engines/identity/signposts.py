@@ -32,7 +32,7 @@ class Pointer(NamedTuple):
     """One destination on a signpost.
 
     `turn` is clockwise from where the reader looks; `step_free` is True, False for steps on the way, None where nobody
-    knows.
+    knows. With `most_minutes`, the time is an estimate from `minutes` to that.
     """
 
     turn: int
@@ -41,6 +41,7 @@ class Pointer(NamedTuple):
     name_en: str
     minutes: int
     step_free: bool | None = None
+    most_minutes: int | None = None
 
 
 def bearing(metres: Sequence[tuple[float, float]], along: float = 25) -> int | None:
@@ -118,7 +119,14 @@ def _draw_pointer_row(drawing: Drawing, face: Face, type_: Type, pointer: Pointe
 
     drawing.words("分钟", (PANEL_WIDTH - 30, top + 45), 19, type_.bold, PAPER, anchor="end")
     drawing.words("min", (PANEL_WIDTH - 68, top + 62), 15, type_.plain, colours.soft)
-    drawing.words(str(pointer.minutes), (PANEL_WIDTH - 76, top + 62), 60, type_.bold, PAPER, anchor="end")
+    minutes_end = (PANEL_WIDTH - 76, top + 62)
+    if pointer.most_minutes:
+        minutes_range = f"{pointer.minutes}~{pointer.most_minutes}"
+        drawing.words(minutes_range, minutes_end, 40, type_.bold, PAPER, anchor="end", most=96)
+        drawing.words("估计 estimated", (PANEL_WIDTH - 30, top + 94), 19, type_.bold, colours.gold, anchor="end")
+        return
+
+    drawing.words(str(pointer.minutes), minutes_end, 60, type_.bold, PAPER, anchor="end")
     if pointer.step_free is None:
         return
 

@@ -13,6 +13,7 @@ from mulin.core.gate import ANONYMOUS
 from mulin.core.places.geometry import E7
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES
+from mulin.core.places.real_points import find_real_point
 from mulin.portal.api import schemas
 from mulin.portal.api.endpoints import ApiResult, api_endpoint
 
@@ -33,8 +34,8 @@ def list_places_json(params: Mapping[str, Any], now: datetime) -> ApiResult:
             "name": place.name,
             "name_en": place.name_en,
             "phone": place.phone,
-            "lat": None if place.lat_e7 is None else place.lat_e7 / E7,
-            "lon": None if place.lon_e7 is None else place.lon_e7 / E7,
+            "lat": point[1] / E7 if (point := find_real_point(place)) else None,
+            "lon": point[0] / E7 if point else None,
         }
         for place in gate.filter_visible(places, ANONYMOUS, "export")
     ]

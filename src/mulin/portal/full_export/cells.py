@@ -20,6 +20,8 @@ from mulin.core.groups.models import Group
 from mulin.core.people.models import Person
 from mulin.core.people.queries.mark_kinds import get_resident_mark_kinds_by_code
 from mulin.core.places.models import Place
+from mulin.core.places.picture_frames import has_invented_position
+from mulin.core.places.real_points import strip_invented_points
 from mulin.core.records.models import SHOWN_PAYLOAD, Entry, Sealed, Thread
 from mulin.core.takedowns.models import Takedown
 from mulin.portal.full_export.catalogue import Table
@@ -37,6 +39,7 @@ _CALLER_COLUMNS = (
     "speaker_name", "speaker_phone", "address", "where", "spot", "lat_e7", "lon_e7", "email", "media_url",
     "attributes", "same_as", "payload", "draft", "confirmed_text",
 )  # fmt: skip
+_COLUMNS_WITH_POINTS = ("points", "asked", "answer", "payload")  # JSON text of a mark, a study or an entry
 _THREAD = "thread_pk"
 _TEXTS = "texts"
 
@@ -79,6 +82,14 @@ def _format_value(field: Any, value: Any, labels: dict[Any, Any]) -> object:
     return str(value) if isinstance(value, UUID) else value
 
 
+def _drop_invented_points(record: Record) -> None:
+    if has_invented_position(record.get("lon_e7"), record.get("lat_e7")):
+        record.update(lon_e7=None, lat_e7=None)
+    for key in _COLUMNS_WITH_POINTS:
+        if isinstance(record.get(key), str):
+            record[key] = strip_invented_points(record[key])
+
+
 class TableReader:
     """A reader of exported rows, which notes in `person_ids` whom they refer to."""
 
@@ -113,6 +124,7 @@ class TableReader:
                 self._hide_confidential_caller(record)
         for record in records:
             reduce_to_known_dates(table.label, record)
+            _drop_invented_points(record)
         self._add_names(table, records)
         self._name_actors(table, records)
 

@@ -16,12 +16,13 @@ from mulin.apps.care.actions.assessments import CARE_PERMISSION
 from mulin.apps.care.desk.action_subjects import build_pair_action_page_header, build_person_action_page_header
 from mulin.apps.care.forms.visits import AbsenceForm, StandInForm
 from mulin.apps.care.models import OPEN, Helper, Pair
-from mulin.apps.care.queries.proposals import round_up_to_minutes
 from mulin.apps.care.queries.stand_ins import StandInCandidate, list_stand_in_candidates
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.forms.act_day import ActDayForm
 from mulin.core.people.rules.presence import require_not_departed
+from mulin.core.places.drawn_map import is_estimated
+from mulin.core.places.walk_time import WalkTime
 from mulin.core.refusals import Refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, get_posted_action, serve_action
@@ -71,9 +72,8 @@ def edit_helper_absence(request: Request, uuid: UUID) -> HttpResponse:
     return serve_action(request, subject, action, action_name)
 
 
-def _describe_stand_in_candidate(candidate: StandInCandidate) -> str:
-    minutes = round_up_to_minutes(candidate.walk_seconds)
-    walk = _("步行时间未知") if candidate.walk_guessed else _("步行 %(n)s 分钟") % {"n": minutes}
+def _describe_stand_in_candidate(candidate: StandInCandidate, *, estimated: bool) -> str:
+    walk = _("步行时间未知") if candidate.walk_guessed else WalkTime(candidate.walk_seconds, estimated).on_foot
     parts = [candidate.helper.person.name, walk, *candidate.helper.when]
     if candidate.is_at_capacity:
         parts.append(_("户数已满"))
@@ -110,7 +110,11 @@ def choose_stand_in(request: Request, uuid: UUID) -> HttpResponse:
         require(candidates, _("暂无空闲的帮扶人，请先登记新的帮扶人。"))
 
     shown_candidates = candidates[:ROWS]
-    choices = [(str(candidate.helper.uuid), _describe_stand_in_candidate(candidate)) for candidate in shown_candidates]
+    estimated = is_estimated()
+    choices = [
+        (str(candidate.helper.uuid), _describe_stand_in_candidate(candidate, estimated=estimated))
+        for candidate in shown_candidates
+    ]
     action = Action(
         _("安排替班"),
         propose_chosen_helper,

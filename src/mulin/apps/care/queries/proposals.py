@@ -36,7 +36,9 @@ from mulin.apps.care.rules.proposal import (
     UnpairedHousehold,
     parse_pairing_proposal,
 )
+from mulin.core.places.drawn_map import is_estimated
 from mulin.core.places.models import Place
+from mulin.core.places.walk_time import WalkTime
 
 UNPAIRED_REASONS: dict[str, str | Promise] = {
     "no_candidates": gettext_lazy("没有合适的帮扶人"),
@@ -113,18 +115,18 @@ def _load_assessments_and_helpers(proposal: PairingProposal) -> tuple[dict[str, 
     )
 
 
-def _describe_walking_time(line: ProposedPair) -> str:
+def _describe_walking_time(line: ProposedPair, *, estimated: bool) -> str:
     if not line.guessed:
-        return _("步行 %(n)s 分钟") % {"n": round_up_to_minutes(line.walk)}
+        return WalkTime(line.walk, estimated).on_foot
     return _("同住一幢楼") if line.walk == SAME_BUILDING_S else _("步行时间未知")
 
 
-def _describe_why_helper_suits(line: ProposedPair, assessment: Assessment, helper: Helper) -> str:
+def _describe_why_helper_suits(line: ProposedPair, assessment: Assessment, helper: Helper, *, estimated: bool) -> str:
     """Describe why a helper suits a household: the walk, matching and missing skills, and the dialect."""
     met_needs = [str(NEEDS[code]) for code in split_codes(assessment.needs) if code in split_codes(helper.skills)]
     unmet_needs = [str(NEEDS[code]) for code in split_codes(assessment.needs) if code not in split_codes(helper.skills)]
 
-    reasons = [_describe_walking_time(line)]
+    reasons = [_describe_walking_time(line, estimated=estimated)]
     if met_needs:
         reasons.append(_("可满足的需求：%(what)s") % {"what": _("、").join(met_needs)})
     if unmet_needs:
@@ -232,12 +234,16 @@ def build_pairing_run_context(run: Run, proposal: PairingProposal) -> dict[str, 
     wanted_paths = [path for path, _seconds_saved in proposal.wanted]
     places = {place.path: place for place in Place.objects.filter(path__in=wanted_paths)}
 
+    estimated = is_estimated()
     rows = []
     for line in proposal.lines:
         assessment = assessments.get(line.home)
         helper = helpers.get(line.helper)
-        why = _describe_why_helper_suits(line, assessment, helper) if assessment and helper else str(GONE)
-        next_best = _describe_next_best_helper(line, helpers, guessed=proposal.guessed)
+        why = str(GONE)
+        if assessment and helper:
+            why = _describe_why_helper_suits(line, assessment, helper, estimated=estimated)
+        # The difference of two estimates says nothing.
+        next_best = _describe_next_best_helper(line, helpers, guessed=proposal.guessed or estimated)
         rows.append(ProposedPairRow(line, assessment, helper, why, next_best))
 
     named_chains = _name_replacing_chains(proposal, assessments, helpers)
@@ -261,6 +267,11 @@ def build_pairing_run_context(run: Run, proposal: PairingProposal) -> dict[str, 
     wanted_places = [places[path] for path in wanted_paths if path in places]
 
     walks = _compute_mean_walk_minutes(proposal)
+    mean_minutes = {"after": walks.proposed, "today": walks.present, "hand": walks.nearest_first, "then": previous_walk}
+    mean_walks = {
+        column: WalkTime(minutes * 60, estimated=True) if estimated and minutes else minutes
+        for column, minutes in mean_minutes.items()
+    }
 
     # A household whose assessment or consent has lapsed is not paired anew, but keeps its present helper. It is
     # counted in `cover` as helped, although it has no line in the proposal.
@@ -278,7 +289,7 @@ def build_pairing_run_context(run: Run, proposal: PairingProposal) -> dict[str, 
         "alone": unpaired_rows,
         "last": previous_made_at,
         "cover": cover_rows,
-        "walks": {"after": walks.proposed, "today": walks.present, "hand": walks.nearest_first, "then": previous_walk},
+        "walks": mean_walks,
         "chains": named_chains,
         "refused": refusal_rows,
         "wanted": wanted_places,

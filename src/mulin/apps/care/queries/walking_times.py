@@ -12,6 +12,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from mulin.core.places.models import Kind, Place
+from mulin.core.places.published_walks import find_published_buildings
 from mulin.core.places.queries import get_community_path
 from mulin.core.places.walking_network import WalkingMap, load_walking_map
 from mulin.engines import reach
@@ -67,7 +68,7 @@ def list_unmapped_buildings(buildings: Iterable[str], now: datetime) -> frozense
     walking_map = load_walking_map(now)
     if not walking_map:
         return frozenset(buildings)
-    return frozenset(path for path in buildings if not walking_map.is_connected(path))
+    return frozenset(buildings).difference(find_published_buildings(walking_map))
 
 
 def _compute_mapped_walk_seconds(
@@ -84,11 +85,7 @@ def _compute_mapped_walk_seconds(
 def compute_walk_seconds(homes: Sequence[str], helpers: Sequence[str], now: datetime) -> NDArray[np.int64]:
     """Return the matrix of an adult's walking seconds to each home from each helper; -1 beyond half an hour."""
     walking_map = load_walking_map(now)
-    door_numbers: dict[str, int] = {}  # of the buildings that are connected to a road
-    if walking_map:
-        door_numbers = {
-            path: number for path, number in walking_map.number.items() if walking_map.doors.edge[number] >= 0
-        }
+    door_numbers = find_published_buildings(walking_map) if walking_map else {}
 
     # A row for each home and a column for each helper. First the cells where both buildings are mapped:
     table = np.full((len(homes), len(helpers)), _OUT_OF_REACH, np.int64)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from datetime import datetime
+from functools import partial
 from typing import Any
 
 from django.http import Http404
@@ -15,8 +16,10 @@ from mulin import canon
 from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries import population, room_plans, siting, siting_proof
 from mulin.apps.nearby.queries.drawing import count_separate_sheets
+from mulin.apps.nearby.queries.study_basis import build_study_basis
 from mulin.apps.nearby.rules import room_plans as room_plans_rules
 from mulin.apps.nearby.rules import siting as rules
+from mulin.apps.nearby.rules.paces import get_paces
 from mulin.apps.nearby.rules.study_points import convert_study_points
 from mulin.core import jobs
 from mulin.core.dates import to_local_date
@@ -24,6 +27,7 @@ from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.jobs.kinds import Text
 from mulin.core.jobs.models import Job
 from mulin.core.jobs.work import JobRun
+from mulin.core.places.drawn_map import is_estimated, is_published
 from mulin.core.places.geometry import Point
 from mulin.core.places.models import Need, Place
 from mulin.core.places.permission import require_permission_at
@@ -50,6 +54,10 @@ def _require_joined_pictures(place: Place, now: datetime) -> None:
     require(is_joined, _("该范围内的楼栋分布在几张尚未对齐的底图上。请先在“标注地图”中对齐，或缩小测算范围。"))
 
 
+def _require_pace_on_offer(pace: str) -> None:
+    require(pace in get_paces(estimated=is_estimated()), _("底图上没有台阶和坡道，不能按轮椅或婴儿车测算。"))
+
+
 def require_study_computable(question: rules.SitingQuestion, now: datetime) -> Need:
     """Return the need that a question is about; refuse a question that is invalid, or has no map to work on."""
     rules.require_valid_siting_study_input(question)
@@ -58,6 +66,7 @@ def require_study_computable(question: rules.SitingQuestion, now: datetime) -> N
         raise Refusal(_("请选择设施类别。"))
 
     _require_map(now)
+    _require_pace_on_offer(question.pace)
     return need
 
 
@@ -78,6 +87,7 @@ def request_community_centre_room_plan(
     """Create a study of which rooms a community centre should have, and queue its computation."""
     require_permission_at(by, MAP_EDIT_PERMISSION, place.path)
     room_plans_rules.require_valid_room_plan_input(asked)
+    _require_pace_on_offer(asked.pace)
     return _create_siting_study(
         rules.ROOMS, f"{place.name}服务中心功能配置", asked.to_dict(), place=place, by=by, now=now, key=key
     )
@@ -139,8 +149,9 @@ def compute_siting_study(*, number: str, now: datetime) -> Study:
     if walking_map is None:
         raise Refusal(_("尚未导入路网，无法计算步行时间。"))
 
-    residents_by_building = population.count_residents_by_building(walking_map, now)
-    answer, proof, payload = _solve_siting_study(study, walking_map, residents_by_building)
+    answer, proof, payload = _solve_siting_study(study, walking_map, now)
+    if walking_map.is_drawn:
+        payload["estimated"] = True
     code = siting_proof.compute_proof_check_code(proof)
 
     with write_to_register(by=SYSTEM, now=now) as writer:
@@ -159,35 +170,49 @@ def compute_siting_study(*, number: str, now: datetime) -> Study:
 
 
 def _solve_siting_study(
-    study: Study, walking_map: WalkingMap, residents_by_building: siting.Ints
+    study: Study, walking_map: WalkingMap, now: datetime
 ) -> tuple[dict[str, Any], bytes, dict[str, Any]]:
     """Return a siting study's result, the data that proves it, and the payload for its register entry."""
     question = json.loads(study.asked)
+    residents_by_building = population.count_residents_by_building(walking_map, now)
+    build_basis = partial(build_study_basis, walking_map, study.place_path, now)
     if study.thread.kind == rules.ROOMS:
-        answer, proof = room_plans.compute_community_centre_room_plan(
-            walking_map, residents_by_building, study.place_path, room_plans_rules.parse_room_plan_input(question)
+        room_question = room_plans_rules.parse_room_plan_input(question)
+        answer, proof, is_counted = room_plans.compute_community_centre_room_plan(
+            walking_map, residents_by_building, study.place_path, room_question
         )
+        _label, age_groups = rules.TARGET_GROUPS["all"]
+        answer |= build_basis(age_groups=age_groups, is_counted=is_counted)
         return answer, proof, {"area": answer["area"]}
 
-    solution = siting.compute_best_sites(
-        walking_map, residents_by_building, study.place_path, rules.parse_siting_study_input(question)
-    )
-    sites = [site["near"] for site in solution.answer["sites"]]
-    return solution.answer, siting_proof.pack_siting_proof(solution.problem, solution.plan), {"sites": sites}
+    siting_question = rules.parse_siting_study_input(question)
+    solution = siting.compute_best_sites(walking_map, residents_by_building, study.place_path, siting_question)
+    _label, age_groups = rules.TARGET_GROUPS[siting_question.who]
+    answer = solution.answer | build_basis(age_groups=age_groups, is_counted=solution.is_counted)
+    answer["left_out"] = answer["uncounted"]["people"]
+
+    sites = [site["near"] for site in answer["sites"]]
+    return answer, siting_proof.pack_siting_proof(solution.problem, solution.plan), {"sites": sites}
 
 
-def require_enough_people(study: Study) -> None:
-    """Refuse to publish a result for fewer than ten people, which would let readers tell who they are."""
-    if study.answer:
-        people_count = json.loads(study.answer)["after"]["people"]
-        message = _("测算涉及的居民不足十人，公开后可能识别出个人，因此不能公开。")
-        require(people_count >= rules.MIN_PEOPLE_TO_PUBLISH, message)
+def require_fit_for_residents(study: Study) -> None:
+    """Refuse to publish a result that could identify its few people, or that rests on an unpublished drawing."""
+    if not study.answer:
+        return
+
+    answer = json.loads(study.answer)
+    message = _("测算涉及的居民不足十人，公开后可能识别出个人，因此不能公开。")
+    require(answer["after"]["people"] >= rules.MIN_PEOPLE_TO_PUBLISH, message)
+
+    if answer.get("estimated") and not study.thread.public:
+        paths = [path for path, *_counts in answer.get("communities", ())] or [study.place_path]
+        require(all(map(is_published, paths)), _("所依据的步行时间尚未向居民公布，公布后才能公开测算结果。"))
 
 
 def require_study_publishable(study: Study) -> None:
     """Refuse to publish a study that has no result yet, is public already, or concerns too few residents."""
     rules.compute_next_siting_study_state(study.thread.state, f"{study.thread.kind}_{rules.SHOWN}")
-    require_enough_people(study)
+    require_fit_for_residents(study)
 
 
 def publish_siting_study(*, number: str, by: Viewer, now: datetime) -> Study:

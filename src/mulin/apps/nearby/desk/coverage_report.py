@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from itertools import compress
+
 from django.http import HttpResponse
 from django.shortcuts import render
 from django.utils import timezone
@@ -14,8 +16,9 @@ from mulin.apps.nearby.queries.coverage import (
     count_reachable_service_types,
     list_facility_changes,
 )
+from mulin.apps.nearby.queries.gaps import count_buildings_near_edge
 from mulin.apps.nearby.rules.ages import AGE_GROUPS
-from mulin.apps.nearby.rules.paces import PACES
+from mulin.apps.nearby.rules.paces import PACES, get_paces
 from mulin.core.places.queries import get_community_title, list_communities
 from mulin.core.places.walking_network import load_walking_map
 from mulin.core.web.pages import Request, declare_page_access
@@ -37,13 +40,15 @@ def show_coverage_report(request: Request) -> HttpResponse:
     residents_by_age = population.count_residents_by_building(walking_map, now)  # rows: buildings; columns: ages
     age = request.GET.get("age", "")  # an index into AGE_GROUPS, or "" for all ages
     if age.isdecimal() and int(age) < len(AGE_GROUPS):
-        residents = residents_by_age[:, int(age)]
+        age_groups = [int(age)]
     else:
         age = ""
-        residents = residents_by_age.sum(axis=1)
+        age_groups = list(range(residents_by_age.shape[1]))
+    residents = residents_by_age[:, age_groups].sum(axis=1)
 
-    # These three lists follow COMPARED_PACES.
-    times_by_pace = [walking_times.compute_walking_times(walking_map, pace) for pace in COMPARED_PACES]
+    # The next three lists follow these paces.
+    paces = [pace for pace in COMPARED_PACES if pace in get_paces(estimated=walking_map.is_drawn)]
+    times_by_pace = [walking_times.compute_walking_times(walking_map, pace) for pace in paces]
     service_counts_by_pace = [count_reachable_service_types(times) for times in times_by_pace]
     coverage_by_pace = [
         compute_community_coverage(times, service_counts, residents, paths)
@@ -70,8 +75,13 @@ def show_coverage_report(request: Request) -> HttpResponse:
         age_rows.append((name, age_coverages, int(age_group.sum())))
 
     changes = list_facility_changes(first_quarter.day, walking_map.day)[:MAX_CHANGES]
+    is_unregistered = times_by_pace[0].is_unregistered[residents > 0].any(axis=0)  # by need
     context = {
-        "paces": [PACES[pace] for pace in COMPARED_PACES],
+        "estimated": walking_map.is_drawn,
+        "uncounted": population.count_uncounted_residents(walking_map, paths, now, age_groups=age_groups),
+        "near_edge": count_buildings_near_edge(walking_map, paths),
+        "unregistered": [need.title for need in compress(walking_map.needs, is_unregistered) if need.counts],
+        "paces": [PACES[pace] for pace in paces],
         "counted": sum(need.counts for need in walking_map.needs),
         "ages": [(str(number), name) for number, (_youngest, name) in enumerate(AGE_GROUPS)],
         "age": age,

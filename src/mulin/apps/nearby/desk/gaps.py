@@ -15,6 +15,7 @@ from django.shortcuts import redirect, render
 from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils import timezone
+from django.utils.functional import Promise
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext, npgettext, pgettext_lazy
 
@@ -23,13 +24,16 @@ from mulin.apps.nearby.desk.facilities import build_coverage_overview_link
 from mulin.apps.nearby.models import Report
 from mulin.apps.nearby.queries import map_quality, population, walking_times, wall_gates
 from mulin.apps.nearby.queries.gaps import (
+    Ints,
     ServiceGap,
+    count_buildings_near_edge,
+    count_unregistered_people,
     count_unserved_people_per_service,
     find_service_gaps,
     select_buildings_within,
 )
 from mulin.apps.nearby.queries.walking_times import WalkingTimes
-from mulin.apps.nearby.rules.paces import OLD, PACES
+from mulin.apps.nearby.rules.paces import OLD, get_paces
 from mulin.apps.nearby.table import build_service_gap_export_rows
 from mulin.apps.nearby.views.within_reach import parse_walk_options
 from mulin.core import gate
@@ -68,7 +72,16 @@ def _find_walking_times(request: Request, now: datetime) -> WalkingTimes | None:
     walking_map = load_walking_map(now)
     if not walking_map:
         return None
-    return walking_times.compute_walking_times(walking_map, parse_walk_options(request).pace)
+    return walking_times.compute_walking_times(walking_map, parse_walk_options(request, walking_map).pace)
+
+
+def _build_limits_context(walking_map: WalkingMap, paths: list[str], now: datetime) -> dict[str, Any]:
+    """Build the context of `uncounted.html` for some places."""
+    return {
+        "estimated": walking_map.is_drawn,
+        "uncounted": population.count_uncounted_residents(walking_map, paths, now),
+        "near_edge": count_buildings_near_edge(walking_map, paths),
+    }
 
 
 def _list_map_data_problems(walking_map: WalkingMap, viewer: Viewer) -> list[map_quality.MapFault]:
@@ -86,10 +99,13 @@ def show_coverage_overview(request: Request) -> HttpResponse:
     times = _find_walking_times(request, now)
     today = to_local_date(now)
     open_reports = gate.filter_visible(Report.objects.filter(looked_at=None), viewer, "list").select_related("facility")
-    walk_options = parse_walk_options(request)
+    walk_options = parse_walk_options(request, times.walking_map if times else None)
+    estimated = times is not None and times.walking_map.is_drawn
 
     shortfalls = []
+    limits = {}
     if times:
+        limits = _build_limits_context(times.walking_map, list_editable_place_paths(viewer), now)
         residents = population.count_residents_by_building(times.walking_map, now)
         shortfalls = count_unserved_people_per_service(times, residents, list_editable_place_paths(viewer))
 
@@ -98,7 +114,13 @@ def show_coverage_overview(request: Request) -> HttpResponse:
     unmapped_needs = []
     for shortfall in sorted(shortfalls, key=lambda shortfall: -shortfall.people):
         gaps_url = reverse("nearby:gaps", args=[shortfall.need.code]) + query
-        if times and times.facility_indexes_by_need[shortfall.need.code]:
+        if estimated:
+            # With several communities, one may have marked the need and another not.
+            if shortfall.people or not shortfall.unregistered:
+                bars.append((shortfall.need.title, shortfall.people, gaps_url))
+            if shortfall.unregistered:
+                unmapped_needs.append((shortfall.need.title, gaps_url))
+        elif times and times.facility_indexes_by_need[shortfall.need.code]:
             bars.append((shortfall.need.title, shortfall.people, gaps_url))
         else:  # there may well be one that nobody has entered
             unmapped_needs.append((shortfall.need.title, gaps_url))
@@ -109,12 +131,13 @@ def show_coverage_overview(request: Request) -> HttpResponse:
 
     own_facilities = Facility.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION))
     context = {
-        "uncounted": NO_POSITIONS_MESSAGE,
+        **limits,
+        "no_positions": NO_POSITIONS_MESSAGE,
         "may_upload": viewer.can_somewhere("rules.set"),
         "mapped": times is not None,
         "left_out": unplaced_count,
         "want": walk_options,
-        "paces": PACES.items(),
+        "paces": get_paces(estimated=estimated).items(),
         "bars": render_bar_list(bars, lambda count: npgettext("数字后面", "人", "人", count)),
         "unmapped_needs": unmapped_needs,
         "office": viewer.can_somewhere("office.see"),
@@ -136,8 +159,28 @@ def _get_facility_category_or_404(times: WalkingTimes, code: str) -> Need:
     return category
 
 
-def _build_walking_pace_tabs() -> list[ListTab]:
-    return [ListTab(name, "?" if code == OLD else f"?pace={code}") for code, name in PACES.items()]
+def _build_walking_pace_tabs(walking_map: WalkingMap) -> list[ListTab]:
+    paces = get_paces(estimated=walking_map.is_drawn)
+    return [ListTab(name, "?" if code == OLD else f"?pace={code}") for code, name in paces.items()]
+
+
+def _describe_unserved_people(count: int, unregistered_count: int, *, estimated: bool) -> str:
+    if not estimated:
+        return ngettext("%(n)s 人步行十分钟内无法到达", "%(n)s 人步行十分钟内无法到达", count) % {"n": count}
+
+    counts = {"n": count, "unregistered": unregistered_count}
+    if unregistered_count:
+        return _("估计 %(n)s 人步行超过十分钟；%(unregistered)s 人所在社区尚未登记此类设施，暂不统计") % counts
+    return _("估计 %(n)s 人步行超过十分钟") % counts
+
+
+def _describe_lack_of_gaps(times: WalkingTimes, people: Ints, paths: list[str], need: str) -> str | Promise:
+    """Say why some places have no gap in a need; empty if it is because everybody on a street map can walk to it."""
+    if not people[select_buildings_within(times, paths)].any():
+        return NO_POSITIONS_MESSAGE
+    if count_unregistered_people(times, people, paths, need):
+        return _("此类设施尚未登记，附近也可能有。")
+    return _("已标注的楼栋中，没有估计超过十分钟的。") if times.walking_map.is_drawn else ""
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
@@ -145,11 +188,11 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
     """List the compounds that have no facility of one kind within a ten-minute walk."""
     viewer = request.viewer
     now = timezone.now()
-    query = parse_walk_options(request).query
     times = _find_walking_times(request, now)
     if times is None:
         return render(request, "nearby/no_ways.html")
 
+    query = parse_walk_options(request, times.walking_map).query
     category = _get_facility_category_or_404(times, need)
     residents = population.count_residents_by_building(times.walking_map, now)
     gaps = find_service_gaps(times, residents, list_editable_place_paths(viewer), need)
@@ -170,9 +213,9 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
 
     community_titles = {get_community_path(gap.compound_path): get_community_title(gap.compound_path) for gap in gaps}
     unserved_count = sum(gap.people for gap in gaps)
-    subtitle_template = ngettext("%(n)s 人步行十分钟内无法到达", "%(n)s 人步行十分钟内无法到达", unserved_count)
-    subtitle = subtitle_template % {"n": unserved_count}
-    if any(gap.straight_m < 0 for gap in gaps):
+    unregistered_count = count_unregistered_people(times, residents, list_editable_place_paths(viewer), need)
+    subtitle = _describe_unserved_people(unserved_count, unregistered_count, estimated=times.walking_map.is_drawn)
+    if not times.walking_map.is_drawn and any(gap.straight_m < 0 for gap in gaps):
         subtitle = _("此类设施尚未登记或定位。如确实没有：%(count)s") % {"count": subtitle}
     community_filter = ChoiceFilter(
         "community",
@@ -186,7 +229,7 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
         subtitle=subtitle if has_placed_residents else "",
         parent=build_coverage_overview_link(),
         rows=gaps,
-        views=_build_walking_pace_tabs(),
+        views=_build_walking_pace_tabs(times.walking_map),
         filters=[community_filter] if len(community_titles) > 1 else [],
         columns=[
             Column(_("小区和自然村"), build_compound_cell),
@@ -198,13 +241,15 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
         ],
         export=Export(NOBODY, build_service_gap_export_rows),
         primary=Link(_("选址测算"), f"{reverse('nearby:new_study')}?need={need}", "map-pin"),
-        empty=_("已定位楼栋的居民均可步行到达") if has_placed_residents else NO_POSITIONS_MESSAGE,
+        empty=_describe_lack_of_gaps(times, residents, list_editable_place_paths(viewer), need)
+        or _("已定位楼栋的居民均可步行到达"),
     )
     unplaced_count = sum(
         facility.need == need and viewer.can(MAP_EDIT_PERMISSION, facility.place_path)
         for facility in times.walking_map.unplaced
     )
-    return serve_list(request, listing, "nearby/gap_list.html", {"left_out": unplaced_count})
+    limits = _build_limits_context(times.walking_map, list_editable_place_paths(viewer), now)
+    return serve_list(request, listing, "nearby/gap_list.html", {"left_out": unplaced_count, **limits})
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
@@ -227,13 +272,12 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
 
     building_paths = [times.walking_map.buildings[index] for index in gap.buildings] if gap else []
     buildings = Place.objects.filter(path__in=building_paths)
-    is_in_compound = select_buildings_within(times, [compound.path])
-    has_placed_residents = residents[is_in_compound].any()
+    walk_options = parse_walk_options(request, times.walking_map)
 
     svg = ""
     if gap:
         label = _("未覆盖的楼栋和最近的设施")
-        facility_indexes = times.facility_indexes_by_need[need]
+        facility_indexes = times.facility_indexes_by_need[need] if gap.straight_m >= 0 else ()
         svg = map_svg.draw_service_gap(times.walking_map, gap.buildings, facility_indexes, new_gate, label=label)
 
     gate_building = None
@@ -243,11 +287,12 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
         gate_facility = times.walking_map.facilities[new_gate.facility_index]
 
     context = {
-        "want": parse_walk_options(request),
+        **_build_limits_context(times.walking_map, [compound.path], now),
+        "want": walk_options,
         "need": category,
         "part": compound,
         "gap": gap,
-        "uncounted": "" if has_placed_residents else NO_POSITIONS_MESSAGE,
+        "why_no_gap": _describe_lack_of_gaps(times, residents, [compound.path], need),
         "buildings": buildings.order_by("pk"),
         "gate": new_gate,
         "from": gate_building,
@@ -256,7 +301,7 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
         "credit": times.walking_map.credit,
     }
 
-    query = parse_walk_options(request).query
+    query = walk_options.query
     parent = Link(_("服务盲区：%(need)s") % {"need": category.title}, reverse("nearby:gaps", args=[need]) + query)
     record = Record(
         title=format_full_address(compound),

@@ -6,6 +6,7 @@ and survive an error in another field.
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
@@ -19,6 +20,7 @@ from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.rules.map_layout import SIZE, Frame
 from mulin.apps.nearby.rules.points import Point, format_map_points, parse_map_points
 from mulin.core.places.models import Place
+from mulin.core.places.picture_frames import measure_offset
 from mulin.core.places.queries import geocode_address
 from mulin.core.places.walking_network import WalkingMap
 from mulin.core.refusals import require
@@ -28,6 +30,7 @@ IMAGE_WIDTHS = (280, 560)  # pixels of the picture on a phone and on a desk: the
 MIN_HALF_WIDTH = 60
 MAX_HALF_WIDTH = 3000
 DEFAULT_HALF_WIDTH = 250
+_SAME_PICTURES_METRES = 10_000  # pictures that are not aligned lie much farther apart
 # Finds degrees, as in "120.15" or "120,"; "3 12" is a door, though it could be read as degrees.
 DEGREES = re.compile(r"\d\.\d|\d{3}\s*[,，]")
 
@@ -109,9 +112,17 @@ class MapPicker:
         return False
 
 
+def _find_nearest_door(walking_map: WalkingMap, point: Point) -> Point:
+    """Return the building nearest to a point, which on a drawing may lie in the void between two pictures."""
+    doors = walking_map.doors
+    lon, lat = point
+    index = np.hypot(doors.lon7 - lon, doors.lat7 - lat).argmin()
+    return int(doors.lon7[index]), int(doors.lat7[index])
+
+
 def compute_map_centre(walking_map: WalkingMap, place: Place | None) -> Point:
     """Return a place's own point, else the median of its placed buildings, else the network's origin."""
-    if place and place.lon_e7 is not None and place.lat_e7 is not None:
+    if place and not walking_map.is_drawn and place.lon_e7 is not None and place.lat_e7 is not None:
         return place.lon_e7, place.lat_e7
 
     if place:
@@ -119,8 +130,11 @@ def compute_map_centre(walking_map: WalkingMap, place: Place | None) -> Point:
         if building_indexes:
             longitudes = walking_map.doors.lon7[building_indexes]
             latitudes = walking_map.doors.lat7[building_indexes]
-            return int(np.median(longitudes)), int(np.median(latitudes))
+            middle = int(np.median(longitudes)), int(np.median(latitudes))
+            return _find_nearest_door(walking_map, middle) if walking_map.is_drawn else middle
 
+    if walking_map.is_drawn and walking_map.buildings:
+        return int(walking_map.doors.lon7[0]), int(walking_map.doors.lat7[0])
     return int(walking_map.net.origin[0]), int(walking_map.net.origin[1])
 
 
@@ -134,3 +148,26 @@ def build_map_picker(
     half_width = int(typed_half_width) if is_valid_width else DEFAULT_HALF_WIDTH
     chosen_points = parse_map_points(data["points"]) if "points" in data else points
     return MapPicker(walking_map, centre=centres[0], half_width=half_width, points=chosen_points or [], many=many)
+
+
+def build_drawn_map_picker(
+    walking_map: WalkingMap, data: Mapping[str, str], place: Place | None, *, many: bool
+) -> MapPicker:
+    """Build a picker that shows all of a place's buildings on a drawing, so that one click chooses a site."""
+    middle = compute_map_centre(walking_map, place)
+    middle_x, middle_y = map_svg.project_to_metres(walking_map, *middle)
+    in_place = [index for path, index in walking_map.number.items() if place and path.startswith(place.path)]
+    doors = walking_map.net.project(walking_map.doors.lon7[in_place], walking_map.doors.lat7[in_place]).tolist()
+    on_same_pictures = [(x, y) for x, y in doors if math.hypot(x - middle_x, y - middle_y) < _SAME_PICTURES_METRES]
+
+    frame = Frame.around_points([(middle_x, middle_y), *on_same_pictures])
+    start = map_svg.unproject_from_metres(walking_map, (frame.x, frame.y))
+    half_width = min(round(frame.half_width) + DEFAULT_HALF_WIDTH // 2, MAX_HALF_WIDTH)  # with the ground next door
+    picker = build_map_picker(walking_map, {"half": str(half_width), **data}, start=start, points=[], many=many)
+
+    # She has chosen a place on another picture. A click on the picture shown before stays a click there.
+    was_clicked = any(name.startswith("spot") for name in data)
+    if not was_clicked and abs(measure_offset(start, picker.centre)) > _SAME_PICTURES_METRES:
+        picker.centre = start
+        picker.half_width = half_width
+    return picker

@@ -24,11 +24,12 @@ from mulin.apps.nearby.desk.facilities import (
     handle_map_click,
     list_facility_category_choices,
 )
-from mulin.apps.nearby.desk.map_picker import MapPicker, build_map_picker, compute_map_centre
+from mulin.apps.nearby.desk.map_picker import MapPicker, build_drawn_map_picker, build_map_picker, compute_map_centre
 from mulin.apps.nearby.forms.siting import AgendaForm, StudyConstraintForm, StudyForm
 from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries.site_moves import evaluate_moved_site
 from mulin.apps.nearby.queries.study import attach_siting_study_titles, build_siting_study_context
+from mulin.apps.nearby.queries.study_basis import is_on_todays_map
 from mulin.apps.nearby.queries.timetable import convert_walking_times_to_minutes
 from mulin.apps.nearby.rules import siting as rules
 from mulin.core import gate
@@ -43,7 +44,7 @@ from mulin.core.places.address import LONGEST
 from mulin.core.places.models import Place
 from mulin.core.places.queries import geocode_address, list_permitted_places
 from mulin.core.places.walking_network import WalkingMap, load_walking_map
-from mulin.core.refusals import Refusal, catch_refusal, find_refusal
+from mulin.core.refusals import Refusal, catch_refusal, find_refusal, require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error, refusal_as_message
 from mulin.core.workbench import (
@@ -151,7 +152,12 @@ def redirect_to_siting_study_progress(request: Request, study: Study) -> HttpRes
 
 
 def build_wide_map_picker(request: Request, walking_map: WalkingMap, place: Place | None, *, many: bool) -> MapPicker:
-    """Build a map picker that starts zoomed out to 3 km across."""
+    """Build a map picker that starts zoomed out to 3 km across, or on a drawing to the place's buildings."""
+    if walking_map.is_drawn:
+        chosen_code = request.POST.get("place", "").replace("\x00", "")
+        chosen_place = list_permitted_places(request.viewer, MAP_EDIT_PERMISSION).filter(code=chosen_code).first()
+        return build_drawn_map_picker(walking_map, request.POST.dict(), chosen_place or place, many=many)
+
     # The picker's field `half` is the zoom: the metres from the centre to the edge. A posted value replaces this one.
     picker_data = {"half": str(OVERVIEW_HALF_WIDTH), **request.POST.dict()}
     return build_map_picker(
@@ -224,13 +230,23 @@ def _find_rerun_refusal(question: rules.SitingQuestion, constraint: str, site: s
     return find_refusal(partial(rules.require_valid_siting_study_input, changed_question))
 
 
+def _require_study_variable(study: Study, question: rules.SitingQuestion, now: datetime) -> None:
+    """Refuse to vary a study that cannot be computed today, or whose sites no longer lie where they did."""
+    siting.require_study_computable(question, now)
+    walking_map = load_walking_map(now)
+    if walking_map and study.answer:
+        answer = json.loads(study.answer)
+        is_unmoved = is_on_todays_map(tuple(answer["sites"][0]["at"]), walking_map)
+        require(is_unmoved, _("测算后地图已更换，原有位置不再显示。如需调整，请新建测算。"))
+
+
 def _build_rerun_context(study: Study, now: datetime) -> dict[str, Any]:
     """Return why a study cannot be computed again, or else the sites that can be excluded, and those to require."""
     if study.thread.kind == rules.ROOMS or not study.answer:
         return {}
 
     question = rules.parse_siting_study_input(json.loads(study.asked))
-    if refusal := find_refusal(partial(siting.require_study_computable, question, now)):
+    if refusal := find_refusal(partial(_require_study_variable, study, question, now)):
         return {"rerun_refusal": refusal}
 
     answer = json.loads(study.answer)
@@ -249,7 +265,7 @@ def _build_siting_study_staff_page(study: Study) -> Record:
         return _build_staff_study_context(study, timezone.now()) | {
             "job": None if study.answer else _find_siting_study_job(number),
             **_build_rerun_context(study, timezone.now()),
-            "publishing_refusal": find_refusal(partial(siting.require_enough_people, study)),
+            "publishing_refusal": find_refusal(partial(siting.require_fit_for_residents, study)),
             "key": _get_form_token_maker(),
             "state": rules.STATES[study.thread.state],
             "history": partial(build_register_timeline, study.thread, STEPS),
@@ -351,6 +367,7 @@ def rerun_siting_study_with_constraint(request: Request, number: str) -> HttpRes
     chosen = form.cleaned_data
     question = rules.add_constraint(question, chosen["change"], chosen["site"], chosen["instead"])
     with refusal_as_message(request):
+        _require_study_variable(old_study, question, timezone.now())
         key = form.cleaned_data["key"]
         study = siting.request_siting_study(
             asked=question, place=old_study.place, by=viewer, now=timezone.now(), key=key
@@ -374,6 +391,10 @@ def try_alternative_site(request: Request, number: str, site: int) -> HttpRespon
 
     site_index = site - 1  # the URL counts from 1
     original_point = tuple(answer["sites"][site_index]["at"])
+    # Figures of a drawing and of a street map would not compare.
+    if not is_on_todays_map(original_point, walking_map) or answer.get("estimated", False) != walking_map.is_drawn:
+        return redirect("nearby:study", number)
+
     picker = build_map_picker(walking_map, request.GET, start=original_point, points=[original_point])
     typed_address = request.GET.get("door", "").replace("\x00", "")[:LONGEST]
     was_map_used = picker.apply_map_input(request.GET)  # applies a click, zoom or undo to `picker`

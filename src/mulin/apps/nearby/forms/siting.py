@@ -8,7 +8,7 @@ from django import forms
 from django.db.models import QuerySet
 from django.utils.translation import gettext_lazy as _
 
-from mulin.apps.nearby.rules.paces import OLD, PACES
+from mulin.apps.nearby.rules.paces import OLD, PACES, get_paces
 from mulin.apps.nearby.rules.points import parse_map_points
 from mulin.apps.nearby.rules.room_plans import (
     LEAST_M2,
@@ -23,9 +23,14 @@ from mulin.apps.nearby.rules.siting import MAX_NEW_SITES, OBJECTIVES, STEPS, TAR
 from mulin.core.dates import to_local_date
 from mulin.core.forms.fields import TokenForm, WholeNumberField, refusal_as_validation_error
 from mulin.core.meetings.models import Meeting
+from mulin.core.places.drawn_map import is_estimated
 from mulin.core.places.form_mixins import limit_place_choices
 from mulin.core.places.models import Place
 from mulin.core.records import numbering
+
+
+def _limit_paces(field: Any) -> None:
+    field.choices = list(get_paces(estimated=is_estimated()).items())
 
 
 class StudyForm(TokenForm):
@@ -54,6 +59,7 @@ class StudyForm(TokenForm):
         super().__init__(*args, **kwargs)
         self.fields["need"].choices = needs  # type: ignore[attr-defined]
         limit_place_choices(self.fields["place"], places)
+        _limit_paces(self.fields["pace"])
 
     def clean_points(self) -> tuple[str, ...]:
         """Return the candidate points as site keys, without duplicates."""
@@ -101,6 +107,7 @@ class CentreForm(TokenForm):
     def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         limit_place_choices(self.fields["place"], places)
+        _limit_paces(self.fields["pace"])
         for code, kind in ROOMS.items():
             self.fields[code] = forms.TypedChoiceField(
                 label=str(kind.name), choices=list(PRIORITY_LABELS.items()), coerce=int, initial=MAY

@@ -12,8 +12,9 @@ from numpy.typing import NDArray
 
 from mulin.apps.nearby.queries import walking_times
 from mulin.apps.nearby.queries.walking_times import WalkingTimes
-from mulin.apps.nearby.rules.paces import OLD, WALK_LIMIT_SECONDS
+from mulin.apps.nearby.rules.paces import OLD
 from mulin.core.places.models import Facility
+from mulin.core.places.walk_time import compute_gap_limit, compute_sure_limit
 from mulin.core.places.walking_network import load_walking_map
 
 # Facilities that were imported as already closed, so that the day they closed is unknown. Only an import sets `key`.
@@ -24,10 +25,14 @@ Ints = NDArray[np.int64]
 
 @dataclass(frozen=True)
 class Coverage:
-    """The kinds of service within a ten-minute walk, summed over people, as two integers to avoid rounding."""
+    """The kinds of service within a ten-minute walk, summed over people, as two integers to avoid rounding.
+
+    On a drawing, `needs` counts those that are likely within ten minutes, and `most_needs` also those about that far.
+    """
 
     needs: int
     people: int
+    most_needs: int | None = None
 
     @property
     def tenths(self) -> int:
@@ -36,17 +41,30 @@ class Coverage:
 
     @property
     def text(self) -> str:
-        """Return the average number of reachable services as text such as 5.4, or a dash where nobody lives."""
-        return f"{self.tenths // 10}.{self.tenths % 10}" if self.people else "—"
+        """Return the average number of reachable services as text such as 5.4 or 5.4～7.0; a dash for nobody."""
+        if not self.people:
+            return "—"
+
+        ends = [self.needs] if self.most_needs in {None, self.needs} else [self.needs, self.most_needs or 0]
+        return "～".join(f"{10 * needs // self.people / 10:.1f}" for needs in ends)
 
 
 def count_reachable_service_types(times: WalkingTimes) -> Ints:
-    """Count, for each building, the scored kinds of service (needs) within a ten-minute walk."""
+    """Count, for each building, the scored kinds of service (needs) within a ten-minute walk.
+
+    On a drawing the result has two rows: the counts at the top of each walk's range, and at the bottom.
+    """
     scored_columns = [column for column, need in enumerate(times.walking_map.needs) if need.counts]
     door_seconds = times.nearest_by_building.seconds
     seconds = door_seconds[:, scored_columns]  # -1 where nothing can be reached
-    service_counts: Ints = ((seconds >= 0) & (seconds <= WALK_LIMIT_SECONDS)).sum(axis=1)
-    return service_counts
+    estimated = times.walking_map.is_drawn
+
+    def count_within(limit: int) -> Ints:
+        service_counts: Ints = ((seconds >= 0) & (seconds <= limit)).sum(axis=1)
+        return service_counts
+
+    sure_counts = count_within(compute_sure_limit(estimated=estimated))
+    return np.stack([sure_counts, count_within(compute_gap_limit(estimated=True))]) if estimated else sure_counts
 
 
 def compute_walking_coverage(
@@ -55,7 +73,8 @@ def compute_walking_coverage(
     """Compute the walking coverage of the selected buildings, or of all."""
     counted_people = people if building_mask is None else people * building_mask
     reachable_needs = service_counts @ counted_people  # each building's count times its people, summed
-    return Coverage(needs=int(reachable_needs), people=int(counted_people.sum()))
+    needs, most_needs = reachable_needs.tolist() if service_counts.ndim == 2 else (int(reachable_needs), None)
+    return Coverage(needs, int(counted_people.sum()), most_needs)
 
 
 def _cut_to_community_path(building_path: str) -> str:

@@ -13,9 +13,10 @@ from numpy.typing import NDArray
 
 from mulin.apps.nearby.queries.walking_times import WalkingTimes
 from mulin.apps.nearby.rules.ages import FIRST_OLD_AGE_GROUP, UNKNOWN_AGE_GROUP
-from mulin.apps.nearby.rules.paces import WALK_LIMIT_SECONDS, round_up_minutes
+from mulin.core.places.drawn_map import is_point_near_edge
 from mulin.core.places.models import Need
-from mulin.engines import reach
+from mulin.core.places.walk_time import WalkTime
+from mulin.core.places.walking_network import WalkingMap
 
 NEAR_M = 250  # so near in a straight line that ten minutes should do
 
@@ -29,6 +30,7 @@ class NeedShortfall:
     need: Need
     people: int
     total: int
+    unregistered: int = 0  # the people of whom it is not known, because their community has yet to mark the need
 
     @property
     def percent(self) -> int:
@@ -40,7 +42,7 @@ class NeedShortfall:
 class ServiceGap:
     """The buildings of one residential compound that lack a kind of service within a ten-minute walk.
 
-    `nearest` and `farthest` are walking minutes, None beyond the search limit; `straight_m` is the
+    `nearest_walk` and `farthest_walk` are None beyond the search limit; `straight_m` is the
     straight-line distance, or -1 if there is no such facility at all.
     """
 
@@ -48,9 +50,20 @@ class ServiceGap:
     buildings: tuple[int, ...]  # indexes into the walking map's buildings
     people: int
     old: int  # how many of `people` are older residents
-    nearest: int | None
-    farthest: int | None
+    nearest_walk: WalkTime | None
+    farthest_walk: WalkTime | None
     straight_m: int
+    is_estimated: bool
+
+    @property
+    def nearest(self) -> int | None:
+        """Return the fewest minutes that one of the buildings needs."""
+        return self.nearest_walk.shortest if self.nearest_walk else None
+
+    @property
+    def farthest(self) -> int | None:
+        """Return the most minutes that one of the buildings needs."""
+        return self.farthest_walk.longest if self.farthest_walk else None
 
     @property
     def is_cut_off(self) -> bool:
@@ -66,15 +79,33 @@ def select_buildings_within(times: WalkingTimes, paths: Sequence[str]) -> NDArra
 def count_unserved_people_per_service(times: WalkingTimes, people: Ints, paths: Sequence[str]) -> list[NeedShortfall]:
     """Count, per scored kind of service, the people in the given places who cannot walk to it in time."""
     residents_in_places = people.sum(axis=1) * select_buildings_within(times, paths)  # 0 for a building outside
-    door_seconds = times.nearest_by_building.seconds
-    coverage = reach.circle(door_seconds, residents_in_places, WALK_LIMIT_SECONDS)
-    resident_count = coverage.total
-    served_by_need = coverage.people  # for each need, the residents who can walk to it within the limit
+    resident_count = int(residents_in_places.sum())
+    unserved_by_need = (residents_in_places @ times.is_gap).tolist()
+    unregistered_by_need = (residents_in_places @ times.is_unregistered).tolist()
     return [
-        NeedShortfall(need, people=resident_count - int(served_by_need[column]), total=resident_count)
+        NeedShortfall(need, unserved_by_need[column], resident_count, unregistered_by_need[column])
         for column, need in enumerate(times.walking_map.needs)
         if need.counts  # it is scored
     ]
+
+
+def count_unregistered_people(times: WalkingTimes, people: Ints, paths: Sequence[str], need: str) -> int:
+    """Count the people in the given places whose community has yet to mark a need on its drawing."""
+    column = [mapped_need.code for mapped_need in times.walking_map.needs].index(need)
+    return int(people[times.is_unregistered[:, column] & select_buildings_within(times, paths)].sum())
+
+
+def count_buildings_near_edge(walking_map: WalkingMap, paths: Sequence[str]) -> int:
+    """Count the buildings in the given places whose nearest facilities may lie beyond the pictures."""
+    if not walking_map.is_drawn:
+        return 0
+
+    def list_paths_near_edge() -> list[str]:
+        points = zip(walking_map.doors.lon7.tolist(), walking_map.doors.lat7.tolist(), strict=True)
+        buildings = zip(walking_map.buildings, points, strict=True)
+        return [path for path, point in buildings if is_point_near_edge(point, walking_map.frames)]
+
+    return sum(path.startswith(tuple(paths)) for path in walking_map.memoize("near edge", list_paths_near_edge))
 
 
 def find_service_gaps(times: WalkingTimes, people: Ints, paths: Sequence[str], need: str) -> list[ServiceGap]:
@@ -83,7 +114,7 @@ def find_service_gaps(times: WalkingTimes, people: Ints, paths: Sequence[str], n
     door_seconds = times.nearest_by_building.seconds
     seconds = door_seconds[:, column]  # -1 if unreachable
     straight_metres = _compute_straight_distances(times, need)
-    is_out_of_reach = (seconds < 0) | (seconds > WALK_LIMIT_SECONDS)
+    is_out_of_reach = times.is_gap[:, column]
     is_inhabited = people.sum(axis=1) > 0
     unserved_buildings = np.flatnonzero(is_out_of_reach & select_buildings_within(times, paths) & is_inhabited)
 
@@ -92,23 +123,27 @@ def find_service_gaps(times: WalkingTimes, people: Ints, paths: Sequence[str], n
         parent_path, _slash, _building = times.walking_map.buildings[number].rstrip("/").rpartition("/")
         buildings_by_compound.setdefault(f"{parent_path}/", []).append(number)
 
+    estimated = times.walking_map.is_drawn
     gaps = []
     for compound_path, numbers in buildings_by_compound.items():
         walk_seconds = seconds[numbers]
         reached_seconds = walk_seconds[walk_seconds >= 0]
-        nearest = round_up_minutes(int(reached_seconds.min())) if len(reached_seconds) else None
+        nearest = WalkTime(int(reached_seconds.min()), estimated) if len(reached_seconds) else None
         all_reached = len(reached_seconds) == len(walk_seconds)
-        farthest = round_up_minutes(int(reached_seconds.max())) if all_reached else None
+        farthest = WalkTime(int(reached_seconds.max()), estimated) if all_reached else None
         straight_m = int(straight_metres[numbers].min()) if len(straight_metres) else -1
+        if estimated and nearest is None:  # the facility may be on another picture, at an invented distance
+            straight_m = -1
         gaps.append(
             ServiceGap(
                 compound_path=compound_path,
                 buildings=tuple(numbers),
                 people=int(people[numbers].sum()),
                 old=int(people[numbers, FIRST_OLD_AGE_GROUP:UNKNOWN_AGE_GROUP].sum()),
-                nearest=nearest,
-                farthest=farthest,
+                nearest_walk=nearest,
+                farthest_walk=farthest,
                 straight_m=straight_m,
+                is_estimated=estimated,
             )
         )
 

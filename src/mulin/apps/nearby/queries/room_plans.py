@@ -11,7 +11,12 @@ from numpy.typing import NDArray
 
 from mulin import canon
 from mulin.apps.nearby.queries import siting_proof, walking_times
-from mulin.apps.nearby.queries.siting import UNREACHABLE_SECONDS, compute_walking_seconds, summarize_walking_times
+from mulin.apps.nearby.queries.siting import (
+    UNREACHABLE_SECONDS,
+    compute_walking_seconds,
+    select_usable_sites,
+    summarize_walking_times,
+)
 from mulin.apps.nearby.rules.room_plans import FIRST, ROOMS, SLOTS, USABLE_AREA_PERCENT, RoomPlanQuestion
 from mulin.core.places.walking_network import WalkingMap
 from mulin.core.refusals import Refusal, require
@@ -62,9 +67,7 @@ def _compute_seconds_to_centre(walking_map: WalkingMap, question: RoomPlanQuesti
     """Return each building's walking seconds to the planned centre; refuse a centre that nobody can walk to."""
     lon, lat = question.at
     centre = reach.snap(walking_map.net, np.array([lon], np.int64), np.array([lat], np.int64))
-    is_near_a_way = centre.edge[0] >= 0  # -1 if no way is near enough
-    is_cut_off = centre.island[0]  # its way is not joined to the main network
-    require(is_near_a_way and not is_cut_off, _("该位置无路可达，请在道路旁点选。"))
+    require(select_usable_sites(walking_map, centre)[0], _("该位置无路可达，请在道路旁点选。"))
 
     # The time that each segment of the path network takes at this pace.
     segment_times = walking_times.compute_walking_times(walking_map, question.pace).reach.cost
@@ -73,13 +76,18 @@ def _compute_seconds_to_centre(walking_map: WalkingMap, question: RoomPlanQuesti
 
 def compute_community_centre_room_plan(
     walking_map: WalkingMap, people: Ints, place_path: str, question: RoomPlanQuestion
-) -> tuple[dict[str, Any], bytes]:
-    """Plan the rooms for a place's residents within a 15-minute walk; return the result and its proof.
+) -> tuple[dict[str, Any], bytes, NDArray[np.bool_]]:
+    """Plan the rooms for a place's residents within a 15-minute walk; return the result, its proof and who is counted.
 
     `people` has a row for each building and a column for each age group.
     """
     seconds = _compute_seconds_to_centre(walking_map, question)
     in_place = np.array([path.startswith(place_path) for path in walking_map.buildings], bool)
+    is_counted = walking_times.select_connected_buildings(walking_map)
+    if walking_map.is_drawn:  # those behind a wall without a gate are not far, but unknown
+        is_counted = is_counted & (seconds < UNREACHABLE_SECONDS)
+    in_place &= is_counted
+
     in_catchment = in_place & (seconds <= CATCHMENT_SECONDS)
     catchment_by_age: Ints = people[in_catchment].sum(axis=0)
     registered_count = int(people[in_place].sum())
@@ -100,12 +108,14 @@ def compute_community_centre_room_plan(
     residents_per_building = people.sum(axis=1) * in_place  # 0 outside the place
     inhabited = residents_per_building > 0
     walk_summary = summarize_walking_times(
-        seconds[inhabited].clip(max=UNREACHABLE_SECONDS), residents_per_building[inhabited]
+        seconds[inhabited].clip(max=UNREACHABLE_SECONDS),
+        residents_per_building[inhabited],
+        estimated=walking_map.is_drawn,
     )
     answer = {
         "value": plan.unmet,  # the people not served, weighted by priority
         "bound": plan.lower_bound,  # no plan has a lower value
-        "proven": plan.proven,
+        "proven": plan.proven and not walking_map.is_drawn,
         "usable": sites[SITE],
         "comers": int(catchment_by_age.sum()),  # the residents within walking distance
         "registered": registered_count,
@@ -118,7 +128,7 @@ def compute_community_centre_room_plan(
         ],
         "wanted": [[wish.room, int(wish.slot), wish.people] for wish in wishes],
     }
-    return answer, _serialize_room_plan_proof(sites, rooms, wishes, plan)
+    return answer, _serialize_room_plan_proof(sites, rooms, wishes, plan), is_counted
 
 
 def _count_people_served(plan: siting.Programme, wishes: list[siting.Wish], code: str, slot: str) -> int:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from datetime import datetime
+from typing import Any
 
 import numpy as np
 
@@ -15,6 +16,7 @@ from mulin.apps.nearby.queries.siting import (
     SitingBaseline,
     compute_siting_baseline,
     compute_walking_seconds,
+    select_usable_sites,
     summarize_walking_times,
 )
 from mulin.apps.nearby.rules import siting as rules
@@ -45,14 +47,13 @@ def _compute_walks_of_plan(
 
 def evaluate_moved_site(
     walking_map: WalkingMap, study: Study, number: int, to: Point, now: datetime
-) -> dict[str, int] | None:
+) -> dict[str, Any] | None:
     """Return a plan's figures with the site at index `number` moved; None if the new point is unreachable.
 
     Everything but the moved site is cached, so that the answer keeps up with a finger dragging on the map.
     """
     new_site = _snap_points_to_walking_network(walking_map, [to])
-    is_off_network = new_site.edge[0] < 0
-    if is_off_network or new_site.island[0]:  # an island is cut off from the main network
+    if not select_usable_sites(walking_map, new_site)[0]:
         return None
 
     question = rules.parse_siting_study_input(json.loads(study.asked))
@@ -70,5 +71,13 @@ def evaluate_moved_site(
 
     is_counted = (baseline.weight > 0) & (planned_seconds < UNREACHABLE_SECONDS)  # `weight`: residents per building
     seconds_to_new_site = compute_walking_seconds(walking_map, baseline.cost, new_site)[:, 0]
+    if walking_map.is_drawn:  # as in the study, only the part of the drawing that holds its sites
+        planned_site = _snap_points_to_walking_network(walking_map, [sites[number]])
+        is_counted &= compute_walking_seconds(walking_map, baseline.cost, planned_site)[:, 0] < UNREACHABLE_SECONDS
+        if not (seconds_to_new_site[is_counted] < UNREACHABLE_SECONDS).any():
+            return None
+
     seconds_after = np.minimum(seconds_without_site, seconds_to_new_site)
-    return summarize_walking_times(seconds_after[is_counted], baseline.weight[is_counted])
+    return summarize_walking_times(
+        seconds_after[is_counted], baseline.weight[is_counted], estimated=walking_map.is_drawn
+    )

@@ -11,9 +11,10 @@ from django.utils.translation import gettext as _
 from numpy.typing import NDArray
 
 from mulin.apps.nearby.queries import walking_times
-from mulin.apps.nearby.queries.siting_proof import SitingProblem
-from mulin.apps.nearby.rules.paces import WALK_LIMIT_SECONDS
+from mulin.apps.nearby.queries.siting_proof import SiteSwap, SitingProblem
 from mulin.apps.nearby.rules.siting import TARGET_GROUPS, SitingQuestion
+from mulin.core.places.picture_frames import measure_offset
+from mulin.core.places.walk_time import WALK_LIMIT_SECONDS, compute_gap_limit, compute_sure_limit
 from mulin.core.places.walking_network import WalkingMap
 from mulin.core.refusals import require
 from mulin.engines import reach, siting
@@ -22,6 +23,9 @@ UNREACHABLE_SECONDS = 3 * 3600  # stands in for the walking time of somebody who
 MOST_SITES = 1200
 ALTERNATIVE_MARGIN_PERCENT = 10  # how much worse than the best plan a listed alternative may be
 MAX_ALTERNATIVES = 5
+# A drawing cannot tell close results apart, so its study always names two more sites to walk, which are not next door.
+DRAWN_ALTERNATIVES = 2
+DRAWN_METRES_APART = 100
 
 Ints = NDArray[np.int64]
 
@@ -33,6 +37,7 @@ class SitingResult:
     answer: dict[str, Any]
     problem: SitingProblem
     plan: siting.Siting
+    is_counted: NDArray[np.bool_]  # by building
 
 
 @dataclass(frozen=True)
@@ -56,6 +61,21 @@ class _CandidateSites:
     seconds: Ints
 
 
+def select_usable_sites(walking_map: WalkingMap, sites: reach.Snap) -> NDArray[np.bool_]:
+    """Return a mask of the sites on the main network; on a drawing any picture will do."""
+    is_on_path = sites.edge >= 0
+    return is_on_path if walking_map.is_drawn else is_on_path & ~sites.island
+
+
+def _keep_largest_part(sites: _CandidateSites, weight: Ints) -> tuple[_CandidateSites, Ints]:
+    """Keep the sites and residents of the one connected part of a drawing that has the most residents."""
+    is_reached = sites.seconds < UNREACHABLE_SECONDS  # (buildings, sites)
+    is_in_part = is_reached[:, (weight @ is_reached).argmax()]
+    columns = np.flatnonzero(is_reached[is_in_part].any(axis=0))
+    keys = tuple(sites.keys[column] for column in columns.tolist())
+    return _CandidateSites(keys, sites.snap.take(columns), sites.seconds[:, columns]), weight * is_in_part
+
+
 def _build_candidate_sites(
     walking_map: WalkingMap, cost: reach.Costs, place_path: str, question: SitingQuestion
 ) -> _CandidateSites:
@@ -76,8 +96,7 @@ def _build_candidate_sites(
         keys = [walking_map.buildings[number] for number in building_numbers]
         snap = walking_map.doors.take(np.array(building_numbers, np.int64))
 
-    is_on_path = snap.edge >= 0
-    connected = np.flatnonzero(is_on_path & ~snap.island)
+    connected = np.flatnonzero(select_usable_sites(walking_map, snap))
     require(len(connected) >= question.count, _("与道路连通的候选位置不足，请增加候选位置。"))
     require(len(connected) <= MOST_SITES, _("候选位置过多，请在地图上点选合适的位置。"))
 
@@ -152,10 +171,16 @@ def compute_best_sites(
     seconds_today = baseline.seconds_today
     weight = baseline.weight
     in_place = baseline.in_place
+    estimated = walking_map.is_drawn
+    if estimated:  # a site behind a wall without a gate would serve nobody else
+        sites, weight = _keep_largest_part(sites, weight)
+        require(len(sites.keys) >= question.count, _("与道路连通的候选位置不足，请增加候选位置。"))
+        in_place = in_place & (sites.seconds.min(axis=1) < UNREACHABLE_SECONDS)
+
     # (buildings, sites): the walk if that site opens, to it or to a facility that stays, whichever is nearer.
     seconds_per_site = np.minimum(sites.seconds, baseline.remaining_seconds[:, None])
 
-    # Residents who can reach no candidate are left out of the problem and reported as `left_out`.
+    # Residents who can reach no candidate are left out of the problem, and the caller says how many.
     is_counted = (weight > 0) & (seconds_per_site.min(axis=1) < UNREACHABLE_SECONDS)
     require(is_counted.any(), _("该范围内没有符合条件的居民，或其所在楼栋未接入路网。"))
 
@@ -176,41 +201,52 @@ def compute_best_sites(
 
     # These two are drawn on the map, which shows what changes from today for every building in the place, whether or
     # not its residents are counted.
-    newly_served = in_place & (seconds_today > WALK_LIMIT_SECONDS) & (seconds_after <= WALK_LIMIT_SECONDS)
-    still_unserved = in_place & (seconds_after > WALK_LIMIT_SECONDS)
+    gap_limit = compute_gap_limit(estimated=estimated)
+    newly_served = in_place & (seconds_today > gap_limit) & (seconds_after <= gap_limit)
+    still_unserved = in_place & (seconds_after > gap_limit)
 
     counted_weight = weight[is_counted]
     summary_before = None
     if baseline.facility_count:
-        summary_before = summarize_walking_times(seconds_today[is_counted], counted_weight)
+        summary_before = summarize_walking_times(seconds_today[is_counted], counted_weight, estimated=estimated)
 
     answer = {
         "value": plan.value,  # the cost that the solver minimised
         "bound": plan.lower_bound,  # no plan costs less
-        "proven": plan.proven and problem.verify(plan),
+        "proven": not estimated and plan.proven and problem.verify(plan),
         "cases": plan.certificate.cases if plan.certificate else 0,  # the branches in the proof that it is the best
         "sites": site_summaries,
         "choices": len(sites.keys),
         "there": baseline.facility_count,  # the facilities that exist today
-        "left_out": int(weight.sum() - counted_weight.sum()),
         "before": summary_before,
-        "after": summarize_walking_times(seconds_after[is_counted], counted_weight),
+        "after": summarize_walking_times(seconds_after[is_counted], counted_weight, estimated=estimated),
         "communities": _summarize_coverage_by_community(walking_map, weight * is_counted, seconds_today, seconds_after),
-        "others": _list_alternative_sites(walking_map, sites, problem, plan),
+        "others": _list_alternative_sites(walking_map, sites, problem, plan, were_picked=bool(question.only)),
         "gained": _list_building_paths(walking_map, newly_served),
         "still": _list_building_paths(walking_map, still_unserved),
     }
-    return SitingResult(answer, problem, plan)
+    return SitingResult(answer, problem, plan, is_counted)
 
 
 def _list_building_paths(walking_map: WalkingMap, building_mask: NDArray[np.bool_]) -> list[str]:
     return [walking_map.buildings[number] for number in np.flatnonzero(building_mask).tolist()]
 
 
-def summarize_walking_times(seconds: Ints, weight: Ints) -> dict[str, int]:
-    """Return the number of people, those within ten minutes, and the mean and longest walk."""
+def _count_range_within_reach(seconds: Ints, weight: Ints) -> list[int]:
+    """Count the people whose estimated walk is likely within ten minutes, and those for whom it may be."""
+    limits = compute_sure_limit(estimated=True), compute_gap_limit(estimated=True)
+    return [int(weight[seconds <= limit].sum()) for limit in limits]
+
+
+def summarize_walking_times(seconds: Ints, weight: Ints, *, estimated: bool) -> dict[str, Any]:
+    """Return the number of people, those within ten minutes, and the mean and longest walk.
+
+    The summary of estimated walks also has "within_range".
+    """
     total = int(weight.sum())
+    estimate = {"within_range": _count_range_within_reach(seconds, weight)} if estimated else {}
     return {
+        **estimate,
         "people": total,
         "within": int(weight[seconds <= WALK_LIMIT_SECONDS].sum()),
         "mean": int(weight @ seconds) // max(total, 1),
@@ -241,22 +277,66 @@ def _build_site_summary(
 def _summarize_coverage_by_community(
     walking_map: WalkingMap, weight: Ints, seconds_today: Ints, seconds_after: Ints
 ) -> list[list[Any]]:
-    """Return each community's path, residents, and those within ten minutes before and after."""
+    """Return each community's path, residents, and those within ten minutes before and after.
+
+    On a drawing, the last two are each the two ends of a range.
+    """
     # The first two parts of a path name the sub-district and the community.
     building_communities = np.array(["/".join(path.split("/")[:2]) + "/" for path in walking_map.buildings])
     summaries = []
     for path in np.unique(building_communities[weight > 0]).tolist():
         community_weight = weight * (building_communities == path)
-        within_before = int(community_weight[seconds_today <= WALK_LIMIT_SECONDS].sum())
-        within_after = int(community_weight[seconds_after <= WALK_LIMIT_SECONDS].sum())
-        summaries.append([path, int(community_weight.sum()), within_before, within_after])
+        within_counts = [
+            _count_range_within_reach(seconds, community_weight)
+            if walking_map.is_drawn
+            else int(community_weight[seconds <= WALK_LIMIT_SECONDS].sum())
+            for seconds in (seconds_today, seconds_after)
+        ]
+        summaries.append([path, int(community_weight.sum()), *within_counts])
 
     return summaries
 
 
 def _list_alternative_sites(
-    walking_map: WalkingMap, sites: _CandidateSites, problem: SitingProblem, plan: siting.Siting
+    walking_map: WalkingMap, sites: _CandidateSites, problem: SitingProblem, plan: siting.Siting, *, were_picked: bool
 ) -> list[dict[str, Any]]:
+    """Return the sites to name beside the chosen ones, each with the figures of the plan that has it."""
+    if walking_map.is_drawn:
+        swaps = _choose_swaps_to_walk(sites, problem, plan, metres_apart=0 if were_picked else DRAWN_METRES_APART)
+    else:
+        swaps = _choose_close_swaps(walking_map, sites, problem, plan)
+
+    alternatives = []
+    for swap in swaps:
+        seconds = problem.seconds[:, [*swap.kept_sites, swap.added_site]].min(axis=1)
+        walk_summary = summarize_walking_times(seconds, problem.weight, estimated=walking_map.is_drawn)
+        site = _build_site_summary(walking_map, sites, swap.added_site)
+        alternatives.append({**site, "instead": plan.sites.index(swap.removed_site), "after": walk_summary})
+    return alternatives
+
+
+def _choose_swaps_to_walk(
+    sites: _CandidateSites, problem: SitingProblem, plan: siting.Siting, *, metres_apart: int
+) -> list[SiteSwap]:
+    """Return the next best swaps, however much worse, whose sites are some way from those already named."""
+    points = list(zip(sites.snap.lon7.tolist(), sites.snap.lat7.tolist(), strict=True))
+    named_columns = list(plan.sites)
+    swaps: list[SiteSwap] = []
+    for swap in problem.list_site_swaps(plan.sites):  # best first
+        if len(swaps) == DRAWN_ALTERNATIVES:
+            break
+
+        distances = (abs(measure_offset(points[swap.added_site], points[column])) for column in named_columns)
+        if min(distances) > metres_apart:
+            named_columns.append(swap.added_site)
+            swaps.append(swap)
+
+    return swaps
+
+
+def _choose_close_swaps(
+    walking_map: WalkingMap, sites: _CandidateSites, problem: SitingProblem, plan: siting.Siting
+) -> list[SiteSwap]:
     """Return the best single-site alternative of each compound or hamlet, unless it is much worse.
 
     Plans are compared by the figure that `to_comparable_value` returns. If the aim is ten-minute coverage, that is the
@@ -268,11 +348,11 @@ def _list_alternative_sites(
         _get_parent_path(_build_site_summary(walking_map, sites, column)["near"]) for column in plan.sites
     }
 
-    alternatives: list[dict[str, Any]] = []
+    swaps: list[SiteSwap] = []
     for swap in problem.list_site_swaps(plan.sites):  # best first
         loss = abs(problem.to_comparable_value(swap.value) - best_value)
         is_much_worse = loss * 100 > best_value * ALTERNATIVE_MARGIN_PERCENT
-        if is_much_worse or len(alternatives) == MAX_ALTERNATIVES:
+        if is_much_worse or len(swaps) == MAX_ALTERNATIVES:
             break
 
         site = _build_site_summary(walking_map, sites, swap.added_site)
@@ -281,13 +361,9 @@ def _list_alternative_sites(
             continue
 
         seen_compounds.add(compound)
-        columns_after_swap = [*swap.kept_sites, swap.added_site]
-        seconds = problem.seconds[:, columns_after_swap].min(axis=1)
-        walk_summary = summarize_walking_times(seconds, problem.weight)
-        replaced_index = plan.sites.index(swap.removed_site)
-        alternatives.append({**site, "instead": replaced_index, "after": walk_summary})
+        swaps.append(swap)
 
-    return alternatives
+    return swaps
 
 
 def _get_parent_path(path: str) -> str:

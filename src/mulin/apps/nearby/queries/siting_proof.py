@@ -11,8 +11,8 @@ import numpy as np
 from numpy.typing import NDArray
 
 from mulin import canon
-from mulin.apps.nearby.rules.paces import WALK_LIMIT_SECONDS
 from mulin.apps.nearby.rules.siting import FAR, STEPS, WITHIN
+from mulin.core.places.walk_time import WALK_LIMIT_SECONDS
 from mulin.engines import siting
 
 Ints = NDArray[np.int64]

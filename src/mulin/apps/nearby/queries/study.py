@@ -26,11 +26,16 @@ from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries import room_plans, siting_proof, timetable, walking_times
 from mulin.apps.nearby.queries.siting import list_facilities_kept_in_siting
-from mulin.apps.nearby.queries.timetable import convert_walking_times_to_minutes
+from mulin.apps.nearby.queries.study_basis import build_basis_context, is_on_todays_map
+from mulin.apps.nearby.queries.timetable import convert_walking_times_to_minutes, format_head_count
 from mulin.apps.nearby.rules import siting as rules
 from mulin.apps.nearby.rules.paces import PACES
-from mulin.core.places.models import Need, Place
+from mulin.apps.nearby.rules.points import Point
+from mulin.core.places.models import Facility, Need, Place
+from mulin.core.places.picture_frames import measure_offset
 from mulin.core.places.walking_network import load_walking_map
+
+_SAME_AREA_METRES = 10_000  # invented origins lie much farther apart
 
 
 def attach_siting_study_titles(rows: Iterable[Study]) -> list[tuple[Study, str]]:
@@ -71,18 +76,27 @@ def _label_answer_sites(answer: dict[str, Any], places_by_path: dict[str, Place]
         site["instead"] = site["instead"] + 1  # from the replaced site's index to its number
 
 
+def _is_in_same_area(facility: Facility, site: Point) -> bool:
+    return facility.point is not None and abs(measure_offset(site, facility.point)) <= _SAME_AREA_METRES
+
+
 def _build_study_map_context(question: rules.SitingQuestion, answer: dict[str, Any], now: datetime) -> dict[str, Any]:
     """Return the study's map and the existing facilities of its need.
 
     A study's question may assume that some existing facilities move away. Those are "gone", and the rest are "stays".
     """
     walking_map = load_walking_map(now)
-    if not walking_map:
+    if not walking_map or not is_on_todays_map(tuple(answer["sites"][0]["at"]), walking_map):
         return {"map": "", "corners": "", "stays": [], "gone": [], "credit": "", "source": ""}
 
     times = walking_times.compute_walking_times(walking_map, question.pace)
     existing_numbers = times.facility_indexes_by_need.get(question.need, ())
     kept_numbers = list_facilities_kept_in_siting(times, question)
+    if walking_map.is_drawn:  # those on a picture that is not aligned to the study's play no part in it
+        site = tuple(answer["sites"][0]["at"])
+        kept_numbers = tuple(
+            number for number in kept_numbers if _is_in_same_area(walking_map.facilities[number], site)
+        )
     content = map_svg.StudyMapContent(
         chosen_sites=[site["at"] for site in answer["sites"]],
         alternative_sites=[site["at"] for site in answer["others"]],
@@ -95,7 +109,11 @@ def _build_study_map_context(question: rules.SitingQuestion, answer: dict[str, A
         ),
         "corners": map_svg.format_siting_map_corners(walking_map, content),
         "stays": [walking_map.facilities[number] for number in kept_numbers],
-        "gone": [walking_map.facilities[number] for number in existing_numbers if number not in kept_numbers],
+        "gone": [
+            walking_map.facilities[number]
+            for number in existing_numbers
+            if str(walking_map.facilities[number].uuid) in question.gone
+        ],
         "credit": walking_map.credit,
         "source": walking_map.source,
     }
@@ -130,10 +148,11 @@ def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) 
 
     min_people = rules.MIN_PEOPLE_TO_PUBLISH if everybody else 1
     context |= {
+        **build_basis_context(answer),
         "before": convert_walking_times_to_minutes(answer["before"]),
         "after": convert_walking_times_to_minutes(answer["after"]),
         "communities": [
-            (places_by_path[path].title, people, before, after)
+            (places_by_path[path].title, people, format_head_count(before), format_head_count(after), after > before)
             for path, people, before, after in answer["communities"]
             if people >= min_people and path in places_by_path
         ],

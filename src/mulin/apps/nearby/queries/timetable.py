@@ -11,7 +11,7 @@ A plan's `answer` is JSON, and is empty until the plan has been computed. This m
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from typing import Any
 
@@ -20,25 +20,39 @@ from django.utils.translation import gettext as _
 from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries.siting import UNREACHABLE_SECONDS
+from mulin.apps.nearby.queries.study_basis import build_basis_context, is_on_todays_map
 from mulin.apps.nearby.rules import room_plans as rules
 from mulin.apps.nearby.rules.map_layout import Frame
-from mulin.apps.nearby.rules.paces import PACES, round_up_minutes
+from mulin.apps.nearby.rules.paces import PACES
 from mulin.apps.nearby.rules.siting import STATES
+from mulin.core.places.walk_time import WalkTime
 from mulin.core.places.walking_network import load_walking_map
 
 MAP_HALF_WIDTH_M = 700  # from the centre to each edge of the map
 
 
-def convert_walking_times_to_minutes(summary: Mapping[str, int] | None) -> dict[str, Any] | None:
-    """Convert walking time statistics to whole minutes; `far` means somebody cannot reach the facility at all."""
+def format_head_count(count: int | Sequence[int]) -> str:
+    """Format a number of people, or the two ends of an estimated one.
+
+    >>> format_head_count(12), format_head_count([12, 12]), format_head_count([12, 40])
+    ('12', '12', '12～40')
+    """
+    ends = [count] if isinstance(count, int) else count
+    return "～".join(map(str, dict.fromkeys(ends)))
+
+
+def convert_walking_times_to_minutes(summary: Mapping[str, Any] | None) -> dict[str, Any] | None:
+    """Prepare walking time statistics for display; `far` means somebody cannot reach the facility at all."""
     if summary is None:
         return None
 
     longest = summary["longest"]
+    estimated = "within_range" in summary
     return {
         **summary,
-        "mean": round_up_minutes(summary["mean"]),
-        "longest": round_up_minutes(longest),
+        "within": format_head_count(summary.get("within_range", summary["within"])),
+        "mean": WalkTime(summary["mean"], estimated),
+        "longest": WalkTime(longest, estimated),
         "far": longest >= UNREACHABLE_SECONDS,
     }
 
@@ -99,13 +113,14 @@ def build_room_plan_context(study: Study, now: datetime) -> dict[str, Any]:
 
     walking_map = load_walking_map(now)
     picture = ""
-    if walking_map:
+    if walking_map and is_on_todays_map(question.at, walking_map):
         x, y = map_svg.project_to_metres(walking_map, *question.at)
         frame = Frame(x, y, half_width=MAP_HALF_WIDTH_M)
         picture = map_svg.draw_picker_map(walking_map, frame, [question.at], label=_("中心位置"))
 
     used_area = sum(answer["area"].values())
     return context | {
+        **build_basis_context(answer),
         "slots": rules.SLOTS,
         "walls": _build_shared_space_timetable_rows(answer),  # the timetable, with one row for each shared space
         "wishes": _build_room_demand_rows(question, answer),

@@ -12,10 +12,13 @@ import numpy as np
 from django.utils import timezone
 from numpy.typing import NDArray
 
-from mulin.apps.nearby.rules.paces import SEARCH_LIMIT_SECONDS, WALK_LIMIT_SECONDS, round_up_minutes
+from mulin.apps.nearby.rules.paces import OLD, SEARCH_LIMIT_SECONDS
+from mulin.core.places.drawn_map import find_needs_declared_absent
 from mulin.core.places.models import Facility, Need, StepFree
 from mulin.core.places.opening_hours import minute_of_week
 from mulin.core.places.opening_hours_parser import parse_opening_hours
+from mulin.core.places.queries import get_community_path
+from mulin.core.places.walk_time import WALK_LIMIT_SECONDS, WalkTime, compute_gap_limit, round_up_minutes
 from mulin.core.places.walking_network import WalkingMap
 from mulin.core.records.calendar import get_cached_calendar
 from mulin.engines import reach
@@ -47,6 +50,24 @@ class WalkingTimes:
         time, positions_in_need = self.reach.at(self.walking_map.doors)
         return NearestByBuilding(round_up_to_seconds(time), positions_in_need)
 
+    @cached_property
+    def is_beyond_reach(self) -> NDArray[np.bool_]:
+        """Return, as (buildings, needs), where no mapped facility can be within ten minutes."""
+        seconds = self.nearest_by_building.seconds
+        return (seconds < 0) | (seconds > compute_gap_limit(estimated=self.walking_map.is_drawn))
+
+    @cached_property
+    def is_unregistered(self) -> NDArray[np.bool_]:
+        """Return, as (buildings, needs), where a drawing has nothing near, but the community has yet to mark it."""
+        if not self.walking_map.is_drawn:
+            return np.zeros_like(self.is_beyond_reach)
+        return self.is_beyond_reach & ~_find_answered_needs(self.walking_map)
+
+    @property
+    def is_gap(self) -> NDArray[np.bool_]:
+        """Return, as (buildings, needs), where a need is known to be beyond ten minutes (盲区)."""
+        return self.is_beyond_reach & ~self.is_unregistered
+
     def get_facility(self, need: str, position: int) -> Facility:
         """Return the facility at a position among those of one need."""
         facility_index = self.facility_indexes_by_need[need][position]
@@ -66,12 +87,19 @@ class NearestFacility:
     seconds: int
     facility_index: int  # in `WalkingMap.facilities`; -1 if there is none
     facility: Facility | None
+    is_estimated: bool
+    is_unregistered: bool  # see `WalkingTimes.is_unregistered`
     unmapped_facility: Facility | None = None
 
     @property
     def minutes(self) -> int:
-        """Return the walking time in whole minutes."""
+        """Return the walking time in whole minutes, for a page of a street map."""
         return round_up_minutes(self.seconds)
+
+    @property
+    def time(self) -> WalkTime:
+        """Return the walking time."""
+        return WalkTime(self.seconds, self.is_estimated)
 
     @property
     def is_within_reach(self) -> bool:
@@ -91,6 +119,18 @@ class FacilityRoute:
     def minutes(self) -> int:
         """Return the walking time in whole minutes."""
         return round_up_minutes(self.route.seconds)
+
+
+def _find_answered_needs(walking_map: WalkingMap) -> NDArray[np.bool_]:
+    """Return, as (buildings, needs), whether the building's community has marked the need or said 附近没有."""
+    community_paths = [get_community_path(path) for path in walking_map.buildings]
+    answered_needs = {path: set(find_needs_declared_absent(path)) for path in set(community_paths)}
+    for facility, edge in zip(walking_map.facilities, walking_map.places.edge.tolist(), strict=True):
+        if edge >= 0:
+            answered_needs.setdefault(get_community_path(facility.place_path), set()).add(facility.need)
+
+    rows = [[need.code in answered_needs[path] for need in walking_map.needs] for path in community_paths]
+    return np.array(rows, bool).reshape(len(community_paths), len(walking_map.needs))
 
 
 def is_facility_open(facility: Facility, local_time: datetime, *, holiday: bool) -> bool | None:
@@ -164,6 +204,21 @@ def _search_nearest_facilities(
     return WalkingTimes(walking_map, nearest, {code: tuple(indexes) for code, indexes in indexes_by_need.items()})
 
 
+def select_connected_buildings(walking_map: WalkingMap) -> NDArray[np.bool_]:
+    """Return a mask of the buildings whose walks are known.
+
+    A part that is cut off from the main network is a neighbourhood of its own if it has a facility, and otherwise a
+    fault of the map.
+    """
+    doors = walking_map.doors
+    is_connected = doors.edge >= 0
+    if not doors.island.any():
+        return is_connected
+
+    seconds = compute_walking_times(walking_map, OLD).nearest_by_building.seconds
+    return is_connected & (~doors.island | (seconds >= 0).any(axis=1))
+
+
 def list_nearest_facilities(times: WalkingTimes, building: int) -> list[NearestFacility]:
     """Return the nearest facility of every need from one building, in the order of the needs."""
     seconds, positions_in_need = times.nearest_by_building
@@ -184,8 +239,10 @@ def list_nearest_facilities(times: WalkingTimes, building: int) -> list[NearestF
             seconds=int(seconds[building, column]),
             facility_index=facility_index,
             facility=facility,
+            is_estimated=times.walking_map.is_drawn,
+            is_unregistered=bool(times.is_unregistered[building, column]),
         )
-        if not nearest.is_within_reach:
+        if times.is_beyond_reach[building, column]:
             unmapped_facility = next((unmapped for unmapped in unmapped_facilities if unmapped.need == need.code), None)
             nearest = replace(nearest, unmapped_facility=unmapped_facility)
         nearest_facilities.append(nearest)

@@ -13,7 +13,7 @@ from numpy.typing import NDArray
 
 from mulin.apps.nearby.queries.gaps import NEAR_M, ServiceGap
 from mulin.apps.nearby.queries.walking_times import WalkingTimes
-from mulin.apps.nearby.rules.paces import WALK_LIMIT_SECONDS
+from mulin.core.places.walk_time import WALK_LIMIT_SECONDS
 from mulin.core.places.walking_network import WalkingMap
 from mulin.engines import reach
 from mulin.engines.reach.nearest import round_up_to_seconds
@@ -79,7 +79,8 @@ def simulate_new_wall_gate(times: WalkingTimes, people: Ints, gap: ServiceGap, n
     """
     walking_map = times.walking_map
     facility_indexes = times.facility_indexes_by_need[need]
-    if not gap.is_cut_off or not facility_indexes:
+    # On a drawing, a passage of known length would be added to walks that are only estimated.
+    if walking_map.is_drawn or not gap.is_cut_off or not facility_indexes:
         return None
 
     doors = walking_map.doors.take(gap.buildings)

@@ -20,7 +20,7 @@ def show_siting_study_report(request: Request, number: str) -> HttpResponse:
     studies = Study.objects.exclude(answer="").select_related("thread", "place")
     study = gate.get_visible_or_404(studies, viewer, "read", thread__number=number)
     context = build_siting_study_context(study, timezone.now(), everybody=True)
-    if request.GET.get("check") == "1":
+    if request.GET.get("check") == "1" and not context["estimated"]:
         context["checked"] = is_stored_siting_study_verified(study)
 
     if study.thread.kind == ROOMS:

@@ -26,10 +26,13 @@ from mulin.apps.nearby.queries.facilities_by_need import group_facilities_by_ser
 from mulin.apps.nearby.queries.study import attach_siting_study_titles
 from mulin.apps.nearby.queries.walking_times import NearestFacility, WalkingTimes
 from mulin.apps.nearby.rules.directions import describe_route_steps
-from mulin.apps.nearby.rules.paces import OLD, PACES
+from mulin.apps.nearby.rules.paces import OLD, PACES, get_paces
+from mulin.apps.nearby.views import estimates
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, render_printout
+from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.core.people.models import Person
+from mulin.core.places.drawn_map import is_estimated, is_near_edge, is_published
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import (
     find_latest_successor,
@@ -49,6 +52,7 @@ HOUSES_PER_PAGE = 60
 MAX_STUDIES = 5
 _HOME_SERVICES_ON_POSTER = 5
 NO_MAP = gettext_lazy("地图尚未导入，暂时无法显示步行时间。")
+NOT_PUBLISHED = gettext_lazy("社区尚未公布步行时间。")
 
 
 class WalkOptions(NamedTuple):
@@ -64,10 +68,10 @@ class WalkOptions(NamedTuple):
         return f"?pace={self.pace}{open_parameter}"
 
 
-def parse_walk_options(request: Request) -> WalkOptions:
+def parse_walk_options(request: Request, walking_map: WalkingMap | None) -> WalkOptions:
     """Read the pace and the open-now flag from the query string; the default is an older person's pace."""
     pace = request.GET.get("pace", "")
-    if pace not in PACES:
+    if pace not in get_paces(estimated=walking_map is not None and walking_map.is_drawn):
         pace = OLD
     return WalkOptions(pace=pace, only_open_now=request.GET.get("open") == "1")
 
@@ -77,7 +81,7 @@ def _build_facility_list_context(community: Place) -> dict[str, object]:
     return {
         "home": community,
         "offers": list_community_facilities(community.path, now),
-        "why": NO_MAP,
+        "why": NO_MAP if is_published(community) else NOT_PUBLISHED,
         "coming": home_services.list_home_services(community.path, to_local_date(now)),  # services that visit homes
     }
 
@@ -85,7 +89,10 @@ def _build_facility_list_context(community: Place) -> dict[str, object]:
 @declare_page_access(everybody=True)
 def choose_home_building(request: Request) -> HttpResponse:
     """Let a resident find their building by its number or in a community's list."""
+    estimated = is_estimated()
     has_map = has_walking_network()
+    if estimated:
+        has_map = is_published("")  # by any community
     query = {**request.GET.dict(), "community": get_current_community_code(request.GET.get("community"))}
     form = AddressForm(query if "community" in request.GET else None, communities=list_communities())
     if not has_map:
@@ -98,6 +105,7 @@ def choose_home_building(request: Request) -> HttpResponse:
     facility_context = dict[str, object]()
     if form.is_valid():
         community = form.cleaned_data["community"]
+        has_map = has_map and is_published(community)
         door = form.cleaned_data["door"]
         if door:
             with refusal_as_form_error(form, "door"):
@@ -120,6 +128,7 @@ def choose_home_building(request: Request) -> HttpResponse:
     context = {
         "form": form,
         "houses": houses,
+        "estimated": estimated,
         "known": has_map,  # whether walking times can be shown
         "studies": attach_siting_study_titles(public_studies.order_by("-found_at")[:MAX_STUDIES]),
         **facility_context,
@@ -138,21 +147,35 @@ def _find_viewer_building(request: Request) -> Place | None:
     ).first()
 
 
-def _get_building_and_map(uuid: UUID, now: datetime) -> tuple[Place, WalkingMap | None]:
-    """Return a building, and the map if walking times can be computed from that building."""
+def _get_building_and_map(
+    uuid: UUID, now: datetime, *, preview_by: Viewer = ANONYMOUS
+) -> tuple[Place, WalkingMap | None]:
+    """Return a building, and the map if walking times can be computed from that building and may be shown.
+
+    Before 公布, a drawing's times are shown only if `preview_by` may edit it.
+    """
     place = find_latest_successor(get_object_or_404(Place, uuid=uuid, kind=Kind.BUILDING))  # posters outlast a move
     walking_map = load_walking_map(now)
-    if walking_map and walking_map.is_connected(place.path):
+    if walking_map is None or not walking_map.is_connected(place.path):
+        return place, None
+    if not walking_map.is_drawn:
         return place, walking_map
-    return place, None
+
+    has_way_out = walking_times.select_connected_buildings(walking_map)[walking_map.number[place.path]]
+    may_see = preview_by.can("map.edit", place.path) or is_published(place)
+    return place, walking_map if has_way_out and may_see else None
 
 
 def _build_no_walking_times_context(place: Place, now: datetime) -> dict[str, Any]:
     """Build the page context for a building without walking times, including the reason."""
     if not has_walking_network():
         reason = str(NO_MAP)
+    elif not is_published(place):
+        reason = str(NOT_PUBLISHED)
     elif place.lat_e7 is None:
         reason = _("本楼栋尚未在地图上标注，暂时无法显示步行时间。")
+    elif is_estimated():
+        reason = _("本楼栋周边尚未标注完整，暂时无法显示步行时间。")
     else:
         reason = _("本楼栋附近的道路尚未录入地图，暂时无法显示步行时间。")
 
@@ -211,35 +234,41 @@ def _is_beyond_reach(nearest: NearestFacility) -> bool:
 def show_nearby_facilities(request: Request, uuid: UUID) -> HttpResponse:
     """Show a building's walking time to each need, with a map."""
     now = timezone.now()
-    options = parse_walk_options(request)
-    place, walking_map = _get_building_and_map(uuid, now)
+    place, walking_map = _get_building_and_map(uuid, now, preview_by=request.viewer)
     if place.ended_on:
         return _render_ended_building(request, place)
     if walking_map is None:
         return render(request, "nearby/building_unmeasured.html", _build_no_walking_times_context(place, now))
 
+    unmapped_offers = []
+    if unmapped_facilities := walking_map.list_unmapped_facilities(place.path):
+        unmapped_offers = group_facilities_by_service_type(walking_map.needs, unmapped_facilities, now)
+
+    context: dict[str, Any] = {
+        "place": place,
+        "address": format_full_address(place),
+        "offers": unmapped_offers,
+        "coming": home_services.list_home_services(place.path, walking_map.day),
+    }
+    if walking_map.is_drawn:
+        context |= estimates.build_estimates_context(walking_map, place)
+        return render(request, "nearby/building_estimated.html", context)
+
+    options = parse_walk_options(request, walking_map)
     building_number = walking_map.number[place.path]
     times = _get_walking_times(walking_map, options, now)
     nearest_facilities = walking_times.list_nearest_facilities(times, building_number)
     within_reach = [nearest for nearest in nearest_facilities if nearest.is_within_reach]
     beyond_reach = [nearest for nearest in nearest_facilities if _is_beyond_reach(nearest)]
 
-    unmapped_offers = []
-    if unmapped_facilities := walking_map.list_unmapped_facilities(place.path):
-        unmapped_offers = group_facilities_by_service_type(walking_map.needs, unmapped_facilities, now)
-
-    context = {
-        "place": place,
-        "address": format_full_address(place),
+    context |= {
         "want": options,
         "paces": PACES.items(),
         "near": within_reach,
         "far": beyond_reach,
         "counted": sum(nearest.need.counts for nearest in nearest_facilities),
         "reached": sum(nearest.need.counts for nearest in within_reach),
-        "offers": unmapped_offers,
         "map": _draw_ten_minute_walk_map(times, building_number, within_reach),
-        "coming": home_services.list_home_services(place.path, walking_map.day),
         "credit": walking_map.credit,
     }
     return render(request, "nearby/building.html", context)
@@ -252,11 +281,11 @@ def show_walking_route(request: Request, uuid: UUID, need: str) -> HttpResponse:
     If no facility on the map can be reached, `way.facility` is None, and the page shows why in place of directions.
     """
     now = timezone.now()
-    options = parse_walk_options(request)
     place, walking_map = _get_building_and_map(uuid, now)
-    if walking_map is None:
+    if walking_map is None or walking_map.is_drawn:  # a drawing has no paths to follow
         return redirect("nearby:building", uuid)
 
+    options = parse_walk_options(request, walking_map)
     building_number = walking_map.number[place.path]
     times = _get_walking_times(walking_map, options, now)
     way = walking_times.find_route_to_nearest_facility(times, building_number, need)
@@ -295,18 +324,26 @@ def show_stairwell_poster(request: Request, uuid: UUID) -> HttpResponse:
         unmeasured_context = _build_no_walking_times_context(place, now)
         return render_printout(request, "nearby/sheet_unmeasured.html", unmeasured_context, discloses=NOBODY)
 
-    building_number = walking_map.number[place.path]
-    times = walking_times.compute_walking_times(walking_map, OLD)
-    nearest_facilities = [
-        nearest for nearest in walking_times.list_nearest_facilities(times, building_number) if nearest.need.counts
-    ]
+    if walking_map.is_drawn:
+        nearest_facilities = estimates.list_estimated_walks(walking_map, place)
+        map_image = estimates.draw_sketch(walking_map, place, nearest_facilities)
+    else:
+        building_number = walking_map.number[place.path]
+        times = walking_times.compute_walking_times(walking_map, OLD)
+        nearest_facilities = [
+            nearest for nearest in walking_times.list_nearest_facilities(times, building_number) if nearest.need.counts
+        ]
+        map_image = _draw_ten_minute_walk_map(times, building_number, nearest_facilities)
+
     context = {
         "place": place,
         "address": format_full_address(place),
         "rows": nearest_facilities,
         "coming": home_services.list_home_services(place.path, walking_map.day)[:_HOME_SERVICES_ON_POSTER],
-        "map": _draw_ten_minute_walk_map(times, building_number, nearest_facilities),
-        "credit": walking_map.credit,
+        "map": map_image,
+        "credit": _("示意图，只看大致方向") if walking_map.is_drawn else walking_map.credit,
+        "estimated": walking_map.is_drawn,
+        "near_edge": walking_map.is_drawn and is_near_edge(place),
         "day": walking_map.day,
     }
     return render_printout(request, "nearby/sheet.html", context, discloses=NOBODY)
@@ -327,4 +364,12 @@ def download_stairwell_poster_pdf(request: Request, uuid: UUID) -> HttpResponse:
 
     times = walking_times.compute_walking_times(walking_map, OLD)
     nearest_facilities = walking_times.list_nearest_facilities(times, walking_map.number[place.path])
-    return paper.render_stairwell_poster(request, place, nearest_facilities, services, today=walking_map.day)
+    return paper.render_stairwell_poster(
+        request,
+        place,
+        nearest_facilities,
+        services,
+        today=walking_map.day,
+        estimated=walking_map.is_drawn,
+        near_edge=walking_map.is_drawn and is_near_edge(place),
+    )

@@ -11,7 +11,12 @@ from django.utils.translation import gettext as _
 
 from mulin.apps.press.actions.branding_thread import branding_transaction
 from mulin.apps.press.models import Sign, SignState
-from mulin.apps.press.queries.street_signs import SignPosition, compute_current_sign_arrows, compute_sign_arrows
+from mulin.apps.press.queries.street_signs import (
+    SignPosition,
+    compute_current_sign_arrows,
+    compute_sign_arrows,
+    require_map_for_signs,
+)
 from mulin.apps.press.rules.street_signs import HEADINGS, MAX_ARROWS, dump_sign_arrows
 from mulin.core import gate
 from mulin.core.dates import to_local_date
@@ -20,19 +25,11 @@ from mulin.core.gate import Viewer
 from mulin.core.places.models import Place
 from mulin.core.places.permission import require_permission_at
 from mulin.core.places.picture_frames import PictureMove
-from mulin.core.places.walking_network import WalkingMap, load_walking_map
 from mulin.core.records import idempotency
 from mulin.core.records.act_days import build_day_fact
 from mulin.core.refusals import Refusal
 
 MAP_EDIT_PERMISSION = "map.edit"
-
-
-def _require_walking_network(now: datetime) -> WalkingMap:
-    walking_map = load_walking_map(now)
-    if walking_map is None:
-        raise Refusal(_("尚未导入路网，无法计算步行时间。"))
-    return walking_map
 
 
 def plan_street_sign(
@@ -56,7 +53,7 @@ def plan_street_sign(
     if not 0 < len(set(needs)) <= MAX_ARROWS:
         raise Refusal(_("请选择指向的设施，最多 %(n)s 项。") % {"n": MAX_ARROWS})
 
-    walking_map = _require_walking_network(now)
+    walking_map = require_map_for_signs(place.path, now)
     arrows = compute_sign_arrows(walking_map, spot, needs)
     if not arrows:
         raise Refusal(_("所选设施均不在步行二十分钟范围内，请核对安装位置。"))
@@ -102,7 +99,7 @@ def record_sign_installed(*, sign: Sign, by: Viewer, now: datetime, on: date | N
 
     Also used when a new panel replaces the old one.
     """
-    walking_map = _require_walking_network(now)
+    walking_map = require_map_for_signs(sign.place_path, now)
     with branding_transaction(sign.place_path, by=by, now=now) as writer:
         locked_sign = _lock_street_sign(sign.uuid, by)
         require_sign_in_use(locked_sign)

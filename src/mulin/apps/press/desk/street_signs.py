@@ -19,7 +19,12 @@ from mulin.apps.press.forms.street_signs import SignForm
 from mulin.apps.press.models import Sign, SignKind, SignState
 from mulin.apps.press.paper.branding import build_drawing_page
 from mulin.apps.press.paper.street_signs import draw_sign_panel
-from mulin.apps.press.queries.street_signs import DEFAULT_DESTINATIONS, SignPosition, list_outdated_signs
+from mulin.apps.press.queries.street_signs import (
+    DEFAULT_DESTINATIONS,
+    SignPosition,
+    can_make_signs,
+    list_outdated_signs,
+)
 from mulin.apps.press.table import build_sign_export_rows
 from mulin.core import gate
 from mulin.core.access import actor_names
@@ -28,6 +33,7 @@ from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import build_pdf_unavailable_response, render_pdf_response
 from mulin.core.forms.act_day import ActDayForm
 from mulin.core.gate import Viewer
+from mulin.core.places.drawn_map import is_estimated
 from mulin.core.places.list_filters import build_community_filter
 from mulin.core.places.models import Need
 from mulin.core.places.queries import get_community_title, list_permitted_communities
@@ -124,6 +130,12 @@ def list_street_signs(request: Request) -> HttpResponse:
     return serve_list(request, listing)
 
 
+def _describe_how_signs_are_computed() -> str:
+    if is_estimated():
+        return _("方向和步行时间按底图上的标注估计，未对齐的底图以上方为北。制作前请到现场核对箭头方向。")
+    return _("方向、步行时间（按老年人步速）和沿途有无台阶由系统自动计算。道路或设施有变化时，列表中会提示更换标牌。")
+
+
 @declare_page_access(verb=MAP_EDIT_PERMISSION, post=True)
 def add_street_sign(request: Request) -> HttpResponse:
     """Show the form for a new street sign's position; its arrows are computed."""
@@ -155,9 +167,7 @@ def add_street_sign(request: Request) -> HttpResponse:
             SignForm, communities=list_permitted_communities(viewer, MAP_EDIT_PERMISSION), needs=needs, initial=initial
         ),
         button=_("生成标牌"),
-        note=_(
-            "方向、步行时间（按老年人步速）和沿途有无台阶由系统自动计算。道路或设施有变化时，列表中会提示更换标牌。"
-        ),
+        note=_describe_how_signs_are_computed(),
         intro="" if has_walking_network() else "press/sign_without_map.html",
     )
     return serve_action(request, ActionSubject(title=_("指路牌和导览图"), url=reverse("press:signs")), action)
@@ -192,7 +202,7 @@ def _build_sign_record(sign: Sign) -> Record:
         facts="press/sign_facts.html",
         context=lambda: {
             "sign": sign,
-            "mapped": has_walking_network,
+            "mapped": can_make_signs(sign.place_path),
             "state": _build_sign_state_cell(sign),
             "community": get_community_title(sign.place_path),
             "reasons": _list_outdated_reasons(sign),
@@ -231,7 +241,7 @@ def show_street_sign(request: Request, uuid: UUID) -> HttpResponse:
     download_link = Link(_("下载印刷文件"), f"{reverse('press:sign_picture', args=[uuid])}?pdf=1", "printer")
     links = [download_link]
     next_step: str | Link = "up" if sign.state == SignState.PLANNED else download_link
-    if not has_walking_network():  # the map has been withdrawn
+    if not can_make_signs(sign.place_path):  # the map has been withdrawn
         links = []
         next_step = ""
 

@@ -59,7 +59,7 @@ def compute_article_live_statistic(block: LiveFigure) -> ComputedFigure:
     number = None
     caveats = []
     if figure:
-        title = str(figure.title)
+        title = str(figure.shown_title)
         scope = block.place, since, until
         number = cache.get_or_set(cache_key, lambda: figure.ask(*scope), FIGURE_CACHE_SECONDS)
         # Only numbers are cached, because the titles depend on the reader's language.
@@ -67,7 +67,7 @@ def compute_article_live_statistic(block: LiveFigure) -> ComputedFigure:
             f"{cache_key}.caveats", lambda: [caveat.ask(*scope) for caveat in figure.caveats], FIGURE_CACHE_SECONDS
         )
         caveats_with_counts = zip(figure.caveats, caveat_counts or (), strict=False)
-        caveats = [(caveat.title, count) for caveat, count in caveats_with_counts if count is not None]
+        caveats = [(caveat.shown_title, count) for caveat, count in caveats_with_counts if count is not None]
 
     return ComputedFigure(
         key=block.figure,

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 import uuid
 from collections.abc import Sequence
 from datetime import datetime
@@ -10,17 +9,24 @@ from typing import NamedTuple
 
 import numpy as np
 from django.db.models import QuerySet
+from django.utils.translation import gettext as _
 
 from mulin.apps.press.models import Sign, SignState
 from mulin.apps.press.rules.street_signs import MAX_ARROWS, MAX_WALK_MINUTES, Arrow, describe_outdated_arrows
+from mulin.core.places.drawn_map import is_published
 from mulin.core.places.models import StepFree
-from mulin.core.places.walking_network import WalkingMap, load_walking_map
+from mulin.core.places.walk_time import WalkTime
+from mulin.core.places.walking_network import WalkingMap, has_walking_network, load_walking_map
+from mulin.core.refusals import Refusal, require
 from mulin.engines import identity, reach
 
 OLD = "old"
 WHEELS = "wheelchair"
 # What a new sign points to.
 DEFAULT_DESTINATIONS = ("service", "clinic", "market", "canteen", "library", "toilet", "bus")
+# How far along a walk its arrow points. The first steps on a drawing's lattice say little of its direction.
+_LOOK_AHEAD_METRES = 25
+_DRAWN_LOOK_AHEAD_METRES = 60
 
 
 class SignPosition(NamedTuple):
@@ -36,6 +42,21 @@ class OutdatedSign(NamedTuple):
 
     sign: Sign
     reasons: list[str]
+
+
+def can_make_signs(place_path: str) -> bool:
+    """Return whether a place has walking times that residents may see."""
+    return has_walking_network() and is_published(place_path)
+
+
+def require_map_for_signs(place_path: str, now: datetime) -> WalkingMap:
+    """Return the walking map; refuse if there is none, or if the place's drawing is not published."""
+    walking_map = load_walking_map(now)
+    if walking_map is None:
+        raise Refusal(_("尚未导入路网，无法计算步行时间。"))
+
+    require(is_published(place_path), _("步行时间尚未向居民公布，请公布后再制作标牌。"))
+    return walking_map
 
 
 def _compute_nearest_facilities(walking_map: WalkingMap, pace: str) -> tuple[reach.Reach, dict[str, list[int]]]:
@@ -65,7 +86,8 @@ def _compute_nearest_facilities(walking_map: WalkingMap, pace: str) -> tuple[rea
 def _compute_arrow_direction(walking_map: WalkingMap, route: reach.Route, heading: int) -> int | None:
     longitudes, latitudes = zip(*route.points, strict=True)
     route_metres = walking_map.net.project(np.array(longitudes, np.int64), np.array(latitudes, np.int64))
-    bearing = identity.bearing([(float(x), float(y)) for x, y in route_metres.tolist()])
+    look_ahead = _DRAWN_LOOK_AHEAD_METRES if walking_map.is_drawn else _LOOK_AHEAD_METRES
+    bearing = identity.bearing([(float(x), float(y)) for x, y in route_metres.tolist()], look_ahead)
     return None if bearing is None else identity.turn(bearing, heading)
 
 
@@ -105,14 +127,26 @@ def compute_sign_arrows(walking_map: WalkingMap, spot: SignPosition, needs: Sequ
         if turn_from_north is None:
             continue  # the sign stands at the facility
 
-        if route.stairs_m:
+        if walking_map.is_drawn:  # it shows no steps
+            step_free = ""
+        elif route.stairs_m:
             step_free = "no"
         else:
             step_free = _assess_step_free_route(walking_map, start, need, facility_index, turn_from_north)
 
         turn = _compute_arrow_direction(walking_map, route, spot.heading)
-        minutes = max(1, math.ceil(route.seconds / 60))
-        arrows.append(Arrow(str(facility.uuid), need, facility.name, facility.name_en, turn or 0, minutes, step_free))
+        arrows.append(
+            Arrow(
+                facility=str(facility.uuid),
+                need=need,
+                name=facility.name,
+                name_en=facility.name_en,
+                turn=turn or 0,
+                minutes=WalkTime(route.seconds, walking_map.is_drawn).shortest,
+                step_free=step_free,
+                estimated_seconds=max(1, route.seconds) if walking_map.is_drawn else 0,
+            )
+        )
 
     return tuple(arrows[:MAX_ARROWS])
 

@@ -5,17 +5,21 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 import numpy as np
+import shapely
 from numpy.typing import NDArray
 
 from mulin.apps.press.queries.street_signs import OLD, SignPosition
 from mulin.apps.press.rules.street_signs import Arrow
 from mulin.core.places.map_lines import classify_map_line
+from mulin.core.places.models import EditKind
+from mulin.core.places.sketch_marks import list_sketch_marks
 from mulin.core.places.walking_network import WalkingMap
 from mulin.engines import identity, reach
-from mulin.engines.identity.maps import Metres
+from mulin.engines.identity.maps import Course, Metres
 
 FAR_M = 700  # farther than any panel shows
 MINUTES = 5
+_GATE_HALF_WIDTH_M = 10  # of the opening that stands for a gate or a bridge
 STEP_FREE_VALUES = {"yes": True, "no": False, "": None}
 
 
@@ -34,19 +38,37 @@ def _find_nearby_ways(net: reach.Network, sign_point: NDArray[np.float64]) -> li
     return ways
 
 
-def _list_nearby_lines(walking_map: WalkingMap, sign_point: NDArray[np.float64]) -> list[identity.Line]:
+def _list_nearby_lines(net: reach.Network, sign_point: NDArray[np.float64]) -> list[identity.Line]:
     """Return the line to draw for each way near the sign."""
-    net = walking_map.net
     raw = net.raw
     lines = []
     for way in _find_nearby_ways(net, sign_point):
-        if not walking_map.is_way_shown[way]:
-            continue
-
         nodes = raw.refs[raw.start[way] : raw.start[way + 1]]
         kind = classify_map_line(int(raw.flags[way]))
         name_index = int(raw.name[way])
         lines.append(identity.Line(kind, _to_metres_from(sign_point, net.xy[nodes]), raw.names[name_index]))
+    return lines
+
+
+def _list_drawn_lines(walking_map: WalkingMap, sign_point: NDArray[np.float64]) -> list[identity.Line]:
+    """Return the walls and rivers of a drawing that are near the sign, open at their gates and bridges."""
+    marks = list_sketch_marks(walking_map)
+    gates = shapely.MultiPoint([mark.points[0] for mark in marks if mark.kind == EditKind.GATE])
+    x, y = sign_point.tolist()
+    shown_area = shapely.box(x - FAR_M, y - FAR_M, x + FAR_M, y + FAR_M).difference(gates.buffer(_GATE_HALF_WIDTH_M))
+
+    lines = []
+    for mark in marks:
+        if len(mark.points) < 2:
+            continue
+
+        kind: Course = "water" if mark.kind == EditKind.RIVER else "wall"
+        pieces = shapely.get_parts(shapely.LineString(mark.points).intersection(shown_area))
+        lines += [
+            identity.Line(kind, _to_metres_from(sign_point, shapely.get_coordinates(piece)), mark.name)
+            for piece in pieces
+            if piece.length
+        ]
     return lines
 
 
@@ -72,6 +94,7 @@ def _list_goals(
                 minutes=arrow.minutes,
                 name_en=arrow.name_en,
                 step_free=STEP_FREE_VALUES[arrow.step_free],
+                most_minutes=arrow.most_minutes,
             )
         )
     return goals
@@ -84,15 +107,20 @@ def _to_metres_from(origin: NDArray[np.float64], points: NDArray[np.float64]) ->
 def build_sign_surroundings(
     walking_map: WalkingMap, spot: SignPosition, arrows: Sequence[Arrow]
 ) -> identity.Surroundings:
-    """Build a map board's paths, houses, destinations and five-minute walking area for older people."""
+    """Build a map board's paths, houses, destinations and five-minute walking area for older people.
+
+    A drawing has walls in place of paths, and no area: its lattice is no picture of the ground.
+    """
     net = walking_map.net
     sign_point: NDArray[np.float64] = net.project(np.array([spot.lon_e7]), np.array([spot.lat_e7]))[0]
     houses = _to_metres_from(sign_point, net.project(walking_map.doors.lon7, walking_map.doors.lat7))
     return identity.Surroundings(
-        lines=_list_nearby_lines(walking_map, sign_point),
+        lines=_list_drawn_lines(walking_map, sign_point)
+        if walking_map.is_drawn
+        else _list_nearby_lines(net, sign_point),
         houses=[(x, y) for x, y in houses if abs(x) <= FAR_M and abs(y) <= FAR_M],
         goals=_list_goals(walking_map, sign_point, arrows),
-        reached=_compute_walking_area(walking_map, spot, sign_point),
+        reached=[] if walking_map.is_drawn else _compute_walking_area(walking_map, spot, sign_point),
         reached_minutes=MINUTES,
     )
 
@@ -102,7 +130,7 @@ def _compute_walking_area(
 ) -> list[list[Metres]]:
     """Return the outlines of the area that an older person reaches from the sign in `MINUTES`."""
     door = reach.snap(walking_map.net, [spot.lon_e7], [spot.lat_e7])
-    if door.edge[0] < 0 or walking_map.is_drawn:  # too far from any way, or on a lattice, which has no true area
+    if door.edge[0] < 0:  # the sign is too far from any way
         return []
 
     cost = reach.costs(walking_map.net, reach.walkers()[OLD])

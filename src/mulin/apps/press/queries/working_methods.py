@@ -104,7 +104,7 @@ def list_working_method_statistics(
             number = _compute_cached_yearly_statistic(figure, method.place_path, today)
             _since, until = get_past_year_date_range(today)
             value = "" if number is None else str(number)
-            statistics.append(MethodFigure(key, figure.title, value, until))
+            statistics.append(MethodFigure(key, figure.shown_title, value, until))
 
     return statistics
 

@@ -9,6 +9,7 @@ from dataclasses import asdict, dataclass
 from django.utils.translation import gettext as _
 
 from mulin import canon
+from mulin.core.places.walk_time import WalkTime
 
 HEADINGS = (0, 45, 90, 135, 180, 225, 270, 315)
 MAX_ARROWS = 7  # the lines that fit on a signpost
@@ -20,6 +21,7 @@ class Arrow:
     """One line of a street sign: facility, need, direction, walking minutes and step-free access.
 
     `step_free` is "yes", "no" for steps on the way or at the door, or empty where nobody knows.
+    `estimated_seconds` is set if the walk was computed on a drawing.
     """
 
     facility: str
@@ -29,6 +31,17 @@ class Arrow:
     turn: int
     minutes: int
     step_free: str = ""
+    estimated_seconds: int = 0
+
+    @property
+    def time(self) -> WalkTime:
+        """Return the walking time as the sign words it."""
+        return WalkTime(self.estimated_seconds or self.minutes * 60, estimated=bool(self.estimated_seconds))
+
+    @property
+    def most_minutes(self) -> int | None:
+        """Return the top of an estimate's range, or None if the time is no estimate."""
+        return self.time.longest if self.estimated_seconds else None
 
 
 def dump_sign_arrows(arrows: Sequence[Arrow]) -> str:
@@ -73,10 +86,10 @@ def describe_outdated_arrows(printed: Sequence[Arrow], now: Sequence[Arrow]) -> 
 
 
 def _describe_arrow_changes(old: Arrow, new: Arrow) -> list[str]:
-    placeholders = {"name": old.name, "old": old.minutes, "new": new.minutes}
+    placeholders = {"name": old.name, "old": str(old.time), "new": str(new.time)}
     reasons = []
-    if new.minutes != old.minutes:
-        reasons.append(_("到%(name)s现需 %(new)s 分钟，牌面为 %(old)s 分钟") % placeholders)
+    if placeholders["new"] != placeholders["old"]:
+        reasons.append(_("到%(name)s现需 %(new)s，牌面为 %(old)s") % placeholders)
     if new.turn != old.turn:
         reasons.append(_("指向%(name)s的箭头方向已不正确") % placeholders)
     if new.step_free != old.step_free:

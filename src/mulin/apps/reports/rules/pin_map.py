@@ -16,6 +16,7 @@ from mulin.apps.reports.rules.map_drawing import (
     shorten_community_name,
     wrap_place_name,
 )
+from mulin.core.places.picture_frames import has_invented_position
 
 WIDTH = 500
 HEIGHT = 296
@@ -76,7 +77,8 @@ class PinMap(NamedTuple):
 
 def convert_to_degrees(lon_e7: int | None, lat_e7: int | None) -> Point | None:
     """Convert stored coordinates to (longitude, latitude) in degrees; None if either is missing."""
-    if lon_e7 is None or lat_e7 is None:
+    # Invented positions lie far from each other and from every outline, and would shrink the map to dots.
+    if lon_e7 is None or lat_e7 is None or has_invented_position(lon_e7, lat_e7):
         return None
     return lon_e7 / E7, lat_e7 / E7
 

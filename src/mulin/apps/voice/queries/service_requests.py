@@ -36,6 +36,7 @@ from mulin.core.gate import ANONYMOUS
 from mulin.core.places.geometry import E7
 from mulin.core.places.models import Place
 from mulin.core.places.queries import get_community_path
+from mulin.core.places.real_points import find_real_point
 
 OPEN = "open"
 CLOSED = "closed"
@@ -155,6 +156,7 @@ def _serialize_service_request(voice: Voice, matter: Matter | None, community: P
     status, notes = _compute_open311_status_and_notes(voice, matter)
     thread = matter.thread if matter else voice.thread
     due = matter.due_at if matter and matter.phase in LIVE else voice.due_at
+    lon, lat = find_real_point(community) or (None, None)
 
     return {
         "service_request_id": voice.thread.number,
@@ -172,8 +174,8 @@ def _serialize_service_request(voice: Voice, matter: Matter | None, community: P
         "address": community.title if community else None,
         "address_id": community.path if community else None,
         "zipcode": None,
-        "lat": e7_to_degrees(community.lat_e7) if community else None,
-        "long": e7_to_degrees(community.lon_e7) if community else None,
+        "lat": e7_to_degrees(lat),
+        "long": e7_to_degrees(lon),
         "media_url": None,
     }
 

@@ -38,6 +38,7 @@ from mulin.core.meetings.pre_meeting_input import ITEM, WORDS
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility, Kind, Place
 from mulin.core.places.queries import find_community_of_path, find_place_by_address, list_communities
+from mulin.core.places.real_points import find_real_point
 from mulin.core.records.models import Thread
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
@@ -147,8 +148,9 @@ def _record_resident_voice(
         source_key = build_pre_meeting_voice_key(meeting.thread.number, submission_kind)
         if not place.path.startswith(meeting.place_path):
             place = meeting.place  # those who prepare the meeting must be able to read it
-    if facility and facility.point and facility.title in location.words:  # the resident kept the prefilled location
-        location = replace(location, point=facility.point)
+    facility_point = find_real_point(facility)  # a unit opens it in a map app
+    if facility and facility_point and facility.title in location.words:  # the resident kept the prefilled location
+        location = replace(location, point=facility_point)
 
     typed_phone = data.get("phone", "")
     has_phone = bool(typed_phone or (person and person.phone))

@@ -1,0 +1,305 @@
+"""What residents and staff read where the map is a drawing, and that its invented coordinates never leave Mulin.
+
+A pixel is two metres. An old person walks 0.8 m/s, and lengths count 1.35 times: 100 m take 169 s.
+"""
+
+from __future__ import annotations
+
+import html
+import io
+import json
+import re
+import zipfile
+from pathlib import Path
+
+import pytest
+from django.core.cache import cache
+from django.test import Client
+from django.urls import reverse
+from django.utils import timezone
+
+import mulin
+from mulin.apps.care.queries.walking_times import list_unmapped_buildings
+from mulin.apps.nearby import checks
+from mulin.apps.nearby.actions import drawing, pictures, siting
+from mulin.apps.nearby.models import Study
+from mulin.apps.nearby.rules.siting import SitingQuestion
+from mulin.apps.nearby.table import build_facility_export_rows
+from mulin.apps.press.actions.street_signs import plan_street_sign
+from mulin.apps.press.models import Sign
+from mulin.apps.press.queries.street_signs import SignPosition
+from mulin.apps.press.queries.surroundings import build_sign_surroundings
+from mulin.core.gate import SYSTEM
+from mulin.core.people.models import Household, Person
+from mulin.core.places.models import Facility, MapPicture, Place
+from mulin.core.places.table import build_place_table
+from mulin.core.places.walking_network import invalidate_walking_map, load_walking_map
+from mulin.core.records.checks import Finding
+from mulin.core.records.indicator_definitions import list_indicators_in_force
+from mulin.core.refusals import Refusal
+from mulin.portal.full_export.archive import write_archive
+from mulin.portal.indicator_text import choose_indicator_wording
+from tests import street_map
+from tests.browsers import signed_in
+from tests.drawn_map import add_scaled_picture
+from tests.world import NOON, World, build_world
+
+pytestmark = pytest.mark.django_db
+
+UNCOUNTED = "另有 2 幢楼未标注或在图上走不通（如围墙没有门），其中的 7 人未计入。"
+
+
+def add_residents(home: Place, count: int) -> None:
+    household = Household.objects.create(door=home)
+    for _resident in range(count):
+        Person.objects.create(
+            name="某人", name_key="某人", household=household, place=home,
+            place_path=home.path, birth_year=1950, added_at=NOON,
+        )  # fmt: skip
+
+
+@pytest.fixture
+def world(db: None) -> World:
+    """Building 3 (2 people) is 200 m from a market, 360 m from a pharmacy and 600 m from a clinic.
+
+    Building 21 (12 people) is 800 m east of it, near the edge. Building 22 (3 people) is walled in without a gate, and
+    building 23 (4 people) is not marked. The community has said that no canteen is near.
+    """
+    cache.clear()
+    new_world = build_world()
+    picture = add_scaled_picture(new_world.gh, metres_wide=2000)
+    now = timezone.now()
+    for number, pixel, people in (("3", (500, 400), 0), ("21", (900, 400), 12), ("22", (500, 500), 3), ("23", None, 4)):
+        building = street_map.add_building(new_world.gh, number, east=0)
+        add_residents(building, people)
+        drawing.place_building(picture=picture, building=building, pixel=pixel, by=SYSTEM, now=now)
+
+    for need, pixel in (("market", (600, 400)), ("pharmacy", (500, 220)), ("clinic", (200, 400))):
+        drawing.add_facility_on_picture(picture=picture, need=need, pixel=pixel, by=SYSTEM, now=now)
+
+    ring = [(480, 480), (520, 480), (520, 520), (480, 520)]
+    drawing.add_wall(picture=picture, pixels=ring, closed=True, name="南院", by=SYSTEM, now=now)
+    drawing.set_need_absent(community=new_world.gh, need="canteen", absent=True, by=SYSTEM, now=now)
+    return new_world
+
+
+def publish(world: World) -> None:
+    pictures.publish_drawing(community=world.gh, by=SYSTEM, now=timezone.now())
+
+
+def read_text(client: Client, url: str) -> str:
+    """Return the words of a page's main part, separated by single spaces."""
+    response = client.get(url)
+
+    assert response.status_code == 200
+
+    _head, _tag, main = response.content.decode().partition("<main")
+    return " ".join(re.sub(r"<[^>]*>", " ", main).split())
+
+
+def build_url(name: str, number: str = "3", *more: str) -> str:
+    return reverse(f"nearby:{name}", args=[Place.objects.get(path=f"BG/GH/{number}/").uuid, *more])
+
+
+def compute_study(world: World, *pixels: tuple[int, int]) -> Study:
+    frame = MapPicture.objects.get().frame
+    sites = tuple("{},{}".format(*frame.convert_to_point(pixel)) for pixel in pixels)
+    now = timezone.now()
+    study = siting.request_siting_study(
+        asked=SitingQuestion("canteen", only=sites), place=world.gh, by=world.worker, now=now
+    )
+    return siting.compute_siting_study(number=study.thread.number, now=now)
+
+
+def plan_sign(world: World) -> Sign:
+    spot = SignPosition(*MapPicture.objects.get().frame.convert_to_point((500, 400)), heading=0)
+    return plan_street_sign(
+        place=world.gh, kind="map", name="北门", spot=spot, needs=["market"], by=world.worker, now=timezone.now()
+    )
+
+
+def test_residents_read_ranges_and_only_after_publishing(world: World) -> None:
+    resident = Client()
+    for url in (build_url("building"), build_url("sheet"), reverse("nearby:where") + "?community=GH"):
+        assert "社区尚未公布步行时间。" in read_text(resident, url)
+    assert "只有工作人员能看到" in read_text(signed_in("gh-worker", "worker", world.gh), build_url("building"))
+    assert list_unmapped_buildings(["BG/GH/3/"], timezone.now()) == {"BG/GH/3/"}
+
+    publish(world)
+    page = read_text(resident, build_url("building") + "?pace=wheelchair")
+
+    assert re.search(
+        r"估计十分钟内能到 1 \S+ 5～8 分钟 十分钟上下 2 \S+ 9～13 分钟 超过十分钟 3 \S+ 14～22 分钟 "
+        r"– \S+ 附近暂无 尚未登记",
+        page,
+    )
+    assert "南院" in page
+    assert "边缘" not in page
+    assert "边缘" in read_text(resident, build_url("building", "21"))
+    assert "周边尚未标注完整" in read_text(resident, build_url("building", "22"))
+    assert "估计 5～8 分钟" in read_text(resident, build_url("sheet"))
+    assert resident.get(build_url("sheet_pdf")).content.startswith(b"%PDF")
+    assert resident.get(build_url("way", "3", "market"))["Location"] == build_url("building")
+    assert list_unmapped_buildings(["BG/GH/3/"], timezone.now()) == set()
+
+
+def test_only_beyond_ten_minutes_is_a_gap_and_the_uncounted_are_named(world: World) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+    overview = read_text(worker, reverse("nearby:overview"))
+
+    assert UNCOUNTED in overview
+    assert "1 幢楼距底图边缘不足 500 米" in overview
+    assert "共统计 14 人" in overview
+    assert "轮椅" not in overview
+
+    def read_gaps(need: str) -> str:
+        return read_text(worker, reverse("nearby:gaps", args=[need]))
+
+    assert "估计 12 人步行超过十分钟" in read_gaps("pharmacy")  # not building 3, at 9 to 13 minutes
+    assert "估计 14～22 分钟" in read_gaps("market")
+    assert "估计 14 人步行超过十分钟" in read_gaps("canteen")
+    assert "估计 0 人步行超过十分钟；14 人所在社区尚未登记" in read_gaps("bus")
+
+    report = read_text(signed_in("office-1", "office", world.street), reverse("nearby:standing"))
+    assert "老年人 0.1～0.2" in report  # 2 of 14 people reach one need, or two
+    assert UNCOUNTED in report
+    assert "轮椅" not in report
+
+    indicators = {indicator.key: indicator for indicator in list_indicators_in_force(timezone.localdate())}
+    assert all("估计" in choose_indicator_wording(indicators[key]).sentence for key in ("nearby", "walk"))
+
+
+def test_a_study_names_three_sites_and_claims_no_proof(world: World) -> None:
+    study = compute_study(world, (100, 100), (700, 400), (880, 400), (505, 505), (400, 400))
+    answer = json.loads(study.answer)
+    frame = MapPicture.objects.get().frame
+    named_sites = [frame.convert_to_pixel(site["at"]) for site in (*answer["sites"], *answer["others"])]
+
+    assert [round(x) for x, _y in named_sites] == [880, 700, 400]
+    assert not [finding for finding in checks._verify_siting_studies() if isinstance(finding, Finding)]
+
+    worker = signed_in("gh-worker", "worker", world.gh)
+    number = study.thread.number
+    for name in ("study", "dossier"):
+        page = read_text(worker, reverse(f"nearby:{name}", args=[number]) + "?check=1")
+        assert "估计 0～14 人步行十分钟可达" in page  # the second site is 400 m from both buildings
+        assert UNCOUNTED in page
+        assert "证明" not in page
+    assert "所选位置" in read_text(worker, reverse("nearby:study_try", args=[number, 1]))
+
+    with pytest.raises(Refusal, match="尚未向居民公布"):
+        siting.publish_siting_study(number=number, by=world.clerk, now=timezone.now())
+    with pytest.raises(Refusal, match="不能按轮椅"):
+        siting.require_study_computable(SitingQuestion("canteen", pace="wheelchair"), timezone.now())
+
+    street_map.add_walking_network()
+    invalidate_walking_map()
+    assert "原有位置不再显示" in read_text(worker, reverse("nearby:study", args=[number]))
+
+
+def test_a_sign_says_estimated_and_shows_only_walls(world: World) -> None:
+    with pytest.raises(Refusal, match="尚未向居民公布"):
+        plan_sign(world)
+
+    publish(world)
+    sign = plan_sign(world)
+    [arrow] = sign.printed
+    walking_map = load_walking_map(timezone.now())
+    assert walking_map
+    surroundings = build_sign_surroundings(walking_map, SignPosition(sign.lon_e7, sign.lat_e7, 0), sign.printed)
+
+    assert (str(arrow.time), arrow.turn, arrow.step_free) == ("估计 5～8 分钟", 90, "")
+    assert [line.kind for line in surroundings.lines] == ["wall"]
+    assert not surroundings.reached
+    assert [(goal.minutes, goal.most_minutes) for goal in surroundings.goals] == [(5, 8)]
+
+
+def test_invented_coordinates_never_leave(world: World) -> None:
+    publish(world)
+    plan_sign(world)
+    number = compute_study(world, (700, 400), (880, 400)).thread.number
+    siting.publish_siting_study(number=number, by=world.clerk, now=timezone.now())
+    market = Facility.objects.get(need="market")
+    assert market.point
+    Place.objects.filter(pk=world.gh.pk).update(lon_e7=market.lon_e7, lat_e7=market.lat_e7)
+
+    public_urls = [
+        "/api/v1/places",
+        "/api/v1/register",
+        build_url("building"),
+        build_url("sheet"),
+        reverse("nearby:facility", args=[market.uuid]),
+        reverse("nearby:dossier", args=[number]),
+    ]
+    responses = {url: Client().get(url) for url in public_urls}
+    assert {response.status_code for response in responses.values()} == {200}
+
+    outputs = {url: response.content.decode() for url, response in responses.items()}
+    outputs["places"] = str(list(build_place_table(Place.objects.all())))
+    outputs["facilities"] = str(list(build_facility_export_rows(Facility.objects.all())))
+
+    target = io.BytesIO()
+    write_archive(target, world.gh, viewer=SYSTEM, now=timezone.now(), progress=lambda *_counts: None)
+    with zipfile.ZipFile(target) as archive:
+        for name in archive.namelist():
+            if name.endswith(".xlsx"):
+                with zipfile.ZipFile(io.BytesIO(archive.read(name))) as workbook:
+                    outputs[name] = "".join(workbook.read(part).decode() for part in workbook.namelist())
+            else:
+                outputs[name] = archive.read(name).decode(errors="replace")
+
+    whole_degrees = str(market.lon_e7)[:4]  # such as -174
+    invented = re.compile(rf"(?<!\w){whole_degrees}(?:\.\d|\d{{7}})")
+    assert invented.search(Study.objects.get().answer)
+    assert any("南院" in html.unescape(text) for name, text in outputs.items() if name not in public_urls)
+    assert [name for name, text in outputs.items() if invented.search(text)] == []
+
+
+# Every file that reads coordinates, outside the packages that keep the map. Whatever hands them on takes them from
+# `core.places.real_points`.
+COORDINATE_READERS = {
+    "a point that a resident or her app sent, or a facility's real one": [
+        "apps/voice/actions/location.py",
+        "apps/voice/actions/open311_intake.py",
+        "apps/voice/models/voices.py",
+        "apps/voice/queries/location.py",
+        "apps/voice/queries/service_requests.py",
+        "apps/voice/queries/speaker_input.py",
+        "apps/voice/queries/unit_facts.py",
+    ],
+    "turned into minutes, an order or a drawing": [
+        "apps/culture/distances.py",
+        "apps/press/actions/street_signs.py",
+        "apps/press/models/street_signs.py",
+        "apps/press/paper/street_signs.py",
+        "apps/press/queries/street_signs.py",
+        "apps/press/queries/surroundings.py",
+        "apps/reports/overview_map.py",
+        "apps/reports/queries/overview.py",
+        "apps/reports/rules/pin_map.py",
+        "core/indicators/queries.py",
+    ],
+    "read in or copied within Mulin": [
+        "core/imports/coordinates.py",
+        "core/imports/street/places.py",
+        "core/imports/street/undo.py",
+        "core/imports/undo/undoing.py",
+        "operations/import_commands/streets.py",
+        "portal/places/succession.py",
+    ],
+    "drops the invented ones": ["portal/full_export/cells.py"],
+}
+
+
+def test_every_reader_of_coordinates_is_known() -> None:
+    root = Path(mulin.__file__).parent
+    files = {path.relative_to(root).as_posix(): path for suffix in ("py", "html") for path in root.rglob(f"*.{suffix}")}
+    readers = {
+        name
+        for name, path in files.items()
+        if not name.startswith(("apps/nearby/", "core/places/", "demo/", "bench/"))
+        and "/migrations/" not in name
+        and re.search(r"l(?:on|at)_e7", path.read_text(encoding="utf-8"))
+    }
+
+    assert readers == {name for names in COORDINATE_READERS.values() for name in names}
