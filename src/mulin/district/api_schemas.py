@@ -72,21 +72,18 @@ FIGURES = build_object_schema(
     waiting=COUNT,
 )
 _SUM = build_object_schema(good=COUNT, n=COUNT, silent=COUNT, median=_make_nullable(COUNT))
-DISTANCES = build_object_schema(
-    month=_make_nullable(MONTH),
-    figures=build_array_schema(
-        build_object_schema(
-            key=WORD,
-            version=COUNT,
-            distance=WORD,
-            first=DAY,
-            last=DAY,
-            kept=_SUM,
-            recounted=_make_nullable(_SUM),
-            amounts=build_array_schema(build_object_schema(amount=COUNT, n=COUNT)),
-        )
-    ),
+_FIGURE = build_object_schema(
+    key=WORD,
+    version=COUNT,
+    distance=WORD,
+    first=DAY,
+    last=DAY,
+    kept=_SUM,
+    recounted=_make_nullable(_SUM),
+    amounts=build_array_schema(build_object_schema(amount=COUNT, n=COUNT)),
 )
+_FIGURE["properties"]["estimated"] = YES_NO  # not required: it is sent only for walks on a drawing
+DISTANCES = build_object_schema(month=_make_nullable(MONTH), figures=build_array_schema(_FIGURE))
 OFFER = build_object_schema(card=UUID, revision=COUNT, state=WORD)
 METHODS = build_object_schema(files=build_array_schema(FILE), offers=build_array_schema(OFFER))
 SENT_CARD = build_object_schema(file=FILE)

@@ -12,7 +12,7 @@ from typing import Any
 from mulin.apps.voice.rules.categories import DEFAULT_CATEGORIES
 from mulin.core.i18n.language import choose_localized_name
 from mulin.core.records import indicator_definitions
-from mulin.core.records.indicator_definitions import DISTANCES, IndicatorDefinition
+from mulin.core.records.indicator_definitions import DISTANCES, IndicatorDefinition, Text
 from mulin.district.api_schemas import CURRENT_COUNTS, MONTHLY_COUNTS
 from mulin.district.models import Street
 
@@ -123,6 +123,12 @@ class DistrictIndicator:
 
     definition: IndicatorDefinition
     figures_by_street: dict[Street, dict[str, Any]]
+
+    @property
+    def title(self) -> Text:
+        """Return the indicator's title, which says 估计 if one of the sub-districts has only a drawing."""
+        is_estimated = any(figure.get("estimated") for figure in self.figures_by_street.values())
+        return self.definition.estimate.title if self.definition.estimate and is_estimated else self.definition.title
 
     def compute_total(self, *, recounted: bool = False) -> dict[str, Any] | None:
         """Total an indicator over the sub-districts, as stored or as recounted; None if none of them sent it.

@@ -35,9 +35,11 @@ def conform_to_schema(value: Any, schema: Mapping[str, Any]) -> Any:
 
     _require_valid_api_response(type(value) is TYPES[schema["type"]])
     if isinstance(value, dict):
-        _require_valid_api_response(value.keys() >= schema["properties"].keys())
+        _require_valid_api_response(value.keys() >= set(schema["required"]))
         return {
-            name: conform_to_schema(value[name], field_schema) for name, field_schema in schema["properties"].items()
+            name: conform_to_schema(value[name], field_schema)
+            for name, field_schema in schema["properties"].items()
+            if name in value
         }
     if isinstance(value, list):
         return [conform_to_schema(item, schema["items"]) for item in value]

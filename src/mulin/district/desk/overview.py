@@ -162,7 +162,7 @@ def _build_indicator_tables(
         ]
         yield {
             "title": title,
-            "heads": [indicator.definition.title for indicator in indicators],
+            "heads": [indicator.title for indicator in indicators],
             "total": [build_total_cell(indicator) for indicator in indicators],
             "lacking": [street.title for street in _list_streets_missing_an_indicator(streets, indicators)],
             "rows": rows,

@@ -22,6 +22,7 @@ from mulin.apps.voice.rules.state import UNRATED_RESULTS
 from mulin.core.dates import shift_month, to_local_date
 from mulin.core.indicators import compute
 from mulin.core.indicators.queries import IndicatorCell, IndicatorCount, IndicatorHistory
+from mulin.core.places.drawn_map import is_estimated
 from mulin.core.records import indicator_definitions
 from mulin.core.records.indicator_definitions import DISTANCES, Aggregation, MonthRange
 from mulin.district.api_schemas import CURRENT_COUNTS, MONTHLY_COUNTS
@@ -170,7 +171,9 @@ def _serialize_stored_indicator(
     # The amounts are counted anew, which is possible only with the definition's current version.
     has_amounts = definition.shape is Aggregation.MEDIAN and stored.version == definition.version
     amounts = _build_value_histogram(definition, MonthRange(stored.first, stored.last)) if has_amounts else []
+    estimate = {"estimated": True} if definition.estimate and is_estimated() else {}
     return {
+        **estimate,
         "key": definition.key,
         "version": stored.version,
         "distance": definition.heading,
