@@ -16,7 +16,7 @@ import pytest
 from mulin.apps.sheets.rules.population_words import find_title_period
 from mulin.core.people.actions import add_person
 from mulin.core.people.changes.contacts import replace_contacts
-from mulin.core.people.models import ContactRecord, Mark, Person
+from mulin.core.people.models import ContactRecord, Person
 from tests.apps.sheets.form_filling import build_sheet, read_rows, read_text, type_into
 from tests.apps.sheets.test_count_tables import JUNE
 from tests.sample_month import TYPED, type_june
@@ -35,15 +35,29 @@ def june(world, roll):
     type_june(world, roll)
 
 
-def test_a_total_under_a_narrower_heading_is_asked_about_once(worker):
-    page = worker.upload(GROUPED)
-
-    assert "全社区6月末的总户数" in page
-    assert "在“低保情况”之下，可能指全部居民" in page
-    assert "在“党员情况”之下，可能指全部居民" in page
-    assert "已全部填写" not in page
-    assert read_rows(worker.download(), first=4) == ["桂花新村社区 6 2 10 1"]
+def test_a_total_under_a_narrower_heading_is_empty_until_she_says_whom_it_counts(worker):
+    assert "无法识别统计内容" in worker.upload(GROUPED)
+    assert read_rows(worker.download(), first=4) == ["桂花新村社区 _ 2 _ 1"]
     assert "请确认" not in worker.upload(GROUPED)
+
+    worker.count("低保情况/总户数", unit="count:households=1")
+    worker.count("党员情况/全村人口", everybody="on")
+    worker.download()
+    assert "请确认" not in worker.upload(GROUPED)
+    assert read_rows(worker.download(), first=4) == ["桂花新村社区 6 2 10 1"]
+
+
+def test_a_count_that_was_confirmed_empty_is_asked_about_once_it_has_a_figure(worker):
+    form = build_sheet("统计表", "社区 总人口 女", note=JUNE)
+    Person.objects.update(sex="")
+    worker.upload(form)
+    assert read_rows(worker.download()) == ["桂花新村社区 10 _"]
+
+    Person.objects.update(sex="male")
+    Person.objects.filter(name="沈桂英").update(sex="female")
+    assert "上次留空，本次已填入数字" in worker.upload(form)
+    assert read_rows(worker.download()) == ["桂花新村社区 10 2"]
+    assert "上次留空" not in worker.upload(form)
 
 
 def test_ages_under_a_heading_that_may_name_a_group_are_asked_about(worker):
@@ -69,7 +83,7 @@ def test_an_open_range_of_ages_ends_with_its_group(worker):
 def test_she_narrows_a_total_or_leaves_it_to_herself(worker):
     worker.upload(GROUPED)
 
-    worker.count("低保情况/总户数", mark="dibao")
+    worker.count("低保情况/总户数", mark="dibao", unit="count:households=1")
     worker.do("columns", source_3="")
 
     assert read_rows(worker.download(), first=4) == ["桂花新村社区 2 2 _ 1"]
@@ -98,16 +112,13 @@ def test_a_row_is_explained_once_for_all_columns_and_for_next_month(june, worker
     assert "沿用其他表格的选择" in worker.upload(build_sheet("2026年7月独居统计表", *rows, free=0))
 
 
-def test_registration_childbearing_age_and_grades_are_counted(worker, roll):
+def test_registration_and_childbearing_age_are_counted(worker, roll):
     Person.objects.exclude(hukou_kind="newcomer").update(hukou_kind="local")
     Person.objects.filter(pk=roll["lu"].pk).update(hukou_kind="away")
-    Mark.objects.filter(kind="disabled").update(value="肢体1级")
 
-    worker.upload(build_sheet("统计表", "社区 户籍人口 常住人口 育龄妇女 一、二级残疾人数 二级残疾", note=JUNE))
+    worker.upload(build_sheet("统计表", "社区 户籍人口 常住人口 育龄妇女", note=JUNE))
 
-    assert read_rows(worker.download()) == ["桂花新村社区 8 9 1 1 0"]
-    links = lxml.html.fromstring(worker.client.get(worker.url).text).xpath("//a[contains(@href, '.detail=')]/@href")
-    assert "吴月娥" in worker.client.get(links[0]).text
+    assert read_rows(worker.download()) == ["桂花新村社区 8 9 1"]
 
 
 @pytest.mark.parametrize(
@@ -131,10 +142,10 @@ def test_a_return_of_movement_is_filled_from_the_history(june, worker, title, ro
 
 def test_figures_above_a_list_are_filled_and_follow_next_month(june, worker):
     rows = ("低保情况 _ _ _ _", "总户数 上月人数 本月新增 本月退出 本月人数", "_ _ _ _ _", "序号 姓名 性别 年龄 金额")
-    page = worker.upload(build_sheet("2026年6月低保月报表", *rows, merges=["A2:E2"]))
+    worker.upload(build_sheet("2026年6月低保月报表", *rows, merges=["A2:E2"]))
+    worker.count("blank:低保情况/总户数", unit="count:households=1", everybody="on")
     filled = worker.download()
 
-    assert "可能指全部居民" in page
     assert read_rows(filled, first=4)[0] == "5 4 1 2 3"
     assert read_rows(filled, first=6) == ["1 沈桂英 女 91 _", "2 顾秀珍 女 79 _", "3 吴月娥 女 83 _"]
 

@@ -201,10 +201,12 @@ def test_a_list_in_word_is_updated_too(worker):
     assert rows == ["1 蒋宝林 93 620002", "2 沈桂英 91 _", "3 周德明 85 _"]
 
 
-def download_in_june(world, blank: bytes, name: str = "表.xlsx") -> bytes:
+def download_in_june(world, blank: bytes, name: str = "表.xlsx", **choices: str) -> bytes:
     with time_machine.travel(JUNE):
         desk = Desk(signed_in("gh-colleague", "worker", world.gh))
         desk.upload(blank, name)
+        if choices:
+            desk.do("columns", **choices)
         return desk.download()
 
 
@@ -219,7 +221,8 @@ def move_in_with(person: Person, host: Person, **values: object) -> None:
 def test_written_cells_follow_the_roll_and_typed_ones_stay(world, roll, worker):
     headings = "序号 姓名 住址 户主姓名 家庭人口 电话 金额"
     blank = build_sheet("2026年6月高龄津贴花名册", headings, note="填报日期：    年  月  日")
-    june_file = type_into(download_in_june(world, blank), F3="13900009999", G5=300, A7="填报日期：2026年6月12日")
+    filled = download_in_june(world, blank, source_7="today")
+    june_file = type_into(filled, F3="13900009999", G5=300, A7="填报日期：2026年6月12日")
     change_record(roll["zhou"], left_on=date(2026, 6, 20))
     change_record(roll["wu"], phone="13700000005")
     change_record(roll["shen91"], phone="13700000001")

@@ -111,7 +111,7 @@ def test_a_form_that_the_records_fill_is_downloaded_and_nothing_is_sent(town, el
 def test_a_note_is_confirmed_before_anything_leaves_and_again_next_time(town, elders):
     blank = build_sheet("80岁以上老人名单", "序号 社区 姓名", note="注：只填户籍在本街道的老人")
     form = upload_blank(town, blank, due_on="2026-12-31", recipient="区老龄办", confirm="on")
-    assert "请核对是否符合表中说明：注：只填户籍在本街道的老人" in form.text
+    assert "请核对是否符合表中所写的“注：只填户籍在本街道的老人" in form.text
 
     assert form.send(do="download").status == form.send().status == 422
     assert not Handover.objects.exists()

@@ -296,7 +296,7 @@ class _RowClassifier:
         """Find the examples among the first few entries; `notes` are the texts above and below the table.
 
         A suspect row is taken for an example only if the table has no real entry. `unsure_example` is set if there is a
-        suspect, or if an example may have been missed.
+        suspect whose role is not given, or if an example may have been missed.
         """
         entries = self.body.entries
         notes_mention_example = bool(re.search("[示样范]例", notes))
@@ -318,7 +318,7 @@ class _RowClassifier:
 
         # The notes speak of an example but none was found. In a nearly empty table, it may well be one of the entries.
         may_have_missed_example = notes_mention_example and not self.body.examples and 0 < len(entries) <= 2
-        self.body.unsure_example = bool(suspect_rows) or may_have_missed_example
+        self.body.unsure_example = any(row not in self.roles for row in suspect_rows) or may_have_missed_example
 
     def mark_prefilled_rows(self) -> None:
         """Treat rows as free to fill if they only hold what the form's author filled in ahead.
@@ -429,14 +429,14 @@ def _read_headings_if_sections(classifier: _RowClassifier, title_row: int) -> di
 
 
 def _separate_examples_from_entries(
-    classifier: _RowClassifier, rows_below: Sequence[int], given_examples: Sequence[int] | None
+    classifier: _RowClassifier, rows_below: Sequence[int], given_examples: Sequence[int] | None, *, reads_notes: bool
 ) -> None:
     """Move the example rows from `body.entries` to `body.examples`; they are detected unless they are given."""
     body = classifier.body
     if given_examples is None:
         surrounding_rows = [*range(1, classifier.heads.bottom + 1), *rows_below[:_MAX_ROWS_OF_NOTES]]
         notes = " ".join(str(value) for row in surrounding_rows for value in classifier.grid.read_row(row).values())
-        classifier.mark_example_rows(notes)
+        classifier.mark_example_rows(notes if reads_notes else "")
     else:
         body.examples = [row for row in body.entries if row in given_examples]
 
@@ -453,6 +453,7 @@ def classify_table_body_rows(
     examples: Sequence[int] | None,
     *,
     roles: Mapping[int, RowRole],
+    reads_notes: bool = True,
 ) -> TableBody:
     """Classify the rows below a table's header; `examples` and `roles` override what would be detected."""
     classifier = _RowClassifier(grid, heads, columns, serials, roles)
@@ -463,7 +464,7 @@ def classify_table_body_rows(
     body.second_table = any(
         classifier.is_new_table(row) or classifier.is_repeated_header(row) or row > grid.last for row in rows_below
     )
-    _separate_examples_from_entries(classifier, rows_below, examples)
+    _separate_examples_from_entries(classifier, rows_below, examples, reads_notes=reads_notes)
     classifier.mark_prefilled_rows()
     classifier.record_printed_placeholders()
 

@@ -62,7 +62,7 @@ def read_form(
         detected. A note stays as it is, whereas an example is removed when the form is filled.
     reads_notes
         With False, the notes around a table and on instruction sheets are only returned. They then give no day,
-        no `nothing`, and no column its format, codes, ticks or limit.
+        no `nothing`, no example row, and no column its format, codes, ticks or limit.
 
     Raises
     ------

@@ -77,7 +77,15 @@ def read_table_layout(book: Workbook, grid: SheetView, header: TableHeader, corr
     columns_without_list_headings, side_by_side_lists = parts.split_side_by_side_lists(header_columns)
     column_numbers = [column.number for column in header_columns]
     serial_columns = {column.number for column in columns_without_list_headings if column.serial}
-    body = classify_table_body_rows(grid, header, column_numbers, serial_columns, corrections.example_rows, roles=roles)
+    body = classify_table_body_rows(
+        grid,
+        header,
+        column_numbers,
+        serial_columns,
+        corrections.example_rows,
+        roles=roles,
+        reads_notes=corrections.reads_notes,
+    )
 
     # Side-by-side lists only say where new entries go, so a table that has entries is not split into them.
     columns = header_columns if body.entries else columns_without_list_headings

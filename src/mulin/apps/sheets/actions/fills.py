@@ -38,12 +38,14 @@ from mulin.apps.sheets.rules.titles import follow_title
 from mulin.core import gate
 from mulin.core.events import FormRoundExtended
 from mulin.core.gate import Viewer
+from mulin.core.imports.form_outline import build_form_outline, digest_row_roles
 from mulin.core.parsing.identity_numbers import mask_identity_numbers_in_text
 from mulin.core.people.changes.data_handovers import log_data_handover
 from mulin.core.people.encryption import encrypt_file
 from mulin.core.people.models import Person
 from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.places.models import Place
+from mulin.core.spreadsheet.shape import RowRole, TableShape
 from mulin.engines.workbook import empty_form
 
 FORGET = "forget"  # the answer that the choices are for this one file
@@ -167,6 +169,10 @@ def _remember_columns(opened: OpenForm) -> None:
 def confirm_proposed_setup(setup: FormSetup, plan: FillPlan) -> FormSetup:
     """Return the setup marked as checked, with the guesses, codes and notes that the preview showed."""
     slots = {key: replace(assignment, guessed=False) for key, assignment in setup.slots.items()}
+    for key, count in plan.counts.items():
+        has_only_empty_cells = bool(count.cells) and not count.figures and key not in plan.elsewhere_keys
+        slots[key] = replace(slots[key], was_empty=count.measure is None or has_only_empty_cells)
+
     # A code is how the form wants a word of the resident's record to be written in one slot.
     for (slot_key, word), spelling in plan.new_codes.items():
         assignment = slots[slot_key]
@@ -225,15 +231,27 @@ def mark_form_fill_done(fill: Fill, opened: OpenForm, plan: FillPlan, others: Se
     Listed.objects.bulk_create(rows, ignore_conflicts=True)
 
 
+def _confirm_example_rows(opened: OpenForm) -> FormSetup:
+    """Return the setup with the rows that were only presumed to be examples as her choice, which is remembered."""
+    setup = opened.setup
+    if not (opened.layout and "example" in opened.layout.doubts):
+        return setup
+
+    outline = build_form_outline(opened.data, opened.layout, setup.head_rows, setup.label_column, setup.row_roles)
+    shape = TableShape(roles=dict.fromkeys(opened.layout.example_rows, RowRole.EXAMPLE))
+    return replace(setup, row_roles={**setup.row_roles, **digest_row_roles(outline, shape)})
+
+
 def _confirm_all_sheets(opened: OpenForm, plan: FillPlan, other_sheets: list[PlannedSheet]) -> FormSetup:
     """Return the first sheet's confirmed setup, with those of the file's further sheets in its `others`.
 
     `others` is also the record of which sheets the worker has selected, so it includes one that could not be filled.
     """
     other_setups = {
-        sheet.opened.setup.sheet: confirm_proposed_setup(sheet.opened.setup, sheet.plan) for sheet in other_sheets
+        sheet.opened.setup.sheet: confirm_proposed_setup(_confirm_example_rows(sheet.opened), sheet.plan)
+        for sheet in other_sheets
     }
-    return replace(confirm_proposed_setup(opened.setup, plan), others=other_setups)
+    return replace(confirm_proposed_setup(_confirm_example_rows(opened), plan), others=other_setups)
 
 
 def hand_over_filled_form(

@@ -26,7 +26,7 @@ from mulin.apps.sheets.models import Collection, Fill
 from mulin.apps.sheets.queries import row_subjects
 from mulin.apps.sheets.queries.files import build_file_download
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm
-from mulin.apps.sheets.queries.gaps import compute_form_key, list_form_gaps
+from mulin.apps.sheets.queries.gaps import build_gapped_form
 from mulin.apps.sheets.queries.masking import format_masked_value
 from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
@@ -47,7 +47,7 @@ from mulin.core.exports.form_gaps import GappedForm, get_gap_filler
 from mulin.core.gate import Viewer
 from mulin.core.imports.column_preview import mask_sample
 from mulin.core.people.access_log import log_person_access
-from mulin.core.people.models import SENSITIVE, Person
+from mulin.core.people.models import SENSITIVE
 from mulin.core.refusals import require
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Cell, Link, serve_action, serve_button
@@ -152,19 +152,7 @@ class RequestedForm:
 
     def build_gapped_form(self) -> GappedForm:
         """Return the form's gaps, for the table in which they are typed. Its file stays with the circular."""
-        listed_ids = [person.pk for person in self.plan.listed_residents]
-        people = gate.filter_visible(Person.objects.filter(left_on=None), self.viewer, "list").in_bulk(listed_ids)
-        return GappedForm(
-            key=compute_form_key(self.opened),
-            url=self.answer.url,
-            title=self.answer.circular.title,
-            file_name=self.collection.file_name,
-            column_count=len(self.opened.slots),
-            people={pk: people[pk].place_path for pk in listed_ids if pk in people},
-            selection=self.opened.setup.query or "",
-            gaps=list(list_form_gaps(self.opened, self.plan.rows)),
-            keep=lambda _until: None,
-        )
+        return build_gapped_form(self.opened, self.plan, url=self.answer.url, fill=self.fill, keep=lambda _until: None)
 
     def _list_links(self) -> list[Link]:
         links = [Link(_("下载空白表"), f"{self.url}?do=blank", "download")]

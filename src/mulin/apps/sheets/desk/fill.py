@@ -41,7 +41,7 @@ from mulin.apps.sheets.models import Fill
 from mulin.apps.sheets.queries.files import Download
 from mulin.apps.sheets.queries.fills import compare_with_previous_list, find_conversion_job, open_stored_form_file
 from mulin.apps.sheets.queries.form_loading import FILL_PERMISSION, OpenForm
-from mulin.apps.sheets.queries.gaps import can_have_gaps, compute_form_key, list_form_gaps
+from mulin.apps.sheets.queries.gaps import build_gapped_form, can_have_gaps, compute_form_key, list_form_gaps
 from mulin.apps.sheets.queries.other_sheets import PlannedSheet, open_other_sheets, plan_other_sheets
 from mulin.apps.sheets.queries.plan import FillPlan
 from mulin.apps.sheets.queries.plan_builders import compute_form_fill_values
@@ -61,7 +61,6 @@ from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY, Disclosure, mark_as_download
 from mulin.core.exports.form_gaps import FormGap, GappedForm, GapRound, get_gap_filler
 from mulin.core.forms.concurrent_edits import SNAPSHOT, get_form_snapshot
-from mulin.core.people.models import Person
 from mulin.core.people.past.limits import list_limits_of_past_roll
 from mulin.core.places.models import Kind
 from mulin.core.web.pages import Request, declare_page_access
@@ -152,26 +151,13 @@ class FillPage:
 
     def build_gapped_form(self) -> GappedForm:
         """Return the description of this form and its gaps from which a round is started."""
-        opened = self.opened
-        # The plan has the homes of the reference date, and a round goes to the present ones.
-        listed_ids = [person.pk for person in self.plan.listed_residents]
-        present_people = gate.filter_visible(Person.objects.all(), self.viewer, "list").in_bulk(listed_ids)
-        people = [present_people[pk] for pk in listed_ids if pk in present_people]
-        # `heads` are a column's headings; one without any is not counted.
-        visible_columns = [slot for slot in opened.slots if slot.column and slot.heads and not slot.column.hidden]
-        # The people of a sheet that came with rows are those in the file, not the result of a query.
-        selection = "" if opened.has_rows else (self.setup.query or "")
-        return GappedForm(
-            key=compute_form_key(opened),
+        return build_gapped_form(
+            self.opened,
+            self.plan,
             url=self.request.path,
-            title=self.fill.title,
-            file_name=self.fill.file_name,
-            column_count=len(visible_columns),
-            people={person.pk: person.place_path for person in people if person.left_on is None},
-            selection=selection,
-            gaps=self.gaps,
+            fill=self.fill,
             keep=lambda until: fills.keep_fill_for_round(
-                fill=self.fill, opened=opened, plan=self.plan, until=until, by=self.viewer
+                fill=self.fill, opened=self.opened, plan=self.plan, until=until, by=self.viewer
             ),
         )
 

@@ -84,7 +84,7 @@ def _list_note_questions(opened: OpenForm, plan: FillPlan) -> Iterator[Question]
     if not opened.has_unconfirmed_notes or plan.refusal:
         return
 
-    question = _("现按“%(scope)s”、统计日期 %(day)s 填写，请核对是否符合表中说明：%(notes)s")
+    question = _("现按“%(scope)s”、统计日期 %(day)s 填写，请核对是否符合表中所写的“%(notes)s”")
     if not opened.notes:
         question = _("现按“%(scope)s”、统计日期 %(day)s 填写。上次表中的说明已经没有了，请核对。")
     notes = Truncator(" ".join(opened.notes)).chars(_LONGEST_NOTES)

@@ -7,8 +7,7 @@ from itertools import product
 
 from django.utils.translation import gettext as _
 
-from mulin.apps.sheets.queries.count_labels import LabelReader
-from mulin.apps.sheets.queries.count_titles import EVERYBODY
+from mulin.apps.sheets.queries.count_titles import EVERYBODY, GRAND_TOTAL
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import PlannedCount
 from mulin.apps.sheets.rules.labels import TOTAL, Measure, list_bracketed_qualifiers, parse_count_table_label
@@ -16,15 +15,10 @@ from mulin.apps.sheets.rules.setup import AS_LABELLED, LISTS
 from mulin.core.people.rules.population import Term
 
 
-def _find_narrower_heading(reader: LabelReader, count: PlannedCount) -> str:
-    """Return the heading or title under which a total, such as 总户数, may count everybody or only that group."""
-    alone = reader.parse_total_of_everybody(count.slot)
-    in_group = reader.parse_label(count.slot)
-    if alone and in_group and set(alone.conditions) != set(in_group.conditions):
-        return " / ".join(count.slot.heads[:-1])
-
-    is_narrowed = alone and count.title.conditions != count.title.areas and not EVERYBODY.search(count.slot.label)
-    return reader.opened.parsed.title if is_narrowed else ""
+def _find_narrower_title(opened: OpenForm, count: PlannedCount) -> str:
+    """Return the title under which a total, such as 总户数, may count everybody or only that group."""
+    is_total = GRAND_TOTAL.search(count.slot.heading) and not EVERYBODY.search(count.slot.label)
+    return opened.parsed.title if is_total and count.title.conditions != count.title.areas else ""
 
 
 def _find_unread_heading(opened: OpenForm, count: PlannedCount, counts: Sequence[PlannedCount]) -> str:
@@ -67,8 +61,7 @@ def _find_twin_label(count: PlannedCount, counts: Sequence[PlannedCount]) -> str
     return ""
 
 
-def _describe_doubt(reader: LabelReader, count: PlannedCount, counts: Sequence[PlannedCount]) -> str:
-    opened = reader.opened
+def _describe_doubt(opened: OpenForm, count: PlannedCount, counts: Sequence[PlannedCount]) -> str:
     slot = count.slot
     is_beside_own_list = opened.setup.mode in LISTS and opened.has_rows and not opened.setup.update_rows
     doubt = ""
@@ -80,7 +73,7 @@ def _describe_doubt(reader: LabelReader, count: PlannedCount, counts: Sequence[P
             doubt = _("%(act)s：%(subject)s") % {"act": doubt, "subject": slot.printed}
     elif opened.setup.get(slot).source != AS_LABELLED:
         doubt = _("沿用其他表格的选择，请核对")
-    elif heading := _find_narrower_heading(reader, count) or _find_unread_heading(opened, count, counts):
+    elif heading := _find_narrower_title(opened, count) or _find_unread_heading(opened, count, counts):
         doubt = _("在“%(heading)s”之下，可能指全部居民，也可能只指其中一部分") % {"heading": heading}
     elif twin_label := _find_twin_label(count, counts):
         doubt = _("与“%(label)s”的数字相同，请核对条件") % {"label": twin_label}
@@ -91,8 +84,13 @@ def _describe_doubt(reader: LabelReader, count: PlannedCount, counts: Sequence[P
     return doubt
 
 
-def add_questions(reader: LabelReader, counts: Sequence[PlannedCount]) -> None:
+def add_questions(opened: OpenForm, counts: Sequence[PlannedCount]) -> None:
     """Give each doubtful one of a form's columns, rows or blanks its question."""
+    setup = opened.setup
     for count in counts:
-        if reader.opened.setup.get(count.slot).guessed and not count.question:
-            count.question = _describe_doubt(reader, count, counts)
+        assignment = setup.get(count.slot)
+        is_no_longer_read = count.measure is None and not (assignment.was_empty or setup.is_submission)
+        if assignment.guessed or is_no_longer_read:
+            count.question = count.question or _describe_doubt(opened, count, counts)
+        if assignment.was_empty and count.figures:
+            count.question = count.question or _("上次留空，本次已填入数字，请核对")

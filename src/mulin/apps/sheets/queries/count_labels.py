@@ -26,13 +26,12 @@ from mulin.apps.sheets.rules.population_words import DECREASE
 from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, FACT, GROUP, SERIAL, Slot
 from mulin.core.parsing import normalize_input
 from mulin.core.people.facts import Condition
-from mulin.core.people.facts.marks import DISABILITY_GRADE, DISABILITY_GRADES
+from mulin.core.people.facts.marks import DISABILITY_GRADE
 from mulin.core.people.models import Person
 from mulin.core.people.rules.population import Term
 
 REGISTERED_HERE = Condition("hukou", ("local", "away"))
 LIVING_HERE = Condition("hukou", ("living",))
-_GRADES = re.compile("(?:[一二三四]、?){1,4}级")  # 二级, 一、二级
 _AREA_NAME = re.compile(".+(?:社区|村|居委会|村委会|网格)|网格.+")
 _ASKS_FOR_FIGURE = re.compile("[数计总全]|[居村]民|常住|实有")  # unlike 性别 or 其中 alone
 _UNIT_HINT = re.compile(r"(?!.*必填)[(（]?(?:单位[:：])?(?P<unit>\D{1,2}?)[)）]?")  # such as （户） or 单位：人
@@ -134,29 +133,8 @@ class LabelReader:
         if is_section or not (source == AS_LABELLED or slot.key.startswith(GROUP)):
             return None
 
-        measure = self._parse_likelier_reading(slot)
+        measure = self.parse_label(slot)
         return replace(measure, ignores_title=True) if measure and EVERYBODY.search(slot.label) else measure
-
-    def parse_total_of_everybody(self, slot: Slot) -> Measure | None:
-        """Return what a label such as 总户数 counts if no group above it narrows it; None for other labels."""
-        is_total = EVERYBODY.search(slot.heading) or GRAND_TOTAL.search(slot.heading)
-        _group, chosen_depth = self.find_chosen_group(slot)
-        in_group = self.parse_label(slot) if is_total and not chosen_depth and slot.key not in self.wholes else None
-        if in_group is None:
-            return None
-        alone = self._narrow_by_texts(Measure(), _list_label_texts(self.opened, slot, len(slot.heads) - 1))
-        if alone is None:
-            return None
-
-        conditions = (*in_group.areas, *alone.conditions)
-        return replace(in_group, conditions=conditions, ignores_title=True)
-
-    def _parse_likelier_reading(self, slot: Slot) -> Measure | None:
-        """Read a total under a topic (低保情况) as everybody, and one under a group's name (党员) as that group."""
-        is_under_topic = any(head.endswith("情况") for head in slot.heads[:-1])
-        means_everybody = is_under_topic or (EVERYBODY.search(slot.heading) and "常住" not in slot.heading)
-        total = self.parse_total_of_everybody(slot) if means_everybody else None
-        return total or self.parse_label(slot)
 
     def parse_section_label(self, label: str) -> Measure | None:
         """Parse the label of a list's section into the residents that it denotes; None if not understood."""
@@ -184,8 +162,14 @@ class LabelReader:
         base_measure = group.combine_with(base_measure)
         shared_head_count = max(chosen_depth, whole.shared_head_count if whole else 0)
         texts = _list_label_texts(self.opened, slot, shared_head_count)
-        measure = self._narrow_by_texts(base_measure, texts) or self._narrow_by_grade(base_measure, slot, texts)
+        measure = self._narrow_by_texts(base_measure, texts)
         if measure is None:
+            return None
+
+        # Below 低保情况, 总户数 may count everybody or only that group, so a worker has to say which.
+        is_total = EVERYBODY.search(slot.heading) or GRAND_TOTAL.search(slot.heading)
+        above = self._narrow_by_texts(Measure(), slot.heads[:-1]) if is_total and not (whole or chosen_depth) else None
+        if above and above.conditions != above.areas:
             return None
 
         # The total of 特殊群体 (special groups) is not everybody.
@@ -195,21 +179,9 @@ class LabelReader:
             return None
         return measure.combine_with(Measure(households=_COUNTS_HOUSEHOLDS_BY_UNIT[unit]))
 
-    def _narrow_by_grade(self, measure: Measure, slot: Slot, texts: Sequence[str]) -> Measure | None:
-        """Read a label that names grades of disability."""
-        named_grades = "".join(_GRADES.findall(slot.printed))
-        is_about_disability = "残疾" in self.opened.parsed.title + slot.label
-        if not named_grades or not (is_about_disability or self.vocabulary.get("残疾") in measure.conditions):
-            return None
-
-        grades = Condition(DISABILITY_GRADE, tuple(grade for grade in DISABILITY_GRADES if grade[0] in named_grades))
-        other_texts = [remainder for text in texts if (remainder := _GRADES.sub("", text))]
-        ungraded = self._narrow_by_texts(measure, other_texts)
-        return ungraded.combine_with(Measure((grades,))) if ungraded else None
-
     def _parse_whole(self, whole: Whole) -> Measure | None:
         """Return whom a whole counts, so that its parts can narrow it, even if its own cells are not counted."""
-        # A whole can also be guessed without 其中. If a table's only 女 (women) column follows 党员 (party members),
+        # A whole can also be guessed without 其中. If a table's 女 (women) column follows 党员 (party members),
         # it may mean the women among them or all women. Nothing is counted on such a guess.
         if not whole.is_certain:
             return None
@@ -222,7 +194,7 @@ class LabelReader:
         # In a count table, a FACT column holds the name of the row's community or grid, and a SERIAL column the
         # row's number. Neither names a group of residents, so a part that follows one is a part of everybody.
         holds_name_or_number = source.startswith((FACT, SERIAL))
-        return Measure() if holds_name_or_number else self._parse_likelier_reading(slot)
+        return Measure() if holds_name_or_number else self.parse_label(slot)
 
     def _narrow_by_texts(self, measure: Measure, texts: Sequence[str]) -> Measure | None:
         """Add the conditions of each text to a measure; return None if a text is not understood."""

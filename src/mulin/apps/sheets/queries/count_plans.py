@@ -47,7 +47,7 @@ def plan_counts(formatter: CellFormatter) -> None:
     if blanks and not opened.setup.is_submission:
         planner.plan_blanks(blanks)
     for counts in planner.axes:
-        add_questions(planner.reader, counts)
+        add_questions(opened, counts)
     for count in plan.counts.values():
         count.question = count.question or planner.ask_about_missing_data(count)
 

@@ -16,8 +16,14 @@ from typing import Any, cast
 
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.sheets.rules.labels import build_condition_vocabulary, find_skipped_title_words
-from mulin.apps.sheets.rules.notes import hash_note, keep_statements
+from mulin.apps.sheets.rules.labels import (
+    Measure,
+    build_condition_vocabulary,
+    find_skipped_title_words,
+    parse_count_table_label,
+    trim_overlapping_age_bands,
+)
+from mulin.apps.sheets.rules.notes import hash_note
 from mulin.apps.sheets.rules.setup import LISTS, TABLE, VISITS, FormSetup, RowMode, Slot, list_fillable_form_fields
 from mulin.core.exports import row_sources
 from mulin.core.exports.form_gaps import RowCounter, TableColumn, get_gap_filler
@@ -225,18 +231,25 @@ class OpenForm:
         is_counting = self.setup.mode == RowMode.COUNTS
         if is_counting or (self.setup.mode in LISTS and self.layout):
             unread[title] = find_skipped_title_words(title, self.place_names, counting=is_counting)
-        return {text: hash_note(words, self.slots, self.setup.confirmed_notes) for text, words in unread.items()}
+
+        # A blank that Mulin filled last time comes back as a text.
+        blank_labels = {head for slot in self.slots if slot.blank for head in slot.heads} | set(
+            self.setup.blank_sources
+        )
+        return {text: hash_note(words, blank_labels) for text, words in unread.items()}
 
     @property
     def notes(self) -> list[str]:
         """Return those of the texts that say something, unlike a line for signatures."""
-        return [text for text, digests in self.note_digests.items() if keep_statements(digests)]
+        return [text for text, digests in self.note_digests.items() if digests]
 
     @property
     def has_unconfirmed_notes(self) -> bool:
         """Return whether the notes differ from those that a worker has checked the setup against."""
-        digests = (digest for digests in self.note_digests.values() for digest in digests)
-        return keep_statements(digests) != keep_statements(self.setup.confirmed_notes) and not self.setup.is_submission
+        digests = {digest for digests in self.note_digests.values() for digest in digests}
+        # Stored setups may also hold the digests of empty labels, each after a colon.
+        confirmed = {digest for digest in self.setup.confirmed_notes if not digest.startswith(":")}
+        return digests != confirmed and not self.setup.is_submission
 
     @cached_property
     def slots_by_key(self) -> dict[str, Slot]:
@@ -252,6 +265,12 @@ class OpenForm:
     def vocabulary(self) -> dict[str, Condition]:
         """Return the words by which a label may name residents."""
         return build_condition_vocabulary(self.catalogue.values())
+
+    @cached_property
+    def heading_measures(self) -> dict[str, Measure | None]:
+        """Return by key whom each slot's own heading describes."""
+        measures = [parse_count_table_label(slot.heading, self.vocabulary) for slot in self.slots]
+        return dict(zip(self.slots_by_key, trim_overlapping_age_bands(measures), strict=True))
 
     @property
     def layout(self) -> Layout | None:

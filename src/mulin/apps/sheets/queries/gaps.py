@@ -8,12 +8,14 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
+from datetime import date
 
 from django.utils import translation
 
+from mulin.apps.sheets.models import Fill
 from mulin.apps.sheets.queries.form_loading import OpenForm
-from mulin.apps.sheets.queries.plan import PlannedRow
+from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
 from mulin.apps.sheets.queries.row_subjects import PLACE_FACTS, list_withheld_form_fields
 from mulin.apps.sheets.rules.setup import (
     BY_ROW,
@@ -27,9 +29,11 @@ from mulin.apps.sheets.rules.setup import (
     hash_form_headings,
     strip_dates_from_title,
 )
-from mulin.core.exports.form_gaps import FormGap, get_gap_filler
+from mulin.core import gate
+from mulin.core.exports.form_gaps import FormGap, GappedForm, get_gap_filler
 from mulin.core.people.changes.fact_editing import is_editable_fact
 from mulin.core.people.facts import Fact
+from mulin.core.people.models import Person
 
 _FROM_BIRTH_DATE = ("age", "birth_year", "birthday")
 # What follows from a resident's registration or from the records, and cannot be asked at the door.
@@ -146,3 +150,26 @@ def list_form_gaps(opened: OpenForm, planned_rows: Sequence[PlannedRow]) -> Iter
         label = _name_fact(opened.catalogue[fact_key]) if fact_key else slot.label
         is_for_residents = bool(fact_key) or not _FOR_STAFF.search(label)
         yield FormGap(slot.key, label, people, options=_list_options(slot), fact=fact_key, proposed=is_for_residents)
+
+
+def build_gapped_form(
+    opened: OpenForm, plan: FillPlan, *, url: str, fill: Fill, keep: Callable[[date], None]
+) -> GappedForm:
+    """Return the description of a form and its gaps, from which the table that asks for them is made."""
+    # The plan has the homes of the reference date, and a round goes to the present ones.
+    listed_ids = [person.pk for person in plan.listed_residents]
+    people = gate.filter_visible(Person.objects.filter(left_on=None), opened.viewer, "list").in_bulk(listed_ids)
+    visible_columns = [slot for slot in opened.slots if slot.column and slot.heads and not slot.column.hidden]
+    # The people of a sheet that came with rows are those in the file, not the result of a query.
+    selection = "" if opened.has_rows else (opened.setup.query or "")
+    return GappedForm(
+        key=compute_form_key(opened),
+        url=url,
+        title=fill.title,
+        file_name=fill.file_name,
+        column_count=len(visible_columns),
+        people={pk: people[pk].place_path for pk in listed_ids if pk in people},
+        selection=selection,
+        gaps=list(list_form_gaps(opened, plan.rows)),
+        keep=keep,
+    )

@@ -7,7 +7,6 @@ index and a resident who belongs there.
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from datetime import date
@@ -25,8 +24,9 @@ from mulin.apps.sheets.queries.matching import RowMatch, pass_rows_to_survivors
 from mulin.apps.sheets.queries.plan import CellDifference, FillPlan, PlannedRow, PlannedUpdate
 from mulin.apps.sheets.queries.row_subjects import RowSubject
 from mulin.apps.sheets.queries.written_cells import EarlierDownload, hash_cell
+from mulin.apps.sheets.rules.notes import list_labelled_values
 from mulin.apps.sheets.rules.population_words import find_title_period
-from mulin.apps.sheets.rules.setup import HOUSEHOLD_SERIAL, SERIAL, RowMode
+from mulin.apps.sheets.rules.setup import HOUSEHOLD_SERIAL, SERIAL, TODAY, RowMode
 from mulin.apps.sheets.rules.titles import find_title_month
 from mulin.apps.sheets.rules.value_formats import WrittenValue, matches_cell
 from mulin.core.dates import to_local_date
@@ -38,7 +38,6 @@ from mulin.engines.workbook import Layout
 KEEP = "keep"
 REMOVE = "remove"
 TAKE_ROLL = "take_roll"  # the key of the answer that typed cells are to follow the roll too
-_FILING_DAY = re.compile(r"填[报表](?:日期|时间)[:：]?(\d{4}\D\d\d?\D\d\d?日?)")  # a blank that was filled by hand
 FEWEST_TO_QUESTION = 3  # rows; where more than these and more than half go, the selection is probably wrong
 
 
@@ -65,10 +64,11 @@ def start_list_update(opened: OpenForm, plan: FillPlan, download: EarlierDownloa
     # Wherever the texts around the table have the last download's reference date or its day, those move on.
     days = dict.fromkeys(filter(None, [download.reference_day]), opened.day)
     days |= dict.fromkeys(download.days, today)
-    for text in _FILING_DAY.findall("".join("".join(opened.parsed.notes).split())):
-        with catch_refusal():
-            filed_on = parse_typed_date(text)
-            days[filed_on] = max(filed_on, today)  # one that was typed in advance stays
+    for label, value in list_labelled_values("\n".join(opened.parsed.notes)):
+        if opened.setup.blank_sources.get(label) == TODAY:
+            with catch_refusal():
+                filed_on = parse_typed_date(value)
+                days[filed_on] = max(filed_on, today)  # one that was typed in advance stays
     days |= dict.fromkeys(filter(None, [opened.parsed.day]), opened.day)
     return PlannedUpdate(days=days)
 

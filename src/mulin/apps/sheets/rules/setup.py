@@ -130,6 +130,7 @@ class SlotAssignment:
     codes: Mapping[str, str] = field(default_factory=dict)
     guessed: bool = False
     date_pattern: str = ""  # such as YYYY.MM, in place of what the column itself shows
+    was_empty: bool = False  # a count got no figure when she confirmed it
 
     @property
     def is_count(self) -> bool:
@@ -212,6 +213,12 @@ class FormSetup:
     def uses_source(self, source: str) -> bool:
         """Return whether any field is filled from a data source."""
         return any(assignment.source == source for assignment in self.slots.values())
+
+    @property
+    def blank_sources(self) -> dict[str, str]:
+        """Return by label the sources of the blanks that Mulin fills."""
+        chosen = {key: assignment.source for key, assignment in self.slots.items() if assignment.source}
+        return {key.removeprefix("blank:"): source for key, source in chosen.items() if key.startswith("blank:")}
 
     @property
     def is_about_household(self) -> bool:

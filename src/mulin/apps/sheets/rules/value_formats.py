@@ -1,4 +1,4 @@
-"""Formatting values as a form wants them, judging by its drop-downs, code lists, hints and example row.
+"""Formatting values as a form wants them, judging by its drop-downs, code lists and example row.
 
 The values come from the roll, which is the community's own list of residents. A `Slot` is the place to fill in: a
 `column` of a table, or a single `blank`, which may be a set of boxes to tick.
@@ -21,7 +21,6 @@ _CODE_FIRST = re.compile(r"[(\[]?[0-9a-z]{1,12}(?:[-._:=、)\]|]+|(?=[^\x00-\x7f
 _CODE_LAST = re.compile(r"(.+?)[-:=(\[][0-9a-z]{1,12}[)\]]?")  # 户主(02); the group is 户主
 _GENERIC_ENDING = re.compile("(?<=.)(?:社区居委会|居委会|村委会|社区|人员|对象|家庭|户口|户籍|[族户性人])$")
 _NUMERALS = {word: str(number) for number, word in enumerate("一二三四五六七八九", 1)}
-_QUOTED_INSTRUCTION = re.compile(r"""(?:写|填)[成为作]?\s*[“"‘「]([^”"’」]{1,8})[”"’」]""")  # 填“本人”
 # 1946, 1946-07 or 1946年7月1日; the groups are the year, the month and the day.
 _FULL_OR_PARTIAL_DATE = re.compile(r"(\d{4})[-./年]?(?:(\d{1,2})[-./月]?(?:(\d{1,2})日?)?)?")
 _PLAIN_NUMBER = re.compile(r"(?:0|[1-9]\d{0,8})(?:\.\d{0,1}[1-9])?")  # 12 or 12.5, but no leading or trailing zero
@@ -155,8 +154,8 @@ def _format_choice_value_for_form(word: Word, slot: Slot, assignment: SlotAssign
         return _propose_choice(word, slot, choices=slot.choices or [example])
 
     # A word with other spellings is one of few, so the page can offer to write each of them differently.
-    spelling = _choose_spelling(word, instructions=slot.hint, example=example)
-    return FormattedValue(spelling, word=word.label if word.spellings else "")
+    follows_example = example and example in word.spellings and not _NARROWER_SPELLING.fullmatch(example)
+    return FormattedValue(example if follows_example else word.label, word=word.label if word.spellings else "")
 
 
 def _propose_choice(word: Word, slot: Slot, choices: Sequence[str]) -> FormattedValue:
@@ -167,20 +166,6 @@ def _propose_choice(word: Word, slot: Slot, choices: Sequence[str]) -> Formatted
     if choice == word.label and not will_be_written_as_code:
         return FormattedValue(choice)
     return FormattedValue(choice, word=word.label, needs_confirmation=True)
-
-
-def _choose_spelling(word: Word, instructions: str, example: str) -> str:
-    """Return the spelling that the column's hint or its example use, unless they use the roll's own."""
-    printed_words: list[str] = _QUOTED_INSTRUCTION.findall(instructions)
-    if example:
-        printed_words.append(example)
-    if word.label in printed_words:
-        return word.label
-
-    for printed in printed_words:
-        if printed in word.spellings and not _NARROWER_SPELLING.fullmatch(printed):
-            return printed
-    return word.label
 
 
 def _format_yes_no(slot: Slot, assignment: SlotAssignment, title: str, *, value: bool) -> FormattedValue:
