@@ -11,9 +11,11 @@ from django.test import Client
 from django.utils import timezone
 from time_machine import TimeMachineFixture
 
+from mulin.apps.nearby.map_svg import project_to_metres
 from mulin.core.access.models import Login
 from mulin.core.dates import ZONE
 from mulin.core.jobs.running import run_next_job
+from mulin.core.places.walking_network import load_walking_map
 from mulin.operations.create_admin import create_or_reset_admin
 from mulin.operations.tick import run_minute_tick
 from tests.browsing import Page
@@ -105,8 +107,15 @@ class Installation:
         finish_job(job).follow("查看地图").follow("启用地图").submit()
 
         for longitude in longitudes:
-            self.open("/desk/nearby/place/", WORKER).press("保存", points=f"{longitude},30.0")
+            place_next_on_streets(self.open("/desk/nearby/draw/", WORKER), longitude)
         run_jobs()
+
+
+def place_next_on_streets(drawing_page: Page, longitude: str) -> None:
+    """Put the building or facility that 标注地图 asks for at a longitude on the 30th parallel."""
+    walking_map = load_walking_map(timezone.now())
+    east, north = project_to_metres(walking_map, round(float(longitude) * 1e7), 300_000_000)
+    drawing_page.press("点在十字处", spot=f"{east:.2f},{-north:.2f}")
 
 
 def finish_job(progress: Page) -> Page:

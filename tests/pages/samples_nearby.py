@@ -31,7 +31,7 @@ from mulin.apps.nearby.rules.siting import SITING, SitingQuestion
 from mulin.core.gate import ANONYMOUS, SYSTEM
 from mulin.core.people import search
 from mulin.core.people.models import Household, Person
-from mulin.core.places.models import Facility, Place, Survey, WayEdit
+from mulin.core.places.models import Facility, Place, Survey
 from tests import street_map
 from tests.pages.samples import not_a_page, page, world
 from tests.pages.samples_voice import as_office, as_worker
@@ -176,9 +176,13 @@ page("nearby:facility", get_shop_arguments)
 page("nearby:sheet", house_arguments_for("3"))
 not_a_page("nearby:sheet_pdf", "a PDF")
 not_a_page("nearby:map", "a picture")
-for name in ("overview", "quality", "facilities", "new", "marks", "coming", "studies", "new_study"):
+for name in ("overview", "facilities", "new", "coming", "studies", "new_study"):
     page(f"nearby:{name}", sign_in=as_worker, desk=True)
-page("nearby:place", sign_in=as_worker, desk=True)
+for step in ("buildings", "facilities", "walls", "check"):
+    page("nearby:draw", query=f"?step={step}", sign_in=as_worker, desk=True)
+not_a_page("nearby:ground", "a picture")
+for name in ("place", "quality", "marks", "mark", "unmark"):
+    not_a_page(f"nearby:{name}", "a redirect")
 page("nearby:maps", sign_in=as_office, desk=True)
 page("nearby:maps", query="?do=upload", sign_in=as_office, desk=True)
 page("nearby:map_file", lambda: {"uuid": MapFile.objects.earliest("pk").uuid}, sign_in=as_office, desk=True)
@@ -188,8 +192,6 @@ page("nearby:gaps", lambda: {"need": "clinic"}, sign_in=as_worker, desk=True)
 page("nearby:gap", gap_arguments_for("clinic"), sign_in=as_worker, desk=True)
 page("nearby:gap", gap_arguments_for("pharmacy"), query="?pace=wheelchair", sign_in=as_worker, desk=True)
 page("nearby:keep", get_shop_arguments, sign_in=as_worker, desk=True)
-page("nearby:mark", lambda: {"kind": "gate"}, sign_in=as_worker, desk=True)
-page("nearby:mark", lambda: {"kind": "path"}, sign_in=as_worker, desk=True)
 page("nearby:standing", sign_in=as_office, desk=True)
 page("nearby:study", study_arguments_for(), sign_in=as_worker, desk=True)
 page("nearby:study", study_arguments_for(answered=False), query="?state=asked", sign_in=as_worker, desk=True)
@@ -200,7 +202,7 @@ page("nearby:study", study_arguments_for(kind=CENTRE), query="?what=centre", sig
 page("nearby:dossier", study_arguments_for(kind=CENTRE), query="?what=centre", sign_in=as_worker)
 page("nearby:keep", get_shop_arguments, query="?do=edit", sign_in=as_worker, desk=True)
 page("nearby:coming", query="?do=add", sign_in=as_worker, desk=True)
-page("nearby:quality", query="?view=ask", sign_in=as_worker, desk=True)
+page("nearby:facilities", query="?view=ask", sign_in=as_worker, desk=True)
 for name in ("close", "add_errand", "add_picture", "looked"):
     page(f"nearby:{name}", get_shop_arguments, sign_in=as_worker, desk=True)
 page(
@@ -211,6 +213,5 @@ page(
 )
 page("nearby:drop_picture", get_shop_photo_arguments, sign_in=as_worker, desk=True)
 page("nearby:end_coming", lambda: {"uuid": HomeService.objects.earliest("pk").uuid}, sign_in=as_worker, desk=True)
-page("nearby:unmark", lambda: {"uuid": WayEdit.objects.get(name="西门").uuid}, sign_in=as_worker, desk=True)
 page("nearby:study_show", study_arguments_for(), sign_in=as_office, desk=True)
 page("nearby:study_agenda", study_arguments_for(), sign_in=as_office, desk=True)

@@ -66,6 +66,11 @@ def test_htmx_is_the_published_file_of_2_0_4() -> None:
     assert digest == "e209dda5c8235479f3166defc7750e1dbcd5a5c1808b7792fc2e6733768fb447"
 
 
+def test_leaflet_is_the_published_file_of_1_9_4_without_its_source_map() -> None:
+    digest = hashlib.sha256((PACKAGE / "portal/static/vendor/leaflet.min.js").read_bytes()).hexdigest()
+    assert digest == "dc71f8a6880bc3ca1bd9fa8dc5f1af48c702dc510b0a78240a07c5feed7ce935"
+
+
 def test_tables_find_what_is_too_new() -> None:
     # ?., ||=, 1_000 and .at() are too new; `? .5` is not.
     assert len(find_unsupported_syntax("a?.b; c ||= 1_000; d.at(-1); e ? .5 : 1", JS)) == 4

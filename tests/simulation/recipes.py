@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from datetime import timedelta
 
-from tests.mission.installation import ADMIN, SECRETARY, WORKER, build_csv, finish_job
+from tests.mission.installation import ADMIN, SECRETARY, WORKER, build_csv, finish_job, place_next_on_streets
 from tests.mission.second_people import act_on_all_rows, open_sheet
 from tests.mission.test_branch_election import (
     APPROVAL,
@@ -47,7 +47,7 @@ def adopt_map(community: Community) -> None:
     finish_job(job).follow("查看地图").follow("启用地图").submit()
 
     for longitude in ("120.002", "120.018"):
-        community.open("/desk/nearby/place/", WORKER).press("保存", points=f"{longitude},30.0")
+        place_next_on_streets(community.open("/desk/nearby/draw/", WORKER), longitude)
 
 
 def open_lending_room(community: Community) -> None:

@@ -28,6 +28,7 @@ from mulin.apps.nearby.actions import (
     pictures,
     positions,
     siting,
+    taking_back,
 )
 from mulin.apps.nearby.models import Errand, MapFile, Picture
 from mulin.apps.nearby.rules.room_plans import MAY, ROOMS, RoomPlanQuestion
@@ -57,6 +58,7 @@ UNCHECKED = {
         positions.set_facility_position: EDITOR,
         facilities.close_facility: EDITOR,
         facilities.reopen_facility: EDITOR,
+        taking_back.withdraw_facility: EDITOR,
         errands.add_facility_errand: EDITOR,
         errands.remove_facility_errand: EDITOR,
         errands.add_facility_photo: EDITOR,
@@ -83,6 +85,8 @@ def test_who_may_keep_facilities_and_home_services(s: Scene) -> None:
     do(error_reports.record_facility_error_check, facility=facility, right=True)
     do(facilities.close_facility, facility=facility)
     do(facilities.reopen_facility, facility=facility)
+    do(taking_back.withdraw_facility, facility=facility)
+    do(facilities.reopen_facility, facility=facility)
     # Moving a facility to the other community takes the permission both here and there ("elsewhere").
     moved_details = replace(details, place_path=s.world.yx.path)
     in_both_communities = "map.edit and map.edit elsewhere"
@@ -104,6 +108,7 @@ def test_who_may_keep_facilities_and_home_services(s: Scene) -> None:
         path_network.save_walking_network: EDITOR,
         map_corrections.add_map_correction: EDITOR,
         map_corrections.end_map_correction: EDITOR,
+        taking_back.restore_map_correction: EDITOR,
         siting.request_siting_study: EDITOR,
         siting.request_community_centre_room_plan: EDITOR,
         siting.publish_siting_study: "meeting.call",
@@ -126,6 +131,7 @@ def test_who_may_change_the_ways_and_request_or_publish_studies(s: Scene) -> Non
         map_corrections.add_map_correction, kind=EditKind.GATE, points=[point], place_path=place.path, source="看过"
     )
     do(map_corrections.end_map_correction, row=correction)
+    do(taking_back.restore_map_correction, row=correction, ends_on=None)
 
     do(siting.request_siting_study, asked=SitingQuestion("pharmacy"), place=place)
     question = RoomPlanQuestion(area_m2=500, at=point, wishes=tuple((code, MAY) for code in ROOMS))

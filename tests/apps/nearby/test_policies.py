@@ -13,8 +13,6 @@ sub-district's `office`. `steward` is the administrator.
 """
 
 from mulin.apps.nearby.models import HomeService, MapFile, Report, Study
-from mulin.apps.nearby.queries import map_quality
-from mulin.core.places.models import Place
 from mulin.core.records.models import Thread
 from tests.access.tables import access_table
 
@@ -71,15 +69,3 @@ def test_who_sees_changes_and_shows_a_study(town):
         "shown": town.make(Study, thread=town.make(Thread, public=True)),
         "not shown": town.make(Study, thread=town.make(Thread, public=False)),
     }
-
-
-@access_table(
-    Place,
-    """
-    query: buildings_without_a_point
-        any     STAFF
-    """,
-    buildings_without_a_point=map_quality.list_buildings_without_coordinates,
-)
-def test_only_staff_see_the_gaps_of_the_map(town):
-    return {"building": town.building}

@@ -314,11 +314,16 @@ def draw_base_layers(
 
 
 def draw_picker_map(
-    walking_map: WalkingMap, frame: Frame, points: Sequence[tuple[int, int]], *, label: str
+    walking_map: WalkingMap,
+    frame: Frame,
+    points: Sequence[tuple[int, int]],
+    *,
+    label: str,
+    backdrop: Sequence[SafeString] = (),
 ) -> SafeString:
     """Draw a section of the map with the clicked points joined in order."""
     spots = [frame.to_drawing_units(project_to_metres(walking_map, *point)) for point in points]
-    parts = draw_base_layers(walking_map, frame)
+    parts = [*backdrop, *draw_base_layers(walking_map, frame)]
     if spots and not walking_map.is_drawn:  # only a street map has paths to draw
         parts.append(_draw_stroke(_format_svg_path(spots), colour=WARM, width=10))
     parts += [_draw_pin(spot) for spot in spots]

@@ -11,7 +11,7 @@ import io
 import json
 import uuid
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass, field, fields, replace
+from dataclasses import dataclass, field, fields
 from datetime import date, datetime
 from functools import cached_property
 from threading import RLock
@@ -210,20 +210,6 @@ def load_walking_map(now: datetime, *, day: date | None = None) -> WalkingMap | 
         if key not in _cached_maps:
             store_in_bounded_cache(_cached_maps, key, _build_walking_map(*key), MAX_CACHED_DAYS)
         return _cached_maps[key]
-
-
-def preview_walking_map_edit(walking_map: WalkingMap, edit: reach.Edit) -> WalkingMap:
-    """Return the walking map as it would be with one more correction, reporting only that correction's outcome.
-
-    A network's `raw` ways already include the corrections that it was built with, so only the new one is applied.
-    The map's `edits` are stored `WayEdit` rows; the new correction is not stored, so the preview has none.
-    """
-    net = reach.build(walking_map.net.raw, [edit])
-    doors = reach.snap(net, walking_map.doors.lon7, walking_map.doors.lat7)
-    places = reach.snap(net, walking_map.places.lon7, walking_map.places.lat7)
-    return replace(
-        walking_map, edits=(), ways=WalkingNetwork(net, walking_map.buildings, doors), places=places, _made={}
-    )
 
 
 def store_in_bounded_cache(entries: dict[K, T], key: K, value: T, max_size: int) -> T:

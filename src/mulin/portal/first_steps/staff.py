@@ -129,8 +129,8 @@ STEPS = (
         query="?do=add",
     ),
     FirstStep(
-        ("nearby:facilities", "nearby:marks", "nearby:studies", "nearby:place"),
-        _("请先登记药店、菜场等设施。导入地图后，还可计算步行时间、辅助选址。"),
+        ("nearby:facilities", "nearby:studies"),
+        _("请先登记药店、菜场等设施。标注地图后，还可计算步行时间、辅助选址。"),
         _("新增设施"),
         "nearby:new",
     ),
@@ -228,7 +228,7 @@ STEPS = (
     FirstStep(("groups",), _("居委会、物业等单位登记后才能派单。"), _("新增单位"), "group-new"),
     FirstStep(("upkeep",), _("在此查看备份和夜间校验的结果。"), _("立即备份"), "checklist:backup"),
     FirstStep(
-        ("nearby:new_centre", "nearby:new_study", "nearby:overview", "nearby:quality", "nearby:standing"),
+        ("nearby:new_centre", "nearby:new_study", "nearby:overview", "nearby:standing"),
         _("查看各楼栋步行十分钟可到达的设施。"),
         _("新增设施"),
         "nearby:new",

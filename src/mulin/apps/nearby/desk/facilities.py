@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from datetime import date, timedelta
 from typing import Any
 
 from django.contrib import messages
-from django.db.models import Exists, OuterRef
+from django.db.models import Exists, OuterRef, Q
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
@@ -16,6 +17,7 @@ from django.utils.translation import gettext_lazy
 from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.actions import facilities
 from mulin.apps.nearby.actions.facilities import MAP_EDIT_PERMISSION, FacilityDetails
+from mulin.apps.nearby.desk.drawing.ground_image import HEADERS, draw_backdrop
 from mulin.apps.nearby.desk.map_picker import MapPicker, build_map_picker, compute_map_centre
 from mulin.apps.nearby.forms.desk import FacilityForm
 from mulin.apps.nearby.models import Report
@@ -36,6 +38,12 @@ from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
 from mulin.core.workbench import Cell, ChoiceFilter, Column, Export, Link, Listing, ListTab, SearchFilter, serve_list
 
 _MAX_HALF_WIDTH_METRES = 3000
+RECHECK_AFTER = timedelta(days=365)
+
+
+def build_unchecked_filter(today: date) -> Q:
+    """Return the filter for facilities with unknown hours or step-free access, or not checked for a year."""
+    return Q(hours="") | Q(step_free="") | Q(checked_on=None) | Q(checked_on__lt=today - RECHECK_AFTER)
 
 
 def list_facility_category_choices() -> list[tuple[str, str]]:
@@ -61,8 +69,9 @@ def serve_clickable_map(request: Request) -> HttpResponse:
 
     x, y = map_svg.project_to_metres(walking_map, *centres[0])
     frame = Frame(x, y, half_width=int(half_width))
-    svg = map_svg.draw_picker_map(walking_map, frame, points, label=_("地图"))
-    return HttpResponse(svg, content_type="image/svg+xml")
+    backdrop = draw_backdrop(walking_map, frame, request.viewer)
+    svg = map_svg.draw_picker_map(walking_map, frame, points, label=_("地图"), backdrop=backdrop)
+    return HttpResponse(svg, content_type="image/svg+xml", headers=HEADERS)
 
 
 def build_coverage_overview_link() -> Link:
@@ -72,7 +81,7 @@ def build_coverage_overview_link() -> Link:
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def list_staff_facilities(request: Request) -> HttpResponse:
-    """List the facilities that are open, reported as wrong, or closed."""
+    """List the facilities that are open, reported as wrong, to be checked, or closed."""
     viewer = request.viewer
     today = to_local_date(timezone.now())
     category_titles = dict(list_facility_category_choices())
@@ -85,6 +94,8 @@ def list_staff_facilities(request: Request) -> HttpResponse:
 
     if view == "reported":
         rows = reported_facilities
+    elif view == "ask":
+        rows = own_facilities.filter(build_in_force_filter(today), build_unchecked_filter(today))
     elif view == "closed":
         rows = own_facilities.filter(ends_on__lt=today)
     else:
@@ -113,6 +124,7 @@ def list_staff_facilities(request: Request) -> HttpResponse:
         views=[
             ListTab(_("在用")),
             ListTab(_("居民报错"), "?view=reported", reported_facilities.count()),
+            ListTab(_("设施待核实"), "?view=ask"),
             ListTab(_("已停用"), "?view=closed"),
         ],
         filters=[

@@ -142,7 +142,7 @@ def import_building_positions(request: Request) -> HttpResponse:
     }
     if not own_matches:
         return _redirect_with_message(
-            request, _("地图中没有与未定位楼栋相符的小区名和楼号，请通过“在地图上定位”手动标注。")
+            request, _("地图中没有与未定位楼栋相符的小区名和楼号，请通过“标注地图”手动标注。")
         )
 
     def place_ticked_buildings(form: MapSelectionForm) -> None:
@@ -165,7 +165,7 @@ def import_building_positions(request: Request) -> HttpResponse:
         _("从地图导入楼栋位置"),
         place_ticked_buildings,
         partial(MapSelectionForm, label=_("匹配的楼栋"), rows=choices, initial={"ticked": list(own_matches)}),
-        note=_("仅为未定位的楼栋补充位置。如有偏差，可通过“在地图上定位”调整或取消。"),
+        note=_("仅为未定位的楼栋补充位置。如有偏差，可通过“标注地图”调整或取消。"),
         button=_("保存"),
     )
     return serve_action(request, _build_facility_overview_page_link(), action)

@@ -6,23 +6,22 @@ A "need" is a category of facility.
 from __future__ import annotations
 
 from datetime import datetime
-from typing import Any
 from urllib.parse import urlencode
 from uuid import UUID
 
 from django.http import Http404, HttpResponse
-from django.shortcuts import redirect, render
+from django.shortcuts import render
 from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy, ngettext, npgettext, pgettext_lazy
+from django.utils.translation import gettext_lazy, ngettext, npgettext
 
 from mulin.apps.nearby import map_svg
-from mulin.apps.nearby.desk.facilities import build_coverage_overview_link
+from mulin.apps.nearby.desk.facilities import build_coverage_overview_link, build_unchecked_filter
 from mulin.apps.nearby.models import Report
-from mulin.apps.nearby.queries import map_quality, population, walking_times, wall_gates
+from mulin.apps.nearby.queries import population, walking_times, wall_gates
 from mulin.apps.nearby.queries.gaps import (
     Ints,
     ServiceGap,
@@ -32,6 +31,7 @@ from mulin.apps.nearby.queries.gaps import (
     find_service_gaps,
     select_buildings_within,
 )
+from mulin.apps.nearby.queries.unconnected import list_unconnected
 from mulin.apps.nearby.queries.walking_times import WalkingTimes
 from mulin.apps.nearby.rules.paces import OLD, get_paces
 from mulin.apps.nearby.table import build_service_gap_export_rows
@@ -40,9 +40,9 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
-from mulin.core.places.models import Facility, Need, Place
+from mulin.core.places.models import Facility, Kind, Need, Place
 from mulin.core.places.queries import format_full_address, get_community_path, get_community_title
-from mulin.core.places.walking_network import WalkingMap, build_in_force_filter, load_walking_map
+from mulin.core.places.walking_network import build_in_force_filter, load_walking_map
 from mulin.core.web.bar_charts import render_bar_list
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
@@ -84,13 +84,6 @@ def _build_limits_context(walking_map: WalkingMap, paths: list[str], now: dateti
     }
 
 
-def _list_map_data_problems(walking_map: WalkingMap, viewer: Viewer) -> list[map_quality.MapFault]:
-    return [
-        *map_quality.list_disconnected_places(walking_map, viewer),
-        *map_quality.list_unapplied_map_corrections(walking_map, viewer),
-    ]
-
-
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def show_coverage_overview(request: Request) -> HttpResponse:
     """Show how many residents lack each service, the open error reports and the map's missing data."""
@@ -125,15 +118,17 @@ def show_coverage_overview(request: Request) -> HttpResponse:
         else:  # there may well be one that nobody has entered
             unmapped_needs.append((shortfall.need.title, gaps_url))
 
-    unplaced_count = 0
-    if times and times.walking_map.unplaced:
-        unplaced_count = map_quality.list_facilities_without_coordinates(viewer, today).count()
-
-    own_facilities = Facility.objects.filter(viewer.build_scope_filter(MAP_EDIT_PERMISSION))
+    own_paths = tuple(list_editable_place_paths(viewer))
+    own_facilities = Facility.objects.filter(
+        build_in_force_filter(today), viewer.build_scope_filter(MAP_EDIT_PERMISSION)
+    )
+    own_buildings = Place.objects.standing().filter(
+        viewer.build_scope_filter(MAP_EDIT_PERMISSION, "path"), kind=Kind.BUILDING
+    )
+    unplaced_count = own_facilities.filter(lat_e7=None).count() if times and times.walking_map.unplaced else 0
     context = {
         **limits,
         "no_positions": NO_POSITIONS_MESSAGE,
-        "may_upload": viewer.can_somewhere("rules.set"),
         "mapped": times is not None,
         "left_out": unplaced_count,
         "want": walk_options,
@@ -144,10 +139,10 @@ def show_coverage_overview(request: Request) -> HttpResponse:
         "total": shortfalls[0].total if shortfalls else 0,  # the same for every service
         "reports": open_reports.order_by("at")[:_MAX_REPORTS_SHOWN],
         "reported": open_reports.values("facility").distinct().count(),
-        "facilities": own_facilities.filter(build_in_force_filter(today)).count(),
-        "unconnected": len(_list_map_data_problems(times.walking_map, viewer)) if times else 0,
-        "nowhere": map_quality.list_buildings_without_coordinates(viewer).count(),
-        "to_ask": map_quality.list_facilities_to_check(viewer, today).count(),
+        "facilities": own_facilities.count(),
+        "unconnected": len(list_unconnected(times.walking_map, own_paths)) if times else 0,
+        "nowhere": own_buildings.filter(lat_e7=None).count(),
+        "to_ask": own_facilities.filter(build_unchecked_filter(today)).count(),
     }
     return render(request, "nearby/overview.html", context)
 
@@ -310,115 +305,10 @@ def show_service_gap(request: Request, need: str, uuid: UUID) -> HttpResponse:
         template="nearby/gap.html",
         context=lambda: context,
     )
+    drawing_query = {"community": get_community_path(compound.path).split("/")[-2], "step": "walls"}
     study_link = Link(_("选址测算"), f"{reverse('nearby:new_study')}?need={need}", "map-pin")
     links = [
         Link(_("新增设施"), f"{reverse('nearby:new')}?need={need}", "plus"),
-        Link(_("标注小路"), reverse("nearby:mark", args=["path"]), "route"),
+        Link(_("标注地图"), f"{reverse('nearby:draw')}?{urlencode(drawing_query)}", "route"),
     ]
     return serve_record(request, record, next_step=study_link if gap else "", links=links)
-
-
-def _build_facility_link_cell(facility: Facility) -> Cell:
-    facility_url = reverse("nearby:keep", args=[facility.uuid])
-    return Cell(facility.title, href=facility_url, note=get_community_title(facility.place_path))
-
-
-def _build_missing_details_cell(facility: Facility) -> Cell:
-    missing_labels = []
-    if not facility.hours:
-        missing_labels.append(_("开放时间"))
-    if not facility.step_free:
-        missing_labels.append(_("无障碍"))
-    return Cell(_("、").join(missing_labels))
-
-
-@declare_page_access(verb=MAP_EDIT_PERMISSION)
-def show_map_quality(request: Request) -> HttpResponse:
-    """List the map's missing or doubtful data in four tabs."""
-    viewer = request.viewer
-    walking_map = load_walking_map(timezone.now())
-    today = to_local_date(timezone.now())
-    # An earlier version of this page took the page number in a parameter named after the tab.
-    legacy_tab = next((name for name in ("ask", "nowhere") if name in request.GET), "")
-    if legacy_tab:
-        return redirect(f"{request.path}?{urlencode({'view': legacy_tab, 'page': request.GET[legacy_tab]})}")
-
-    faults = _list_map_data_problems(walking_map, viewer) if walking_map else []
-    unplaced_facilities = map_quality.list_facilities_without_coordinates(viewer, today)
-    unplaced_buildings = map_quality.list_buildings_without_coordinates(viewer)
-    facilities_to_check = map_quality.list_facilities_to_check(viewer, today)
-    fault_paths = [fault.path for fault in faults if fault.path]
-    places = {place.path: place for place in Place.objects.filter(path__in=fault_paths)}
-
-    def build_place_cell(place: Place) -> Cell:
-        return Cell(place.title, note=f"{get_community_title(place.path)} · {place.path}")
-
-    def build_positioning_link_cell(row: Place | Facility) -> Cell:
-        return Cell(_("在地图上定位"), f"{reverse('nearby:place')}?row={row.uuid}", style="link")
-
-    action_columns = [Column(_("操作"), build_positioning_link_cell, exported=False)] if walking_map else []
-
-    def build_map_problem_location_cell(fault: Any) -> Cell:
-        return _build_facility_link_cell(fault.facility) if fault.facility else build_place_cell(places[fault.path])
-
-    # The rows and columns of each tab, by its `view` parameter.
-    tables: dict[str, tuple[Any, list[Column]]] = {
-        "": (
-            faults,
-            [
-                Column(gettext_lazy("位置"), build_map_problem_location_cell),
-                Column(gettext_lazy("存在问题"), lambda fault: Cell(fault.reason, style="wraps")),
-            ],
-        ),
-        "nowhere": (
-            unplaced_buildings,
-            [
-                Column(gettext_lazy("楼栋"), build_place_cell, sort="path"),
-                Column(gettext_lazy("社区"), lambda building: get_community_title(building.path)),
-                *action_columns,
-            ],
-        ),
-        "unplaced": (
-            unplaced_facilities,
-            [
-                Column(pgettext_lazy("kind", "设施"), _build_facility_link_cell, sort="name"),
-                Column(gettext_lazy("信息来源"), lambda facility: Cell(facility.source, style="wraps")),
-                *action_columns,
-            ],
-        ),
-        "ask": (
-            facilities_to_check,
-            [
-                Column(pgettext_lazy("kind", "设施"), _build_facility_link_cell, sort="name"),
-                Column(gettext_lazy("缺少的信息"), _build_missing_details_cell),
-                Column(gettext_lazy("最近核实"), "checked_on", sort="checked_on"),
-            ],
-        ),
-    }
-    rows, columns = tables.get(request.GET.get("view", ""), tables[""])
-    listing = Listing(
-        title=gettext_lazy("地图数据质量"),
-        parent=build_coverage_overview_link(),
-        rows=rows,
-        columns=columns,
-        views=[
-            ListTab(_("未接入路网"), "?", len(faults)),
-            ListTab(_("楼栋缺坐标"), "?view=nowhere", unplaced_buildings.count()),
-            ListTab(_("设施缺坐标"), "?view=unplaced", unplaced_facilities.count()),
-            ListTab(_("设施待核实"), "?view=ask", facilities_to_check.count()),
-        ],
-        export=Export(NOBODY),
-        primary=Link(_("标注小路"), reverse("nearby:mark", args=["path"]), "plus") if walking_map else "",
-    )
-    if walking_map is None:
-        return serve_list(request, listing, "nearby/quality.html")
-
-    footpath_metres, total_metres = walking_map.net.footpath_share()
-    context = {
-        "mapped": True,
-        "defects": walking_map.net.defects(),
-        "kilometres": total_metres // 1000,
-        "footpaths": 100 * footpath_metres // max(total_metres, 1),
-        "source": walking_map.source,
-    }
-    return serve_list(request, listing, "nearby/quality.html", context)

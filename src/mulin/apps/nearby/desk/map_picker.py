@@ -99,17 +99,22 @@ class MapPicker:
 
     def _apply_click(self, data: Mapping[str, str]) -> bool:
         """Take the point clicked on the map image of either width; return whether that image sent the form."""
-        for image_width in IMAGE_WIDTHS:
-            click = [data.get(f"spot{image_width}.{axis}", "") for axis in "xy"]
-            if click == ["0", "0"]:  # Enter on the map makes the browser send its corner, which is no click
-                return True
-            if all(map(str.isdecimal, click)):
-                x, y = (min(int(pixels), image_width) * SIZE // image_width for pixels in click)  # in the map's units
-                clicked_point = map_svg.unproject_from_metres(self.walking_map, self.frame.to_local_metres((x, y)))
-                self.points = [*self.points, clicked_point] if self.many else [clicked_point]
-                return True
+        if position := read_map_click(data):
+            clicked_point = map_svg.unproject_from_metres(self.walking_map, self.frame.to_local_metres(position))
+            self.points = [*self.points, clicked_point] if self.many else [clicked_point]
+        return any(f"spot{image_width}.x" in data for image_width in IMAGE_WIDTHS)
 
-        return False
+
+def read_map_click(data: Mapping[str, str]) -> tuple[int, int] | None:
+    """Return where the map image of either width was clicked, in the map's units."""
+    for image_width in IMAGE_WIDTHS:
+        click = [data.get(f"spot{image_width}.{axis}", "") for axis in "xy"]
+        # Enter on the map makes the browser send its corner, which is no click.
+        if all(map(str.isdecimal, click)) and click != ["0", "0"]:
+            x, y = (min(int(pixels), image_width) * SIZE // image_width for pixels in click)
+            return x, y
+
+    return None
 
 
 def _find_nearest_door(walking_map: WalkingMap, point: Point) -> Point:

@@ -1,4 +1,4 @@
-"""Staff forms: facilities, corrections to the map, errands, home services."""
+"""Staff forms: facilities, errands, home services."""
 
 from __future__ import annotations
 
@@ -124,21 +124,6 @@ class FacilityForm(MapItemForm):
         else:
             points_field.help_text = _("暂无地图，可留空，或填写 GPS 经纬度，如 120.0101,30.0102")
             points_field.error_messages["invalid"] = _("请填写经纬度，如 120.0101,30.0102。不清楚可留空。")
-
-
-class MapCorrectionForm(MapItemForm):
-    """The form for a map correction: a gate, path, ramp or roadworks."""
-
-    name = forms.CharField(label=_("名称"), required=False, max_length=80, help_text=_("如：北门。没有名称可留空"))
-    hours = HoursField(label=_("开放时间"), help_text=_("全天开放可留空"))
-    steps = forms.BooleanField(label=_("该路段为台阶"), required=False)
-    ends_on = DayField(
-        label=_("结束日期"),
-        required=False,
-        help_text=_("不清楚可留空"),
-    )
-    points = PointsField()
-    field_order = ["name", "hours", "steps", "community", "source", "ends_on", "points"]
 
 
 class ReportCheckForm(forms.Form):

@@ -13,16 +13,6 @@ _RECOMPUTE_LABELS = {"never": gettext_lazy("排除后重算"), "must": gettext_l
 
 
 @register.simple_tag
-def preview_pace(kind: str, hours: object) -> str:
-    """Say at whose pace the effect of a correction of the map was computed."""
-    if kind == "ramp":
-        return _("按轮椅通行计算。")
-    if kind == "gate" and hours:
-        return _("按老年人步速计算，并假定该出入口已关闭。")
-    return _("按老年人步速计算。")
-
-
-@register.simple_tag
 def walking_time(nearest: NearestFacility) -> str:
     """Give the minutes to the nearest facility, or say why there are none."""
     if nearest.unmapped_facility:

@@ -1,0 +1,41 @@
+"""The addresses of the pages that 标注地图 has replaced."""
+
+from __future__ import annotations
+
+from urllib.parse import urlencode
+from uuid import UUID
+
+from django.http import HttpResponse
+from django.shortcuts import redirect
+from django.urls import reverse
+
+from mulin.apps.nearby.actions.facilities import MAP_EDIT_PERMISSION
+from mulin.core.web.pages import Request, declare_page_access
+
+_STEPS_BY_TAB = {"nowhere": "buildings", "unplaced": "facilities"}
+
+
+def _redirect_to_drawing(**query: object) -> HttpResponse:
+    return redirect(f"{reverse('nearby:draw')}?{urlencode(query)}")
+
+
+@declare_page_access(verb=MAP_EDIT_PERMISSION)
+def redirect_position_editor(_request: Request) -> HttpResponse:
+    """Lead to the step that places buildings."""
+    return _redirect_to_drawing(step="buildings")
+
+
+@declare_page_access(verb=MAP_EDIT_PERMISSION)
+def redirect_map_corrections(_request: Request, kind: str = "", uuid: UUID | None = None) -> HttpResponse:
+    """Lead to the step that marks walls, gates and paths."""
+    query = {"kind": kind, "mark": uuid}
+    return _redirect_to_drawing(step="walls", **{name: value for name, value in query.items() if value})
+
+
+@declare_page_access(verb=MAP_EDIT_PERMISSION)
+def redirect_map_quality(request: Request) -> HttpResponse:
+    """Lead to where a tab's rows are now."""
+    tab = request.GET.get("view", "")
+    if tab == "ask" or "ask" in request.GET:
+        return redirect(f"{reverse('nearby:facilities')}?view=ask")
+    return _redirect_to_drawing(step=_STEPS_BY_TAB.get(tab, "check"))
