@@ -10,6 +10,7 @@ import json
 from datetime import timedelta
 from functools import partial
 
+import numpy as np
 import pytest
 from django.core.files.base import ContentFile
 from django.utils import timezone
@@ -18,7 +19,7 @@ from PIL import Image
 from mulin.apps.nearby import checks, map_svg
 from mulin.apps.nearby.actions import alignment, drawing, path_network, pictures, siting
 from mulin.apps.nearby.queries import drawing as queries
-from mulin.apps.nearby.queries import walking_times
+from mulin.apps.nearby.queries import gaps, walking_times, wall_gates
 from mulin.apps.nearby.rules.map_layout import Frame
 from mulin.apps.nearby.rules.siting import SitingQuestion
 from mulin.apps.press.models import Sign
@@ -27,11 +28,12 @@ from mulin.core.gate import SYSTEM
 from mulin.core.places.actions import set_place_location
 from mulin.core.places.models import Facility, Kind, MapPicture, Place, WayEdit
 from mulin.core.places.walking_network import load_walking_map
-from mulin.core.records.checks import Finding
+from mulin.core.records.checks import Finding, run_integrity_checks
 from mulin.core.records.models import Attachment, Entry
 from mulin.core.refusals import Changed, Refusal
 from mulin.engines import reach
 from mulin.portal.full_export.selection import CommunityRows
+from mulin.portal.places.actions import merge_communities, undo_place_change
 from tests.drawn_map import add_scaled_picture, build_picture_file
 from tests.world import World, build_world
 
@@ -288,3 +290,36 @@ def test_typed_coordinates_are_kept_and_only_one_source_is_used(world: World) ->
     with pytest.raises(Refusal, match="正在使用 OpenStreetMap"):
         add_scaled_picture(community)
     assert MapPicture.objects.count() == 1
+
+
+def test_a_new_gate_is_tried_and_a_merged_community_keeps_its_drawing(world: World) -> None:
+    community = world.gh
+    picture = add_scaled_picture(community)
+    do(drawing.place_building, picture=picture, building=add_building(community), pixel=(200, 280))
+    do(drawing.add_facility_on_picture, picture=picture, need="pharmacy", pixel=(200, 320))
+    do(drawing.add_wall, picture=picture, pixels=ESTATE, closed=True)
+    do(drawing.add_gate, picture=picture, pixel=(200, 100))
+    do(drawing.set_need_absent, community=community, need="market", absent=True)
+    # North to the gate, along the wall to its corner, down its side, then diagonally and west to the pharmacy:
+    # (180 + 101.5 + 203 + 18.5 x 1.414 + 80) m x 1.35 / 0.8.
+    detour = pytest.approx(997, abs=4)
+    assert measure_seconds(Place.objects.get(code="99")) == detour
+
+    times = walking_times.compute_walking_times(load_walking_map(timezone.now()), "old")
+    people = np.array([[7, 0, 0, 0, 0, 0]])
+    [gap] = gaps.find_service_gaps(times, people, [community.path], "pharmacy")
+    proposal = wall_gates.simulate_new_wall_gate(times, people, gap, "pharmacy")
+    assert (proposal.metres, proposal.people) == (pytest.approx(40, abs=1), 7)
+
+    admin = SYSTEM.with_grant("places.edit", world.street.path)
+    change = do(merge_communities, place=community, into=world.yx, on=timezone.localdate(), by=admin)
+    [picture] = queries.list_pictures(world.yx)
+    assert queries.find_needs_declared_absent(world.yx) == set()
+    assert measure_seconds(Place.objects.standing().get(name="99幢")) == detour
+
+    do(pictures.set_picture_scale, picture=picture, pixels=TOP_CORNERS, metres=500)
+    do(undo_place_change, change=change, by=admin)
+    [picture] = queries.list_pictures(community)
+    building = Place.objects.standing().get(name="99幢")
+    assert queries.find_pixel(building, picture) == pytest.approx((200, 280), abs=0.05)
+    assert list(run_integrity_checks()) == []

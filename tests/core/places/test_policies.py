@@ -14,7 +14,7 @@ secretary of the other community. STEWARDS are the administrators of the sub-dis
 """
 
 from mulin.core.places import queries
-from mulin.core.places.models import Facility, Grid, Place, PlaceChange, WayEdit
+from mulin.core.places.models import Facility, Grid, MapPicture, Place, PlaceChange, WayEdit
 from mulin.core.places.permission import require_permission_at
 from tests.access.tables import access_table
 
@@ -69,6 +69,17 @@ def test_place(town):
 )
 def test_facility_and_way(town):
     return {"facility": town.make(Facility), "way": town.make(WayEdit)}
+
+
+@access_table(
+    MapPicture,
+    """
+    visible: list read | may: read change
+        any     STAFF
+    """,
+)
+def test_map_picture(town):
+    return {"picture": town.make(MapPicture)}
 
 
 @access_table(

@@ -168,7 +168,8 @@ def _build_mesh(sheet: shapely.Geometry, walls: Sequence[Path], gates: Sequence[
 def _list_wall_points(wall: Path) -> Ints:
     """Return a wall's points, with more between far corners: a map shows a line if it shows one of its points."""
     line = shapely.segmentize(shapely.LineString(wall.points), 4000)  # in 1e-7 degree, about 40 m
-    return np.rint(shapely.get_coordinates(line)).astype(np.int64)
+    points: Ints = np.rint(shapely.get_coordinates(line)).astype(np.int64)
+    return points
 
 
 def _assemble_ways(mesh: _Mesh, walls: Sequence[Path]) -> RawWays:
