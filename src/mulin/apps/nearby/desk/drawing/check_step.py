@@ -28,9 +28,9 @@ from mulin.apps.nearby.desk.drawing.scene import (
 from mulin.apps.nearby.desk.drawing.step import Progress, Step, find_by_uuid
 from mulin.apps.nearby.queries.walking_times import WalkingTimes, compute_walking_times, find_route_to_nearest_facility
 from mulin.apps.nearby.rules.estimates import Verdict, judge_estimate
-from mulin.apps.nearby.rules.paces import OLD, WALK_LIMIT_SECONDS
+from mulin.apps.nearby.rules.paces import OLD
 from mulin.core.places.models import Need, Place
-from mulin.core.places.walk_time import WalkTime
+from mulin.core.places.walk_time import WALK_LIMIT_SECONDS, WalkTime
 from mulin.core.places.walking_network import load_walking_map
 
 TRIP_COUNT = 3
