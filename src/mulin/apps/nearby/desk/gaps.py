@@ -6,6 +6,7 @@ A "need" is a category of facility.
 from __future__ import annotations
 
 from datetime import datetime
+from typing import Any
 from urllib.parse import urlencode
 from uuid import UUID
 
@@ -42,7 +43,7 @@ from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Facility, Kind, Need, Place
 from mulin.core.places.queries import format_full_address, get_community_path, get_community_title
-from mulin.core.places.walking_network import build_in_force_filter, load_walking_map
+from mulin.core.places.walking_network import WalkingMap, build_in_force_filter, load_walking_map
 from mulin.core.web.bar_charts import render_bar_list
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import (
