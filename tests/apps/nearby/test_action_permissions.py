@@ -165,7 +165,6 @@ def test_who_may_handle_map_files(s: Scene) -> None:
 @who_may(
     {
         pictures.add_picture: EDITOR,
-        pictures.set_picture_source: EDITOR,
         pictures.set_picture_scale: EDITOR,
         pictures.replace_picture: EDITOR,
         pictures.fit_picture_to_marks: EDITOR,
@@ -195,7 +194,6 @@ def test_who_may_draw_on_a_picture(s: Scene) -> None:
     building = s.world.door.parent
     corners = ((0, 0), (1000, 0))
     picture = do(pictures.add_picture, community=community, file=drawn_map.build_picture_file())
-    do(pictures.set_picture_source, picture=picture, source="自绘", review_number="")
     do(pictures.set_picture_scale, picture=picture, pixels=corners, metres=1000)
 
     wall = do(drawing.add_wall, picture=picture, pixels=[(100, 100)])

@@ -111,13 +111,6 @@ def add_picture(
     return picture
 
 
-def set_picture_source(*, picture: MapPicture, source: str, review_number: str, by: Viewer, now: datetime) -> None:
-    """Store where a picture comes from, and its 审图号."""
-    with picture_transaction(picture, by=by, now=now, moves=False) as (locked_picture, _entry_writer):
-        _apply_source(locked_picture, source, review_number)
-        locked_picture.save(update_fields=["source", "review_number"])
-
-
 def _is_unused(picture: MapPicture) -> bool:
     """Return whether nothing depends on where a picture lies."""
     is_joined = picture.is_aligned or picture.followers.exists()

@@ -20,7 +20,6 @@ from mulin.apps.nearby.queries.study_basis import build_study_basis
 from mulin.apps.nearby.rules import room_plans as room_plans_rules
 from mulin.apps.nearby.rules import siting as rules
 from mulin.apps.nearby.rules.paces import get_paces
-from mulin.apps.nearby.rules.study_points import convert_study_points
 from mulin.core import jobs
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
@@ -28,10 +27,9 @@ from mulin.core.jobs.kinds import Text
 from mulin.core.jobs.models import Job
 from mulin.core.jobs.work import JobRun
 from mulin.core.places.drawn_map import is_estimated, is_published
-from mulin.core.places.geometry import Point
 from mulin.core.places.models import Need, Place
 from mulin.core.places.permission import require_permission_at
-from mulin.core.places.picture_frames import has_invented_position
+from mulin.core.places.real_points import strip_invented_points
 from mulin.core.places.walking_network import WalkingMap, build_in_force_filter, load_walking_map
 from mulin.core.records import idempotency
 from mulin.core.records.locking import lock_row_or_404
@@ -93,11 +91,6 @@ def request_community_centre_room_plan(
     )
 
 
-def _withhold_invented_point(point: Point) -> Point | None:
-    """Keep an invented position out of the register, which everybody reads once a study is published."""
-    return None if has_invented_position(*point) else point
-
-
 def _create_siting_study(
     kind: str, title: str, question: dict[str, Any], *, place: Place, by: Viewer, now: datetime, key: str
 ) -> Study:
@@ -120,7 +113,8 @@ def _create_siting_study(
         study = Study.objects.create(
             thread=thread, place=place, place_path=place.path, asked=canon.to_canonical_json(question), asked_at=now
         )
-        writer.add_entry(thread, verb, convert_study_points(question, _withhold_invented_point))
+        # Everybody reads the entry once the study is published.
+        writer.add_entry(thread, verb, json.loads(strip_invented_points(study.asked)))
         jobs.enqueue_job(JOB, by=by, now=now, key=f"{JOB}:{thread.number}", facts={"number": thread.number})
         idempotency.store_form_token_result(key, thread.number)
 

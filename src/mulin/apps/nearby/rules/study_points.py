@@ -13,24 +13,24 @@ RESULT_LISTS = ("sites", "others")  # of an answer
 _POINT_KEY = re.compile(r"(-?\d{1,10}),(-?\d{1,10})")
 
 
-def convert_study_points(stored: dict[str, Any], convert: Callable[[Point], Point | None]) -> dict[str, Any]:
-    """Return a question or answer with each point converted; one that becomes None is left blank.
+def convert_study_points(stored: dict[str, Any], convert: Callable[[Point], Point]) -> dict[str, Any]:
+    """Return a question or answer with each point converted.
 
     >>> convert_study_points({"only": ["1,2", "BG/GH/3/"], "sites": [{"key": "1,2", "at": [1, 2]}]}, lambda _: (5, 6))
     {'only': ['5,6', 'BG/GH/3/'], 'sites': [{'key': '5,6', 'at': [5, 6]}]}
-    >>> convert_study_points({"at": [1, 2], "must": ["1,2"]}, lambda _: None)
-    {'at': [], 'must': ['']}
+    >>> convert_study_points({"at": [1, 2], "area_m2": 500}, lambda _: (5, 6))
+    {'at': [5, 6], 'area_m2': 500}
     """
 
     def convert_site(site: str) -> str:
         match = _POINT_KEY.fullmatch(site)
         if match is None:
             return site
-        return ",".join(map(str, convert((int(match[1]), int(match[2]))) or ()))
+        return ",".join(map(str, convert((int(match[1]), int(match[2])))))
 
     def convert_value(name: str, value: Any) -> Any:
         if name == "at":
-            return list(convert(tuple(value)) or ())
+            return list(convert(tuple(value)))
         if name == "key":
             return convert_site(value)
         if name in SITE_LISTS:

@@ -11,7 +11,12 @@ from mulin.apps.nearby.desk.drawing.scene import Row
 from mulin.apps.nearby.desk.drawing.sheet import Sheet
 from mulin.apps.nearby.desk.drawing.wall_step import WallStep
 from mulin.apps.nearby.desk.drawing.walls import describe_mark
-from mulin.apps.nearby.queries.drawing import is_ring, list_buildings_near_edge, list_rings_without_gate
+from mulin.apps.nearby.queries.drawing import (
+    is_ring,
+    list_buildings_near_edge,
+    list_off_picture,
+    list_rings_without_gate,
+)
 from mulin.apps.nearby.queries.unconnected import list_unconnected
 from mulin.core.places.drawn_map import EDGE_METRES
 from mulin.core.places.models import Facility
@@ -73,6 +78,13 @@ def list_warnings(sheet: Sheet, ground: Ground) -> list[str]:
     if not isinstance(ground, PictureGround):
         return list(ground.walking_map.net.defects())
 
-    count = len(list_buildings_near_edge(sheet.community))
-    sentence = _("离底图边缘不足 %(metres)s 米的楼栋：%(n)s 幢。图外的设施算不到，建议换一张范围更大的底图。")
-    return [sentence % {"metres": EDGE_METRES, "n": count}] if count else []
+    warnings = []
+    if count := len(list_buildings_near_edge(sheet.community)):
+        sentence = _("离底图边缘不足 %(metres)s 米的楼栋：%(n)s 幢。图外的设施算不到，建议换一张范围更大的底图。")
+        warnings.append(sentence % {"metres": EDGE_METRES, "n": count})
+
+    off_picture = list_off_picture(sheet.community)
+    if count := len(off_picture.buildings) + len(off_picture.facilities):
+        sentence = _("已有坐标但不在底图上的楼栋和设施：%(n)s 处，未计入。请将底图对齐到真实坐标，或在图上逐个点出。")
+        warnings.append(sentence % {"n": count})
+    return warnings
