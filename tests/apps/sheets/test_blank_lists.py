@@ -61,7 +61,7 @@ def test_title_and_headings_fill_a_list(worker, roll):
     assert "B 老人姓名 沈桂英 陆阿根 周德明 姓名" in page
     assert "身份证号：1 行在档案中未登记 蒋宝林" in page
     assert "G 开户银行 （留空） 我自己填" in page
-    assert "出生年月写成1940.03的样子。" in page
+    assert "表中写明“出生年月写成1940.03的样子。”" in page
     assert "990101…0124" in page
     assert roll.numbers["shen91"] not in page
     assert f"/desk/people/{roll['jiang'].uuid}/" in worker.client.get(worker.url).text
@@ -382,5 +382,4 @@ def test_queries_do_not_grow_with_the_rows(worker, roll, world):
 def test_columns_for_a_sex_or_an_age_band(worker):
     heads = "姓名 男（打√） 女（打√） 90岁以上 年龄段"
     worker.upload(build_sheet("独居人员名单", heads, lists={"E": "60-79岁,80岁及以上"}, note=JUNE))
-    worker.do("columns", source_1="is:sex:male", source_2="is:sex:female", source_3="is:age:90..", source_4="fact:age")
     assert read_rows(worker.download()) == ["沈桂英 _ √ 是 80岁及以上", "沈桂英 _ √ 否 60-79岁"]

@@ -16,7 +16,7 @@ import pytest
 from mulin.apps.sheets.rules.population_words import find_title_period
 from mulin.core.people.actions import add_person
 from mulin.core.people.changes.contacts import replace_contacts
-from mulin.core.people.models import ContactRecord, Person
+from mulin.core.people.models import ContactRecord, Mark, Person
 from tests.apps.sheets.form_filling import build_sheet, read_rows, read_text, type_into
 from tests.apps.sheets.test_count_tables import JUNE
 from tests.sample_month import TYPED, type_june
@@ -112,13 +112,16 @@ def test_a_row_is_explained_once_for_all_columns_and_for_next_month(june, worker
     assert "沿用其他表格的选择" in worker.upload(build_sheet("2026年7月独居统计表", *rows, free=0))
 
 
-def test_registration_and_childbearing_age_are_counted(worker, roll):
+def test_registration_childbearing_age_and_grades_are_counted(worker, roll):
     Person.objects.exclude(hukou_kind="newcomer").update(hukou_kind="local")
     Person.objects.filter(pk=roll["lu"].pk).update(hukou_kind="away")
+    Mark.objects.filter(kind="disabled").update(value="肢体1级")
 
-    worker.upload(build_sheet("统计表", "社区 户籍人口 常住人口 育龄妇女", note=JUNE))
+    worker.upload(build_sheet("统计表", "社区 户籍人口 常住人口 育龄妇女 一、二级残疾人数 二级残疾", note=JUNE))
 
-    assert read_rows(worker.download()) == ["桂花新村社区 8 9 1"]
+    assert read_rows(worker.download()) == ["桂花新村社区 8 9 1 1 0"]
+    links = lxml.html.fromstring(worker.client.get(worker.url).text).xpath("//a[contains(@href, '.detail=')]/@href")
+    assert "吴月娥" in worker.client.get(links[0]).text
 
 
 @pytest.mark.parametrize(

@@ -145,7 +145,7 @@ def test_each_half_of_a_count_table_has_its_own_labels(office):
     ("label", "expected"),
     [
         ("老年人（不含低保）", ""),  # a condition in brackets that is not understood leaves the cell empty
-        ("残疾人（一、二级）", ""),
+        ("残疾人（一、二级）", "1"),
         ("老年人（独居的）", "2"),
         ("独居老人数（人）", "2"),  # only a unit
         ("79岁以下（含79岁）", "5"),  # aged 35, 37, 56, 68 and 79

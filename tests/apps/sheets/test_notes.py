@@ -19,7 +19,7 @@ def build_form(age: int) -> bytes:
 def test_a_note_is_confirmed_once_and_again_when_it_changes(worker):
     page = worker.upload(build_form(70))
     assert "说明：本表老年人指70周岁及以上人员。 系统不会按以上说明自动调整" in page
-    assert "B 老年人总数 7 全社区6月末的60 岁及以上人数" in page
+    assert "B 老年人总数 7 全社区6月末的60 岁及以上人数 表中写明“说明：本表老年人指70周岁及以上人员。”" in page
 
     worker.do("columns", age_from="70")
     assert worker.press("确认并下载")["Location"].endswith("?do=download")
@@ -43,7 +43,7 @@ def test_a_note_beside_a_table_or_in_its_row_is_confirmed_too(worker):
     def build_remarked(age: int) -> bytes:
         return build_sheet("统计表", "指标 数量 备注", f"老年人数 _ 指{age}周岁及以上", "总人口 _ _", free=0)
 
-    assert "老年人数：指70周岁及以上" in worker.upload(build_remarked(70))
+    assert "表中写明“老年人数：指70周岁及以上”" in worker.upload(build_remarked(70))
     worker.download()
     assert "请据此核对" not in worker.upload(build_remarked(70))
     assert "请据此核对" in worker.upload(build_remarked(65))

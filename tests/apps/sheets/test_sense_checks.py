@@ -31,11 +31,11 @@ from tests.apps.sheets.test_count_tables import JUNE
     [
         (["社区 低保人数 其中：女 其中：80岁以上 独居人数"], [], "桂花新村社区 4 2 3 2"),
         (["社区 低保人数 其中：男 女 独居人数"], [], "桂花新村社区 4 2 2 2"),
-        (["社区 总人口 男 女 低保人数 男 女"], [], "桂花新村社区 10 5 5 4 _ _"),
+        (["社区 总人口 男 女 低保人数 男 女"], [], "桂花新村社区 10 5 5 4 2 2"),
         # A heading of two rows: 社区 and 低保人数 span both, and 其中 spans the two columns 男 and 女 below it.
         (["社区 低保人数 其中 _", "_ _ 男 女"], ["A2:A3", "B2:B3", "C2:D2"], "桂花新村社区 4 2 2"),
         (["社区 空巢老人数 其中：女 低保人数"], [], "桂花新村社区 _ _ 4"),  # the records do not know who is 空巢
-        (["社区 低保人数 女"], [], "桂花新村社区 4 _"),  # without 其中, 女 is not read as a part
+        (["社区 低保人数 女"], [], "桂花新村社区 4 _"),  # without 其中 or a 男 beside it, 女 is not read as a part
     ],
 )
 def test_a_part_is_counted_within_its_whole_or_stays_empty(worker, rows, merges, figures):
@@ -162,10 +162,10 @@ def test_details_that_are_asked_again_after_the_heads_name_are_the_heads(worker)
     assert read_rows(worker.download()) == ["吴月娥 女 周德明 男"]
 
 
-def test_a_sex_that_contradicts_the_roll_is_shown(worker, roll):
+def test_a_sex_that_contradicts_the_identity_number_is_asked_about(worker, roll):
     page = worker.upload(build_sheet("核对表", "姓名 性别 身份证号 电话", f"陆阿根 女 {roll.numbers['lu']} _"))
 
-    assert "表中：女；档案：男" in page
+    assert "性别或出生日期与身份证号不一致，请核对（陆阿根）" in page
 
 
 def test_a_form_left_empty_is_not_called_filled(worker):

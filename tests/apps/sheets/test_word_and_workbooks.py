@@ -26,7 +26,6 @@ from tests.apps.sheets.test_count_tables import JUNE
 from tests.world import NOON
 
 HOUSEHOLD = build_document("入户登记表", ["户主姓名 _ 性别 _", "姓名 与户主关系 性别 年龄", "_ _ _ _", "_ _ _ _"], JUNE)
-MEMBERS = {f"source_{index}": f"member:{key}" for index, key in enumerate(("name", "relation", "sex", "age"), 2)}
 
 
 def read_archive(data: bytes) -> dict[str, list[str]]:
@@ -76,7 +75,6 @@ def test_labels_with_a_blank_beside_each_are_counted(worker):
 def test_a_households_form_is_about_its_head_whoever_came_to_the_desk(worker):
     worker.upload(HOUSEHOLD, "表.docx")
     worker.do("person", name="吴月娥")
-    worker.do("columns", **MEMBERS)
 
     assert read_document_rows(worker.download()) == [
         "户主姓名 周德明 性别 男",
@@ -91,7 +89,6 @@ def test_many_households_are_filled_at_once(worker):
     worker.upload(HOUSEHOLD, "入户.docx")
     page = worker.do("who", mark="dibao")
     assert "共 2 份" in page
-    worker.do("columns", **MEMBERS)
 
     files = read_archive(worker.download())
     assert list(files) == ["入户-1-沈桂英.docx", "入户-2-周德明.docx"]
@@ -104,7 +101,6 @@ def test_members_without_a_line_go_onto_a_further_copy(worker):
     # The note says that the members include the head, so there are three members for the table's two lines.
     worker.upload(build_document("入户登记表", table, f"{JUNE}成员包括户主。"), "入户.docx")
     worker.do("person", name="周德明")
-    worker.do("columns", **MEMBERS)
     worker.do("who", lists_self="on")
 
     copies = read_archive(worker.download()).values()
@@ -116,7 +112,6 @@ def test_relation_to_the_head_is_not_written_as_relation_to_the_applicant(worker
     table = ["申请人 _ 性别 _", "姓名 与申请人关系 性别 年龄", "_ _ _ _", "_ _ _ _"]
     worker.upload(build_document("困难家庭申请表", table, JUNE), "表.docx")
     worker.do("person", name="吴月娥")
-    worker.do("columns", **MEMBERS)
 
     _applicant, _headings, *members = read_document_rows(worker.download())
     assert members == ["周德明 _ 男 85", "周建华 _ 男 56"]

@@ -26,12 +26,13 @@ from mulin.apps.sheets.rules.population_words import DECREASE
 from mulin.apps.sheets.rules.setup import AS_LABELLED, COUNT, FACT, GROUP, SERIAL, Slot
 from mulin.core.parsing import normalize_input
 from mulin.core.people.facts import Condition
-from mulin.core.people.facts.marks import DISABILITY_GRADE
+from mulin.core.people.facts.marks import DISABILITY_GRADE, DISABILITY_GRADES
 from mulin.core.people.models import Person
 from mulin.core.people.rules.population import Term
 
 REGISTERED_HERE = Condition("hukou", ("local", "away"))
 LIVING_HERE = Condition("hukou", ("living",))
+_GRADES = re.compile("(?:[一二三四]、?){1,4}级")  # 二级, 一、二级
 _AREA_NAME = re.compile(".+(?:社区|村|居委会|村委会|网格)|网格.+")
 _ASKS_FOR_FIGURE = re.compile("[数计总全]|[居村]民|常住|实有")  # unlike 性别 or 其中 alone
 _UNIT_HINT = re.compile(r"(?!.*必填)[(（]?(?:单位[:：])?(?P<unit>\D{1,2}?)[)）]?")  # such as （户） or 单位：人
@@ -162,7 +163,7 @@ class LabelReader:
         base_measure = group.combine_with(base_measure)
         shared_head_count = max(chosen_depth, whole.shared_head_count if whole else 0)
         texts = _list_label_texts(self.opened, slot, shared_head_count)
-        measure = self._narrow_by_texts(base_measure, texts)
+        measure = self._narrow_by_texts(base_measure, texts) or self._narrow_by_grade(base_measure, slot, texts)
         if measure is None:
             return None
 
@@ -179,9 +180,21 @@ class LabelReader:
             return None
         return measure.combine_with(Measure(households=_COUNTS_HOUSEHOLDS_BY_UNIT[unit]))
 
+    def _narrow_by_grade(self, measure: Measure, slot: Slot, texts: Sequence[str]) -> Measure | None:
+        """Read a label that names grades of disability."""
+        named_grades = "".join(_GRADES.findall(slot.printed))
+        is_about_disability = "残疾" in self.opened.parsed.title + slot.label
+        if not named_grades or not (is_about_disability or self.vocabulary.get("残疾") in measure.conditions):
+            return None
+
+        grades = Condition(DISABILITY_GRADE, tuple(grade for grade in DISABILITY_GRADES if grade[0] in named_grades))
+        other_texts = [remainder for text in texts if (remainder := _GRADES.sub("", text))]
+        ungraded = self._narrow_by_texts(measure, other_texts)
+        return ungraded.combine_with(Measure((grades,))) if ungraded else None
+
     def _parse_whole(self, whole: Whole) -> Measure | None:
         """Return whom a whole counts, so that its parts can narrow it, even if its own cells are not counted."""
-        # A whole can also be guessed without 其中. If a table's 女 (women) column follows 党员 (party members),
+        # A whole can also be guessed without 其中. If a table's only 女 (women) column follows 党员 (party members),
         # it may mean the women among them or all women. Nothing is counted on such a guess.
         if not whole.is_certain:
             return None

@@ -16,13 +16,7 @@ from typing import Any, cast
 
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.sheets.rules.labels import (
-    Measure,
-    build_condition_vocabulary,
-    find_skipped_title_words,
-    parse_count_table_label,
-    trim_overlapping_age_bands,
-)
+from mulin.apps.sheets.rules.labels import build_condition_vocabulary, find_skipped_title_words
 from mulin.apps.sheets.rules.notes import hash_note
 from mulin.apps.sheets.rules.setup import LISTS, TABLE, VISITS, FormSetup, RowMode, Slot, list_fillable_form_fields
 from mulin.core.exports import row_sources
@@ -233,9 +227,8 @@ class OpenForm:
             unread[title] = find_skipped_title_words(title, self.place_names, counting=is_counting)
 
         # A blank that Mulin filled last time comes back as a text.
-        blank_labels = {head for slot in self.slots if slot.blank for head in slot.heads} | set(
-            self.setup.blank_sources
-        )
+        blank_labels = {head for slot in self.slots if slot.blank for head in slot.heads}
+        blank_labels.update(self.setup.blank_sources)
         return {text: hash_note(words, blank_labels) for text, words in unread.items()}
 
     @property
@@ -265,12 +258,6 @@ class OpenForm:
     def vocabulary(self) -> dict[str, Condition]:
         """Return the words by which a label may name residents."""
         return build_condition_vocabulary(self.catalogue.values())
-
-    @cached_property
-    def heading_measures(self) -> dict[str, Measure | None]:
-        """Return by key whom each slot's own heading describes."""
-        measures = [parse_count_table_label(slot.heading, self.vocabulary) for slot in self.slots]
-        return dict(zip(self.slots_by_key, trim_overlapping_age_bands(measures), strict=True))
 
     @property
     def layout(self) -> Layout | None:

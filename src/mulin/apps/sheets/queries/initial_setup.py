@@ -16,6 +16,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date
 from functools import partial
+from itertools import takewhile
 
 from django.db.models import QuerySet
 
@@ -28,6 +29,7 @@ from mulin.apps.sheets.rules import labels, titles
 from mulin.apps.sheets.rules.headings.households import (
     drop_ambiguous_household_columns,
     infer_person_or_household_rows,
+    propose_member_sources,
 )
 from mulin.apps.sheets.rules.headings.people_words import is_about_third_party
 from mulin.apps.sheets.rules.headings.proposals import propose_assignments
@@ -39,6 +41,8 @@ from mulin.apps.sheets.rules.setup import (
     EMPTY,
     FACT,
     IDENTIFYING_SOURCES,
+    IS,
+    MEMBER,
     SERIAL,
     VISITS,
     FormSetup,
@@ -187,9 +191,7 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
 
     # The final proposal depends on the mode.
     if mode == RowMode.ONE:  # only a form without a table has this mode, so `slots` are its blanks
-        proposed_sources = sources_by_heading
-        if infer_person_or_household_rows(sources_by_heading.values(), texts="") == RowMode.HOUSEHOLDS:
-            proposed_sources = drop_ambiguous_household_columns(slots, sources_by_heading)
+        proposed_sources = _propose_sources_for_one_person(opened, sources_by_heading, title)
     elif mode == RowMode.RECORDS:  # the rows are records other than residents
         proposed_sources = map_form_fields_to_record_fields(slots, record_type) if record_type else {}
     elif mode == RowMode.COUNTS:
@@ -221,7 +223,7 @@ def propose_form_setup(opened: OpenForm, title: str, *, mode: str = "") -> FormS
 
 def _build_assignment(opened: OpenForm, key: str, source: str, by_heading: SlotAssignment, mode: str) -> SlotAssignment:
     """Return a slot's assignment, which is sure only if an exact heading gives that source beyond doubt."""
-    if mode == RowMode.RECORDS:
+    if mode == RowMode.RECORDS or source.startswith(MEMBER):
         return SlotAssignment(source, guessed=not source)
     if mode == RowMode.COUNTS:
         return SlotAssignment(source, guessed=source == AS_LABELLED)
@@ -231,6 +233,16 @@ def _build_assignment(opened: OpenForm, key: str, source: str, by_heading: SlotA
         heads = opened.slots_by_key[key].heads
         is_sure = any(is_sure_reading(heading, fact.headings) for heading in (*heads, "".join(heads)))
     return SlotAssignment(source, guessed=not is_sure)
+
+
+def _propose_sources_for_one_person(opened: OpenForm, by_heading: dict[str, str], title: str) -> dict[str, str]:
+    blanks = opened.slots
+    find = partial(_find_fact_key, opened)
+    of_household = infer_person_or_household_rows(by_heading.values(), texts="") == RowMode.HOUSEHOLDS
+    proposed_sources = drop_ambiguous_household_columns(blanks, by_heading) if of_household else by_heading
+
+    is_about_family = of_household or bool(_FAMILY_WORD.search(title))
+    return proposed_sources | propose_member_sources(blanks, find, of_household=is_about_family)
 
 
 def _propose_sources_for_counts(slots: Sequence[Slot], by_heading: dict[str, str]) -> dict[str, str]:
@@ -272,7 +284,9 @@ def _complete_sources_for_list(
     opened: OpenForm, columns: Sequence[Slot], by_heading: dict[str, str], mode: str
 ) -> dict[str, str]:
     proposed = dict(by_heading)
-    if mode == RowMode.HOUSEHOLDS:
+    if mode != RowMode.HOUSEHOLDS:  # beside a household, 60岁以上 asks how many members are that old
+        proposed |= _propose_data_for_tick_columns(opened, [slot for slot in columns if not proposed[slot.key]])
+    else:
         proposed = drop_ambiguous_household_columns(columns, proposed)
     # If the sheet came with people already listed, a drop-down column that no fact fills is left to the worker, who
     # chooses its value for each row (`BY_ROW`).
@@ -338,3 +352,43 @@ def _find_record_type_for_columns(opened: OpenForm, slots: Sequence[Slot]) -> ro
             return record_type
 
     return None
+
+
+def _list_tickable_slots(opened: OpenForm, slots: Sequence[Slot]) -> list[Slot]:
+    """Return those of the slots that may ask whether the row's own resident meets a condition.
+
+    After a column for the household's size, a label such as 男 asks how many of its members are male. There, only a
+    column that is made for ticks or has a drop-down is taken to be about the resident.
+    """
+    keys_before_size = {
+        slot.key for slot in takewhile(lambda slot: not _HOUSEHOLD_SIZE.search(slot.label), opened.slots)
+    }
+    tickable_slots = []
+    for slot in slots:
+        is_about_resident = slot.writable and slot.heads and not is_about_third_party(slot)
+        takes_tick_or_choice = (slot.column and slot.column.tick) or slot.choices
+        if is_about_resident and (slot.key in keys_before_size or takes_tick_or_choice):
+            tickable_slots.append(slot)
+    return tickable_slots
+
+
+def _propose_data_for_tick_columns(opened: OpenForm, unassigned_slots: Sequence[Slot]) -> dict[str, str]:
+    """Propose the data for tick columns such as "male" or "aged 80-89", and for a drop-down of age bands."""
+    tickable_slots = _list_tickable_slots(opened, unassigned_slots)
+
+    # A measure is a parsed label: its `conditions` say whom it describes. It is None if the label is not understood.
+    measures = labels.trim_overlapping_age_bands(
+        [labels.parse_count_table_label("".join(slot.heads), opened.vocabulary) for slot in tickable_slots]
+    )
+    proposed_sources = {}
+    for slot, measure in zip(tickable_slots, measures, strict=True):
+        # `households` is None unless the label says what it counts, households or people. Such a label asks for a
+        # figure, not for a tick.
+        asks_for_figure = measure is not None and measure.households is not None
+        conditions = measure.conditions if measure and not asks_for_figure else ()
+        if len(conditions) == 1 and conditions[0].key in {"sex", "age"}:
+            proposed_sources[slot.key] = f"{IS}{conditions[0]}"
+        elif slot.heads[-1] == "年龄段" and slot.choices:
+            proposed_sources[slot.key] = FACT + "age"
+
+    return proposed_sources

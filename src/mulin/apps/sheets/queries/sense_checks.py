@@ -1,7 +1,8 @@
 """Plausibility checks of a planned file. A doubtful value is left empty, and each finding becomes a question.
 
 A slot is one fillable part of a form: a table's `column`, a count table's row, or a `blank`, which is a single field
-such as "Name: ____". A slot's source says what fills it: FACT + "sex" is the resident's own sex.
+such as "Name: ____". A slot's source says what fills it: FACT + "sex" is the resident's own sex, HEAD + "sex" that of
+the head of the resident's household, and MEMBER + "sex" that of a family member listed on the resident's form.
 
 `opened.layout` is the form's table, or None if it has only blanks. `opened.setup.mode` says what each of `plan.rows`
 is about: a resident (PEOPLE, MEMBERS), a household (HOUSEHOLDS), a row of figures (COUNTS) or another kind of record
@@ -11,7 +12,8 @@ is about: a resident (PEOPLE, MEMBERS), a household (HOUSEHOLDS), a row of figur
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import date
 from decimal import Decimal
 from itertools import filterfalse, islice
 
@@ -21,14 +23,19 @@ from mulin.apps.sheets.queries.form_loading import OpenForm, list_columns_or_bla
 from mulin.apps.sheets.queries.initial_setup import ROW_NAMING_SOURCES
 from mulin.apps.sheets.queries.plan import FillPlan, PlannedRow
 from mulin.apps.sheets.rules.parts import find_sums, find_wholes
-from mulin.apps.sheets.rules.setup import FACT, RowMode, Slot
+from mulin.apps.sheets.rules.setup import FACT, MEMBER, RELATIVES, RowMode, Slot
+from mulin.apps.sheets.rules.value_formats import matches_resident_roll_value
 from mulin.core.imports.questions import join_first_names
+from mulin.core.parsing.identity_numbers import extract_birth_date, parse_identity_number
+from mulin.core.people.queries.personal_details import parse_sex_from_identity_number
+from mulin.core.refusals import catch_refusal
 from mulin.engines.workbook import format_value_for_column
 
 MOST_NAMED = 5
 _MOST_SUMS = 3  # that are questioned for one total; a wrong condition spoils it in every row
 _Cell = tuple[PlannedRow, Slot]
 _IDENTITY_FACTS = ("id_number", "sex", "birth_date", "age")
+_SEXES = {"male": "男", "female": "女"}
 
 
 def check_plan_for_sense(opened: OpenForm, plan: FillPlan) -> None:
@@ -38,6 +45,7 @@ def check_plan_for_sense(opened: OpenForm, plan: FillPlan) -> None:
         plan.questions += _check_parts(opened, plan)
     elif opened.setup.mode != RowMode.RECORDS:
         plan.questions += _check_owners(opened, plan)
+        plan.questions += _check_identity_numbers(opened, plan)
 
     keys = [slot.key for slot in opened.slots if opened.setup.get(slot).source not in ROW_NAMING_SOURCES]
     plan.is_empty = all(planned_row.cells.get(key) is None for planned_row in plan.rows for key in keys)
@@ -188,3 +196,51 @@ def _check_owners(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
 def _is_head(planned_row: PlannedRow) -> bool:
     resident_name = planned_row.subject.label
     return planned_row.subject.values.get(FACT + "head_name") == resident_name
+
+
+def _check_identity_numbers(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
+    """Question a sex or a birth date that contradicts the identity number beside it."""
+    # Group the slots by the person whom they describe. A form for one resident may list the family, a member to a row.
+    # All those blanks have the prefix MEMBER, so they are told apart by their row number, `blank.line`.
+    slots_by_person: dict[tuple[str, int], dict[str, Slot]] = {}
+    for slot in opened.slots:
+        assignment = opened.setup.get(slot)
+        if assignment.source.startswith((FACT, *RELATIVES, MEMBER)) and assignment.fact in _IDENTITY_FACTS:
+            owner_prefix = assignment.source.removesuffix(assignment.fact)
+            slots_by_fact = slots_by_person.setdefault((owner_prefix, slot.line), {})
+            slots_by_fact.setdefault(assignment.fact, slot)  # the first field for each fact
+
+    for slots in slots_by_person.values():
+        if "id_number" in slots and len(slots) > 1:
+            planned_rows = [
+                planned_row for planned_row in plan.rows if _contradicts_identity_number(planned_row, slots)
+            ]
+            if planned_rows:
+                yield _("性别或出生日期与身份证号不一致，请核对（%(names)s）。") % {"names": _name_rows(planned_rows)}
+
+
+def _contradicts_identity_number(planned_row: PlannedRow, slots: Mapping[str, Slot]) -> bool:
+    values = {fact: planned_row.read_final_value(slot) for fact, slot in slots.items()}
+    with catch_refusal():
+        number = parse_identity_number(str(values["id_number"]))
+        return _contradicts_sex(values.get("sex"), number) or _contradicts_birth_date(values.get("birth_date"), number)
+    return False  # the cell holds no valid number
+
+
+def _contradicts_sex(cell_value: object, identity_number: str) -> bool:
+    """Return whether a cell names exactly one sex, and the identity number encodes the other."""
+    named_sexes = [word for word in _SEXES.values() if word in str(cell_value or "")]
+    return len(named_sexes) == 1 and named_sexes[0] != _SEXES[parse_sex_from_identity_number(identity_number)]
+
+
+def _contradicts_birth_date(cell_value: object, identity_number: str) -> bool:
+    """Return whether a cell holds a date, or a text that starts with a year, that the identity number contradicts."""
+    looks_like_date = isinstance(cell_value, date) or re.match(r"(?:19|20)\d\d", str(cell_value or ""))
+    if not looks_like_date:
+        return False
+
+    birth_date = extract_birth_date(identity_number)
+    # A spreadsheet stores 1940年10月 as the first of the month, so only the year and month of such a date are compared.
+    if isinstance(cell_value, date) and cell_value.day == 1:
+        return not matches_resident_roll_value(cell_value.strftime("%Y-%m"), birth_date)
+    return not matches_resident_roll_value(cell_value, birth_date)

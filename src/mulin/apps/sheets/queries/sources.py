@@ -109,16 +109,6 @@ def _list_choices_for_kind_of_slot(opened: OpenForm, slot: Slot) -> Choices:
     return choices
 
 
-def _find_test_of_heading(opened: OpenForm, slot: Slot) -> str:
-    """Return the source that says whether a resident has the sex or age that a column's heading names, or ""."""
-    if not slot.column or opened.setup.mode not in {RowMode.PEOPLE, RowMode.MEMBERS}:
-        return ""
-
-    measure = opened.heading_measures[slot.key]
-    conditions = measure.conditions if measure else ()
-    return f"{IS}{conditions[0]}" if len(conditions) == 1 and conditions[0].key in {"sex", "age"} else ""
-
-
 def list_slot_options(opened: OpenForm, slot: Slot, data_options: Options) -> Options:
     """Return all choices for filling one slot: constants, serial numbers and the form's `data_options`."""
     choices = [(EMPTY, _("我自己填")), (TYPED, _("统一填写"))]
@@ -130,10 +120,12 @@ def list_slot_options(opened: OpenForm, slot: Slot, data_options: Options) -> Op
     else:
         choices += _list_choices_for_kind_of_slot(opened, slot)
 
+    # A source such as "is:sex:female" says whether the resident meets a condition on sex or age. It is derived from the
+    # slot's heading when the form is first set up. There is no list of such conditions, so it can only be kept.
     current_source = opened.setup.get(slot).source
-    if test_source := current_source if current_source.startswith(IS) else _find_test_of_heading(opened, slot):
-        choices.append((test_source, _("是否为“%(label)s”") % {"label": slot.label}))
-    if current_source.startswith(COUNT):
+    if current_source.startswith(IS):
+        choices.append((current_source, _("是否为“%(label)s”") % {"label": slot.label}))
+    elif current_source.startswith(COUNT):
         choices.append((current_source, _("按所选条件统计")))
 
     options = [("", choices), *data_options]

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Iterable
 
+from mulin.apps.sheets.rules.setup import Slot
 from mulin.core.parsing import normalize_input
 
 _DIGEST_LENGTH = 12
 _GAP = re.compile(r"\s{2,}|[_＿\n]+")
 _EMPTY_LABELS = re.compile(r"(?:[^\s:,;。]{1,14}: ?)+")
 _NO_TEXT = re.compile(r"[\d\W年月日]*")
+_COUNT_ENDING = re.compile("(?<=..)(?:总?[人户]?数量?)$")
 _LABELLED_VALUE = re.compile(r"(?P<label>[^\s:(]+)(?:\([^()]*\))?: ?(?P<value>[^:,;。]*)")
 
 
@@ -37,3 +39,10 @@ def list_labelled_values(text: str) -> list[tuple[str, str]]:
     """
     matches = map(_LABELLED_VALUE.fullmatch, _split_note(text))
     return [(match["label"], match["value"]) for match in matches if match]
+
+
+def find_sentences_about(slot: Slot, notes: Iterable[str]) -> str:
+    """Return the sentences in which a slot's heading occurs, to be shown beside it."""
+    name = _COUNT_ENDING.sub("", slot.heading)  # 老年人总数 becomes 老年人
+    sentences = (sentence.strip() for note in notes for sentence in re.split("(?<=[。；;\n])", note))
+    return "".join(sentence for sentence in sentences if len(name) > 1 and name in normalize_input(sentence))

@@ -7,6 +7,7 @@ below a merged heading 党员 has the heads ("党员", "女").
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Sequence
 from itertools import groupby, pairwise
 from typing import NamedTuple
@@ -32,6 +33,7 @@ class Whole(NamedTuple):
 
 def find_wholes(slots: Sequence[Slot]) -> dict[str, Whole]:
     """Return, by key, the whole of each row or column that counts a part; `slots` are in the table's order."""
+    heading_counts = Counter(slot.heads for slot in slots)
     wholes: dict[str, Whole] = {}
     for index, slot in enumerate(slots):
         earlier_slots = [other for other in slots[:index] if other.heads]
@@ -42,7 +44,9 @@ def find_wholes(slots: Sequence[Slot]) -> dict[str, Whole]:
             whole = _find_enclosing_row(slot, earlier_slots)
         else:
             whole = _find_marked_whole(slot, earlier_slots, wholes)
-        whole = whole or _find_unmarked_whole(slot, earlier_slots[-1], wholes)
+        if whole is None:
+            is_repeated = heading_counts[slot.heads] > 1
+            whole = _find_unmarked_whole(slot, earlier_slots[-1], wholes, is_repeated=is_repeated)
         if whole:
             wholes[slot.key] = whole
     return wholes
@@ -90,7 +94,7 @@ def _find_marked_whole(slot: Slot, earlier_slots: Sequence[Slot], wholes: dict[s
     return Whole(previous_whole.slot, shared_head_count)
 
 
-def _find_unmarked_whole(slot: Slot, previous: Slot, wholes: dict[str, Whole]) -> Whole | None:
+def _find_unmarked_whole(slot: Slot, previous: Slot, wholes: dict[str, Whole], *, is_repeated: bool) -> Whole | None:
     """Return the whole of a slot that does not say 其中, but only names a sex or an age band.
 
     In the examples, "|" separates neighbouring columns, and the last one is `slot`.
@@ -103,8 +107,17 @@ def _find_unmarked_whole(slot: Slot, previous: Slot, wholes: dict[str, Whole]) -
     if previous_whole and _continues_breakdown(slot, previous):
         return Whole(previous_whole.slot, shared_head_count, is_certain=previous_whole.is_certain)
 
-    # In "party members | women", these may be the women among them or all women.
-    return Whole(previous, shared_head_count, is_certain=False) if _is_sex_after_category(slot, previous) else None
+    if not _is_sex_after_category(slot, previous):
+        return None
+
+    # A sex after a category probably counts a part of it. That is taken as certain only if the table repeats the
+    # heading (`is_repeated`), as in "party members | women | disabled | women".
+    if previous_whole is None:
+        return Whole(previous, shared_head_count, is_certain=is_repeated)
+
+    # In "party members | of which: probationary | women", the category is a part itself. The list of parts is taken to
+    # go on, so the women are those among all party members.
+    return Whole(previous_whole.slot, shared_head_count, is_certain=is_repeated)
 
 
 def _get_plain_heading(slot: Slot) -> str:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from dataclasses import replace
 
+from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 
 from mulin.apps.sheets.desk.preview.table import PreviewTable
@@ -12,8 +13,11 @@ from mulin.apps.sheets.forms.mapping import MappingForm
 from mulin.apps.sheets.queries.count_labels import list_groups
 from mulin.apps.sheets.queries.form_loading import OpenForm
 from mulin.apps.sheets.queries.plan import FillPlan, PlannedCount
+from mulin.apps.sheets.rules.notes import find_sentences_about
 from mulin.apps.sheets.rules.setup import AS_LABELLED, TYPED, Slot
 from mulin.core.imports.column_preview import MAX_SAMPLES, PreviewColumn, PreviewValue
+
+_LONGEST_NOTE = 120
 
 
 def list_slot_rows(form: MappingForm, table: PreviewTable) -> list[PreviewColumn]:
@@ -22,6 +26,7 @@ def list_slot_rows(form: MappingForm, table: PreviewTable) -> list[PreviewColumn
     first_line_sources = {slot.heads: opened.setup.get(slot).source for slot in opened.slots if slot.line == 1}
     plan = table.plan
     unlisted_groups = dict(plan.groups)
+    notes = opened.notes if opened.has_unconfirmed_notes else []
     rows = []
     for index, slot in enumerate(opened.slots):
         source = opened.setup.get(slot).source
@@ -35,14 +40,22 @@ def list_slot_rows(form: MappingForm, table: PreviewTable) -> list[PreviewColumn
             row = _add_choices(row, form, plan, index)
             if slot.key in plan.counts:
                 groups = (unlisted_groups.pop(group.key, None) for group in list_groups(slot))
-                rows += [_build_group_row(group, plan) for group in groups if group]
+                rows += [_add_notes(_build_group_row(group, plan), group.slot, notes) for group in groups if group]
                 row = _add_count(row, plan.counts[slot.key])
-            rows.append(row)
+            rows.append(_add_notes(row, slot, notes))
         elif slot.column:
             rows.append(replace(row, meaning=_("不修改")))
 
     # A proposal can put a wrong value into the file, so it must not get lost among many unknown columns.
     return sorted(rows, key=lambda row: not (row.is_settled or row.choice))
+
+
+def _add_notes(row: PreviewColumn, slot: Slot, notes: list[str]) -> PreviewColumn:
+    sentences = find_sentences_about(slot, notes)
+    if not sentences:
+        return row
+    quotation = _("表中写明“%(text)s”") % {"text": Truncator(sentences).chars(_LONGEST_NOTE)}
+    return replace(row, is_sure=False, note=_("；").join(filter(None, (row.note, quotation))))
 
 
 def _build_group_row(group: PlannedCount, plan: FillPlan) -> PreviewColumn:
