@@ -164,6 +164,7 @@ def test_only_beyond_ten_minutes_is_a_gap_and_the_uncounted_are_named(world: Wor
     assert "老年人 0.1～0.2" in report  # 2 of 14 people reach one need, or two
     assert UNCOUNTED in report
     assert "轮椅" not in report
+    assert "上升" not in report  # marking a facility does not make it new
 
     indicators = {indicator.key: indicator for indicator in list_indicators_in_force(timezone.localdate())}
     assert all("估计" in choose_indicator_wording(indicators[key]).sentence for key in ("nearby", "walk"))
@@ -201,6 +202,7 @@ def test_a_sign_says_estimated_and_shows_only_walls(world: World) -> None:
     with pytest.raises(Refusal, match="尚未向居民公布"):
         plan_sign(world)
 
+    drawing.add_gate(picture=MapPicture.objects.get(), pixel=(500, 480), by=SYSTEM, now=timezone.now())
     publish(world)
     sign = plan_sign(world)
     [arrow] = sign.printed
@@ -209,7 +211,8 @@ def test_a_sign_says_estimated_and_shows_only_walls(world: World) -> None:
     surroundings = build_sign_surroundings(walking_map, SignPosition(sign.lon_e7, sign.lat_e7, 0), sign.printed)
 
     assert (str(arrow.time), arrow.turn, arrow.step_free) == ("估计 5～8 分钟", 90, "")
-    assert [line.kind for line in surroundings.lines] == ["wall"]
+    assert [line.kind for line in surroundings.lines] == ["wall", "path"]
+    assert sorted(round(north) for _east, north in surroundings.lines[1].points) == [-180, -140]
     assert not surroundings.reached
     assert [(goal.minutes, goal.most_minutes) for goal in surroundings.goals] == [(5, 8)]
 

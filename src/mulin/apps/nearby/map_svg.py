@@ -152,7 +152,7 @@ def list_visible_lines(walking_map: WalkingMap, frame: Frame) -> list[MapLine]:
     way_of_each_position = np.searchsorted(network.start, visible_positions, side="right") - 1
     visible_ways = np.unique(way_of_each_position)
     lines = []
-    for way in visible_ways[walking_map.is_way_shown[visible_ways]].tolist():
+    for way in visible_ways.tolist():
         nodes = network.refs[network.start[way] : network.start[way + 1]]
         points = xy[nodes].tolist()
         kind = classify_map_line(int(network.flags[way]))
@@ -434,7 +434,7 @@ def draw_siting_study_map(
     framed_points = [*layout.sites, *layout.unserved_houses, *layout.newly_served_houses]
     framed_spots = map(frame.to_drawing_units, framed_points)
     highest_y = min(y for _x, y in framed_spots)
-    cropped_margin = max(0, highest_y - 2 * RADIUS)
+    cropped_margin = 0 if walking_map.is_drawn else max(0, highest_y - 2 * RADIUS)  # it would cut the estates
     # The chosen sites come first and are filled; the alternatives are hollow.
     markers = _draw_numbered_markers(
         frame, enumerate(layout.sites, 1), facility_spots, last_filled=len(content.chosen_sites)

@@ -43,6 +43,15 @@ def compute_gap_limit(*, estimated: bool) -> int:
     return WALK_LIMIT_SECONDS * 100 // _SHORTEST_PERCENT if estimated else WALK_LIMIT_SECONDS
 
 
+def format_range(low: object, high: object) -> str:
+    """Format the two ends of an estimated figure, or one if they are the same.
+
+    >>> format_range(12, 40), format_range(12, 12)
+    ('12～40', '12')
+    """
+    return str(low) if low == high else _("%(a)s～%(b)s") % {"a": low, "b": high}
+
+
 @dataclass(frozen=True)
 class WalkTime:
     """The time of a walk; as text it says whether it is an estimate.

@@ -19,7 +19,6 @@ from typing import Any, TypeVar
 
 import numpy as np
 from django.db.models import Q
-from numpy.typing import NDArray
 
 from mulin.core.dates import to_local_date
 from mulin.core.places import drawn_map
@@ -144,12 +143,6 @@ class WalkingMap:
     def is_drawn(self) -> bool:
         """Return whether the ways are a lattice over pictures, so that walking times are estimates."""
         return bool(self.frames)
-
-    @cached_property
-    def is_way_shown(self) -> NDArray[np.bool_]:
-        """Return for each way of `net.raw` whether a map may show it: of a lattice, only the walls and rivers."""
-        flags = self.net.raw.flags
-        return flags > 0 if self.is_drawn else np.ones(len(flags), bool)
 
     @property
     def net(self) -> reach.Network:

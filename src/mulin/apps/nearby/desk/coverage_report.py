@@ -63,7 +63,7 @@ def show_coverage_report(request: Request) -> HttpResponse:
         coverages = [coverage_by_path[place.path] for coverage_by_path in coverage_by_pace]
         current_coverage = coverages[0]
         earlier_coverage = first_quarter.communities[place.path]
-        change = current_coverage.tenths - earlier_coverage.tenths
+        change = current_coverage.tenths - earlier_coverage.tenths if earlier_coverage.people else 0
         community_rows.append((place, coverages, earlier_coverage, change))
 
     age_rows = []

@@ -29,8 +29,14 @@ from mulin.core.places.models import Place
 from mulin.core.records import numbering
 
 
-def _limit_paces(field: Any) -> None:
-    field.choices = list(get_paces(estimated=is_estimated()).items())
+def _adapt_to_drawing(form: forms.Form) -> None:
+    """Offer only the paces that a drawing knows, and explain the numbers that a click on it puts into the form."""
+    if not is_estimated():
+        return
+
+    form.fields["pace"].choices = list(get_paces(estimated=True).items())  # type: ignore[attr-defined]
+    points = form.fields["points"]
+    points.help_text = _("%(help)s点选后出现的数字只表示图上的位置。") % {"help": points.help_text}
 
 
 class StudyForm(TokenForm):
@@ -59,7 +65,7 @@ class StudyForm(TokenForm):
         super().__init__(*args, **kwargs)
         self.fields["need"].choices = needs  # type: ignore[attr-defined]
         limit_place_choices(self.fields["place"], places)
-        _limit_paces(self.fields["pace"])
+        _adapt_to_drawing(self)
 
     def clean_points(self) -> tuple[str, ...]:
         """Return the candidate points as site keys, without duplicates."""
@@ -107,7 +113,7 @@ class CentreForm(TokenForm):
     def __init__(self, *args: Any, places: QuerySet[Place], **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         limit_place_choices(self.fields["place"], places)
-        _limit_paces(self.fields["pace"])
+        _adapt_to_drawing(self)
         for code, kind in ROOMS.items():
             self.fields[code] = forms.TypedChoiceField(
                 label=str(kind.name), choices=list(PRIORITY_LABELS.items()), coerce=int, initial=MAY

@@ -13,8 +13,9 @@ from numpy.typing import NDArray
 from mulin.apps.nearby.queries import walking_times
 from mulin.apps.nearby.queries.walking_times import WalkingTimes
 from mulin.apps.nearby.rules.paces import OLD
+from mulin.core.places.drawn_map import select_pictures_in_use
 from mulin.core.places.models import Facility
-from mulin.core.places.walk_time import compute_gap_limit, compute_sure_limit
+from mulin.core.places.walk_time import compute_gap_limit, compute_sure_limit, format_range
 from mulin.core.places.walking_network import load_walking_map
 
 # Facilities that were imported as already closed, so that the day they closed is unknown. Only an import sets `key`.
@@ -45,8 +46,8 @@ class Coverage:
         if not self.people:
             return "—"
 
-        ends = [self.needs] if self.most_needs in {None, self.needs} else [self.needs, self.most_needs or 0]
-        return "～".join(f"{10 * needs // self.people / 10:.1f}" for needs in ends)
+        most_tenths = 10 * (self.most_needs or self.needs) // self.people
+        return format_range(f"{self.tenths / 10:.1f}", f"{most_tenths / 10:.1f}")
 
 
 def count_reachable_service_types(times: WalkingTimes) -> Ints:
@@ -101,6 +102,12 @@ class CoverageSnapshot:
     communities: dict[str, Coverage]
 
 
+def _select_buildings_published_by(times: WalkingTimes, day: date) -> NDArray[np.bool_]:
+    """Return a mask of the buildings whose drawing was published by a day; marking a facility does not make it new."""
+    paths = tuple(select_pictures_in_use().filter(first_published_on__lte=day).values_list("place_path", flat=True))
+    return np.array([path.startswith(paths) for path in times.walking_map.buildings], bool)
+
+
 def compute_quarterly_coverage(
     times_today: WalkingTimes, people: Ints, paths: Sequence[str], now: datetime
 ) -> list[CoverageSnapshot]:
@@ -118,7 +125,11 @@ def compute_quarterly_coverage(
         is_before_records = quarters_ago > 0 and (first_facility_day is None or day < first_facility_day)
         counted_people = people * 0 if is_before_records else people  # the coverage of nobody is shown as a dash
 
-        overall = compute_walking_coverage(service_counts, counted_people)
+        if quarters_ago and walking_map.is_drawn:
+            counted_people = counted_people * _select_buildings_published_by(times, day)
+
+        is_everybody_counted = counted_people.sum() == people.sum()  # otherwise the quarters would not compare
+        overall = compute_walking_coverage(service_counts, counted_people * is_everybody_counted)
         by_community = compute_community_coverage(times, service_counts, counted_people, paths)
         snapshots.append(CoverageSnapshot(day, overall, by_community))
 

@@ -25,20 +25,15 @@ from mulin.apps.nearby.rules import room_plans as rules
 from mulin.apps.nearby.rules.map_layout import Frame
 from mulin.apps.nearby.rules.paces import PACES
 from mulin.apps.nearby.rules.siting import STATES
-from mulin.core.places.walk_time import WalkTime
+from mulin.core.places.walk_time import WalkTime, format_range
 from mulin.core.places.walking_network import load_walking_map
 
 MAP_HALF_WIDTH_M = 700  # from the centre to each edge of the map
 
 
 def format_head_count(count: int | Sequence[int]) -> str:
-    """Format a number of people, or the two ends of an estimated one.
-
-    >>> format_head_count(12), format_head_count([12, 12]), format_head_count([12, 40])
-    ('12', '12', '12～40')
-    """
-    ends = [count] if isinstance(count, int) else count
-    return "～".join(map(str, dict.fromkeys(ends)))
+    """Format a number of people, or the two ends of an estimated one."""
+    return str(count) if isinstance(count, int) else format_range(*count)
 
 
 def convert_walking_times_to_minutes(summary: Mapping[str, Any] | None) -> dict[str, Any] | None:

@@ -17,8 +17,6 @@ def walking_time(nearest: NearestFacility) -> str:
     """Give the minutes to the nearest facility, or say why there are none."""
     if nearest.unmapped_facility:
         return _("暂无数据")
-    if nearest.is_unregistered:
-        return _("尚未登记")
     return str(nearest.time) if nearest.facility else _("附近暂无")
 
 

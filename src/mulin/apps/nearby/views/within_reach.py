@@ -338,7 +338,8 @@ def show_stairwell_poster(request: Request, uuid: UUID) -> HttpResponse:
     context = {
         "place": place,
         "address": format_full_address(place),
-        "rows": nearest_facilities,
+        "rows": [nearest for nearest in nearest_facilities if not nearest.is_unregistered],
+        "unregistered": [nearest.need.title for nearest in nearest_facilities if nearest.is_unregistered],
         "coming": home_services.list_home_services(place.path, walking_map.day)[:_HOME_SERVICES_ON_POSTER],
         "map": map_image,
         "credit": _("示意图，只看大致方向") if walking_map.is_drawn else walking_map.credit,

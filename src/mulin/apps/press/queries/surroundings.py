@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Sequence
 
 import numpy as np
@@ -19,7 +20,7 @@ from mulin.engines.identity.maps import Course, Metres
 
 FAR_M = 700  # farther than any panel shows
 MINUTES = 5
-_GATE_HALF_WIDTH_M = 10  # of the opening that stands for a gate or a bridge
+_GATE_PATH_M = 40  # the length of the path that stands for a gate or a bridge
 STEP_FREE_VALUES = {"yes": True, "no": False, "": None}
 
 
@@ -50,26 +51,34 @@ def _list_nearby_lines(net: reach.Network, sign_point: NDArray[np.float64]) -> l
     return lines
 
 
-def _list_drawn_lines(walking_map: WalkingMap, sign_point: NDArray[np.float64]) -> list[identity.Line]:
-    """Return the walls and rivers of a drawing that are near the sign, open at their gates and bridges."""
-    marks = list_sketch_marks(walking_map)
-    gates = shapely.MultiPoint([mark.points[0] for mark in marks if mark.kind == EditKind.GATE])
-    x, y = sign_point.tolist()
-    shown_area = shapely.box(x - FAR_M, y - FAR_M, x + FAR_M, y + FAR_M).difference(gates.buffer(_GATE_HALF_WIDTH_M))
+def _build_path_through(gate: shapely.Point, walls: Sequence[shapely.LineString]) -> NDArray[np.float64]:
+    """Return the ends of a short path that crosses the wall or river on which a gate stands."""
+    wall = min(walls, key=gate.distance)
+    along = wall.project(gate)
+    before, after = shapely.get_coordinates([wall.interpolate(max(0, along - 1)), wall.interpolate(along + 1)])
+    east, north = after - before
+    across = np.array([-north, east]) * _GATE_PATH_M / 2 / (math.hypot(east, north) or 1)
+    middle = np.array([gate.x, gate.y])
+    return np.array([middle - across, middle + across])
 
+
+def _list_drawn_lines(walking_map: WalkingMap, sign_point: NDArray[np.float64]) -> list[identity.Line]:
+    """Return the walls and rivers of a drawing that are near the sign, with a short path through each gate."""
+    x, y = sign_point.tolist()
+    shown_area = shapely.box(x - FAR_M, y - FAR_M, x + FAR_M, y + FAR_M)
+    marks = list_sketch_marks(walking_map)
+
+    walls = []
     lines = []
     for mark in marks:
-        if len(mark.points) < 2:
-            continue
+        if len(mark.points) > 1 and shown_area.intersects(wall := shapely.LineString(mark.points)):
+            kind: Course = "water" if mark.kind == EditKind.RIVER else "wall"
+            walls.append(wall)
+            lines.append(identity.Line(kind, _to_metres_from(sign_point, np.array(mark.points)), mark.name))
 
-        kind: Course = "water" if mark.kind == EditKind.RIVER else "wall"
-        pieces = shapely.get_parts(shapely.LineString(mark.points).intersection(shown_area))
-        lines += [
-            identity.Line(kind, _to_metres_from(sign_point, shapely.get_coordinates(piece)), mark.name)
-            for piece in pieces
-            if piece.length
-        ]
-    return lines
+    gates = [shapely.Point(mark.points[0]) for mark in marks if mark.kind == EditKind.GATE]
+    paths = [_build_path_through(gate, walls) for gate in gates if walls and shown_area.contains(gate)]
+    return lines + [identity.Line("path", _to_metres_from(sign_point, path)) for path in paths]
 
 
 def _list_goals(
