@@ -10,7 +10,6 @@ import json
 from datetime import timedelta
 from functools import partial
 
-import numpy as np
 import pytest
 from django.core.files.base import ContentFile
 from django.utils import timezone
@@ -19,7 +18,7 @@ from PIL import Image
 from mulin.apps.nearby import checks, map_svg
 from mulin.apps.nearby.actions import alignment, drawing, path_network, pictures, siting
 from mulin.apps.nearby.queries import drawing as queries
-from mulin.apps.nearby.queries import gaps, walking_times, wall_gates
+from mulin.apps.nearby.queries import walking_times
 from mulin.apps.nearby.rules.map_layout import Frame
 from mulin.apps.nearby.rules.siting import SitingQuestion
 from mulin.apps.press.models import Sign
@@ -292,7 +291,7 @@ def test_typed_coordinates_are_kept_and_only_one_source_is_used(world: World) ->
     assert MapPicture.objects.count() == 1
 
 
-def test_a_new_gate_is_tried_and_a_merged_community_keeps_its_drawing(world: World) -> None:
+def test_a_merged_community_keeps_its_drawing(world: World) -> None:
     community = world.gh
     picture = add_scaled_picture(community)
     do(drawing.place_building, picture=picture, building=add_building(community), pixel=(200, 280))
@@ -304,12 +303,6 @@ def test_a_new_gate_is_tried_and_a_merged_community_keeps_its_drawing(world: Wor
     # (180 + 101.5 + 203 + 18.5 x 1.414 + 80) m x 1.35 / 0.8.
     detour = pytest.approx(997, abs=4)
     assert measure_seconds(Place.objects.get(code="99")) == detour
-
-    times = walking_times.compute_walking_times(load_walking_map(timezone.now()), "old")
-    people = np.array([[7, 0, 0, 0, 0, 0]])
-    [gap] = gaps.find_service_gaps(times, people, [community.path], "pharmacy")
-    proposal = wall_gates.simulate_new_wall_gate(times, people, gap, "pharmacy")
-    assert (proposal.metres, proposal.people) == (pytest.approx(40, abs=1), 7)
 
     admin = SYSTEM.with_grant("places.edit", world.street.path)
     change = do(merge_communities, place=community, into=world.yx, on=timezone.localdate(), by=admin)

@@ -80,6 +80,17 @@ def test_an_estate_is_left_by_its_gate_while_that_is_open() -> None:
     assert walk(net, (200, 280), (200, 20), minute=60) is None
 
 
+def test_a_new_passage_and_a_new_facility_can_be_tried() -> None:
+    net = draw(ESTATE)
+    door, shop = snap(net, (200, 280)), snap(net, (200, 320))
+    cost = reach.costs(net, WALKER)
+    today = reach.nearest(cost, {"shop": shop}, 5000)
+    with_passage = reach.what_if(today, cost=reach.link(cost, door, shop)).reach()
+    with_shop_inside = reach.what_if(today, add={"shop": snap(net, (200, 180))}).reach()
+    metres = [int(answer.seconds(door)[0, 0]) for answer in (today, with_passage, with_shop_inside)]
+    assert metres == [-1, about(40), about(135)]  # a passage is straight; 100 x 1.35
+
+
 def test_a_door_beside_a_wall_stays_on_its_side() -> None:
     net = draw(ESTATE)
     inside, outside = snap(net, (210, 299.7)), snap(net, (210, 300.3))

@@ -72,7 +72,6 @@ def _list_requests(community: Place, building: Place) -> dict[str, Callable[[], 
     estate = building.parent or community
     pages: dict[str, tuple[Browser, list[object]]] = {
         "building": (resident, [building.uuid]),
-        "way": (resident, [building.uuid, NEED]),
         "sheet": (resident, [building.uuid]),
         "overview": (secretary, []),
         "gaps": (secretary, [NEED]),
@@ -82,10 +81,13 @@ def _list_requests(community: Place, building: Place) -> dict[str, Callable[[], 
         "study": (secretary, [study.thread.number]),
         "standing": (office, []),
     }
-    return {
+    requests: dict[str, Callable[[], bytes]] = {
         name: partial(browser.send_request, reverse(f"nearby:{name}", args=arguments))
         for name, (browser, arguments) in pages.items()
     }
+    for step in ("walls", "buildings", "facilities", "check"):
+        requests[f"draw_{step}"] = partial(secretary.send_request, f"{reverse('nearby:draw')}?step={step}")
+    return requests
 
 
 def bench_drawn_circle() -> Iterator[Figure]:
