@@ -23,12 +23,14 @@ from mulin.apps.care.queries.walking_times import list_unmapped_buildings
 from mulin.apps.nearby import checks
 from mulin.apps.nearby.actions import drawing, pictures, siting
 from mulin.apps.nearby.models import Study
+from mulin.apps.nearby.rules.room_plans import MAY, ROOMS, RoomPlanQuestion
 from mulin.apps.nearby.rules.siting import SitingQuestion
 from mulin.apps.nearby.table import build_facility_export_rows
 from mulin.apps.press.actions.street_signs import plan_street_sign
 from mulin.apps.press.models import Sign
 from mulin.apps.press.queries.street_signs import SignPosition
 from mulin.apps.press.queries.surroundings import build_sign_surroundings
+from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
 from mulin.core.people.models import Household, Person
 from mulin.core.places.models import Facility, MapPicture, Place
@@ -41,6 +43,7 @@ from mulin.portal.full_export.archive import write_archive
 from mulin.portal.indicator_text import choose_indicator_wording
 from tests import street_map
 from tests.browsers import signed_in
+from tests.browsing import Page
 from tests.drawn_map import add_scaled_picture
 from tests.world import NOON, World, build_world
 
@@ -50,7 +53,7 @@ UNCOUNTED = "另有 2 幢楼未标注或在图上走不通（如围墙没有门�
 
 
 def add_residents(home: Place, count: int) -> None:
-    household = Household.objects.create(door=home)
+    household, _created = Household.objects.get_or_create(door=home)
     for _resident in range(count):
         Person.objects.create(
             name="某人", name_key="某人", household=household, place=home,
@@ -198,6 +201,34 @@ def test_a_study_names_three_sites_and_claims_no_proof(world: World) -> None:
     assert "原有位置不再显示" in read_text(worker, reverse("nearby:study", args=[number]))
 
 
+def test_a_room_plan_claims_no_proof(world: World) -> None:
+    add_residents(Place.objects.get(path="BG/GH/3/"), 120)
+    centre = MapPicture.objects.get().frame.convert_to_point((520, 400))
+    question = RoomPlanQuestion(area_m2=2000, at=centre, wishes=tuple((code, MAY) for code in ROOMS))
+    study = siting.request_community_centre_room_plan(
+        asked=question, place=world.gh, by=world.worker, now=timezone.now()
+    )
+    siting.compute_siting_study(number=study.thread.number, now=timezone.now())
+
+    for name in ("study", "dossier"):
+        page = read_text(
+            signed_in("gh-worker", "worker", world.gh), reverse(f"nearby:{name}", args=[study.thread.number])
+        )
+        assert "估计步行 15 分钟可达的约 122 人" in page
+        assert UNCOUNTED in page
+        assert "证明" not in page
+
+
+def test_a_buildings_form_neither_shows_nor_drops_its_mark(world: World) -> None:
+    building = Place.objects.get(path="BG/GH/3/")
+    form_page = Page(signed_in("office-1", "office", world.street), f"/desk/places/{building.uuid}/?do=edit")
+    assert str(building.lon_e7)[:4] + "." not in form_page.content.decode()
+
+    form_page.press("保存", name_en="Three")
+    saved_building = Place.objects.get(pk=building.pk)
+    assert (saved_building.name_en, saved_building.lon_e7) == ("Three", building.lon_e7)
+
+
 def test_a_sign_says_estimated_and_shows_only_walls(world: World) -> None:
     with pytest.raises(Refusal, match="尚未向居民公布"):
         plan_sign(world)
@@ -226,7 +257,14 @@ def test_invented_coordinates_never_leave(world: World) -> None:
     assert market.point
     Place.objects.filter(pk=world.gh.pk).update(lon_e7=market.lon_e7, lat_e7=market.lat_e7)
 
+    report = {"community": world.gh.pk, "words": "门口积水", "kind": "complaint", "where": market.name, "key": "1"}
+    Client().post(f"/say/?at={market.uuid}", report)
+    voice = Voice.objects.get()
+    assert voice.lon_e7 is None  # it would become a link to a map app
+    assert voice.thread.number in Client().get("/open311/v2/requests.json").content.decode()
+
     public_urls = [
+        "/open311/v2/requests.json",
         "/api/v1/places",
         "/api/v1/register",
         build_url("building"),
