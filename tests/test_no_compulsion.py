@@ -14,6 +14,7 @@ NEEDED = {
     "apps/deliberation/forms/room.py": "reads a card's code; the number can be typed instead",
     "apps/election/forms/scheduling.py": "the signed tally sheet, by which voters check a count",
     "apps/nearby/forms/desk.py": "the form is for adding a photo to a facility",
+    "apps/nearby/forms/drawing.py": "the form is for uploading a picture to draw on",
     "apps/nearby/forms/map_files.py": "the form is for uploading a map",
     "apps/press/desk/home_photo.py": "the form is for adding a photo to the home page",
     "apps/press/forms/articles.py": "the form is for adding a photo to an article",
@@ -51,5 +52,10 @@ def test_no_page_offers_check_ins_or_league_tables_or_reads_the_position() -> No
     banned = re.compile(r"打卡|积分|排行|在线时长|连续签到|(?<!不)排名|navigator\.geolocation")
     pages = [path for ending in ("py", "html", "js") for path in SOURCE.glob(f"*/**/*.{ending}")]
 
+    # Leaflet can read the position, but only when a script calls its `locate`.
+    pages.remove(SOURCE / "portal/static/vendor/leaflet.min.js")
+    scripts = [path for path in pages if path.suffix == ".js"]
+
     assert len(pages) > 500
+    assert [str(path) for path in scripts if ".locate(" in path.read_text(encoding="utf-8")] == []
     assert [str(path) for path in pages if banned.search(path.read_text(encoding="utf-8"))] == []

@@ -58,7 +58,8 @@ def test_served_style_sheet_is_readable(file: Path, client: Client) -> None:
 @pytest.mark.parametrize("file", sorted(PACKAGE.rglob("*.js")), ids=lambda file: file.name)
 def test_script_is_readable(file: Path) -> None:
     code_without_comments = re.sub(r"(?m)(^|\s)// .*", "", file.read_text(encoding="utf-8"))
-    assert not find_unsupported_syntax(code_without_comments, JS)
+    code_without_guards = code_without_comments.replace("typeof globalThis?globalThis:", "")  # Leaflet asks first
+    assert not find_unsupported_syntax(code_without_guards, JS)
 
 
 def test_htmx_is_the_published_file_of_2_0_4() -> None:

@@ -20,9 +20,10 @@ def _redirect_to_drawing(**query: object) -> HttpResponse:
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
-def redirect_position_editor(_request: Request) -> HttpResponse:
+def redirect_position_editor(request: Request) -> HttpResponse:
     """Lead to the step that places buildings."""
-    return _redirect_to_drawing(step="buildings")
+    row = request.GET.get("row")
+    return _redirect_to_drawing(step="buildings", **({"building": row} if row else {}))
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION)

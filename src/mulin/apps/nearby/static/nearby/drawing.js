@@ -1,4 +1,4 @@
-// 标注地图: a click on the ground sends the page's form, and the answer replaces the list, the question and the marks.
+// On 标注地图 a click on the ground sends the page's form, and the answer replaces the list, the question and the marks.
 "use strict";
 class DrawingPage {
   constructor(root) {

@@ -1,4 +1,4 @@
-// The pins of 标注地图: they are dragged, or nudged with the arrow keys, and a press selects one.
+// The pins of 标注地图 are dragged, or nudged with the arrow keys, and a press selects one.
 "use strict";
 const NUDGE_PAUSE = 700; // milliseconds without an arrow key, after which a nudged pin is saved
 

@@ -2,12 +2,15 @@
 "use strict";
 const ANSWER_TIMEOUT = 30000;
 
+function readCsrfCookie() {
+  const cookie = document.cookie.match(/(?:^|; )(?:__Host-)?csrf=([^;]+)/);
+  return cookie ? cookie[1] : "";
+}
+
 async function fetchDrawingParts({ url, body }) {
   const controller = new AbortController();
   const timer = setTimeout(() => controller.abort(), ANSWER_TIMEOUT);
   const headers = { "X-Drawing-Parts": "1" };
-  const cookie = document.cookie.match(/(?:^|; )(?:__Host-)?csrf=([^;]+)/); // newer than the form's if she has signed in again
-  if (cookie) headers["X-CSRFToken"] = cookie[1];
 
   try {
     const response = await fetch(url, { method: body ? "POST" : "GET", body, headers, signal: controller.signal, cache: "no-store" });
@@ -25,6 +28,7 @@ class DrawingSaver {
     this.onAnswer = onAnswer;
     this.onState = onState;
     this.jobs = [];
+    this.csrfCookie = readCsrfCookie(); // the one from which the page's forms have their token
     this.state = "saved"; // or "saving", or "failed"
   }
 
@@ -44,6 +48,7 @@ class DrawingSaver {
     while (this.jobs.length) {
       const [job] = this.jobs;
       job.request = job.request || job.prepare(); // a retry sends the same form, which the server stores once
+      this.renewCsrfToken(job.request);
       let answer = null;
       try {
         answer = job.request && await fetchDrawingParts(job.request);
@@ -53,9 +58,17 @@ class DrawingSaver {
 
       // The clicks after a refused one were meant for questions that are not asked now.
       this.drop(answer && answer.isRefused ? this.jobs.length : 1);
-      if (answer) this.onAnswer(answer, job);
+      if (!answer) continue;
+      this.csrfCookie = readCsrfCookie();
+      this.onAnswer(answer, job);
     }
     this.setState("saved");
+  }
+
+  // Signing in again voids the token of a form that is waiting to be retried.
+  renewCsrfToken(request) {
+    const cookie = readCsrfCookie();
+    if (request && request.body && cookie !== this.csrfCookie) request.body.set("csrfmiddlewaretoken", cookie);
   }
 
   drop(count) {
