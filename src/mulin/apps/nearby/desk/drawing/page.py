@@ -216,7 +216,12 @@ def show_drawing_page(request: Request) -> HttpResponse:
     sheet = _open_sheet(request, communities)
     actions = build_picture_actions(sheet)
     if (name := request.GET.get("do", "")) in actions:
-        subject = ActionSubject(title=_("标注地图"), url=sheet.build_url(""), parent=build_coverage_overview_link())
+        subject = ActionSubject(
+            title=_("标注地图"),
+            number=sheet.community.title,
+            url=sheet.build_url(""),
+            parent=build_coverage_overview_link(),
+        )
         return serve_action(request, subject, actions[name], name)
 
     query = {name: request.GET[name] for name in QUESTION_PARAMETERS if name in request.GET}
