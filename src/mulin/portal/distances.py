@@ -142,7 +142,9 @@ def _find_indicator_action_link(request: Request, text: IndicatorText, place: Pl
 
         is_for_everybody = not link.verb
         if is_for_everybody and _has_failing_buildings(text):
-            return f"{reverse('distance-rows', args=[text.definition.key])}?place={place.path}", _("查看未覆盖的楼栋")
+            # On a drawing the list also has the buildings at about ten minutes, which are no gap.
+            label = _("查看未覆盖的楼栋") if text.wording is text.definition else _("查看其余楼栋")
+            return f"{reverse('distance-rows', args=[text.definition.key])}?place={place.path}", label
         if is_for_everybody or request.viewer.can(link.verb, place.path):
             is_community = place.parent_id is not None  # otherwise it is the sub-district, the root of the place tree
             community_code = place.code if is_community else ""
