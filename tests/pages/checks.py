@@ -29,7 +29,7 @@ LEAST_LINE = 1.5
 #   tight     running texts whose lines are closer than `line` times their font size
 #   wide      elements that stick out to the right, if the page scrolls sideways
 #   outside   addresses that were loaded from another origin
-#   styled    the number of elements with a `style` attribute
+#   styled    the number of elements with a `style` attribute, except those that Leaflet positions
 #   inline    the number of <style> elements, and of <script> elements without a `src`
 #   adopted   the number of style sheets that scripts have added (`document.adoptedStyleSheets`)
 #   keyless   whether a box scrolls sideways but holds nothing that the keyboard can focus. Only axe can judge that.
@@ -43,6 +43,7 @@ MEASURE = """({frame, target, smallest, mouse, line}) => {
   const usesMouse = mouse && !matchMedia("(pointer: coarse), (max-width: 47.99em)").matches;
   const limits = usesMouse ? mouse : {target, link: target, smallest};
   const seen = (e) => {
+    if (e.closest(".leaflet-pane")) return false;  // a map's pins are as small as their positions demand (WCAG 2.5.8)
     const r = e.getBoundingClientRect(), s = getComputedStyle(e);
     return r.width > 1 && r.height > 1 && r.right > 0 && s.visibility !== "hidden" && s.clipPath === "none";
   };
@@ -89,7 +90,7 @@ MEASURE = """({frame, target, smallest, mouse, line}) => {
     outside: performance.getEntriesByType("resource").map((one) => one.name)
       .filter((url) => new URL(url).origin !== location.origin),
     body: parseFloat(getComputedStyle(document.body).fontSize),
-    styled: document.querySelectorAll("[style]").length,
+    styled: [...document.querySelectorAll("[style]")].filter((e) => !e.closest(".leaflet-container")).length,
     inline: document.querySelectorAll("style, script:not([src])").length,
     adopted: document.adoptedStyleSheets.length,
     phone: document.querySelectorAll("a[href^='tel:']").length,

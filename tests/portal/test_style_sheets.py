@@ -62,7 +62,8 @@ def find_unused_classes(css: str, source: str) -> list[str]:
         return name in class_names or is_built_from_stem or is_compound_in_source
 
     styled_names = set(re.findall(rf"\.({NAME})", selectors))
-    return sorted(name for name in styled_names if not is_used(name))
+    own_names = {name for name in styled_names if not name.startswith("leaflet-")}  # the vendored script sets those
+    return sorted(name for name in own_names if not is_used(name))
 
 
 @pytest.mark.parametrize("sheet", SHEETS, ids=lambda sheet: sheet.name)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass
 from datetime import datetime
 from urllib.parse import urlencode
@@ -102,7 +103,16 @@ class StreetGround:
     @property
     def corners(self) -> tuple[Spot, Spot]:
         """The top left and bottom right of what is shown first."""
-        x, y = self.to_spot(compute_map_centre(self.walking_map, self.community))
+        centre = self.to_spot(compute_map_centre(self.walking_map, self.community))
+        doors = self.walking_map.doors
+        houses = [
+            self.to_spot((int(doors.lon7[index]), int(doors.lat7[index])))
+            for path, index in self.walking_map.number.items()
+            if path.startswith(self.community.path) and self.walking_map.is_connected(path)
+        ]
+
+        # The middle of a scattered village may be an empty field.
+        x, y = min(houses, key=lambda house: math.dist(house, centre), default=centre)
         return (x - FIRST_HALF_WIDTH, y - FIRST_HALF_WIDTH), (x + FIRST_HALF_WIDTH, y + FIRST_HALF_WIDTH)
 
     def to_spot(self, point: Point) -> Spot:

@@ -5,6 +5,7 @@ With scripts the same answer is fetched without the staff frame, and replaces pa
 
 from __future__ import annotations
 
+import json
 from dataclasses import asdict
 from typing import Any
 
@@ -195,6 +196,7 @@ def _describe_step(request: Request, step: Step, tabs: list[Row], *, has_frame: 
     return {
         "scene": scene,
         "marks": marks,
+        "marks_json": json.dumps(marks, ensure_ascii=False),
         "url": step.build_url(step.query),
         "subject": step.get_subject(),
         "credit": ground.credit,

@@ -108,7 +108,7 @@ class DrawingPage {
   }
 
   showMarks() {
-    this.marks = JSON.parse(document.getElementById("plot-marks").textContent);
+    this.marks = JSON.parse(document.getElementById("plot-marks").dataset.marks);
     this.canvas.show(this.marks);
     this.pins.show(this.marks.pins);
     this.root.classList.toggle("plot--asks", this.marks.takesClicks);
