@@ -9,14 +9,17 @@ import ctypes
 import os
 import shutil
 import signal
+import socket
 import stat
 import string
+import struct
 import subprocess
 import sys
 import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
+from ipaddress import IPv4Address
 from pathlib import Path
 from typing import TypeVar
 
@@ -31,6 +34,11 @@ WINDOWS_WAIT_FOREVER = -1
 WINDOWS_WRITABLE_DRIVE_TYPES = {2, 3, 4}  # removable, fixed, network
 WINDOWS_CLOSING_EVENTS = {2, 5, 6}  # the console's X, signing out, shutting down
 WINDOWS_SHUT_DOWN_FIRST = 0x3FF
+WINDOWS_ADDRESS_ROW = struct.Struct("<4s18xH")  # MIB_IPADDRROW: the address and its state
+WINDOWS_ADDRESS_GONE = 0x08 | 0x40  # disconnected, being deleted
+WINDOWS_MOST_ADDRESSES = 256
+INTERFACE_CONNECTED = 0x01 | 0x40  # IFF_UP, IFF_RUNNING
+INTERFACE_TUNNEL = 0x10  # IFF_POINTOPOINT
 WM_ENDSESSION = 0x16
 GWLP_WNDPROC = -4
 MOUNT_PATTERNS = ("media/*", "media/*/*", "run/media/*/*", "mnt/*", "Volumes/*")
@@ -156,6 +164,57 @@ def copy_owner_and_mode(original: os.stat_result, handle: int) -> None:
 def is_open_to_other_users(folder: Path) -> bool:
     """Return whether a folder's mode admits other accounts; Windows has no such mode."""
     return not IS_WINDOWS and bool(folder.stat().st_mode & (stat.S_IRWXG | stat.S_IRWXO))
+
+
+class _InterfaceAddress(ctypes.Structure):
+    """The beginning of Unix's `struct ifaddrs`."""
+
+    _fields_ = (
+        ("next", ctypes.c_void_p),
+        ("name", ctypes.c_char_p),
+        ("flags", ctypes.c_uint),
+        ("address", ctypes.c_void_p),
+    )
+
+
+def list_interface_addresses() -> list[IPv4Address]:
+    """List the IPv4 addresses of the connected network cards; this sends no packet and needs no route."""
+    if sys.platform == "win32":
+        table = ctypes.create_string_buffer(4 + WINDOWS_ADDRESS_ROW.size * WINDOWS_MOST_ADDRESSES)
+        size = ctypes.c_ulong(len(table))
+        error = ctypes.windll.iphlpapi.GetIpAddrTable(table, ctypes.byref(size), False)
+        return [] if error else parse_windows_address_table(table.raw)
+
+    libc = ctypes.CDLL(None)
+    first_entry = ctypes.c_void_p()
+    if libc.getifaddrs(ctypes.byref(first_entry)):
+        return []
+    try:
+        return list(_read_interface_addresses(first_entry.value))
+    finally:
+        libc.freeifaddrs(first_entry)
+
+
+def parse_windows_address_table(table: bytes) -> list[IPv4Address]:
+    """Return the connected addresses in a MIB_IPADDRTABLE, which is a count and that many rows."""
+    row_count = int.from_bytes(table[:4], "little")
+    rows = WINDOWS_ADDRESS_ROW.iter_unpack(table[4 : 4 + row_count * WINDOWS_ADDRESS_ROW.size])
+    return [IPv4Address(address) for address, state in rows if not state & WINDOWS_ADDRESS_GONE]
+
+
+def _read_interface_addresses(pointer: int | None) -> Iterator[IPv4Address]:
+    while pointer:
+        entry = _InterfaceAddress.from_address(pointer)
+        pointer = entry.next
+        is_connected = entry.flags & INTERFACE_CONNECTED == INTERFACE_CONNECTED
+        if not entry.address or not is_connected or entry.flags & INTERFACE_TUNNEL:
+            continue
+
+        # A `sockaddr_in` holds the family, the port and the address. Outside Linux, its length precedes the family.
+        socket_address = ctypes.string_at(entry.address, 8)
+        family = int.from_bytes(socket_address[:2], sys.byteorder) if sys.platform == "linux" else socket_address[1]
+        if family == socket.AF_INET:
+            yield IPv4Address(socket_address[4:])
 
 
 def read_uptime() -> float:

@@ -101,11 +101,12 @@ def test_the_recovery_key_lets_a_locked_out_administrator_in_at_this_computer_on
 
 def test_sharing_names_its_risks_needs_a_tick_and_can_be_stopped(secretary, settings, tmp_path, monkeypatch):
     settings.MULIN_DESKTOP = True
+    settings.MULIN_SHARED_HOSTS = []
     restarts = []
     monkeypatch.setenv("MULIN_SETTINGS", str(tmp_path / "mulin.env"))
     monkeypatch.setenv("MULIN_HOSTS", "http://127.0.0.1:8000")
     monkeypatch.setattr(one_process, "stop_server_soon", lambda: restarts.append(True))
-    monkeypatch.setattr(sharing, "list_network_hosts", lambda: ["192.168.1.20"])
+    monkeypatch.setattr(sharing, "list_network_addresses", lambda: ["192.168.1.20"])
 
     form = secretary.get("/desk/setup/network/")
     assert "传输内容不加密" in form.text

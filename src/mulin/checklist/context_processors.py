@@ -1,4 +1,4 @@
-"""The task page's warning that the office computer's USB disk lacks the last backup."""
+"""The task page's warnings on an office computer: its USB disk lacks the last backup, or its address has changed."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from django.http import HttpRequest
 from mulin.core.gate import ANONYMOUS, Viewer
 from mulin.operations.backup import hourly, second_place, status
 from mulin.operations.backup.refusals import Unusable
+from mulin.operations.desktop import sharing
 
 
 def build_backup_context(request: HttpRequest) -> dict[str, object]:
@@ -32,3 +33,15 @@ def _list_backup_warnings(viewer: Viewer) -> list[str]:
     if is_behind and not hourly.backup_lock.locked():
         return [second_place.explain_missing_copy(plan)]
     return []
+
+
+def build_sharing_context(request: HttpRequest) -> dict[str, object]:
+    """Offer the shared origins as a callable, so that no other page reads them."""
+    return {"shared_origins": partial(_find_shared_origins, request)}
+
+
+def _find_shared_origins(request: HttpRequest) -> sharing.SharedOrigins | None:
+    viewer: Viewer = getattr(request, "viewer", ANONYMOUS)
+    if not (settings.MULIN_DESKTOP and viewer.can_somewhere("system.run") and sharing.is_shared()):
+        return None
+    return sharing.read_shared_origins(request)

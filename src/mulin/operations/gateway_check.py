@@ -35,6 +35,7 @@ def build_test_message(to: str, form: str, now: datetime) -> Message:
 
     from mulin.core.notifications.message import build_text_message
     from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
+    from mulin.core.web.public_links import to_public_url
 
     short_message = ShortMessage("测试消息，请忽略", TemplateKind(form))
     if form not in (TemplateKind.NEWS, TemplateKind.ALARM):
@@ -46,7 +47,7 @@ def build_test_message(to: str, form: str, now: datetime) -> Message:
     message = build_text_message(to, TEST_TEXT, uuid4().hex, now, short_message)
     if form == TemplateKind.DISPATCH:
         message = replace(message, variables={**message.variables, "token": "TestLink"})
-    return message if to == ROBOT else replace(message, link=f"{settings.MULIN_ORIGIN}/")
+    return message if to == ROBOT else replace(message, link=to_public_url(f"{settings.MULIN_ORIGIN}/"))
 
 
 def build_fitted_test_message(channel: str, to: str, form: str, now: datetime) -> Message:

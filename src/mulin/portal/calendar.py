@@ -39,6 +39,7 @@ from mulin.core.practices.state import get_feature_switches
 from mulin.core.records.calendar import list_days_in_force
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.models import CalendarDay
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.page_cache import cache_public_page, get_cached_rows
 from mulin.portal.preferences import allow_public_caching
@@ -266,7 +267,7 @@ def show_month_calendar(request: Request) -> HttpResponse:
         "after": next_month,
         "places": places,
         "place": place,
-        "feed": request.build_absolute_uri(reverse("calendar-feed")),
+        "feed": build_colleague_url(request, reverse("calendar-feed")),
     }
     return render(request, "portal/calendar.html", context)
 

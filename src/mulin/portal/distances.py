@@ -40,6 +40,7 @@ from mulin.core.records.indicator_definitions import (
 )
 from mulin.core.records.models import Measured, Thread
 from mulin.core.records.queries import find_latest_day_with_checksum
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines.typeset import Block, Heading, Paragraph, Point, Points, Poster
 from mulin.portal.indicator_text import (
@@ -436,7 +437,7 @@ def download_indicator_poster(request: Request) -> HttpResponse:
         blocks=list(_build_indicator_poster_blocks(list_indicator_sections(history, place.path))),
         day=timezone.localdate(),
         phone=choose_duty_phone(place, history.top),
-        link=request.build_absolute_uri(f"{reverse('distances')}?place={place.path}"),
+        link=build_colleague_url(request, f"{reverse('distances')}?place={place.path}"),
         scan=_("统计方法"),
         day_code=sealed_day.code if sealed_day else "",
         paper="A3",

@@ -11,6 +11,7 @@ from mulin.apps.voice import paper
 from mulin.apps.voice.models import Sheet
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.exports.pdf_response import build_pdf_unavailable_response
+from mulin.core.web.colleague_links import build_colleague_or_own_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
 
@@ -44,7 +45,7 @@ def _build_personal_data_request_form(request: Request) -> typeset.Form:
             typeset.Blank(_("代办人姓名及与本人的关系（代办时填写）"), lines=1, hint=_("须事先办理委托")),
             typeset.Blank(_("签名、日期"), lines=1),
         ],
-        link=request.build_absolute_uri(reverse("access:requests")),
+        link=build_colleague_or_own_url(request, reverse("access:requests")),
         code="ML-3",
         **paper.build_form_header_and_footer(),
     )

@@ -69,6 +69,7 @@ MULIN_ORIGIN = address_parsing.build_site_origin(os.environ.get("MULIN_HOSTS", "
 # The demo shows its links although it runs on this computer only.
 MULIN_PRIVATE_HOSTS = [host for host in ALLOWED_HOSTS if PRODUCTION and address_parsing.is_private_host(host)]
 MULIN_PUBLIC_ORIGIN = address_parsing.find_public_origin(os.environ.get("MULIN_HOSTS", ""), https=HTTPS)
+MULIN_SHARED_HOSTS: list[str] = []  # the allowed hosts that `SharingMiddleware` has added
 MULIN_DESKTOP = os.environ.get("MULIN_DESKTOP") == "1"
 
 
@@ -135,6 +136,7 @@ MIDDLEWARE = [
     "mulin.operations.logs.RequestLogMiddleware",
     "django.middleware.security.SecurityMiddleware",
     "whitenoise.middleware.WhiteNoiseMiddleware",
+    "mulin.operations.desktop.sharing.SharingMiddleware",  # before all that ask for the host
     "django.middleware.http.ConditionalGetMiddleware",
     "csp.middleware.CSPMiddleware",
     "django.middleware.clickjacking.XFrameOptionsMiddleware",
@@ -170,6 +172,7 @@ TEMPLATES: list[dict[str, Any]] = [
                 "django.contrib.messages.context_processors.messages",
                 "mulin.portal.context_processors.build_layout_context",
                 "mulin.checklist.context_processors.build_backup_context",
+                "mulin.checklist.context_processors.build_sharing_context",
             ],
             # cotton and partials each insert loaders of their own, and the last one wins: so both are named by hand
             "builtins": [

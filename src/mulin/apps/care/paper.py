@@ -32,6 +32,7 @@ from mulin.core.places.queries import (
     format_full_address,
 )
 from mulin.core.records.models import Attachment
+from mulin.core.web.colleague_links import build_colleague_or_own_url
 from mulin.core.web.public_links import to_public_url
 from mulin.engines import typeset
 
@@ -163,7 +164,7 @@ def _build_visit_report_form(request: HttpRequest, pair: Pair) -> typeset.Form:
         community=community,
         phone=phone,
         hand_in=_("请交至社区服务窗口"),
-        link=request.build_absolute_uri(reverse("care:pair", args=[pair.uuid])),
+        link=build_colleague_or_own_url(request, reverse("care:pair", args=[pair.uuid])),
         code=pair.uuid.hex[:8].upper(),
         english=is_english_active(),
     )

@@ -19,6 +19,7 @@ from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.models import Place
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict, format_full_address
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.engines import typeset
 
 MAX_HOME_SERVICES = 5
@@ -141,7 +142,7 @@ def _render_poster_pdf(
         blocks=parts,
         day=today,
         phone=choose_duty_phone(community, subdistrict),
-        link=request.build_absolute_uri(reverse("nearby:building", args=[place.uuid])),
+        link=build_colleague_url(request, reverse("nearby:building", args=[place.uuid])),
         scan=scan_hint,
         dense=True,
         english=is_english_active(),

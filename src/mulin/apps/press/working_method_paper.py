@@ -17,6 +17,7 @@ from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.engines import typeset
 from mulin.engines.typeset.blocks import Block
 
@@ -56,7 +57,7 @@ def render_working_method_pdf(
         blocks=blocks,
         day=today,
         phone=choose_duty_phone(method.place, find_subdistrict()),
-        link=request.build_absolute_uri(reverse("press:method", args=[method.thread.number])),
+        link=build_colleague_url(request, reverse("press:method", args=[method.thread.number])),
         scan=_("扫码查看最新数据"),
         number=method.thread.number,
         english=is_english_active(),

@@ -23,6 +23,7 @@ from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.date_formats import format_full_date, format_short_date
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
+from mulin.core.web.colleague_links import build_colleague_or_own_url
 from mulin.engines import typeset
 
 MAX_QUOTE_LENGTH = 300
@@ -193,6 +194,6 @@ def build_brief_document(brief: Brief, evidence: BriefEvidence, *, link: str, no
 def render_brief_pdf(request: HttpRequest, brief: Brief, evidence: BriefEvidence, *, now: datetime) -> HttpResponse:
     """Return a brief as an A4 PDF response."""
     number = brief.thread.number
-    link = request.build_absolute_uri(reverse("reports:brief", args=[number]))
+    link = build_colleague_or_own_url(request, reverse("reports:brief", args=[number]))
     document = build_brief_document(brief, evidence, link=link, now=now)
     return render_pdf_response("brief", document, file=f"{number}-brief", place_path=brief.place.path, discloses=NOBODY)

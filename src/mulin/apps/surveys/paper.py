@@ -22,6 +22,7 @@ from mulin.core.i18n.language import is_english_active
 from mulin.core.places.models import Place
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict, get_community_path, list_communities
 from mulin.core.questions import AGREE, BUDGET, MULTI_SELECT_KINDS, NUMBER, ONE, RANK, SCALE, TEXT, Question
+from mulin.core.web.colleague_links import build_colleague_or_own_url, build_colleague_url
 from mulin.engines import typeset
 
 # Such as /survey/<survey number>/answer/#AB12-CD34
@@ -146,7 +147,7 @@ def render_questionnaires_pdf(
     request: HttpRequest, survey: Survey, rows: Sequence[Invitation], *, large: bool, today: date
 ) -> HttpResponse:
     """Render one questionnaire per household; its code is in the QR link's fragment, which no server sees."""
-    link = request.build_absolute_uri(reverse("surveys:answer", kwargs={"number": survey.thread.number}))
+    link = build_colleague_or_own_url(request, reverse("surveys:answer", kwargs={"number": survey.thread.number}))
     community_by_path = {place.path: place for place in list_communities(ended=True)}
     subdistrict = find_subdistrict()
     duty_phone = choose_duty_phone(subdistrict)
@@ -238,7 +239,7 @@ def render_results_poster(request: HttpRequest, survey: Survey, *, today: date) 
         blocks=_build_results_poster_content(survey),
         day=today,
         phone=choose_duty_phone(place, subdistrict),
-        link=request.build_absolute_uri(reverse("surveys:survey", kwargs={"number": survey.thread.number})),
+        link=build_colleague_url(request, reverse("surveys:survey", kwargs={"number": survey.thread.number})),
         number=survey.thread.number,
         english=is_english_active(),
     )

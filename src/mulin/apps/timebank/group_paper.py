@@ -23,6 +23,7 @@ from mulin.core.i18n.begun_periods import mark_begun_year
 from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.people.models import Person
 from mulin.core.places.queries import find_subdistrict, list_communities
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.engines import typeset
 
 WRITE_MM = 12  # the height of a row that is filled in by hand
@@ -98,7 +99,7 @@ def render_yearly_hours_poster(request: HttpRequest, year: int, *, today: date) 
         title=mark_begun_year(_("%(year)s 年度账目") % {"year": year}, year, today),
         blocks=blocks,
         day=today,
-        link=request.build_absolute_uri(f"{reverse('timebank:bank')}?year={year}"),
+        link=build_colleague_url(request, f"{reverse('timebank:bank')}?year={year}"),
         scan=_("扫码查看账目"),
         day_code=day_code,
         **build_letterhead(_get_subdistrict_path()),

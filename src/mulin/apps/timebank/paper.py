@@ -20,6 +20,7 @@ from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.date_formats import format_full_date
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, find_community_of_path, find_subdistrict
+from mulin.core.web.colleague_links import build_colleague_or_own_url
 from mulin.core.web.public_links import to_public_url
 from mulin.engines import typeset
 
@@ -47,7 +48,7 @@ def render_timebank_card(request: HttpRequest, holder: Holder) -> HttpResponse:
     card = typeset.Card(
         name=holder.person.name,
         community=place.title if place else _("睦邻"),
-        token=request.build_absolute_uri(reverse("timebank:card_door", args=[holder.number])),
+        token=build_colleague_or_own_url(request, reverse("timebank:card_door", args=[holder.number])),
         number=str(holder.number),
         phone=choose_duty_phone(community, subdistrict),
         title=_("爱心储蓄卡"),
@@ -116,7 +117,7 @@ def render_help_time_slip(request: HttpRequest, help_session: Help) -> HttpRespo
             typeset.Blank(_("服务对象签名"), lines=1, hint=_("无签名无效")),
         ],
         hand_in=_("社区服务窗口"),
-        link=request.build_absolute_uri(reverse("timebank:help", args=[help_session.uuid])),
+        link=build_colleague_or_own_url(request, reverse("timebank:help", args=[help_session.uuid])),
         code=str(help_session.uuid)[:8].upper(),
         **build_letterhead(help_session.place_path),
     )

@@ -34,6 +34,7 @@ from mulin.core.places.queries import (
     get_duty_phone,
     list_communities,
 )
+from mulin.core.web.colleague_links import build_colleague_or_own_url
 from mulin.core.web.public_links import to_public_url
 from mulin.engines import typeset
 
@@ -125,7 +126,7 @@ def _build_paper_form_content(form: str, number: str) -> dict[str, Any]:
 def build_blank_paper_form(request: HttpRequest, form: str) -> typeset.Form:
     """Build a paper form that anybody may print, bearing only the code of its type."""
     kind = Sheet.Form(form)
-    link = request.build_absolute_uri(reverse(ONLINE_FORM_ROUTES[kind]))
+    link = build_colleague_or_own_url(request, reverse(ONLINE_FORM_ROUTES[kind]))
     return typeset.Form(
         **_build_paper_form_content(kind, number=""),
         **build_form_header_and_footer(),
@@ -140,7 +141,7 @@ def build_coded_paper_form(request: HttpRequest, sheet: Sheet) -> typeset.Form:
     content = _build_paper_form_content(sheet.form, number)
     if number:
         content["intro"] = [*content["intro"], _("编号：%(number)s") % {"number": number}]
-    link = request.build_absolute_uri(reverse("voice:scanned", args=[sheet.code]))
+    link = build_colleague_or_own_url(request, reverse("voice:scanned", args=[sheet.code]))
     return typeset.Form(**content, **build_form_header_and_footer(sheet.place), link=link, code=sheet.code)
 
 

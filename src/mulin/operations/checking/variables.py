@@ -32,6 +32,7 @@ MEANINGS_BY_SUBJECT = {
         "MULIN_FILMS": "the folder from which the proxy serves `/films/`; empty (default): Mulin serves them",
         "MULIN_NIGHT_MINUTE": "minutes after their hours at which nightly jobs begin, to keep sub-districts apart",
         "MULIN_SHARED": "`1` opens an office computer's installation to its network; set on the page",
+        "MULIN_SHARED_ADDRESS": "the address that colleagues were last told; set on the page",
         "MULIN_DESKTOP": "`1`, set by `mulin start` for the server that it runs",
     },
     "The database": {

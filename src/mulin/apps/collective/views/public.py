@@ -33,6 +33,7 @@ from mulin.core.places.queries import get_community_title
 from mulin.core.records import money
 from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.records.queries import annotate_latest_register_hash, pin_latest_register_hash
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Record, serve_list, serve_record
 
@@ -193,7 +194,7 @@ def show_statement(request: Request, number: str) -> HttpResponse:
 def download_statement_pdf(request: Request, number: str) -> HttpResponse:
     """Return a statement as a PDF for posting. Only the bookkeeper gets member lists, which stay off the web."""
     statement = _get_statement_or_404(request, number)
-    link = request.build_absolute_uri(reverse("collective:statement", args=[number]))
+    link = build_colleague_url(request, reverse("collective:statement", args=[number]))
     is_member_list = statement.kind == Statement.Kind.MEMBERS
     discloses = NOBODY
     if is_member_list:

@@ -22,6 +22,7 @@ from mulin.core.groups.queries import list_office_holders
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import choose_duty_phone, clean_public_place_path, find_subdistrict, list_communities
 from mulin.core.records.queries import find_latest_day_with_checksum
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines.typeset import Facts, Paragraph, Poster
 
@@ -112,7 +113,7 @@ def download_annual_account(request: Request, number: str, year: int) -> HttpRes
         signed=str(association),
         day=account.posted_on,
         phone=choose_duty_phone(place, find_subdistrict()),
-        link=request.build_absolute_uri(f"{reverse('culture:association', args=[number])}?year={year}"),
+        link=build_colleague_url(request, f"{reverse('culture:association', args=[number])}?year={year}"),
         scan=_("扫码查看收支明细和票据"),
         day_code=sealed_day.code if sealed_day else "",
         number=number,

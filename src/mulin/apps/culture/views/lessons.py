@@ -24,6 +24,7 @@ from mulin.core import gate, storage
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.places.queries import choose_duty_phone, find_subdistrict
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines.typeset import Heading, LargePrint, Paragraph
 
@@ -160,7 +161,7 @@ def _render_large_print_lesson(request: Request, lesson: Lesson, number: str) ->
         phone=choose_duty_phone(lesson.place, find_subdistrict()),
         printed=timezone.localdate(),
         number=number,
-        link=request.build_absolute_uri(reverse("culture:lesson", args=[number])),
+        link=build_colleague_url(request, reverse("culture:lesson", args=[number])),
     )
     return render_pdf_response("large_print", sheet, file=number, place_path=lesson.place.path, discloses=NOBODY)
 

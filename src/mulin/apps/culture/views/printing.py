@@ -12,12 +12,13 @@ from mulin.apps.culture.paper.page_layout import ActivityPrintContext
 from mulin.apps.culture.queries import activities
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.core.web.pages import Request, declare_page_access
 
 
 def build_print_context(request: Request, number: str) -> ActivityPrintContext:
     details = activities.get_activity_or_404(number, request.viewer, timezone.now())
-    return ActivityPrintContext(details, request.build_absolute_uri(reverse("culture:activity", args=[number])))
+    return ActivityPrintContext(details, build_colleague_url(request, reverse("culture:activity", args=[number])))
 
 
 @declare_page_access(everybody=True)

@@ -32,6 +32,7 @@ from mulin.core.gate import Viewer
 from mulin.core.meetings.queries import list_visible_meeting_roll
 from mulin.core.meetings.rules import count_entitled_voters, list_attendees_who_may_vote
 from mulin.core.records.queries import find_latest_day_with_checksum
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
 from mulin.engines.typeset.rendering import DocumentKind
@@ -217,7 +218,7 @@ def _prepare_printout(
         gate.require_permission(viewer, "keep", meeting)
 
     checksum_day = find_latest_day_with_checksum()
-    link = request.build_absolute_uri(reverse("deliberation:meeting", args=[number]))
+    link = build_colleague_url(request, reverse("deliberation:meeting", args=[number]))
     day_code = checksum_day.code if checksum_day else ""
     letterhead = build_meeting_letterhead(meeting, link=link, day=to_local_date(now), day_code=day_code)
     page = build_meeting_page(load_meeting_record(meeting), viewer, now=now, standalone=True)

@@ -238,10 +238,14 @@ def build_counting_access_code_printouts(frame: ElectionLetterhead) -> list[Reco
         qr_options = {}
         if seat.role != Seat.Role.CALLER and not seat.device:
             access_code = compute_counting_seat_access_code(seat)
-            instructions = _("扫描右上角二维码，或打开 %(link)s 输入此口令。请勿泄露，计票结束后口令失效。")
-            blocks.append(Framed(access_code, instructions % {"link": sign_in_url}))
-            # The code is in the URL fragment, which browsers do not send to the server.
-            qr_options = {"link": f"{sign_in_url}#{access_code}", "scan": _("扫码登录")}
+            if sign_in_url:
+                instructions = _("扫描右上角二维码，或打开 %(link)s 输入此口令。请勿泄露，计票结束后口令失效。")
+                blocks.append(Framed(access_code, instructions % {"link": sign_in_url}))
+                # The code is in the URL fragment, which browsers do not send to the server.
+                qr_options = {"link": f"{sign_in_url}#{access_code}", "scan": _("扫码登录")}
+            else:
+                instructions = _("手机和其他电脑目前无法登录，请开启“局域网共享”后重新打印。请勿泄露此口令。")
+                blocks.append(Framed(access_code, instructions))
 
         blocks += [
             Paragraph(_("候选人：%(names)s。本人不是候选人，也不是候选人的近亲属。") % {"names": candidate_names}),

@@ -16,6 +16,7 @@ from mulin.core.exports.disclosure import NOBODY, Disclosure, iter_column_uuids
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.meetings.models import Capacity
 from mulin.core.records.queries import find_latest_day_with_checksum
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
 from mulin.engines.typeset.rendering import DocumentKind
@@ -31,8 +32,8 @@ PUBLIC_PRINTOUTS: PrintoutBuilders = {
 
 def build_letterhead(request: Request, file: ElectionFile) -> ElectionLetterhead:
     checksum_day = find_latest_day_with_checksum()
-    public_url = request.build_absolute_uri(reverse("election:election", args=[file.number]))
-    counting_url = request.build_absolute_uri(reverse("election:door"))
+    public_url = build_colleague_url(request, reverse("election:election", args=[file.number]))
+    counting_url = build_colleague_url(request, reverse("election:door"))
     day_code = checksum_day.code if checksum_day else ""
     return ElectionLetterhead(
         file, link=public_url, counting_url=counting_url, day=timezone.localdate(), day_code=day_code

@@ -16,6 +16,7 @@ from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.exports.pdf_response import render_pdf_response
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Link, serve_record
 
@@ -48,6 +49,6 @@ def show_appraisal_result(request: Request, number: str) -> HttpResponse:
 def download_appraisal_result(request: Request, number: str) -> HttpResponse:
     """Return a committee appraisal's result as PDF for the notice board."""
     review = _get_committee_appraisal_or_404(request, number)
-    link = request.build_absolute_uri(reverse("governance:rating", args=[number]))
+    link = build_colleague_url(request, reverse("governance:rating", args=[number]))
     result_sheet = paper.build_appraisal_result_sheet(review, to_local_date(timezone.now()), link)
     return render_pdf_response("record", result_sheet, file=number, place_path=review.place.path, discloses=NOBODY)

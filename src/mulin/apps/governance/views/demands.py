@@ -32,6 +32,7 @@ from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.meetings.queries.procedures import get_procedure_in_force
 from mulin.core.meetings.rules.procedure_text import list_procedure_rules_for_display
 from mulin.core.people.forms.person_field import resolve_person_field
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_form_error
 from mulin.core.workbench import Action, InlineForms, serve_action
@@ -115,7 +116,7 @@ def show_meeting_demand(request: Request, number: str) -> HttpResponse:
 def download_signature_sheet(request: Request, number: str) -> HttpResponse:
     """Return a demand's blank signature sheet as PDF."""
     demand = _get_demand_or_404(request, number)
-    link = request.build_absolute_uri(reverse("governance:demand", args=[number]))
+    link = build_colleague_url(request, reverse("governance:demand", args=[number]))
     return render_pdf_response(
         "record",
         paper.build_signature_sheet(demand, to_local_date(timezone.now()), link),

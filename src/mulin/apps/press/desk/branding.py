@@ -37,6 +37,7 @@ from mulin.core.places.models import Place
 from mulin.core.places.queries import find_subdistrict, list_permitted_communities
 from mulin.core.refusals import Refusal
 from mulin.core.web.pages import Request, declare_page_access
+from mulin.core.web.public_links import to_public_url
 from mulin.core.web.submit import INVALID_FORM_STATUS, refusal_as_form_error
 from mulin.core.workbench import Cell, Column, Link, Listing, serve_list
 from mulin.engines import identity, typeset
@@ -186,7 +187,7 @@ def download_style_guide(request: Request, code: str) -> HttpResponse:
 
 
 def _get_contact_details(request: Request, place: Place) -> identity.Contact:
-    return build_contact_details(place, request.build_absolute_uri("/"))
+    return build_contact_details(place, to_public_url(request.build_absolute_uri("/")))
 
 
 @declare_page_access(verb=PUBLISH_PERMISSION)
@@ -194,7 +195,7 @@ def download_print_shop_kit(request: Request, code: str) -> HttpResponse:
     """Serve the ZIP of a community's logo files for the print shop."""
     place = _get_managed_community_or_404(request, code)
     try:
-        zip_bytes = build_print_shop_kit(place, request.build_absolute_uri("/"), timezone.now())
+        zip_bytes = build_print_shop_kit(place, to_public_url(request.build_absolute_uri("/")), timezone.now())
     except (typeset.NoFont, Refusal) as reason:
         return build_pdf_unavailable_response(reason)
 

@@ -140,7 +140,9 @@ def format_read_aloud_script(name: str, issue: int, day: date, pieces: Sequence[
 
 def format_email_edition(name: str, issue: int, day: date, pieces: Sequence[ComposedPiece], *, link: str) -> str:
     """Format an issue as plain text for e-mail, with a table of contents first."""
-    header = [f"{name}　第{issue}期　{format_full_chinese_date(day)}", f"网页版：{link}"]
+    header = [f"{name}　第{issue}期　{format_full_chinese_date(day)}"]
+    if link:
+        header.append(f"网页版：{link}")
     contents = "\n".join(f"{order}. {piece.heading}" for order, piece in enumerate(pieces, 1))
 
     piece_texts = []

@@ -26,6 +26,7 @@ from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.places.models import Place
 from mulin.core.places.queries import clean_public_place_path, get_community_title, get_duty_phone, list_communities
 from mulin.core.records.queries import find_latest_day_with_checksum
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.engines import typeset
 from mulin.engines.typeset.glyphs import describe_character
@@ -186,7 +187,7 @@ def download_article_poster(request: Request, number: str) -> HttpResponse:
         paragraphs=paragraphs or [article.title],
         day=to_local_date(article.publish_at),
         phone=get_duty_phone(article.place),
-        link=request.build_absolute_uri(reverse("press:article", args=[number])),
+        link=build_colleague_url(request, reverse("press:article", args=[number])),
         signed=article.byline,
         day_code=sealed_day.code if sealed_day else "",
         number=number,

@@ -22,6 +22,7 @@ from mulin.core import gate
 from mulin.core.dates import ZONE
 from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.records.models import Thread
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.core.web.pages import Request, declare_page_access
 
 ROWS = 12
@@ -81,7 +82,7 @@ def serve_issue_as_text(request: Request, code: str, number: int, kind: str) -> 
     if kind == "aloud":
         text = editions.format_read_aloud_script(issue.name, issue.number, issue.day, issue.pieces)
     else:
-        link = request.build_absolute_uri(reverse("press:issue", args=[code, number]))
+        link = build_colleague_url(request, reverse("press:issue", args=[code, number]))
         text = editions.format_email_edition(issue.name, issue.number, issue.day, issue.pieces, link=link)
     return HttpResponse(text, content_type="text/plain; charset=utf-8")
 
@@ -90,7 +91,7 @@ def serve_issue_as_text(request: Request, code: str, number: int, kind: str) -> 
 def download_issue_email(request: Request, code: str, number: int) -> HttpResponse:
     """Serve an issue as an .eml file that opens as a draft, for anybody with a mailing list to send on."""
     issue = _get_printed_issue_or_404(request, code, number)
-    link = request.build_absolute_uri(reverse("press:issue", args=[code, number]))
+    link = build_colleague_url(request, reverse("press:issue", args=[code, number]))
 
     draft = EmailMessage()
     draft["Subject"] = f"{issue.name}第{issue.number}期"

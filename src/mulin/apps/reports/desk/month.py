@@ -56,6 +56,7 @@ from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES, get_community_path, list_path_prefixes
 from mulin.core.refusals import Changed
 from mulin.core.web.bar_charts import render_bar_list
+from mulin.core.web.colleague_links import build_colleague_or_own_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import update_form_version
 from mulin.core.workbench import Action, ActionSubject, Export, Link, Listing, serve_action, serve_list
@@ -307,7 +308,7 @@ def _build_download_response(body: bytes, content_type: str, file_name: str) -> 
 def download_month_docx(request: Request, text: str) -> HttpResponse:
     """Return the monthly report as an editable Word document."""
     report, place = _build_requested_report(request, text)
-    site = request.build_absolute_uri("/").rstrip("/")
+    site = build_colleague_or_own_url(request, "/").rstrip("/")
     practice_lines = map_practice_lines(report.month, place, request.viewer, report.made_at)
     return _build_download_response(
         month_docx.render_month_report_docx(report, practice_lines, place_name=place.title, site=site),

@@ -32,6 +32,7 @@ from mulin.core.exports.disclosure import NOBODY, mark_as_download
 from mulin.core.places.models import Kind, Place
 from mulin.core.places.queries import COMMUNITIES, find_subdistrict, list_permitted_places
 from mulin.core.refusals import require
+from mulin.core.web.colleague_links import build_colleague_or_own_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import get_form_status_code, refusal_as_message
 from mulin.core.workbench.action_pages import get_requested_action
@@ -102,7 +103,9 @@ def _download_summary(request: Request, summary: WorkSummary) -> HttpResponse:
 
     with translation.override("zh-hans"):
         report = _build_annex_report(request, summary.subject)
-        content = render_summary_docx(summary, now, report=report, site=request.build_absolute_uri("/").rstrip("/"))
+        content = render_summary_docx(
+            summary, now, report=report, site=build_colleague_or_own_url(request, "/").rstrip("/")
+        )
 
     remember_download(summary, request.viewer, now)
     response = HttpResponse(content, content_type=word.DOCX_CONTENT_TYPE)

@@ -36,6 +36,7 @@ from mulin.core.groups.queries import list_office_holders
 from mulin.core.places.normalization import collapse_whitespace
 from mulin.core.places.open_days import describe_closure
 from mulin.core.refusals import Refusal, require
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 from mulin.core.workbench import (
@@ -214,7 +215,9 @@ def download_station_pdf(request: Request, uuid: UUID, what: str) -> HttpRespons
         if what == "late":
             return paper.render_overdue_list(station, viewer, now)
         if what == "new":
-            return paper.render_new_books_poster(station, request.build_absolute_uri(reverse("sharing:catalogue")), now)
+            return paper.render_new_books_poster(
+                station, build_colleague_url(request, reverse("sharing:catalogue")), now
+            )
         if what == "labels":
             return _serve_labels_pdf(request, station)
         if what == "missing":

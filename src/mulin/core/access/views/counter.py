@@ -22,13 +22,15 @@ from mulin.core.exports.disclosure import NOBODY, Disclosure, render_printout
 from mulin.core.groups.models import Group
 from mulin.core.people.desk.resident_record import build_person_action_page_header, get_person_or_404
 from mulin.core.places.queries import find_community_of_path
+from mulin.core.refusals import Refusal
+from mulin.core.web.colleague_links import build_colleague_or_own_url, build_colleague_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, ActionSubject, Link, serve_action
 
 
 def build_card_qr_code_url(request: Request, token: str) -> str:
     """Return the sign-in URL encoded in a card's QR code."""
-    return request.build_absolute_uri(reverse("access:card")) + "?" + urlencode({"t": token})
+    return build_colleague_or_own_url(request, reverse("access:card")) + "?" + urlencode({"t": token})
 
 
 @declare_page_access(verb="card.issue", post=True)
@@ -120,10 +122,14 @@ def issue_unit_sign_in_link(request: Request, group: UUID) -> HttpResponse:
         raise Http404
 
     def create_link_from_form(form: IdempotentForm) -> HttpResponse:
+        sign_in_url = build_colleague_url(request, reverse("access:link"))
+        if not sign_in_url:
+            raise Refusal(_("其他电脑目前无法访问本机。请管理员在“开通清单”中开启“局域网共享”，并检查网络连接。"))
+
         issued_link = actions.create_unit_sign_in_link(
             unit, by=viewer, now=timezone.now(), key=form.cleaned_data["key"]
         )
-        url = request.build_absolute_uri(reverse("access:link")) + "?" + urlencode({"t": issued_link.token})
+        url = sign_in_url + "?" + urlencode({"t": issued_link.token})
         context = {
             "unit": unit,
             "made": issued_link,

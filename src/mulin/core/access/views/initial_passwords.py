@@ -21,6 +21,7 @@ from mulin.core.access.models import Login, RoleGrant
 from mulin.core.access.table import describe_login_roles, get_workplace_name
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure, render_printout
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.web.submit import refusal_as_message
 
@@ -51,6 +52,7 @@ def print_initial_passwords(request: Request) -> HttpResponse:
             "again": IdempotentForm(auto_id="again-%s"),  # the form for reprinting
             "at_once": actions.BATCH_SIZE,
             "now": now,
+            "is_local_only": not build_colleague_url(request, "/"),
         }
         return render(request, "access/slips.html", context)
 
@@ -83,7 +85,7 @@ def _issue_and_print_passwords(request: Request, logins: list[Login], *, key: st
 
 def _build_password_printout_context(request: Request, login: Login, password: str) -> dict[str, object]:
     url_name = "access:unit" if login.kind == Login.Kind.UNIT else "access:staff"
-    sign_in_url = request.build_absolute_uri(reverse(url_name))
+    sign_in_url = build_colleague_url(request, reverse(url_name))
     return {
         "login": login,
         "first": password,

@@ -32,6 +32,7 @@ from mulin.core.exports.list_download import build_spreadsheet_response
 from mulin.core.i18n.date_formats import format_chinese_date
 from mulin.core.places.queries import list_communities
 from mulin.core.records.calendar import get_cached_calendar
+from mulin.core.web.colleague_links import build_colleague_url
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.core.workbench import Action, Link, Record, build_due_cell, serve_button, serve_record
 from mulin.core.workbench.action_pages import get_requested_action
@@ -215,8 +216,12 @@ class CircularPage:
         lines = [f"【街道下发】{circular.title}"]
         if circular.due_on:
             lines.append(f"{format_chinese_date(circular.due_on, self.today)}截止")
-        lines.append(self.request.build_absolute_uri(circular.url))
-        return render(self.request, "circulars/message.html", {"circular": circular, "text": "\n".join(lines)})
+        link = build_colleague_url(self.request, circular.url)
+        if link:
+            lines.append(link)
+
+        context = {"circular": circular, "text": "\n".join(lines), "link": link}
+        return render(self.request, "circulars/message.html", context)
 
     def serve(self) -> HttpResponse:
         """Show the page, or serve one of its actions."""
