@@ -117,7 +117,12 @@ def test_the_whole_text_arrives_with_its_link(world: World, server: MailServer) 
 
 
 @pytest.mark.parametrize(
-    ("answer", "expected_way"), [(b"550 no such user", Channel.CALL), (b"451 try later", Channel.EMAIL)]
+    ("answer", "expected_way"),
+    [
+        (b"550 no such user", Channel.CALL),
+        (b"451 try later", Channel.EMAIL),
+        (b"550 Sender frequency limited", Channel.EMAIL),
+    ],
 )
 def test_refused_mail_falls_back_to_a_call_or_is_retried(
     world: World, server: MailServer, answer: bytes, expected_way: str

@@ -98,7 +98,8 @@ def test_a_code_that_quotes_a_number_is_not_kept(world: World, provider: Provide
     provider.answers = [{"Code": "busy:13900000000"}]
     send_notice(world, Channel.SMS)
 
-    assert list_faults() == [("sms", "服务商暂时拒绝发送")]
+    assert ChannelHealth.objects.get().reason == "服务商暂时拒绝发送"
+    assert list_faults() == []
 
 
 def test_a_landline_reaches_no_gateway_and_cannot_be_chosen(world: World, settings: Any, tmp_path: Any) -> None:
@@ -150,22 +151,32 @@ def test_lost_news_is_not_told_after_what_has_overtaken_it(world: World, provide
 
 
 @pytest.mark.parametrize(
-    ("status", "state", "faults"),
+    ("status", "state"),
     [
-        ("success", (Channel.WECHAT, "sent"), []),
-        ("failed:user block", (Channel.CALL, ""), []),
-        ("failed: system failed", (Channel.CALL, ""), [("wechat", "服务商已接收，但未能送达")]),
+        ("success", (Channel.WECHAT, "sent")),
+        ("failed:user block", (Channel.CALL, "")),
+        ("failed: system failed", (Channel.CALL, "")),
     ],
 )
-def test_wechats_report_decides(
-    world: World, report_delivery: Any, status: str, state: tuple[str, str], faults: list[tuple[str, str]]
-) -> None:
+def test_wechats_report_decides(world: World, report_delivery: Any, status: str, state: tuple[str, str]) -> None:
     send_notice(world, Channel.WECHAT)
     report_delivery("7001", status)
     report_delivery("7001", status)  # WeChat repeats an event whose answer came late
 
     assert read_delivery_states() == {state}
-    assert list_faults() == faults
+    assert list_faults() == []
+
+
+def test_wechat_recovers_with_a_report_of_success(world: World, report_delivery: Any) -> None:
+    for openid in ("first", "second", "third"):
+        receipts.record_undelivered_wechat_message(
+            openid=openid, receipt_id="6999", failure=Failure.PROVIDER_FAILED, now=at(9)
+        )
+    send_notice(world, Channel.WECHAT)
+    assert list_faults() == [("wechat", "服务商已接收，但未能送达")]
+
+    report_delivery("7001", "success")
+    assert list_faults() == []
 
 
 def test_a_report_on_another_message_takes_nothing_back(world: World, report_delivery: Any) -> None:

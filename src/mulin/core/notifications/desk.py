@@ -27,7 +27,7 @@ from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import Disclosure
 from mulin.core.exports.pdf_response import render_pdf_response
 from mulin.core.i18n.language import is_english_active
-from mulin.core.notifications import actions, queries
+from mulin.core.notifications import actions, health, queries
 from mulin.core.notifications.forms import NotificationPreferenceForm, ResidentsToldForm
 from mulin.core.notifications.models import Channel
 from mulin.core.notifications.profile import CHANNEL_LABELS
@@ -154,7 +154,9 @@ def list_residents_to_notify(request: Request) -> HttpResponse:
         empty=_("暂无待通知的居民"),
         per_page=PAGE_SIZE,
     )
-    return serve_list(request, listing)
+    failing_ways = health.list_failing_channels().filter(channel__in=Channel.values).values_list("channel", flat=True)
+    failing_channels = [str(Channel(way).label) for way in failing_ways]
+    return serve_list(request, listing, "notifications/waiting.html", {"failing_channels": failing_channels})
 
 
 @declare_page_access(verb="people.edit")

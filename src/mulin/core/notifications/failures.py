@@ -25,6 +25,8 @@ class Failure(models.TextChoices):
     DEMO = "demo", _("演示环境不向外发送消息")
     REFUSED = "refused", _("服务商暂时拒绝发送")
     PROVIDER_FAILED = "provider_failed", _("服务商已接收，但未能送达")
+    RATE_LIMITED = "rate_limited", _("发送过于频繁，被服务商暂时限制")
+    UNREGISTERED = "unregistered", _("短信签名未完成实名制报备，被运营商拦截")
     NOT_MOBILE = "not_mobile", _("不是手机号码，收不到短信")
     BAD_ADDRESS = "bad_address", _("对方的号码或地址无法接收")
     BLOCKED = "blocked", _("对方未关注公众号或拒收消息")
@@ -47,8 +49,21 @@ class Failure(models.TextChoices):
 
     @property
     def is_channel_fault(self) -> bool:
-        """Return whether messages to everybody else would fail too."""
+        """Return whether one such failure proves that messages to everybody else would fail too."""
         return self not in _OF_ONE_MESSAGE
+
+    @property
+    def is_lost_on_the_way(self) -> bool:
+        """Return whether the provider had accepted the message, so that accepting another proves nothing."""
+        return self in {Failure.NOT_DELIVERED, Failure.PROVIDER_FAILED, Failure.UNREGISTERED}
+
+    def generalise(self) -> Failure:
+        """Return the cause to name when it is the same for everybody, and so is no recipient's fault."""
+        if self is Failure.NOT_DELIVERED:
+            return Failure.PROVIDER_FAILED
+        if self in {Failure.BAD_ADDRESS, Failure.BLOCKED, Failure.TOO_OFTEN}:
+            return Failure.REFUSED
+        return self
 
     def describe(self, code: str = "") -> str:
         """Return the cause in words, with the provider's error code if there is one."""
@@ -58,6 +73,7 @@ class Failure(models.TextChoices):
 
 
 _PASSING = {
+    Failure.RATE_LIMITED,
     Failure.NO_ANSWER,
     Failure.CERTIFICATE,
     Failure.CLOCK,
@@ -67,6 +83,10 @@ _PASSING = {
     Failure.SERVER_FAULT,
 }
 _OF_ONE_MESSAGE = {
+    Failure.REFUSED,
+    Failure.PROVIDER_FAILED,
+    Failure.RATE_LIMITED,
+    Failure.UNREGISTERED,  # each carrier keeps its own register
     Failure.NOT_MOBILE,
     Failure.BAD_ADDRESS,
     Failure.BLOCKED,

@@ -1,4 +1,9 @@
-"""The health record of each outgoing channel: its last success, its last failure and the cause."""
+"""The health record of each outgoing channel: its last success, its last failure and the cause.
+
+A channel is failing once the provider names a fault of the account or cannot be reached, or once `FAILURES_IN_A_ROW`
+messages to different recipients have failed, whatever their codes. Refusals end with a message that is accepted, and
+losses on the way only with one that arrives.
+"""
 
 from __future__ import annotations
 
@@ -10,6 +15,7 @@ from uuid import UUID
 
 from django.db import transaction
 from django.db.models import Q, QuerySet
+from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext_lazy as _
 
 from mulin.core.notifications import channel_settings
@@ -25,6 +31,8 @@ CHANNEL_LABELS = {
     ROBOT: _("群机器人"),
     channel_settings.SPEECH: _("语音转写"),
 }
+FAILURES_IN_A_ROW = 3
+_MARK_LENGTH = 4  # hexadecimal digits
 log = logging.getLogger(__name__)
 
 
@@ -61,22 +69,91 @@ def _write_if_possible() -> Iterator[None]:
         log.warning("the health of a channel was not recorded", exc_info=True)
 
 
+def _lock_health_record(channel: str) -> ChannelHealth:
+    health, _created = ChannelHealth.objects.select_for_update().get_or_create(channel=channel)
+    return health
+
+
+def _compute_mark(blamed: str) -> str:
+    return salted_hmac("notifications.health", blamed, algorithm="sha256").hexdigest()[:_MARK_LENGTH]
+
+
+def _is_losing_messages(health: ChannelHealth) -> bool:
+    return len(health.lost_marks) >= FAILURES_IN_A_ROW
+
+
 def record_channel_success(channel: str, now: datetime) -> None:
-    """Record that a channel took a message, which ends its fault."""
+    """Record that a channel took a message, which ends its fault unless it loses what it takes."""
     with _write_if_possible(), transaction.atomic():
-        ChannelHealth.objects.update_or_create(channel=channel, defaults={"succeeded_at": now, "failing_since": None})
+        health = _lock_health_record(channel)
+        health.succeeded_at = now
+        health.refused_marks = []
+        if not _is_losing_messages(health):
+            health.failing_since = None
+        elif not Failure(health.failure).is_lost_on_the_way:  # another fault came between, and has passed
+            health.failure = Failure.PROVIDER_FAILED
+            health.code = ""
+        health.save()
 
 
-def record_channel_failure(channel: str, failure: Failure, code: str, now: datetime) -> None:
-    """Record a failed message; only a fault of the channel itself marks it as failing."""
+def record_message_arrival(channel: str, sent_at: datetime) -> None:
+    """Record that a message arrived, which clears the channel of the losses that were sent before it."""
     with _write_if_possible(), transaction.atomic():
-        health, _created = ChannelHealth.objects.select_for_update().get_or_create(channel=channel)
-        if health.failing_since and not failure.is_channel_fault:
-            return  # one person's bad number must not hide why the channel is down
+        health = _lock_health_record(channel)
+        health.last_arrival_sent_at = max(sent_at, health.last_arrival_sent_at or sent_at)
+        health.lost_marks = {mark: sent for mark, sent in health.lost_marks.items() if sent > sent_at.timestamp()}
+        if health.failing_since and Failure(health.failure).is_lost_on_the_way and not _is_losing_messages(health):
+            health.failing_since = None
+        health.save()
 
-        health.failed_at = now
-        health.failure = failure
-        health.code = code
-        if failure.is_channel_fault and health.failing_since is None:
+
+def record_channel_failure(
+    channel: str, failure: Failure, code: str, now: datetime, *, blamed: str = "", sent_at: datetime | None = None
+) -> None:
+    """Record a failed message. `blamed` is what the failure is put down to, such as the recipient's address.
+
+    Failures that blame the same count as one. `sent_at` is for a failure that a later receipt reports.
+    """
+    with _write_if_possible(), transaction.atomic():
+        health = _lock_health_record(channel)
+        if failure.is_channel_fault:
+            is_channel_to_blame = True
+        elif failure.is_lost_on_the_way:
+            _add_loss(health, _compute_mark(blamed), sent_at or now)
+            is_channel_to_blame = _is_losing_messages(health)
+        else:
+            health.refused_marks = list(dict.fromkeys([*health.refused_marks, _compute_mark(blamed)]))[
+                -FAILURES_IN_A_ROW:
+            ]
+            is_channel_to_blame = len(health.refused_marks) >= FAILURES_IN_A_ROW
+
+        if not _would_hide_fault(health, failure):
+            health.failed_at = now
+            health.failure = failure.generalise() if is_channel_to_blame else failure
+            health.code = code
+        if is_channel_to_blame and health.failing_since is None:
             health.failing_since = now
         health.save()
+
+
+def _add_loss(health: ChannelHealth, mark: str, sent_at: datetime) -> None:
+    # The receipt for a telephone that is off comes days late, when later messages have long arrived.
+    if health.last_arrival_sent_at and sent_at <= health.last_arrival_sent_at:
+        return
+
+    sent_times = {**health.lost_marks, mark: max(sent_at.timestamp(), health.lost_marks.get(mark, 0))}
+    newest_marks = sorted(sent_times, key=lambda lost_mark: sent_times[lost_mark])[-FAILURES_IN_A_ROW:]
+    health.lost_marks = {lost_mark: sent_times[lost_mark] for lost_mark in newest_marks}
+
+
+def _would_hide_fault(health: ChannelHealth, failure: Failure) -> bool:
+    """Return whether the channel is down for another reason, which one message's failure must not replace."""
+    if health.failing_since is None or failure.is_channel_fault:
+        return False
+    if failure is Failure.UNREGISTERED and health.failure == Failure.PROVIDER_FAILED:
+        return False  # it explains the losses
+    return failure.generalise() != health.failure
+
+
+def is_channel_failing(channel: str) -> bool:
+    return ChannelHealth.objects.filter(channel=channel, failing_since__isnull=False).exists()

@@ -121,7 +121,11 @@ class ChannelHealth(models.Model):
     failed_at = models.DateTimeField(null=True)
     failure = models.CharField(max_length=20, choices=CurrentChoices(Failure), blank=True)
     code = models.CharField(max_length=60, blank=True)  # the provider's error code
-    failing_since = models.DateTimeField(null=True)  # set from a fault of the channel itself until its next success
+    failing_since = models.DateTimeField(null=True)  # set while the channel itself is at fault
+    # The latest failures in a row, as marks that tell recipients apart but are too short to name one.
+    refused_marks = models.JSONField(default=list)  # since a message was last accepted
+    lost_marks = models.JSONField(default=dict)  # accepted in vain, with the time of sending
+    last_arrival_sent_at = models.DateTimeField(null=True)  # when the newest message known to have arrived was sent
 
     def __str__(self) -> str:
         return self.channel

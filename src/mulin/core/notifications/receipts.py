@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 from collections.abc import Sequence
 from datetime import datetime, timedelta
 
@@ -14,11 +15,14 @@ from mulin.core.gate import SYSTEM
 from mulin.core.jobs.work import JobRun
 from mulin.core.notifications import delivery, health, kinds, rules, sending
 from mulin.core.notifications.failures import Failure
-from mulin.core.notifications.message import Receipt
+from mulin.core.notifications.message import UNKNOWN_RECEIPT, Receipt
 from mulin.core.notifications.models import DELIVERED_OUTCOMES, Channel, Notification
+from mulin.core.people import encryption
 
 JOB_NAME = "notifications.receipts"
+TEST_JOB_NAME = "notifications.test_receipt"
 BATCH_SIZE = 50  # each takes a call to the provider, and an alarm may be waiting behind this job
+_TEST_RECEIPT_WAIT = timedelta(hours=1)
 _SENDING_TAKES = timedelta(minutes=1)  # at most, from a message's claim until its result is stored
 
 
@@ -54,9 +58,31 @@ def _record_sms_receipt(receipt_id: str, receipt: Receipt, sent_at: datetime, no
     notifications.update(receipt_due_at=None if is_settled else rules.compute_next_receipt_check(sent_at, now))
 
 
+def schedule_test_receipt_check(*, to: str, key: str, now: datetime) -> None:
+    """Have the receipt of a test SMS fetched, since only its arrival shows that the channel delivers."""
+    if sending.has_sms_receipts():
+        encrypted_number = base64.b64encode(encryption.encrypt_file(to.encode())).decode()
+        facts = {"to": encrypted_number, "key": key, "sent_at": now.isoformat()}
+        jobs.enqueue_job(TEST_JOB_NAME, by=SYSTEM, now=now, facts=facts, at=now + rules.FIRST_RECEIPT_CHECK)
+
+
+def check_test_receipt(work: JobRun) -> None:
+    """Ask whether a test SMS arrived, and ask again later while that is not known."""
+    now = work.now()
+    sent_at = datetime.fromisoformat(work.facts["sent_at"])
+    number = encryption.decrypt_file(base64.b64decode(work.facts["to"])).decode()
+    with work.keep_lease_alive():
+        receipt = sending.fetch_sms_receipt(number, work.facts["key"], sent_at=sent_at, now=now)
+
+    with work.step():
+        if receipt == UNKNOWN_RECEIPT and now - sent_at < _TEST_RECEIPT_WAIT:
+            next_check = rules.compute_next_receipt_check(sent_at, now)
+            jobs.enqueue_job(TEST_JOB_NAME, by=SYSTEM, now=now, facts=dict(work.facts), at=next_check)
+
+
 def record_undelivered_wechat_message(*, openid: str, receipt_id: str, failure: Failure, now: datetime) -> None:
     """Act on WeChat's word that a template message did not arrive. Safe to repeat."""
-    health.record_channel_failure(Channel.WECHAT, failure, "", now)
+    health.record_channel_failure(Channel.WECHAT, failure, "", now, blamed=openid)
 
     to_recipient = Notification.objects.filter(way=Channel.WECHAT, person__told_by__address=openid)
     with transaction.atomic():
@@ -100,3 +126,4 @@ def _list_later_delivered_news(notification: Notification) -> Sequence[Notificat
 
 def register_receipt_job() -> None:
     jobs.register(JOB_NAME, check_sms_receipts, title=_("查询短信是否送达"))
+    jobs.register(TEST_JOB_NAME, check_test_receipt, title=_("查询测试短信是否送达"))

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime
 from urllib.error import URLError
 from uuid import UUID
@@ -96,7 +96,10 @@ def send_message(
     if result.failure is None:
         health.record_channel_success(channel, now)
     elif robot or way in health.list_configured_channels():  # a channel that is off has no fault to mend
-        health.record_channel_failure(channel, result.failure, result.code, now)
+        # One refused text is one failure, however many were to get it. A robot has a single recipient.
+        blames_text = result.failure is Failure.CONTENT or way == ROBOT
+        blamed = message.text if blames_text else message.to
+        health.record_channel_failure(channel, result.failure, result.code, now, blamed=blamed)
     return result
 
 
@@ -164,6 +167,10 @@ def fetch_sms_receipt(to: str, key: str, *, sent_at: datetime, now: datetime) ->
         log.warning("a receipt was not fetched", exc_info=True, extra={"event": "gateway.failed", "kind": Channel.SMS})
         return UNKNOWN_RECEIPT
 
-    if receipt.failure:
-        health.record_channel_failure(Channel.SMS, receipt.failure, receipt.code, now)
+    if receipt.is_delivered:
+        health.record_message_arrival(Channel.SMS, sent_at)
+    elif receipt.failure:
+        health.record_channel_failure(Channel.SMS, receipt.failure, receipt.code, now, blamed=to, sent_at=sent_at)
+        if health.is_channel_failing(Channel.SMS):
+            return replace(receipt, failure=receipt.failure.generalise())
     return receipt

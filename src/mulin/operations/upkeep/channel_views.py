@@ -157,7 +157,7 @@ def _build_test_action(request: Request, status: ChannelStatus) -> Action:
         own_wishes = Wish.objects.filter(person__uuid=request.viewer.person, way=status.way)
         own_address = own_wishes.values_list("address", flat=True).first() or ""
 
-    note = _("发送一条测试消息。发送成功后，该渠道的故障提示和待办自动消除。")
+    note = _("发送一条测试消息。消息送达后，该渠道的故障提示和待办会在几分钟内消除。")
     return Action(
         _("测试%(channel)s") % {"channel": status.label},
         partial(_run_test, request, status),

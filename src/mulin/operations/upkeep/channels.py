@@ -14,7 +14,7 @@ from django.utils.translation import gettext_lazy
 from mulin.core.gate import Viewer
 from mulin.core.groups.models import Group, GroupKind
 from mulin.core.jobs.policies import RUN
-from mulin.core.notifications import backends, channel_settings, health
+from mulin.core.notifications import backends, channel_settings, health, receipts
 from mulin.core.notifications.channel_changes import describe_channel
 from mulin.core.notifications.channel_settings import ALERTS, MAIN_SETTINGS, SPEECH, Values
 from mulin.core.notifications.failures import Failure
@@ -37,6 +37,8 @@ _REMEDIES: dict[str, str | Promise] = {
     Failure.IP_NOT_LISTED: gettext_lazy("请在服务商处将本机的公网 IP 加入白名单，或请账号管理员确认。"),
     Failure.INTERNAL_HOST: gettext_lazy("请改用公网邮箱。内网的邮件服务器须由技术人员接入。"),
     Failure.CONTENT: gettext_lazy("如使用模板，请核对模板变量的名称和类型。"),
+    Failure.UNREGISTERED: gettext_lazy("请在服务商的控制台办理签名实名制报备，一般需要 5 至 10 个工作日。"),
+    Failure.RATE_LIMITED: gettext_lazy("请稍后再试；如经常出现，请换用发送额度更高的邮箱。"),
     Failure.BAD_ADDRESS: gettext_lazy("请核对接收方的号码或地址。"),
     Failure.BLOCKED: gettext_lazy("请对方先关注公众号，并允许接收消息。"),
     Failure.TOO_SLOW: gettext_lazy("首次使用时服务可能正在加载模型，请稍后再试；如一直如此，请换用较小的模型。"),
@@ -131,8 +133,15 @@ class ChannelStatus:
         }
 
     @property
+    def is_losing_messages(self) -> bool:
+        """Return whether the last failure was of a message that the provider had accepted."""
+        return bool(self.record.failure) and Failure(self.record.failure).is_lost_on_the_way
+
+    @property
     def failure_label(self) -> str:
         """Return the tag of a failing channel."""
+        if self.is_losing_messages:
+            return _("无法送达")
         return _("转写失败") if self.way == SPEECH else _("发送失败")
 
     @property
@@ -141,12 +150,21 @@ class ChannelStatus:
         sentence = (
             _("%(channel)s无法使用：%(reason)s。") if self.way == SPEECH else _("%(channel)s无法发送：%(reason)s。")
         )
+        if self.is_losing_messages:
+            sentence = _("%(channel)s无法送达：%(reason)s。")
         return sentence % {"channel": self.label, "reason": self.record.reason}
 
     @property
     def remedy(self) -> str:
         """Return what the operator should do about a failing channel."""
+        if self.way == Channel.SMS and self.record.failure == Failure.PROVIDER_FAILED:
+            return _("请在服务商的控制台查看发送记录，并确认签名已完成实名制报备。")
         return describe_remedy(self.record.failure)
+
+    @property
+    def reaches_residents(self) -> bool:
+        """Return whether what the channel fails to deliver goes on the workers' list of calls and visits."""
+        return self.way in Channel.values
 
 
 def _load_health_records(channels: list[str]) -> list[ChannelHealth]:
@@ -184,7 +202,7 @@ def list_unit_robots(viewer: Viewer) -> list[ChannelStatus]:
 def send_test_message(
     *, channel: str, to: str, form: str = "news", unit: Group | None = None, by: Viewer, now: datetime
 ) -> SendResult:
-    """Send a test message through a channel, or to the robot of `unit`; its success ends the channel's fault."""
+    """Send a test message through a channel, or to the robot of `unit`; its arrival ends the channel's fault."""
     may_test = by.can(RUN, unit.place_path) if unit else by.can_somewhere(RUN)
     if not may_test:
         raise Http404
@@ -192,4 +210,9 @@ def send_test_message(
     robot = get_unit_robot(unit.uuid) if unit else None
     if robot and not robot.url:
         return SendResult(Failure.NOT_SET_UP)
-    return send_message(channel, build_fitted_test_message(channel, to, form, now), now=now, robot=robot)
+
+    message = build_fitted_test_message(channel, to, form, now)
+    result = send_message(channel, message, now=now, robot=robot)
+    if channel == Channel.SMS and result.is_accepted:
+        receipts.schedule_test_receipt_check(to=to, key=message.key, now=now)
+    return result

@@ -29,6 +29,8 @@ from mulin.core.danger.advice import DangerAdvice, choose_danger_advice
 from mulin.core.danger.reading import detect_danger
 from mulin.core.notifications.backends import OPENID
 from mulin.core.notifications.failures import Failure
+from mulin.core.notifications.health import record_message_arrival
+from mulin.core.notifications.models import Channel
 from mulin.core.notifications.official_account import find_sign_in_account, get_official_account_or_404
 from mulin.core.notifications.receipts import record_undelivered_wechat_message
 from mulin.core.notifications.wechat_messages import LARGEST, BadMessageError, BadSignatureError
@@ -136,9 +138,11 @@ def _list_report_access_lines(
 
 
 def _record_delivery_report(fields: Mapping[str, str], now: datetime) -> None:
-    """Act on WeChat's report that a template message, which it had accepted, did not arrive."""
+    """Act on WeChat's report on whether a template message, which it had accepted, arrived."""
     status = fields.get("Status", "")
     receipt_id = fields.get("MsgID", "")
+    if status == "success":
+        record_message_arrival(Channel.WECHAT, now)
     if not status.startswith("failed") or not RECEIPT_ID.fullmatch(receipt_id):
         return
 

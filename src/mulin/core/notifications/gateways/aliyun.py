@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import hmac
 import json
+import re
 from collections.abc import Mapping
 from datetime import date, datetime, timedelta
 from typing import Any
@@ -33,6 +34,9 @@ MAX_VARIABLE_LENGTH = 35  # characters in a variable of a notification template
 VARIABLE_LENGTH_LIMITS = {"place": 30, "when": 30, "was": 30, "time": 30}  # variables of the types address and time
 # 【】 mark the sender's name, and the other brackets are among the symbols that a template may not hold.
 _PLAIN_BRACKETS = str.maketrans("【】〖〗「」『』", "（）（）“”“”")
+# Of the subjects that Alibaba Cloud bars on pain of closing the account (document 463270), those of a community.
+_BARRED_SUBJECTS = re.compile("党政|问卷调查|殡葬|慈善募捐|众筹|调解|法律维权|宗教|职业培训")
+UNREGISTERED_SIGN = "PORT_NOT_REGISTERED"  # in a receipt
 # Any other code may pass.
 FAILURES: dict[object, Failure] = {
     "isv.AMOUNT_NOT_ENOUGH": Failure.NO_MONEY,
@@ -60,6 +64,7 @@ FAILURES: dict[object, Failure] = {
     "isv.SMS_TEMPLATE_ILLEGAL": Failure.TEMPLATE,
     "isv.TEMPLATE_MISSING_PARAMETERS": Failure.TEMPLATE,
     "isv.MOBILE_NUMBER_ILLEGAL": Failure.BAD_ADDRESS,
+    "isv.SMS_CONTENT_ILLEGAL": Failure.CONTENT,
     "isv.BLACK_KEY_CONTROL_LIMIT": Failure.CONTENT,
     "isv.PARAM_NOT_SUPPORT_URL": Failure.CONTENT,
     "isv.INVALID_PARAMETERS": Failure.CONTENT,
@@ -107,7 +112,9 @@ class AliyunSms(FittingGateway):
         """Return whether Alibaba Cloud accepts the value for a template variable; `ours` is Mulin's name for it."""
         if len(value) > VARIABLE_LENGTH_LIMITS.get(ours, MAX_VARIABLE_LENGTH):
             return False
-        return ours == "phone" or not UNSENDABLE.search(value)
+        if ours == "phone":  # a contact must be a landline or a service number
+            return not (find_mainland_mobile(value) or UNSENDABLE.search(value))
+        return not (UNSENDABLE.search(value) or _BARRED_SUBJECTS.search(value))
 
     def send_template(self, message: Message) -> None:
         """Send a message as a templated SMS, or raise OSError."""
@@ -149,7 +156,9 @@ class AliyunSms(FittingGateway):
         if DELIVERED in statuses:
             return Receipt(is_delivered=True)
         if statuses == {FAILED}:
-            return Receipt(failure=Failure.NOT_DELIVERED, code=read_provider_code(records[0].get("ErrCode")))
+            code = read_provider_code(records[0].get("ErrCode"))
+            failure = Failure.UNREGISTERED if code == UNREGISTERED_SIGN else Failure.NOT_DELIVERED
+            return Receipt(failure=failure, code=code)
         return UNKNOWN_RECEIPT
 
     def _list_send_records(self, phone: str, key: str, day: date) -> list[dict[str, Any]]:

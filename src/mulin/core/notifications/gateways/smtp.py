@@ -96,8 +96,10 @@ class SmtpMail:
         try:
             self._transmit(mail)
         except SMTPRecipientsRefused as fault:
-            code = max(code for code, _text in fault.recipients.values())
-            raise log_provider_refusal(code, final=code >= PERMANENT) from None  # the server's text quotes the address
+            code, reply = max(fault.recipients.values())
+            failure = Failure.RATE_LIMITED if _is_rate_limit(reply) else None
+            # The server's reply quotes the address.
+            raise log_provider_refusal(code, final=code >= PERMANENT, failure=failure) from None
         except SMTPResponseException as fault:
             raise log_provider_refusal(fault.smtp_code, failure=_read_smtp_failure(fault)) from None
 
@@ -142,7 +144,14 @@ class SmtpMail:
             raise RefusedError.because(Failure.ACCOUNT) from None
 
 
+def _is_rate_limit(reply: bytes | str) -> bool:
+    """Return whether a reply is like QQ Mail's "550 Sender frequency limited", which passes despite its code."""
+    return "frequency" in str(reply).lower()
+
+
 def _read_smtp_failure(fault: SMTPResponseException) -> Failure:
+    if _is_rate_limit(fault.smtp_error):
+        return Failure.RATE_LIMITED
     if fault.smtp_code < PERMANENT:
         return Failure.REFUSED
     if isinstance(fault, SMTPDataError):
