@@ -43,10 +43,7 @@ def print_password_slip(secretary, username):
     login = Login.objects.create(
         username=username, display_name="陆小满", kind=Login.Kind.STAFF, created_at=timezone.now()
     )
-    grant.pk = None
-    grant.login = login
-    grant.role = "worker"
-    grant.save()
+    RoleGrant.objects.create(login=login, role="worker", place=grant.place, starts_on=grant.starts_on)
 
     url = reverse("access:slips")
     return secretary.post(url, {"key": secretary.get(url).context["form"]["key"].value()}).text
@@ -87,12 +84,12 @@ def test_sharing_follows_the_router_and_tells_the_secretary(secretary, cards):
 
     assert "http://192.168.1.23:8000/" in secretary.post(NETWORK, {"understood": "on"}, follow=True).text
     assert [open_sign_in_page(host) for host in ("192.168.1.23", "shequ-pc", "192.168.1.57")] == [200, 200, 400]
-    assert "请告知同事" not in secretary.get("/desk/tasks/").text
+    assert "请告知同事" not in secretary.get("/desk/").text
 
     cards[:] = ["10.0.0.5", "192.168.1.57"]
 
     assert [open_sign_in_page(host) for host in ("192.168.1.57", "192.168.1.23", "other.example")] == [200, 400, 400]
-    assert "网址现为 http://192.168.1.57:8000/" in secretary.get("/desk/tasks/").text
+    assert "网址现为 http://192.168.1.57:8000/" in secretary.get("/desk/").text
     assert not has_public_address()
     assert to_public_url("http://192.168.1.57:8000/slip/") == ""
 
@@ -106,7 +103,7 @@ def test_sharing_follows_the_router_and_tells_the_secretary(secretary, cards):
         "http://10.0.0.5:8000/"
         in secretary.post(f"{NETWORK}?do=address", {"origin": "http://10.0.0.5:8000"}, follow=True).text
     )
-    assert "请告知同事" not in secretary.get("/desk/tasks/").text
+    assert "请告知同事" not in secretary.get("/desk/").text
 
     cards.clear()
     assert "本机未连接局域网" in secretary.get(NETWORK).text
