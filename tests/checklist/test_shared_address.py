@@ -6,6 +6,7 @@ import struct
 from ipaddress import IPv4Address
 
 import pytest
+from django.contrib.auth.hashers import make_password
 from django.test import Client, RequestFactory
 from django.urls import reverse
 from django.utils import timezone
@@ -41,7 +42,12 @@ def open_sign_in_page(host):
 def print_password_slip(secretary, username):
     grant = RoleGrant.objects.earliest("pk")
     login = Login.objects.create(
-        username=username, display_name="陆小满", kind=Login.Kind.STAFF, created_at=timezone.now()
+        username=username,
+        display_name="陆小满",
+        kind=Login.Kind.STAFF,
+        place=grant.place,
+        password=make_password(None),
+        created_at=timezone.now(),
     )
     RoleGrant.objects.create(login=login, role="worker", place=grant.place, starts_on=grant.starts_on)
 
