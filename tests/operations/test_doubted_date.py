@@ -105,6 +105,7 @@ def test_only_backups_and_alarms_go_on(street: NewStreet, switch_on: SwitchOn, w
         jobs.enqueue_job(kind, by=SYSTEM, now=NOW)
 
     switch_on(wrong_time)
+    switch_on(wrong_time + timedelta(hours=1))
 
     assert {job.kind for job in list_claimable_jobs(timezone.now())} == {"backup", "voice.danger_alarm"}
     assert Voice.objects.get().escalated_at is not None
@@ -121,7 +122,7 @@ def test_work_under_a_wrong_year_holds_nothing_up(street: NewStreet, switch_on: 
     assert switch_on(wrong_time + DAY).jumped
 
     assert not switch_on(NOW + DAY).jumped
-    report_entry = Entry.objects.filter(thread=Voice.objects.get().thread).latest("seq")
+    report_entry = Entry.objects.filter(thread=Voice.objects.get().thread).exclude(verb="day_corrected").latest("seq")
     assert json.loads(Day.objects.get().heads)["register"]["seq"] >= report_entry.seq
     assert LookSeal.objects.get().last_id == Look.objects.latest("pk").pk
     notification.refresh_from_db()
@@ -167,7 +168,7 @@ def test_with_a_flat_battery_she_signs_in_by_her_phones_time(
     assert "验证码错误" in give_password(street, Client()).send(**today).text
 
     page.client.post("/desk/confirm-date/", {"shown_day": "2000-01-01", "year_checked": "on"})
-    assert not is_date_doubted(NOW + 3 * DAY)
+    assert not switch_on(NOW + 3 * DAY).jumped
 
 
 @pytest.mark.parametrize(("days", "next_url"), [(29, INTAKE), (31, "/in/second/")])
@@ -206,7 +207,7 @@ def test_a_form_waits_for_a_clock_that_is_behind(street: NewStreet, switch_on: S
     street.open(INTAKE, "worker").press("保存", words="三幢门口的路灯坏了")
     form_page = street.open(f"/desk/voice/{Voice.objects.latest('pk').thread.number}/?do=open", "worker")
     typed = dict(form_page.tree.xpath("//form[.//*[@name='title']]")[0].form_values())
-    typed |= {"title": "路灯不亮", "done_on": f"{wrong_time:%Y-%m-%d}"}
+    typed |= {"title": "路灯不亮", "done_on": f"{timezone.localdate()}"}
 
     waiting_page = Page(form_page.client, form_page.url, typed)
 
@@ -220,7 +221,7 @@ def test_a_form_waits_for_a_clock_that_is_behind(street: NewStreet, switch_on: S
     waiting_page.press("重新提交")
 
     matter = Matter.objects.get()
-    assert (matter.thread.title, str(matter.clock_start.date())) == ("路灯不亮", "2026-12-29")
+    assert (matter.thread.title, str(matter.clock_start.date())) == ("路灯不亮", "2026-12-28")
 
 
 def test_a_misdated_report_does_not_make_another_matter_overdue(street: NewStreet, switch_on: SwitchOn) -> None:

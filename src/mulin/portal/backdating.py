@@ -1,6 +1,6 @@
 """Refusing forms while the clock is far behind.
 
-What they stored would count as old once the clock is put right, and be deleted or closed at once.
+What cannot wait is stamped with the last believed time. That may be weeks ago, so the rest waits for the right date.
 """
 
 from __future__ import annotations
@@ -9,7 +9,6 @@ from collections.abc import Callable
 from typing import Any
 
 from django.http import HttpResponse
-from django.utils import timezone
 from django.utils.deprecation import MiddlewareMixin
 
 from mulin.core.web.pages import Request
@@ -72,7 +71,7 @@ class BackdatingMiddleware(MiddlewareMixin):
         if request.resolver_match and request.resolver_match.view_name in _EXEMPT_PAGES:
             return None
 
-        question = find_date_question(timezone.now())
+        question = find_date_question()
         if question and question.is_far_behind and admission.admits(request.viewer):
             return render_wrong_date_page(request, question)
         return None

@@ -41,6 +41,7 @@ from mulin.portal.date_question import find_date_question_for_page
 from mulin.portal.icp_numbers import list_website_licence_numbers
 from mulin.portal.navigation import MenuSection, build_staff_menu, reverse_url_or_empty
 from mulin.portal.preferences import get_text_size
+from mulin.portal.redated_records import list_redated_records_for_page
 
 LAST_DUTY_KEY = "mulin.last-duty"  # never expires: an outage may last longer than a minute
 DUTY_SECONDS = 60
@@ -226,6 +227,7 @@ def build_layout_context(request: HttpRequest) -> dict[str, Any]:
         "viewer": viewer,
         "is_handed_step": menu_viewer is not viewer,
         "date_question": lambda: find_date_question_for_page(request, viewer),
+        "redated_records": lambda: list_redated_records_for_page(request, viewer),
         "session_ends": find_session_end,
         "idle_seconds": get_idle_seconds,
         "here": request.get_full_path(),

@@ -7,7 +7,6 @@ from datetime import datetime
 
 from django.conf import settings
 from django.http import HttpRequest
-from django.utils import timezone
 
 from mulin.core import clock
 from mulin.core.dates import to_local_date
@@ -43,7 +42,7 @@ class DateQuestion:
 
     @property
     def is_far_behind(self) -> bool:
-        """Whether what is stored now would seem old under the right date; a wrong time zone does no such harm."""
+        """Whether the clock says nothing about today's date; one in a wrong time zone still does."""
         return self.is_impossible or self.trusted_at - self.now > clock.JUMP_THRESHOLD
 
     @property
@@ -52,8 +51,9 @@ class DateQuestion:
         return self.gap_days > _LONGEST_HOLIDAY_DAYS
 
 
-def find_date_question(now: datetime) -> DateQuestion | None:
+def find_date_question() -> DateQuestion | None:
     """Return the question if the date is doubted."""
+    now = clock.read_clock()
     state = clock.load_clock_state()
     if state is None or not state.is_doubted(now):
         return None
@@ -63,5 +63,5 @@ def find_date_question(now: datetime) -> DateQuestion | None:
 def find_date_question_for_page(request: HttpRequest, viewer: Viewer) -> DateQuestion | None:
     """Return the question if the date is doubted and the page is read by staff."""
     is_signing_in = request.resolver_match is not None and request.resolver_match.view_name in _SIGN_IN_PAGES
-    question = find_date_question(timezone.now())
+    question = find_date_question()
     return question if question and (is_signing_in or viewer.grants) else None

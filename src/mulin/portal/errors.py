@@ -16,6 +16,7 @@ from django.http import HttpRequest, HttpResponse
 from django.middleware.csrf import CsrfViewMiddleware, get_token
 from django.shortcuts import render
 from django.template.loader import render_to_string
+from django.utils import timezone
 from django.utils.http import url_has_allowed_host_and_scheme
 from django.utils.translation import get_language, override
 
@@ -153,7 +154,7 @@ def render_wrong_date_page(request: Request, question: DateQuestion) -> HttpResp
     context = _build_resubmit_context_with_files(request)
     fields = context.get("fields")
     if isinstance(fields, list):  # a day that the form filled in from the wrong clock must not be sent again unseen
-        wrong_today = re.compile(rf"{question.day}(T[\d:]+)?")
+        wrong_today = re.compile(rf"({question.day}|{timezone.localdate()})(T[\d:]+)?")
         context["fields"] = [(name, "" if wrong_today.fullmatch(value) else value) for name, value in fields]
 
     context |= {"question": question, "is_staff": bool(request.viewer.grants)}

@@ -18,6 +18,7 @@ from mulin.core.i18n.date_formats import format_deadline, format_short_date
 from mulin.core.publications import group_posts
 from mulin.core.publications.group_posts import GroupPost, shorten_text
 from mulin.core.records.models import Thread
+from mulin.core.records.undated import describe_undated_deadline
 
 
 def build_group_chat_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
@@ -36,7 +37,10 @@ def _build_matter_group_chat_post(matter: Matter, now: datetime) -> GroupPost:
         facts.append((_("编号"), matter.merged_into))
     elif matter.holder:
         facts.append((_("承办单位"), matter.holder.title))
-    if matter.phase in LIVE and matter.due_at:
+    undated = describe_undated_deadline(matter.due_at)
+    if matter.phase in LIVE and undated:
+        facts.append((_("下一步"), undated))
+    elif matter.phase in LIVE and matter.due_at:
         label = _("办理时限（按热线）") if matter.is_due_by_hotline else _("期限")
         if matter.due_at <= now:
             label = _("已逾期，原期限")
@@ -62,6 +66,8 @@ def _build_receipt_group_chat_post(voice: Voice) -> GroupPost:
     if voice.state == Voice.State.WAITING and voice.reply_promised_by:
         answer_day = format_short_date(to_deadline_day(voice.reply_promised_by))
         facts.append((_("下一步"), _("社区最迟%(day)s答复您。") % {"day": answer_day}))
+    elif voice.undated_promise:
+        facts.append((_("下一步"), voice.undated_promise))
     else:
         facts.append((_("当前进度"), str(voice.get_state_display())))
     if voice.thread.continues_in:

@@ -19,6 +19,7 @@ from mulin.apps.voice.views import receipt_session
 from mulin.core import gate
 from mulin.core.access.own_items import OwnItem, Stage, build_past_item, register_own_items
 from mulin.core.access.phone_memory import register_phone_forgetter
+from mulin.core.clock import is_today_doubted
 from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.i18n.date_formats import format_short_date
 from mulin.core.web.pages import Request
@@ -71,7 +72,7 @@ def _build_progress_item(
         return build_past_item(title, standing.headline, url, to_local_date(ended_at or voice.thread.changed_at))
 
     headline = _("您已评价，在等其他邻居评价") if has_rated and standing.awaits_rating else standing.headline
-    due = matter.due_at if matter else voice.reply_promised_by
+    due = matter.due_at if matter and not is_today_doubted() else voice.reply_promised_by
     return OwnItem(Stage.COMING, headline, title, url, "wrench", to_deadline_day(due) if due else None)
 
 

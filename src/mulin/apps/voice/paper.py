@@ -173,6 +173,7 @@ def render_receipts_pdf(request: HttpRequest, slips: Sequence[Receipt], paper: s
                 heard=to_local_date(voice.heard_at),
                 recorded=to_local_date(voice.recorded_at),
                 answer_by=to_deadline_day(voice.reply_promised_by) if voice.reply_promised_by else None,
+                next_step=voice.undated_promise,
                 phone=choose_duty_phone(place, subdistrict),
                 link=build_receipt_url(request, voice.thread.number),
                 about=subject_lines[voice.pk][:_MAX_RECEIPT_TEXT_LENGTH],

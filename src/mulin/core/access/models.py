@@ -17,7 +17,6 @@ from django_otp.oath import TOTP, hotp
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from mulin.core.access import tokens
-from mulin.core.clock import get_day_reached
 from mulin.core.db.choices import CurrentChoices
 from mulin.core.people.models import Person
 
@@ -203,7 +202,6 @@ class RoleGrantQuerySet(models.QuerySet["RoleGrant"]):
 
     def current(self, today: date) -> RoleGrantQuerySet:
         """Return the grants valid on a day and not revoked; a stand-in's also needs the original to stand."""
-        today = get_day_reached(today)  # a flat battery puts the clock before every role's first day
         not_expired = models.Q(ends_on=None) | models.Q(ends_on__gte=today)
         grants = self.filter(starts_on__lte=today, ended_at=None).filter(not_expired)
 

@@ -9,11 +9,10 @@ from datetime import timedelta
 
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse
-from django.utils import timezone
 from django.utils.crypto import constant_time_compare
 
 from mulin.core.access.models import Login, SecondFactor
-from mulin.core.clock import JUMP_THRESHOLD, get_time_reached
+from mulin.core.clock import JUMP_THRESHOLD, get_time_reached, read_clock
 
 LIFETIME = timedelta(days=30)
 SALT = "mulin.access.remembered"
@@ -46,8 +45,8 @@ def remember_computer(response: HttpResponse, login: Login, factor: SecondFactor
 def is_computer_remembered(request: HttpRequest, login: Login, factor: SecondFactor) -> bool:
     """Return whether the request comes from a browser that the login had remembered, and not too long ago."""
     # The signature's age is measured by the clock, and a wrong one must not lengthen the cookie's life.
-    now = timezone.now()
-    lag = get_time_reached(now) - now
+    reading = read_clock()
+    lag = get_time_reached(reading) - reading
     name = _get_cookie_name(login)
     is_from_the_future = request.get_signed_cookie(name, default="", salt=SALT, max_age=-lag - JUMP_THRESHOLD)
     if is_from_the_future:

@@ -26,6 +26,7 @@ from mulin.core.access.models import Login, SecondFactor
 
 SIGN_IN_METHOD_KEY = "access.how"
 SINCE = "access.since"
+_CLOCK_WAS_BEHIND = "access.clock_was_behind"
 CARD_SHOWN = "access.card_shown"  # the uuid of the card whose PIN opened the session
 CARD = "card"
 DEMO = "demo"
@@ -81,6 +82,8 @@ def start_session(request: HttpRequest, login: Login, *, method: str, factor: Se
 def on_user_logged_in(request: HttpRequest, **_: Any) -> None:
     """Store the start time in the session, however the user signed in."""
     request.session[SINCE] = int(timezone.now().timestamp())
+    if clock.is_clock_behind():
+        request.session[_CLOCK_WAS_BEHIND] = True
 
 
 def sign_in_as_demo_user(request: HttpRequest, login: Login) -> None:
@@ -100,6 +103,8 @@ def is_session_expired(request: HttpRequest, login: Login, *, now: datetime) -> 
 
     # A clock that went back would otherwise revive old sessions, or keep one alive for a year.
     if signed_in_at - timestamp > clock.TOLERANCE.total_seconds() and clock.load_clock_state():
+        return True
+    if _CLOCK_WAS_BEHIND not in request.session and clock.is_clock_behind():
         return True
     if idle_limit is None:
         return False

@@ -19,7 +19,6 @@ from django.utils.functional import SimpleLazyObject
 from mulin.core.access import sessions
 from mulin.core.access.capabilities import ROLES, SECRETARY_ALONE
 from mulin.core.access.models import Login, RoleGrant
-from mulin.core.clock import get_day_reached
 from mulin.core.dates import to_local_date
 from mulin.core.forms.public_text import use_detail_finder
 from mulin.core.gate import ANONYMOUS, Grant, Viewer
@@ -52,7 +51,7 @@ def build_login_viewer(
 
     `slips` are the numbers of the receipts whose secret was shown in this visit.
     """
-    roles = list(_get_current_roles_queryset(get_day_reached(today)).filter(login=login)) if powers else []
+    roles = list(_get_current_roles_queryset(today).filter(login=login)) if powers else []
     return _build_viewer(login, _build_grants(roles), slips=slips, powers=powers)
 
 

@@ -99,6 +99,14 @@ def find_correctable_date_source(row: Model) -> CorrectableDateSource | None:
     return _sources.get(type(row))
 
 
+def get_correctable_date_source(model: type[Model]) -> CorrectableDateSource:
+    return _sources[model]
+
+
+def list_models_with_correctable_dates() -> list[type[Model]]:
+    return list(_sources)
+
+
 def list_column_dates(row: Model, **labels: Text) -> list[CorrectableDate]:
     """Return the given columns of a row as correctable dates, omitting empty ones."""
     return [CorrectableDate(name, label, getattr(row, name)) for name, label in labels.items() if getattr(row, name)]

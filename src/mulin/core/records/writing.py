@@ -44,7 +44,8 @@ def apply_date_corrections(lines: list[EntryData]) -> list[EntryData]:
     """Return the entries with corrected dates in place and the correction entries left out.
 
     A correction identifies its entry by the type and by how many entries of that type the thread had
-    before it ("nth"); "set" holds the values to put into its payload. See `records.day_corrections`.
+    before it ("nth"); "set" holds the values to put into its payload, and "typed_at" its own time if the clock was
+    wrong. See `records.day_corrections` and `records.misdating`.
     """
     if all(entry.verb != DAY_CORRECTED for entry in lines):
         return lines
@@ -55,7 +56,9 @@ def apply_date_corrections(lines: list[EntryData]) -> list[EntryData]:
         positions = [index for index, entry in enumerate(entries) if entry.verb == correction["verb"]]
         if 0 <= correction["nth"] < len(positions):  # there may be no such entry
             index = positions[correction["nth"]]
-            entries[index] = replace(entries[index], payload=entries[index].payload | correction["set"])
+            entry = entries[index]
+            at = datetime.fromisoformat(correction["typed_at"]) if "typed_at" in correction else entry.at
+            entries[index] = replace(entry, at=at, payload=entry.payload | correction["set"])
     return entries
 
 

@@ -54,8 +54,8 @@ def _require_new_backup() -> None:
 
 def _upgrade_database() -> None:
     from django.db import connections
-    from django.utils import timezone
 
+    from mulin.core.clock import read_clock
     from mulin.operations.demo_marker import has_tables
     from mulin.operations.serving import preflight
     from mulin.operations.serving.clock_jumps import ClockJumpDetector
@@ -65,7 +65,7 @@ def _upgrade_database() -> None:
         return
 
     if has_tables():  # the backup prunes old sets before any worker has looked at the clock
-        ClockJumpDetector().is_clock_trusted(timezone.now(), uptime=0)
+        ClockJumpDetector().is_clock_trusted(read_clock(), uptime=0)
     connections.close_all()
 
     print_line("检测到新版本，正在备份…… New version detected. Backing up first.")

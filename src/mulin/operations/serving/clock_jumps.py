@@ -11,7 +11,8 @@ from datetime import datetime, timedelta
 
 from django.conf import settings
 
-from mulin.core.clock import JUMP_THRESHOLD, LONG_WEEKEND, ClockState, load_clock_state, save_clock_state
+from mulin.core.clock import HALF_DAY, JUMP_THRESHOLD, LONG_WEEKEND, ClockState, load_clock_state, save_clock_state
+from mulin.core.records.misdating import Redating, estimate_right_time
 from mulin.core.records.models import Day, Entry, Once
 
 _CONFIRMATION_KEY = "clock:confirmed"
@@ -36,13 +37,35 @@ def _build_first_state(now: datetime) -> ClockState:
     return ClockState(trusted_at=last_time, estimate=last_time)
 
 
+def _catch_up_with_register(state: ClockState) -> ClockState:
+    """Keep new stamps after the last entries, which a note precedes by a minute and a restored seal by a day."""
+    plausible_entries = Entry.objects.filter(at__lte=state.estimate + LONG_WEEKEND)
+    last_entry_at = plausible_entries.order_by("-seq").values_list("at", flat=True).first()
+    return replace(state, estimate=max(state.estimate, last_entry_at or state.estimate))
+
+
 def _load_state_at_start(now: datetime) -> ClockState:
     state = load_clock_state() or _build_first_state(now)
 
-    # Even a clock with the wrong year tells how long the machine was off.
-    if state.doubted_at and timedelta() < now - state.doubted_at <= LONG_WEEKEND:
+    if state.doubted_at is None:
+        return _catch_up_with_register(state) if state.is_behind(now) else state
+
+    # Even a clock with the wrong year tells how long the machine was off, unless it was put right meanwhile.
+    may_be_put_right = state.is_behind(state.doubted_at) and not state.is_behind(now)
+    if not may_be_put_right and timedelta() < now - state.doubted_at <= LONG_WEEKEND:
         return replace(state, estimate=state.estimate + (now - state.doubted_at))
     return state
+
+
+def _find_stamp_ahead(state: ClockState, now: datetime) -> Redating | None:
+    """Return the last time that was recorded, with what it should have been, if that lies ahead of the clock."""
+    wrong_time = max(state.estimate, state.doubted_at or state.estimate)
+    if wrong_time <= now + HALF_DAY:
+        return None
+
+    right_time = estimate_right_time(wrong_time, latest=now)
+    is_estimate_sound = state.estimate <= now + HALF_DAY  # it is not if somebody confirmed the wrong date
+    return Redating(wrong_time, min(max(right_time, state.estimate), now) if is_estimate_sound else right_time)
 
 
 def _is_vouched_for(state: ClockState, confirmed_at: datetime | None, now: datetime) -> bool:
@@ -64,6 +87,9 @@ class ClockJumpDetector:
     def __init__(self) -> None:
         self.last: tuple[ClockState, float] | None = None  # the latest state, and the uptime then
         self.jumped = False  # whether the latest call of `is_clock_trusted` distrusted the clock
+        self.may_have_misdated = True  # since a start or a doubt, until the worker has looked for such records
+        self.last_stamp: Redating | None = None  # the last wrong time that was given out, for that search
+        self.behind_since: datetime | None = None  # the first estimate that stood in for the clock in this run
 
     def is_clock_trusted(self, now: datetime, *, uptime: float) -> bool:
         """Return whether the time is plausible enough to act on, and note it; the worker calls this once a minute.
@@ -76,6 +102,7 @@ class ClockJumpDetector:
         state = self._advance_state(now, uptime)
         confirmed_at = Once.objects.filter(key=_CONFIRMATION_KEY).values_list("at", flat=True).first()
         self.jumped = state.is_doubted(now) and not _is_vouched_for(state, confirmed_at, now)
+        self._note_wrong_stamps(state, now)
         if self.jumped:
             state = replace(state, doubted_at=now, confirmed_at=confirmed_at)
         else:
@@ -84,6 +111,22 @@ class ClockJumpDetector:
         self.last = state, uptime
         save_clock_state(state)
         return not self.jumped
+
+    def _note_wrong_stamps(self, state: ClockState, now: datetime) -> None:
+        if self.jumped:
+            self.may_have_misdated = True
+            if state.is_behind(now):
+                self.behind_since = self.behind_since or state.estimate
+            return
+
+        # The estimate has kept pace with the uptime, so all of this run's stamps lag by what it lags now.
+        if self.behind_since and now - state.estimate > HALF_DAY:
+            self.last_stamp = Redating(state.estimate, now, since=self.behind_since)
+        else:
+            self.last_stamp = _find_stamp_ahead(state, now) or self.last_stamp
+        self.behind_since = None
+        if self.last_stamp:
+            self.may_have_misdated = True
 
     def _advance_state(self, now: datetime, uptime: float) -> ClockState:
         if self.last is None:

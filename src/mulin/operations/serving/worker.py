@@ -7,12 +7,14 @@ import signal
 import threading
 import time
 from contextlib import ExitStack, suppress
+from datetime import datetime
 
 from django.conf import settings
 from django.db import connections
 from django.utils import timezone
 
 from mulin import operating_system
+from mulin.core.clock import read_clock
 from mulin.core.db import servers, shared_cache
 from mulin.core.jobs.running import run_next_job
 from mulin.core.jobs.work import Stopped
@@ -24,6 +26,7 @@ from mulin.operations.backup.other_servers import refresh_local_backup_keys
 from mulin.operations.backup.refusals import Unusable
 from mulin.operations.doubted_date import run_urgent_minute_tasks
 from mulin.operations.installing.empty_home import RUNNING_LOCK
+from mulin.operations.misdated_records import correct_misdated_records
 from mulin.operations.serving.clock_jumps import ClockJumpDetector
 from mulin.operations.serving.peer_checks import WorkerPresence
 from mulin.operations.tick import run_minute_tick
@@ -110,12 +113,19 @@ def _send_due_alerts(alerts: AlertSender, clock: ClockJumpDetector) -> None:
         connections.close_all()
 
 
+def _correct_records_after_doubt(clock: ClockJumpDetector, now: datetime) -> None:
+    if clock.may_have_misdated and correct_misdated_records(now, clock.last_stamp):
+        clock.may_have_misdated = False
+        clock.last_stamp = None
+
+
 def _run_periodic_tasks_if_clock_trusted(clock: ClockJumpDetector) -> None:
     try:
+        is_trusted = clock.is_clock_trusted(read_clock(), uptime=operating_system.read_uptime())
         now = timezone.now()
-        is_trusted = clock.is_clock_trusted(now, uptime=operating_system.read_uptime())
         record_worker_heartbeat(now)
         if is_trusted:
+            _correct_records_after_doubt(clock, now)
             run_minute_tick(now)
         else:
             log.error("the date is doubted, so deadlines wait: set the clock right, or confirm it on any staff page")

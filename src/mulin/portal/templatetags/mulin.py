@@ -46,6 +46,7 @@ from mulin.core.publications import news
 from mulin.core.records.calendar import get_cached_calendar, list_years_without_holidays
 from mulin.core.records.day_corrections import mark_late_entry
 from mulin.core.records.numbering import PATTERN as NUMBER
+from mulin.core.records.undated import describe_undated_deadline
 from mulin.core.web.pages import lacks_permission_for_url
 from mulin.core.workbench import Cell
 from mulin.engines.text.excerpts import ExcerptPart
@@ -174,6 +175,7 @@ def cell_text(cell: Cell) -> object:
 
 
 register.filter("deadline", format_deadline)
+register.filter("undated", describe_undated_deadline)
 register.filter("section_title", news.translate_section_title)
 register.filter("office_hours", opening_hours_parser.translate_opening_hours)
 

@@ -358,6 +358,19 @@ def move_loans_to_open_days(now: datetime, open_days: OpenDays) -> None:
         _notify_of_moved_pickups(moved_loans, now, open_days)
 
 
+def tell_new_due_days(loans: Sequence[Loan], now: datetime) -> None:
+    """Tell the borrowers of these loans when they are now due; their usual reminders still follow."""
+    notes = []
+    for (reference, _person_id), own_loans in _group_loans_by_reminder(loans).items():
+        if person := own_loans[0].person:
+            wording = _build_reminder_wording(own_loans, to_local_date(now))
+            link = reverse("sharing:mine")
+            notes.append(
+                private_notices.PersonalNote(person, reference, wording.text, kind=DUE, short=wording.short, link=link)
+            )
+    private_notices.queue_personal_notes(notes, now=now)
+
+
 def _notify_of_moved_pickups(moved_loans: Sequence[Loan], now: datetime, open_days: OpenDays) -> None:
     """Send one message for each held book or approved request whose days were moved.
 

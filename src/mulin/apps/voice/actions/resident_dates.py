@@ -17,6 +17,7 @@ from django.utils import translation
 from mulin.apps.voice.actions.notifying import ACTIVE_VOICES, APP, build_speaker_notification_drafts
 from mulin.apps.voice.models import Matter, Voice
 from mulin.apps.voice.rules.state import LIVE, MatterState
+from mulin.core.clock import is_date_doubted
 from mulin.core.i18n.date_formats import format_deadline
 from mulin.core.notifications import actions as notifications
 from mulin.core.notifications.actions import Addressee, MessageDetails
@@ -51,7 +52,7 @@ def reconcile_resident_dates(matter: Matter, state: MatterState, now: datetime) 
         elif known_dues:
             cancel_date_messages(Voice.objects.filter(pk__in=list(known_dues)), now)
 
-    if late_ids and due:
+    if late_ids and due and not is_date_doubted(now):  # the first tick after the doubt catches up
         _tell_overdue(matter, due, late_ids, now)
 
 

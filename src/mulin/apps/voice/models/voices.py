@@ -7,10 +7,12 @@ from datetime import datetime
 
 from django.db import models
 from django.utils.functional import Promise
+from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.rules.text_cleaning import is_media_placeholder, is_recording_placeholder
 from mulin.apps.voice.rules.tickets import hide_confidential_caller, mask_caller_identity
+from mulin.core.clock import is_today_doubted
 from mulin.core.danger.words import Danger
 from mulin.core.dates import to_deadline_day
 from mulin.core.db.choices import CurrentChoices
@@ -323,6 +325,8 @@ class Voice(models.Model):
         """Return the deadline that the speaker is told, which is on a working day even if the staff's is not."""
         if self.due_at is None or self.danger:  # "by tomorrow" would tell somebody in danger to wait
             return None
+        if is_today_doubted():
+            return None
 
         calendar = get_cached_calendar()
         last_day = to_deadline_day(self.due_at)
@@ -331,6 +335,13 @@ class Voice(models.Model):
 
         # A hotline's deadline may have passed before the voice was recorded.
         return promised_by if promised_by > self.recorded_at else None
+
+    @property
+    def undated_promise(self) -> str:
+        """Return what a waiting speaker is told in place of a day while the date is doubted; otherwise ""."""
+        if self.due_at is None or self.danger or not is_today_doubted():
+            return ""
+        return gettext("社区将在登记后1个工作日内答复您。")
 
     def cap_at_hotline_deadline(self, end: datetime) -> datetime:
         """Return the earlier of the given deadline and the hotline's."""

@@ -28,6 +28,7 @@ from mulin.core.notifications import backends
 from mulin.core.notifications.message import Message, build_text_message
 from mulin.core.notifications.template_fields import ShortMessage, TemplateKind
 from mulin.core.places.queries import HOTLINE, find_community_of_path, get_duty_phone
+from mulin.core.records.undated import describe_undated_deadline
 
 _CUT_LENGTH = 30  # characters; what Alibaba Cloud takes for an address
 _MAX_LISTED_MATTERS = 5
@@ -78,6 +79,9 @@ def _get_deadline(dispatch: Dispatch) -> datetime | None:
 def _describe_deadline(due: datetime | None, now: datetime) -> str:
     if due is None:
         return "请尽快办理"
+    with translation.override("zh-hans"):
+        if undated := describe_undated_deadline(due):
+            return undated
     return f"请于{format_deadline(due)}前办理" if now < due else f"应于{format_deadline(due)}前办理，现已逾期"
 
 

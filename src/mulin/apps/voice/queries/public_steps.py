@@ -14,6 +14,7 @@ from mulin.apps.voice.queries.timeline import HistoryLine
 from mulin.apps.voice.rules.matter import JUDGING, Outcome, Phase
 from mulin.core.dates import to_local_date
 from mulin.core.i18n.date_formats import format_deadline, format_short_date
+from mulin.core.records.undated import describe_undated_deadline
 
 
 class PublicStep(NamedTuple):
@@ -39,8 +40,10 @@ def _build_assignment_progress_step(matter: Matter, phase: Phase) -> PublicStep:
 
 
 def _build_unit_work_progress_step(matter: Matter, phase: Phase) -> PublicStep:
+    undated = describe_undated_deadline(matter.due_at)
     if phase is Phase.PLANNED:
-        return PublicStep(_("已列入计划"), _("%(day)s 前完成下一步") % {"day": format_deadline(matter.due_at)}, "now")
+        next_step = _("%(day)s 前完成下一步") % {"day": format_deadline(matter.due_at)}
+        return PublicStep(_("已列入计划"), undated or next_step, "now")
     if phase is Phase.EXPLAINED or matter.outcome == Outcome.EXPLAINED:
         return PublicStep(_("无法办理"), _("已说明原因"), "done")
 
@@ -49,6 +52,7 @@ def _build_unit_work_progress_step(matter: Matter, phase: Phase) -> PublicStep:
 
     wording = _("热线时限为 %(day)s") if matter.is_due_by_hotline else _("最迟 %(day)s")
     note = wording % {"day": format_deadline(matter.due_at)} if matter.due_at else ""
+    note = undated or note
     if matter.proposal:  # a later deadline that awaits approval
         note += _("；有一项申请延到 %(day)s，社区还没同意") % {"day": format_short_date(matter.proposal)}
 
@@ -68,7 +72,8 @@ def _build_evaluation_progress_step(matter: Matter, phase: Phase) -> PublicStep:
     if phase in JUDGING:
         return PublicStep(
             pgettext("state", "待评价"),
-            _("至 %(day)s") % {"day": format_deadline(matter.window_ends)},
+            describe_undated_deadline(matter.window_ends)
+            or _("至 %(day)s") % {"day": format_deadline(matter.window_ends)},
             "now",
         )
     return PublicStep(_("评价"), _("办好后"), "todo")

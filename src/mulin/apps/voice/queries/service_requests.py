@@ -32,6 +32,7 @@ from mulin.apps.voice.rules.open311_services import (
     describe_service_attributes,
 )
 from mulin.core import gate
+from mulin.core.clock import is_today_doubted
 from mulin.core.gate import ANONYMOUS
 from mulin.core.places.geometry import E7
 from mulin.core.places.models import Place
@@ -156,6 +157,8 @@ def _serialize_service_request(voice: Voice, matter: Matter | None, community: P
     status, notes = _compute_open311_status_and_notes(voice, matter)
     thread = matter.thread if matter else voice.thread
     due = matter.due_at if matter and matter.phase in LIVE else voice.due_at
+    if is_today_doubted():
+        due = None
     lon, lat = find_real_point(community) or (None, None)
 
     return {

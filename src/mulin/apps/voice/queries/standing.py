@@ -23,6 +23,7 @@ from mulin.core.i18n.date_formats import format_deadline, format_short_date
 from mulin.core.meetings.queries.upcoming import map_next_meeting_days
 from mulin.core.places.queries import get_community_phone, get_community_title
 from mulin.core.records.models import Entry
+from mulin.core.records.undated import describe_undated_deadline
 from mulin.core.records.writing import group_entries_by_thread
 
 
@@ -97,7 +98,7 @@ def _word_result(matter: Matter) -> Standing:
         is_explained = matter.phase == Phase.EXPLAINED
         headline = _("%(unit)s说办不了，等居民评价") if is_explained else _("%(unit)s说办完了，等居民评价")
         by_when = _("%(day)s前可以评价") % {"day": format_deadline(matter.window_ends)} if matter.window_ends else ""
-        return Standing(headline % unit, by_when, awaits_rating=True)
+        return Standing(headline % unit, describe_undated_deadline(matter.window_ends) or by_when, awaits_rating=True)
 
     headlines: dict[str, str] = {
         Outcome.SOLVED: _("居民确认已解决"),
@@ -179,6 +180,8 @@ def _word_work(matter: Matter, step: NextStep, steps: Sequence[NextStep], slot: 
     due = matter.due_at if step.act in {Act.ASSIGN, Act.REASSIGN} else step.due_at
     if due is None:
         return standing
+    if undated := describe_undated_deadline(due):
+        return replace(standing, by_when=undated)
     if due <= now and not matter.paused_until:
         missed = _("期限是%(day)s，已逾期") % {"day": format_deadline(due)}
         return _word_late_work(replace(standing, by_when=missed, delay=_describe_delay(due, now)), matter, steps, unit)
@@ -248,7 +251,7 @@ def _word_waiting_voice(voice: Voice, now: datetime) -> Standing:
 
     due = voice.reply_promised_by
     if due is None:
-        return Standing(_("社区看过后答复您"))
+        return Standing(_("社区看过后答复您"), voice.undated_promise)
     if due <= now:
         apology = _("抱歉，社区未能按时答复。您可以来电询问。")
         return Standing(_("等社区答复"), apology, delay=_describe_delay(due, now))

@@ -24,6 +24,7 @@ from mulin.apps.voice.rules.unit_news import News, UnitFacts, list_moved_spots, 
 from mulin.core.danger.advice import choose_danger_advice
 from mulin.core.danger.reading import read_danger
 from mulin.core.i18n.date_formats import format_deadline
+from mulin.core.records.undated import describe_undated_deadline
 
 MAX_EARLIER_STEPS = 6
 _EARLIER_VERBS = frozenset({"declined", "handover_refused", "progress", "delivered", "explained", "reopened"})
@@ -139,7 +140,8 @@ class UnitChanges:
         if kind is News.REMINDER:
             return str(list_reminders(job)[-1].payload["text"])
         if kind in {News.DATE, News.TIME_GRANTED, News.TIME_REFUSED} and job.deadline:
-            return _("请于%(day)s前完成") % {"day": format_deadline(job.deadline)}
+            dated = _("请于%(day)s前完成") % {"day": format_deadline(job.deadline)}
+            return describe_undated_deadline(job.deadline) or dated
         return ""
 
     def _describe_place(self) -> str:

@@ -25,7 +25,6 @@ from mulin.core.access.refusals import (
     WeakPassword,
     WrongPassword,
 )
-from mulin.core.clock import get_time_reached
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.records.idempotency import claim_form_token
 
@@ -64,7 +63,7 @@ def sign_in_by_password(*, username: str, password: str, address: str, now: date
         raise WrongPassword
 
     rate_limits.reset_rate_limit(address_bucket)
-    if login.first_until is not None and login.first_until <= get_time_reached(now):
+    if login.first_until is not None and login.first_until <= now:
         raise FirstPasswordExpired
 
     return login
