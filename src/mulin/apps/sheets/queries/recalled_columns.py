@@ -5,11 +5,14 @@ from __future__ import annotations
 from dataclasses import replace
 
 from mulin.apps.sheets.queries.form_loading import OpenForm, list_writable_columns
+from mulin.apps.sheets.rules.headings.people_words import is_about_third_party
 from mulin.apps.sheets.rules.setup import EMPTY, FACT, MARKS, TABLE, FormSetup, RowMode, Slot, SlotAssignment
 from mulin.core.imports.choice_memory import ChoiceMemory
 from mulin.core.parsing.masks import is_masked
 from mulin.core.people.facts import FactType, find_fact_by_heading
 from mulin.core.spreadsheet import recognition
+
+_VALUE_TESTS = {FACT + "id_number": recognition.is_identity_number, FACT + "phone": recognition.is_telephone}
 
 
 def open_choice_memory(opened: OpenForm) -> ChoiceMemory | None:
@@ -46,7 +49,7 @@ def _recall_from_other_forms(opened: OpenForm, memory: ChoiceMemory, slot: Slot)
 
 
 def check_uploaded_values(opened: OpenForm) -> FormSetup:
-    """Return the setup with a doubt for each column whose values do not fit its heading."""
+    """Return the setup with proposals for unknown columns of numbers, and doubts where values do not fit a heading."""
     if not (opened.layout and opened.has_rows) or opened.record_type:
         return opened.setup
 
@@ -56,7 +59,15 @@ def check_uploaded_values(opened: OpenForm) -> FormSetup:
         cells = (str(row.values.get(slot.column.number) or "") for row in opened.layout.rows if slot.column)
         texts = [text for text in cells if not is_masked(text) and text not in assignment.codes.values()]
         fact = opened.catalogue.get(assignment.fact)
-        if fact and assignment.source.startswith(FACT) and fact.type != FactType.DAY and not slot.choices:
+        if assignment == SlotAssignment(guessed=True) and (source := recognition.recognize_values(texts, _VALUE_TESTS)):
+            is_taken = any(other.source == source for other in slots.values())
+            if (
+                not is_taken
+                and not is_about_third_party(slot)
+                and not find_fact_by_heading(slot.heading, opened.catalogue.values())
+            ):
+                slots[slot.key] = SlotAssignment(source, guessed=True)
+        elif fact and assignment.source.startswith(FACT) and fact.type != FactType.DAY and not slot.choices:
             fits = recognition.build_parser_test(fact.parse)
             if not recognition.is_sure_reading(slot.heading, (), texts, fits, remembered=True):
                 slots[slot.key] = replace(assignment, guessed=True)
