@@ -230,6 +230,11 @@ def test_imported_streets_take_every_kind_of_mark_and_show_what_is_unconnected(
     page.send("undo")
     assert len(list_corrections()) == 3
 
+    page.send("remove", pin=f"{WayEdit.objects.get(kind='ramp').uuid}:0")
+    assert list_corrections() == [("gate", "", False), ("closed", "", False)]
+    page.send("undo")
+    assert len(list_corrections()) == 3
+
     home = Place.objects.get(path="BG/GH/3/")
     Drawer(worker, f"step=buildings&building={home.uuid}").click(format_street_spot(500, 900))
     assert home.title_with_area in Drawer(worker, "step=check").rows

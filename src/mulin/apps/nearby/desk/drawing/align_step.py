@@ -35,14 +35,14 @@ class AlignStep(TwoPointStep):
     def _build_form(self, *posted: Any) -> AlignmentForm:
         facilities = Facility.objects.filter(ends_on=None).exclude(lat_e7=None).order_by("pk")
         buildings = Place.objects.standing().filter(kind=Kind.BUILDING).exclude(lat_e7=None).defer("shape")
-        rows = [
+        rows: list[Place | Facility] = [
             *gate.filter_visible(facilities, self.sheet.viewer, "list"),
             *gate.filter_visible(buildings.order_by("parent_id", "pk"), self.sheet.viewer, "list"),
         ]
         titles = {community.path: community.title for community in list_communities()}
 
-        groups = defaultdict(list)
-        own_choices = []
+        groups: dict[str, list[tuple[str, str]]] = defaultdict(list)
+        own_choices: list[tuple[str, str]] = []
         known_points = {}
         for row in rows:
             path, name = (row.path, row.title_with_area) if isinstance(row, Place) else (row.place_path, row.title)

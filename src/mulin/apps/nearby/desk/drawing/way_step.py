@@ -141,7 +141,7 @@ class WayStep(Step):
         """Remove a corner of the unfinished line, or a saved mark."""
         uuid, _colon, index = pin.partition(":")
         if uuid != DRAFT:
-            return self.re_move_mark(uuid, index)
+            return self._remove_mark(uuid)
 
         corners = [corner for number, corner in enumerate(self.corners) if str(number) != index]
         return Outcome(self.query | {"corners": format_spots(corners)}, undo={})
@@ -239,7 +239,7 @@ class WayStep(Step):
             return Outcome(self.query)
         return Outcome({"kind": self.kind, "mark": pin.partition(":")[0]})
 
-    def re_move_mark(self, uuid: str) -> Outcome:
+    def _remove_mark(self, uuid: str) -> Outcome:
         """End a mark as of today."""
         mark = require_by_uuid(self.marks, uuid or self.query.get("mark", ""))
         map_corrections.end_map_correction(row=mark, by=self.sheet.viewer, now=self.sheet.now)
