@@ -245,7 +245,7 @@ def _list_recovery_key_alarms(now: datetime) -> Iterator[OperatorAlarm]:
 def _list_clock_alarms(facts: SystemStatus, now: datetime) -> Iterator[OperatorAlarm]:
     advice = _("如时间有误，请校准（timedatectl set-ntp true）。")
     if settings.MULIN_DESKTOP:
-        advice = _("如时间有误，请右键点击 Windows 任务栏右下角的时间，选择“调整日期/时间”。")
+        advice = _("如时间有误，请右键点击屏幕右下角的时间，打开日期和时间设置。")
 
     if clock.is_date_doubted(now):
         yield OperatorAlarm(grave=True, what=_("系统日期待核对，到期处理已暂停，请登录工作台查看。"), todo=advice)
