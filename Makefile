@@ -13,7 +13,7 @@ ON_POSTGRES := $(BIN)/python tools/with_postgres.py $(BIN)/python -m pytest
 APP_TESTS = $(or $(wildcard $(addsuffix /$(APP),tests/apps tests/core tests/operations tests)),$(error There is no app named $(APP)))
 unexport PYTHONDONTWRITEBYTECODE  # where it is set, every process would compile all it imports again
 .DEFAULT_GOAL := help
-.PHONY: help demo install wheels test test-full full-on-sqlite full-on-postgres postgres format check soak simulate chrome69 bench cluster split streets coverage mutation bundle windows lock messages reference clean
+.PHONY: help demo install wheels test test-full full-on-sqlite full-on-postgres postgres format check soak simulate chrome69 bench cluster split streets coverage mutation bundle windows linux lock messages reference clean
 
 help:  ## Show these lines
 	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## /{printf "make %-9s %s\n", $$1, $$2}' Makefile
@@ -66,10 +66,13 @@ coverage: $(VENV)/quality  ## Branch coverage of each app and core package; APP=
 	$(BIN)/python tools/branch_coverage.py $(APP)
 mutation: $(VENV)/quality  ## Faults in an app's rules and policies that no test notices: APP=sharing
 	@$(BIN)/python tools/mutation.py --app "$(APP)" --source $(SOURCE) --tests $(TESTS) --skip $(SKIP)
-bundle: $(VENV)/dev  ## A ZIP for Windows with its own Python, in dist/ (wants micromamba)
+bundle: $(VENV)/dev  ## Bundles with their own Python for Windows and for Linux on x86-64 and ARM, in dist/ (wants micromamba)
 	$(BIN)/python tools/bundle.py
-windows: $(VENV)/dev  ## That ZIP under Wine: set-up, concurrent writes, restore, upgrade, demo (wants wine and ld)
-	WINDOWS_ZIP=$$($(BIN)/python tools/bundle.py | tail -1) $(BIN)/python -m pytest tests/operations/desktop -m windows
+windows: $(VENV)/dev  ## The ZIP under Wine: set-up, concurrent writes, restore, upgrade, demo (wants wine and ld)
+	WINDOWS_ZIP=$$($(BIN)/python tools/bundle.py --only windows) $(BIN)/python -m pytest tests/operations/desktop -m windows
+linux: $(VENV)/dev  ## The Linux bundles under glibc 2.28: set-up, a solved report, restore, upgrade; one: CPU=x86_64 (wants qemu-user-static)
+	$(BIN)/python tools/bundle.py --only $(addprefix linux-,$(or $(CPU),x86_64 aarch64))
+	LINUX_BUNDLES=dist $(BIN)/python -m pytest tests/operations/desktop -m linux -k "$(CPU)"
 lock:  ## Rewrite the lock files (maintainers; wants `pip install uv`)
 	uv pip compile --quiet --no-header --universal --python-version 3.11 --generate-hashes pyproject.toml -o requirements/run.lock
 	uv pip compile --quiet --no-header --universal --python-version 3.11 --generate-hashes pyproject.toml --extra s3 -c requirements/run.lock -o requirements/s3.lock

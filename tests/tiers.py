@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-FULL_MARKS = {"full", "browser", "postgresql", "soak", "simulate", "chrome69", "windows"}
+FULL_MARKS = {"full", "browser", "postgresql", "soak", "simulate", "chrome69", "windows", "linux"}
 FULL_FIXTURES = {"postgres_url", "fixed_demo"}
 FULL_PATHS = (
     # real typefaces or a C compiler
@@ -54,6 +54,7 @@ ON_REQUEST = {
     "postgresql": "DATABASE_URL",
     "chrome69": "CHROME69",
     "windows": "WINDOWS_ZIP",
+    "linux": "LINUX_BUNDLES",
 }  # each mark runs only if its environment variable is set
 
 

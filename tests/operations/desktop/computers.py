@@ -62,6 +62,7 @@ class Computer:
             stderr=subprocess.STDOUT,
             encoding="utf-8",
             errors="replace",
+            start_new_session=True,  # as in a window of its own
         ) as process:
             self.window = process
             reader = threading.Thread(target=self.console.extend, args=(process.stdout,))

@@ -15,9 +15,11 @@ import pytest
 
 from mulin.operations import settings_file
 from tests.engines.typeset.pdf_text import extract_pdf_text
-from tests.operations.desktop.browser import Browser, build_upload
+from tests.operations.desktop.browser import PATIENCE, Browser, build_upload
 from tests.operations.desktop.computers import Computer, WineComputer
+from tests.operations.desktop.linux_computer import LinuxComputer, build_root
 from tests.world import build_jpeg
+from tools import bundle
 
 pytestmark = [pytest.mark.full, pytest.mark.once]
 
@@ -41,6 +43,22 @@ class Papers:
 @pytest.fixture
 def windows(tmp_path: Path) -> Computer:
     return WineComputer(tmp_path, Path(os.environ["WINDOWS_ZIP"]))
+
+
+@pytest.fixture(scope="module", params=["x86_64", "aarch64"])
+def machine(request: pytest.FixtureRequest) -> str:
+    return request.param
+
+
+@pytest.fixture(scope="module")
+def linux_root(machine: str, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return build_root(tmp_path_factory.mktemp(machine), machine)
+
+
+@pytest.fixture
+def linux(tmp_path: Path, linux_root: Path, machine: str) -> Computer:
+    name = bundle.name_bundle(bundle.SYSTEMS[f"linux-{machine}"])
+    return LinuxComputer(tmp_path, Path(os.environ["LINUX_BUNDLES"], f"{name}.tar.gz"), linux_root, machine)
 
 
 def set_up_community(browser: Browser, link: str) -> Papers:
@@ -95,7 +113,26 @@ def make_first_report(browser: Browser, papers: Papers) -> None:
 
     receipt = extract_pdf_text(resident.open("slip.pdf").body)
     assert "88001234" in receipt
+    assert "稻香社区" in receipt
     assert "127.0.0.1" not in receipt
+
+
+def open_slip(site: str, papers: Papers) -> Browser:
+    resident = Browser()
+    resident.open(site)
+    resident.open("/slip/")
+    resident.submit(secret=papers.secret, number=papers.number)
+    return resident
+
+
+def solve_first_report(browser: Browser, papers: Papers) -> None:
+    browser.open(f"/desk/voice/{papers.number}/?do=open")
+    browser.submit(title="路灯不亮", category="shared")
+    browser.open(f"/desk/matter/{papers.number}/?do=deliver")
+    browser.submit(without_photo="on", text="灯换好了")
+
+    open_slip(browser.page.url, papers).submit(solved="yes")
+    assert "居民确认已解决" in browser.open("/matters/").text
 
 
 def secure_backups(browser: Browser, computer: Computer, papers: Papers) -> None:
@@ -103,6 +140,8 @@ def secure_backups(browser: Browser, computer: Computer, papers: Papers) -> None
     papers.recovery_key = key_page.tree.xpath("//p[contains(@class, 'card number')]/b/text()")[0]
 
     browser.open(key_page.tree.xpath("//a[contains(., '下一步')]/@href")[0])
+    if isinstance(computer, LinuxComputer):  # its disk is mounted, so it is offered
+        assert computer.stick_as_typed in browser.page.text
     browser.submit(recovery_key=papers.recovery_key, folder=computer.stick_as_typed)
     browser.wait()
     assert list(computer.stick.glob("睦邻备份-DXA/sets/*/manifest.json")), browser.page.text
@@ -111,7 +150,7 @@ def secure_backups(browser: Browser, computer: Computer, papers: Papers) -> None
 def back_up_and_close(browser: Browser, computer: Computer) -> None:
     browser.open(browser.open("/desk/").tree.xpath("//a[contains(., '备份并关闭')]/@href")[0])
     assert "已备份，睦邻已关闭" in browser.submit().text
-    assert computer.window.wait(120) == 0
+    assert computer.window.wait(PATIENCE) == 0
 
 
 def restore_backup(browser: Browser, link: str, computer: Computer, papers: Papers) -> None:
@@ -137,12 +176,10 @@ def assert_everything_is_back(browser: Browser, papers: Papers) -> None:
     browser.open(record)
     number_page = browser.open(f"{record}number/show/", browser.read_token())
     assert IDENTITY_NUMBER in number_page.text
+    assert "居民确认已解决" in browser.open("/matters/").text
 
-    resident = Browser()
-    resident.open(browser.page.url)
-    resident.open("/slip/")
-    slip_page = resident.submit(secret=papers.secret, number=papers.number)
-    assert "楼下的路灯坏了" in slip_page.text
+    resident = open_slip(browser.page.url, papers)
+    assert "楼下的路灯坏了" in resident.page.text
     picture = resident.page.tree.xpath("//main//img[contains(@src, '/photo/')]/@src")[0]
     assert resident.open(picture).body.startswith(b"\xff\xd8")  # a JPEG
 
@@ -157,6 +194,7 @@ def walk_through_loss_and_restore(computer: Computer) -> None:
     with computer.double_click() as link:
         papers = set_up_community(browser, link)
         make_first_report(browser, papers)
+        solve_first_report(browser, papers)
         with ThreadPoolExecutor(WRITERS) as pool:
             reports = [
                 pool.submit(make_report, browser.page.url, words=f"{building} 幢的门坏了")
@@ -193,25 +231,41 @@ def test_loss_and_restore_work_on_windows_and_the_drill_and_check_pass(windows: 
     assert "Traceback" not in windows.run("check").stderr
 
 
-@pytest.mark.windows
-def test_a_newer_zip_backs_up_and_then_migrates(windows: Computer) -> None:
-    # The archive holds an invented installation as version 0.3.0 (commit 613e4a60) wrote it.
-    subprocess.run(["tar", "-xf", ARCHIVES / "613e4a60.tar.xz", "-C", windows.folder], check=True)
-    (windows.folder / "home").rename(windows.home)
+@pytest.mark.linux
+def test_loss_and_restore_work_from_a_linux_bundle(linux: Computer) -> None:
+    walk_through_loss_and_restore(linux)
+
+
+def walk_through_upgrade(computer: Computer, commit: str, home_as_typed: str) -> None:
+    """Start on an invented installation as an earlier commit wrote it, which must be backed up and then migrated."""
+    subprocess.run(["tar", "-xf", ARCHIVES / f"{commit}.tar.xz", "-C", computer.folder], check=True)
+    computer.home.parent.mkdir(parents=True, exist_ok=True)
+    (computer.folder / "home").rename(computer.home)
     # This row marks a database as the demo, which the server refuses to serve in production.
-    with closing(sqlite3.connect(windows.home / "mulin.sqlite3")) as database, database:
+    with closing(sqlite3.connect(computer.home / "mulin.sqlite3")) as database, database:
         database.execute("DELETE FROM records_once WHERE key = 'demo:built'")
     values = {"MULIN_MODE": "production", "MULIN_HOSTS": "http://127.0.0.1:8000", "MULIN_HTTPS": "0"}
-    values |= {"MULIN_HOME": f"Z:{windows.home}", "MULIN_SECRET_KEY": settings_file.DEMO_SECRET_KEY}
-    settings_file.update_settings_file(windows.settings, values)
-    migrations_before = count_rows(windows, "django_migrations")
+    values |= {"MULIN_HOME": home_as_typed, "MULIN_SECRET_KEY": settings_file.DEMO_SECRET_KEY}
+    computer.settings.parent.mkdir(parents=True, exist_ok=True)
+    settings_file.update_settings_file(computer.settings, values)
+    migrations_before = count_rows(computer, "django_migrations")
 
-    with windows.double_click() as address:
+    with computer.double_click() as address:
         assert "工作人员登录" in Browser().open(address).text
 
-    manifest = min(windows.home.glob("backups/sets/*/manifest.json"))
+    manifest = min(computer.home.glob("backups/sets/*/manifest.json"))
     assert f'"django_migrations":{migrations_before},' in manifest.read_text("utf-8")
-    assert count_rows(windows, "django_migrations") > migrations_before
+    assert count_rows(computer, "django_migrations") > migrations_before
+
+
+@pytest.mark.windows
+def test_a_newer_zip_backs_up_and_then_migrates(windows: Computer) -> None:
+    walk_through_upgrade(windows, "613e4a60", f"Z:{windows.home}")  # version 0.3.0
+
+
+@pytest.mark.linux
+def test_a_newer_linux_bundle_backs_up_and_then_migrates(linux: Computer) -> None:
+    walk_through_upgrade(linux, "1e18c5b63", str(linux.home))  # a later one, as migrating under qemu is slow
 
 
 @pytest.mark.windows

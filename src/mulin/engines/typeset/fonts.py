@@ -5,6 +5,7 @@ typst gives no warning when a face or a glyph is missing, so coverage is checked
 
 from __future__ import annotations
 
+import sys
 import threading
 from collections.abc import Sequence
 from functools import cache
@@ -60,7 +61,7 @@ class FontBook:
     paths
         Folders to look in beside the system's own.
     system
-        Whether to look in the system's font folders too.
+        Whether to look in the system's font folders too, and in `fonts` of this Python, where a bundle has its own.
 
     Raises
     ------
@@ -76,8 +77,9 @@ class FontBook:
     """
 
     def __init__(self, paths: Sequence[Path] = (), *, system: bool = True) -> None:
+        folders = [*paths, Path(sys.prefix, "fonts")] if system else paths
         self.handle = typst.Fonts(
-            include_system_fonts=system, include_embedded_fonts=False, font_paths=[str(path) for path in paths]
+            include_system_fonts=system, include_embedded_fonts=False, font_paths=[str(path) for path in folders]
         )
         self._faces: dict[str, list[_Face]] = {}  # by family
         for face in self.handle.fonts():
