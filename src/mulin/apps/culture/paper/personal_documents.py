@@ -61,7 +61,7 @@ def build_sign_up_receipt(print_context: ActivityPrintContext, party: SignUpPart
         Framed(status, note, "warm"),
     ]
     title = _("报名号 %(code)s") % {"code": head.code}
-    link = f"{print_context.link}?code={head.code}"
+    link = f"{print_context.link}?code={head.code}" if print_context.link else ""
     return print_context.build_poster(_("报名条"), blocks, title=title, link=link, scan=_("扫码查看报名结果"))
 
 
