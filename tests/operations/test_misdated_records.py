@@ -9,6 +9,7 @@ import pytest
 from django.utils import timezone
 
 from mulin import operating_system
+from mulin.apps.diary.models import DiaryEntry
 from mulin.apps.sharing.models import Loan
 from mulin.apps.voice.actions import matters, unit_actions
 from mulin.apps.voice.dispatch_links import get_dispatch_token
@@ -24,6 +25,7 @@ from mulin.core.i18n.date_formats import format_full_moment
 from mulin.core.notifications.models import Notification
 from mulin.core.records.misdating import Redating, compute_redatings
 from mulin.core.records.models import DayCorrection, Entry
+from mulin.core.records.writing import write_to_register
 from mulin.operations.misdated_records import correct_misdated_records
 from mulin.operations.serving import worker
 from tests.apps.sharing.conftest import town
@@ -36,7 +38,7 @@ from tests.operations.test_doubted_date import DAY, FLAT_BATTERY, INTAKE, NEXT_Y
 __all__ = ["street", "switch_on", "town"]
 
 HOUR = timedelta(hours=1)
-UNDATED = "社区将在登记后1个工作日内答复您"
+UNDATED = "登记后1个工作日内答复您"
 
 
 def record_report(street: NewStreet) -> Page:
@@ -183,6 +185,20 @@ def test_a_matter_and_its_commitment_move_to_the_right_days(street: NewStreet, s
     form_page.submit(text="已换好", **form_page.choose("不附照片"))
     assert Matter.objects.get().phase == "done"
     assert list_verify_findings() == []
+
+
+def test_other_records_are_corrected_or_listed(street: NewStreet, switch_on: SwitchOn) -> None:
+    switch_on(NEXT_YEAR)
+    street.open("/desk/diary/", "worker").press("保存", text="贺敏说最近睡得不好")
+    with write_to_register(by=SYSTEM, now=timezone.now()) as writer:
+        thread = writer.open_thread(kind="meeting", place_code="GH", place_path="BG/GH/", state="planned", year=2027)
+        writer.add_entry(thread, "planned", {})
+
+    switch_on(NOW + 3 * HOUR)
+
+    assert format_full_moment(DiaryEntry.objects.get().heard_at) == "2026年12月28日 10:00"
+    assert thread.number in street.open("/desk/", "worker").text
+    assert thread.number not in street.open("/desk/diary/", "worker").text
 
 
 def test_a_loan_keeps_its_length_and_its_borrower_hears_the_day(town: Town) -> None:

@@ -83,14 +83,11 @@ def _correct_typed_dates(model: type[Model], correction: ClockCorrection) -> Non
             log.warning("%s %s keeps its dates: %s", model._meta.label, row.pk, refusal)
 
 
-def _apply_clock_correction(correction: ClockCorrection) -> None:
+def _correct_future_records(correction: ClockCorrection) -> None:
     last_expiry = correction.now + INITIAL_PASSWORD_LIFETIME
     Login.objects.filter(first_until__gt=last_expiry + JUMP_THRESHOLD).update(first_until=last_expiry)
 
     _correct_threads(correction)
-    if correction.was_behind:  # other forms were given back, and what else has that date may really be of it
-        return
-
     redate_loans(correction)
     for model in day_corrections.list_models_with_correctable_dates():
         _correct_typed_dates(model, correction)
@@ -103,8 +100,13 @@ def correct_misdated_records(now: datetime, last_stamp: Redating | None) -> bool
     """
     try:
         with servers.hold_cross_server_lock(servers.TICK):
-            if correction := find_clock_correction(now, last_stamp):
-                _apply_clock_correction(correction)
+            correction = find_clock_correction(now, last_stamp)
+            if correction and correction.was_behind:
+                # Other forms were given back, and what else has that date may really be of it.
+                _correct_threads(correction)
+                correction = find_clock_correction(now, None)  # the clock may have been ahead as well
+            if correction:
+                _correct_future_records(correction)
     except Exception:
         log.exception("misdated records were not corrected")
         return False

@@ -28,10 +28,11 @@ class RedatedRecord(NamedTuple):
 def _list_threads(viewer: Viewer, since: datetime) -> list[RedatedRecord]:
     threads = gate.filter_visible(list_redated_threads(since), viewer, "list")
     own_threads = threads.filter(viewer.build_scope_filter("voice.read")).order_by("pk")
-    return [
-        RedatedRecord(f"{thread.number} {thread.title}", reverse("search", query={"q": thread.number}), thread.due)
-        for thread in own_threads
-    ]
+    records = []
+    for thread in own_threads:
+        name = f"{thread.number} {thread.title}".strip()
+        records.append(RedatedRecord(name, reverse("search", query={"q": thread.number}), thread.due))
+    return records
 
 
 def _list_loans(viewer: Viewer, since: datetime) -> list[RedatedRecord]:

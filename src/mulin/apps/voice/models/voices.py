@@ -341,7 +341,7 @@ class Voice(models.Model):
         """Return what a waiting speaker is told in place of a day while the date is doubted; otherwise ""."""
         if self.due_at is None or self.danger or not is_today_doubted():
             return ""
-        return gettext("社区将在登记后1个工作日内答复您。")
+        return gettext("登记后1个工作日内答复您。")
 
     def cap_at_hotline_deadline(self, end: datetime) -> datetime:
         """Return the earlier of the given deadline and the hotline's."""
