@@ -24,12 +24,15 @@ from mulin.core.access.actions import create_api_key, revoke_api_key
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.indicators import compute
 from mulin.core.jobs import running
+from mulin.core.records.indicator_definitions import list_indicators_in_force
 from mulin.core.records.models import Thread
 from mulin.district import api_schemas, validation
-from mulin.district.models import Delivery, MethodCard, Offer
+from mulin.district.models import Delivery, MethodCard, Offer, Street
+from mulin.district.totals import DistrictIndicator
 from tests.browsers import signed_in
 from tests.district.method_cards import UUID, build_card_file
 from tests.district.mock_streets import poll_all_streets
+from tests.drawn_map import add_scaled_picture
 from tests.portal.api.sample_data import NAME, PHONE, WORDS, create_sample_matters
 from tests.world import build_jpeg
 
@@ -124,6 +127,32 @@ def test_the_counts_equal_the_overview_include_private_matters_and_hold_no_words
     past_figures = district.get(f"{api_schemas.ROOT}/figures?last=2020-02&months=3").json()
     assert past_figures["months"] == ["2019-12", "2020-01", "2020-02"]
     assert past_figures["monthly"] == []
+
+
+def test_walks_on_a_drawing_reach_the_district_as_estimates(world):
+    now = timezone.now()
+    create_sample_matters(world)
+    district = build_api_client(world)
+
+    def read_figures():
+        answer = district.get(f"{api_schemas.ROOT}/distances").json()
+        return {row["key"]: row for row in validation.validate_indicators_response(answer, "2999-01")["figures"]}
+
+    with time_machine.travel(now + timedelta(days=31)):
+        compute.store_monthly_indicators(now=timezone.now())
+        measured = read_figures()
+        add_scaled_picture(world.gh)
+        drawn = read_figures()
+
+    assert [key for key, row in measured.items() if "estimated" in row] == []
+    assert {key: row["estimated"] for key, row in drawn.items() if "estimated" in row} == {"nearby": True, "walk": True}
+
+    definition = next(definition for definition in list_indicators_in_force(now.date()) if definition.key == "nearby")
+    figures = {Street(pk=1): measured["nearby"]}
+    assert DistrictIndicator(definition, figures).title == "步行十分钟内有活动的住户"
+
+    figures[Street(pk=2)] = drawn["nearby"]
+    assert DistrictIndicator(definition, figures).title == "估计步行十分钟内有活动的住户"
 
 
 @pytest.mark.parametrize("query", ["last=2026-13", "last=x", "months=0", "last=2999-12&months=25"])

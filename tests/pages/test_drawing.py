@@ -252,6 +252,15 @@ def test_a_failed_click_stays_and_a_slip_or_a_press_on_a_pin_does_no_harm(open_p
     assert find_building("4") is None
 
 
+def test_a_picture_past_the_stated_size_is_refused_before_it_is_sent(open_page, worker: Client) -> None:
+    too_large = {"name": "大图.png", "mimeType": "image/png", "buffer": bytes(12 * 2**20 + 1)}
+    page = open_page(worker, "/desk/nearby/draw/?do=replace")
+    field = page.locator("input[type=file]")
+    field.set_input_files(too_large)
+
+    assert field.evaluate("field => field.validationMessage") == "图片超过 12 MB，请缩小后再上传。"
+
+
 def test_without_scripts_each_form_takes_one_point(open_page, worker: Client) -> None:
     page = open_page(worker, "/desk/nearby/draw/?step=buildings", java_script_enabled=False)
     image = page.locator(".placing__map--desk")

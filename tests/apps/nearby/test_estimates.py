@@ -5,6 +5,7 @@ A pixel is two metres. An old person walks 0.8 m/s, and lengths count 1.35 times
 
 from __future__ import annotations
 
+import csv
 import html
 import io
 import json
@@ -21,14 +22,14 @@ from django.utils import timezone
 import mulin
 from mulin.apps.care.queries.walking_times import list_unmapped_buildings
 from mulin.apps.nearby import checks
-from mulin.apps.nearby.actions import drawing, pictures, siting
+from mulin.apps.nearby.actions import alignment, drawing, pictures, siting
 from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.rules.room_plans import MAY, ROOMS, RoomPlanQuestion
 from mulin.apps.nearby.rules.siting import SitingQuestion
 from mulin.apps.nearby.table import build_facility_export_rows
 from mulin.apps.press.actions.street_signs import plan_street_sign
 from mulin.apps.press.models import Sign
-from mulin.apps.press.queries.street_signs import SignPosition
+from mulin.apps.press.queries.street_signs import SignPosition, compute_current_sign_arrows
 from mulin.apps.press.queries.surroundings import build_sign_surroundings
 from mulin.apps.voice.models import Voice
 from mulin.core.gate import SYSTEM
@@ -39,6 +40,7 @@ from mulin.core.places.walking_network import invalidate_walking_map, load_walki
 from mulin.core.records.checks import Finding
 from mulin.core.records.indicator_definitions import list_indicators_in_force
 from mulin.core.refusals import Refusal
+from mulin.engines import identity
 from mulin.portal.full_export.archive import write_archive
 from mulin.portal.indicator_text import choose_indicator_wording
 from tests import street_map
@@ -119,6 +121,12 @@ def plan_sign(world: World) -> Sign:
     return plan_street_sign(
         place=world.gh, kind="map", name="北门", spot=spot, needs=["market"], by=world.worker, now=timezone.now()
     )
+
+
+def build_board(sign: Sign) -> identity.Surroundings:
+    walking_map = load_walking_map(timezone.now())
+    assert walking_map
+    return build_sign_surroundings(walking_map, SignPosition(sign.lon_e7, sign.lat_e7, sign.heading), sign.printed)
 
 
 def test_residents_read_ranges_and_only_after_publishing(world: World) -> None:
@@ -237,15 +245,94 @@ def test_a_sign_says_estimated_and_shows_only_walls(world: World) -> None:
     publish(world)
     sign = plan_sign(world)
     [arrow] = sign.printed
-    walking_map = load_walking_map(timezone.now())
-    assert walking_map
-    surroundings = build_sign_surroundings(walking_map, SignPosition(sign.lon_e7, sign.lat_e7, 0), sign.printed)
+    surroundings = build_board(sign)
 
     assert (str(arrow.time), arrow.turn, arrow.step_free) == ("估计 5～8 分钟", 90, "")
     assert [line.kind for line in surroundings.lines] == ["wall", "path"]
     assert sorted(round(north) for _east, north in surroundings.lines[1].points) == [-180, -140]
     assert not surroundings.reached
     assert [(goal.minutes, goal.most_minutes) for goal in surroundings.goals] == [(5, 8)]
+
+
+def test_north_is_shown_only_when_it_is_known_and_a_sign_turns_with_its_picture(world: World) -> None:
+    publish(world)
+    sign = plan_sign(world)
+    assert "↑北" not in read_text(Client(), build_url("building"))
+    assert not build_board(sign).is_north_known
+
+    # The picture's right is north, so its top is west.
+    alignment.align_picture(
+        picture=MapPicture.objects.get(),
+        pixels=((0, 400), (1000, 400)),
+        points=((1200000000, 300000000), (1200000000, 300180400)),
+        by=SYSTEM,
+        now=timezone.now(),
+    )
+    sign.refresh_from_db()
+    walking_map = load_walking_map(timezone.now())
+    assert walking_map
+
+    assert "↑北" in read_text(Client(), build_url("building"))
+    assert sign.heading == 270
+    assert [arrow.turn for arrow in compute_current_sign_arrows(walking_map, sign)] == [90]
+    assert build_board(sign).is_north_known
+
+
+def test_a_study_says_when_its_walls_have_changed(world: World) -> None:
+    url = reverse("nearby:study", args=[compute_study(world, (700, 400)).thread.number])
+    worker = signed_in("gh-worker", "worker", world.gh)
+    publish(world)
+    assert "可能已过时" not in read_text(worker, url)
+
+    drawing.add_gate(picture=MapPicture.objects.get(), pixel=(500, 480), by=SYSTEM, now=timezone.now())
+    assert "可能已过时" in read_text(worker, url)
+
+
+def test_a_form_keeps_a_click_without_showing_its_numbers(world: World) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+    market = Facility.objects.get(need="market")
+    click = {"place": "GH", "spot560.x": "280", "spot560.y": "280"}
+    clicked = worker.post(reverse("nearby:new_study"), click)
+    edit_page = Page(worker, reverse("nearby:keep", args=[market.uuid])).follow("编辑设施")
+
+    for content in (clicked.text, edit_page.content.decode()):
+        assert '<input type="hidden" name="points" value="-17' in content
+        assert "已在图上选定的位置：1 处" in content
+
+    edit_page.press("保存", name="东门菜场")
+    assert Facility.objects.get(name="东门菜场").point == market.point
+
+    points = clicked.context["placing"].points_text
+    undone = worker.post(reverse("nearby:new_study"), {"place": "GH", "points": points, "undo": "1"})
+    assert '<input type="text" name="points"' in undone.text
+
+
+def test_the_spreadsheets_name_the_uncounted_and_keep_their_former_addresses(world: World) -> None:
+    worker = signed_in("gh-worker", "worker", world.gh)
+
+    def read_table(address: str) -> list[list[str]]:
+        response = worker.get(f"/desk/nearby/{address}save=csv")
+        return list(csv.reader(response.getvalue().decode("utf-8-sig").splitlines()))
+
+    _headings, gap, remark = read_table("gaps/pharmacy/?")
+    assert (gap[3], remark[1:]) == ("12", ["", "", "", "", "", "", "未计入：7 人所在的 2 幢楼未定位或走不通"])
+    assert read_table("gaps/bus/?")[-1][-1].endswith("；14 人所在社区尚未登记此类设施")
+
+    headings, wall = read_table("marks/?")
+    assert (headings, wall[0]) == (["标注", "社区", "信息来源", "开始日期", "结束日期"], "围墙 南院")
+
+    Place.objects.filter(path="BG/GH/23/").update(lon_e7=None, lat_e7=None)
+    tables = [read_table(f"quality/?view={tab}&") for tab in ("", "nowhere", "unplaced", "ask")]
+    assert [table[0] for table in tables] == [
+        ["位置", "存在问题"],
+        ["楼栋", "社区"],
+        ["设施", "信息来源"],
+        ["设施", "缺少的信息", "最近核实"],
+    ]
+    assert tables[0][1][0] == "22幢"
+    assert "23幢" in [row[0] for row in tables[1]]
+    assert [row[1] for row in tables[3][1:]] == ["开放时间、无障碍"] * 3
+    assert "走不通，请补门或桥" in read_text(worker, reverse("nearby:draw") + "?step=check")
 
 
 def test_invented_coordinates_never_leave(world: World) -> None:

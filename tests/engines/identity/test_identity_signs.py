@@ -86,6 +86,14 @@ def test_a_map_of_crowded_goals_is_the_same_each_time_and_turns_with_its_reader(
     assert drawing != draw_map(heading=90)
 
 
+def test_a_map_has_no_compass_where_north_is_unknown():
+    def count_shapes(*, is_north_known):
+        surroundings = Surroundings(lines=[], houses=[], goals=[], is_north_known=is_north_known)
+        return heads_up(FACE, load_typefaces(), surroundings, heading=0).svg().count("<path")
+
+    assert count_shapes(is_north_known=False) < count_shapes(is_north_known=True)
+
+
 def test_a_pointer_with_no_way_known_says_nothing_about_steps():
     def draw_post(step_free):
         pointer = Pointer(turn=0, symbol="bus", name="车站", name_en="", minutes=3, step_free=step_free)

@@ -17,6 +17,7 @@ from mulin.apps.nearby.queries.walking_times import NearestFacility
 from mulin.apps.nearby.rules.estimates import Verdict, judge_estimate
 from mulin.apps.nearby.rules.map_layout import RADIUS, SIZE, Frame, Metres, Spot, place_map_markers
 from mulin.core.places.models import EditKind
+from mulin.core.places.picture_frames import has_invented_position
 from mulin.core.places.sketch_marks import SketchMark, list_sketch_marks
 from mulin.core.places.walking_network import WalkingMap
 
@@ -171,12 +172,16 @@ def draw_sketch_around_home(
     markers = place_map_markers(frame, zip(shown, facility_points, strict=True), taken_spots)
     taken_spots += [(marker.x, marker.y) for marker in markers]
 
-    return [
+    layers = [
         draw_walls(walking_map, frame),
         draw_names(walking_map, frame, taken_spots),
         draw_gates(walking_map, frame),
         *(_draw_pin(shown[marker.number], (marker.x, marker.y)) for marker in markers),
         format_html('<path fill="#b3441d" d="M{} {}l-30 26h8v24h44v-24h8z"/>', home_x, home_y - 28),
         _draw_word(title, title_spot, ink=_INK, weight=700),
-        _draw_word(_("↑北"), (SIZE - 50, 40), ink=_INK, weight=700),
     ]
+
+    # Only real coordinates say where north is on a picture.
+    if not has_invented_position(int(door.lon7[0]), int(door.lat7[0])):
+        layers.append(_draw_word(_("↑北"), (SIZE - 50, 40), ink=_INK, weight=700))
+    return layers

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 
 from django.db.models import QuerySet
 
 from mulin.apps.nearby.models import HomeService
 from mulin.apps.nearby.queries.gaps import ServiceGap
+from mulin.apps.nearby.queries.population import Uncounted
 from mulin.core.places.models import Facility, Need, Place
 from mulin.core.places.opening_hours import describe_opening_hours
 from mulin.core.places.opening_hours_parser import parse_opening_hours
@@ -59,9 +60,25 @@ def build_home_service_export_rows(rows: QuerySet[HomeService]) -> Iterator[tupl
         )
 
 
-def build_service_gap_export_rows(rows: Sequence[ServiceGap]) -> Iterator[tuple[object, ...]]:
-    """Yield the header and one spreadsheet row per underserved compound, with its number of residents."""
-    yield "社区", "在哪里", "几幢", "多少人", "60 岁以上", "最近的要走几分钟", "直线几米"
+def describe_uncounted_residents(uncounted: Uncounted, unregistered_count: int) -> str:
+    """Say whom the spreadsheet of gaps leaves out; empty if nobody."""
+    counts_by_reason = {
+        f"所在的 {uncounted.buildings} 幢楼未定位或走不通": uncounted.people,
+        "未登记楼栋": uncounted.without_building,
+        "所在社区尚未登记此类设施": unregistered_count,
+    }
+    reasons = [f"{count} 人{reason}" for reason, count in counts_by_reason.items() if count]
+    return f"未计入：{'；'.join(reasons)}" if reasons else ""
+
+
+def build_service_gap_export_rows(
+    rows: Sequence[ServiceGap], remarks_by_community: Mapping[str, str]
+) -> Iterator[tuple[object, ...]]:
+    """Yield the header and one spreadsheet row per underserved compound, with its number of residents.
+
+    Each community's remark follows in a row without figures, so that the columns still add up.
+    """
+    yield "社区", "在哪里", "几幢", "多少人", "60 岁以上", "最近的要走几分钟", "直线几米", "备注"
     compound_names = dict(
         Place.objects.filter(path__in=[gap.compound_path for gap in rows]).values_list("path", "name")
     )
@@ -79,4 +96,9 @@ def build_service_gap_export_rows(rows: Sequence[ServiceGap]) -> Iterator[tuple[
             gap.old,
             nearest_minutes,
             straight_metres,
+            "",
         )
+
+    for community_path, remark in remarks_by_community.items():
+        if remark:
+            yield get_community_title(community_path), "", "", "", "", "", "", remark

@@ -7,6 +7,7 @@ east + north * 1j, so that one multiplication both scales and turns them.
 from __future__ import annotations
 
 import cmath
+import math
 from dataclasses import dataclass, replace
 from functools import cached_property
 
@@ -131,10 +132,19 @@ class PictureMove:
         """Return the move that an event reports."""
         return cls(tuple(PictureFrame(*fields) for fields in event.old_frames), PictureFrame(*event.new_frame))
 
+    @property
+    def clockwise_degrees(self) -> float:
+        """How far the move turns the picture."""
+        return math.degrees(self.old_frames[0].rotation - self.new_frame.rotation)
+
+    def carries(self, point: Point) -> bool:
+        """Return whether a point lies on one of the pictures that move."""
+        return any(frame.contains(point) for frame in self.old_frames)
+
     def move_point(self, point: Point) -> Point:
         """Return the point that has the same pixel after the move."""
         return self.new_frame.convert_to_point(self.old_frames[0].convert_to_pixel(point))
 
     def carry_point(self, point: Point) -> Point:
         """Move a point if it lies on one of the pictures, and else return it as it is."""
-        return self.move_point(point) if any(frame.contains(point) for frame in self.old_frames) else point
+        return self.move_point(point) if self.carries(point) else point

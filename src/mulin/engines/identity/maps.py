@@ -64,7 +64,8 @@ class Goal(NamedTuple):
 class Surroundings:
     """The map features around a sign, in metres east and north of it.
 
-    `reached` are the rings of what can be walked to in `reached_minutes`.
+    `reached` are the rings of what can be walked to in `reached_minutes`. Without `is_north_known`, the directions
+    are only those of a picture, and the board has no compass.
     """
 
     lines: Sequence[Line]
@@ -72,6 +73,7 @@ class Surroundings:
     goals: Sequence[Goal]
     reached: Sequence[Sequence[Metres]] = ()
     reached_minutes: int = 5
+    is_north_known: bool = True
 
 
 def project_to_panel(at: Metres, heading: int, scale: float) -> tuple[float, float]:
@@ -391,7 +393,8 @@ def heads_up(face: Face, type_: Type, around: Surroundings, heading: int, note: 
     _draw_street_names(drawing, around, view, letters=type_.plain, ink=colours.quiet, taken=[*taken, compass_position])
     _draw_destination_list(drawing, face, type_, around)
     _draw_header(drawing, face, type_)  # over whatever of the map reaches into it
-    _draw_compass(drawing, face, type_, heading)
+    if around.is_north_known:
+        _draw_compass(drawing, face, type_, heading)
 
     scale_bar_width = 100 * view.scale
     note_width = PANEL_WIDTH - 72 - scale_bar_width

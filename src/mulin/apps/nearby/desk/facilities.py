@@ -5,6 +5,7 @@ from __future__ import annotations
 from datetime import date, timedelta
 from typing import Any
 
+from django import forms
 from django.contrib import messages
 from django.db.models import Exists, OuterRef, Q
 from django.http import Http404, HttpResponse
@@ -210,11 +211,20 @@ def handle_map_click(request: Request, form: Any, picker: MapPicker | None) -> b
     then show the form again instead of saving it. The `picker` holds the chosen points, and `form.data["points"]` is
     rewritten to match them.
 
-    On any POST, addresses typed into the `points` field are replaced by their points or reported as its error.
+    On any POST, addresses typed into the `points` field are replaced by their points or reported as its error. The
+    field is hidden while it holds invented coordinates, which somebody would copy as real ones.
     """
-    if request.method != "POST" or picker is None:
+    if picker is None:
         return False
 
+    was_map_click = request.method == "POST" and _apply_posted_points(request, form, picker)
+    if picker.has_invented_points:
+        form.fields["points"].widget = forms.HiddenInput()
+    return was_map_click
+
+
+def _apply_posted_points(request: Request, form: Any, picker: MapPicker) -> bool:
+    """Take typed addresses and a click into the form and the picker; return whether the POST was only a click."""
     form.data = form.data.copy()  # the request's own data cannot be changed
     address_error = _resolve_typed_addresses(form, picker) if form.is_bound else ""
     if address_error:

@@ -35,14 +35,19 @@ from mulin.apps.nearby.queries.gaps import (
 from mulin.apps.nearby.queries.unconnected import list_unconnected
 from mulin.apps.nearby.queries.walking_times import WalkingTimes
 from mulin.apps.nearby.rules.paces import OLD, get_paces
-from mulin.apps.nearby.table import build_service_gap_export_rows
+from mulin.apps.nearby.table import build_service_gap_export_rows, describe_uncounted_residents
 from mulin.apps.nearby.views.within_reach import parse_walk_options
 from mulin.core import gate
 from mulin.core.dates import to_local_date
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.gate import Viewer
 from mulin.core.places.models import Facility, Kind, Need, Place
-from mulin.core.places.queries import format_full_address, get_community_path, get_community_title
+from mulin.core.places.queries import (
+    format_full_address,
+    get_community_path,
+    get_community_title,
+    list_permitted_communities,
+)
 from mulin.core.places.walking_network import WalkingMap, build_in_force_filter, load_walking_map
 from mulin.core.web.bar_charts import render_bar_list
 from mulin.core.web.pages import Request, declare_page_access
@@ -179,6 +184,17 @@ def _describe_lack_of_gaps(times: WalkingTimes, people: Ints, paths: list[str], 
     return _("已标注的楼栋中，没有估计超过十分钟的。") if times.walking_map.is_drawn else ""
 
 
+def _describe_omissions(viewer: Viewer, times: WalkingTimes, need: str, now: datetime) -> dict[str, str]:
+    """Say whom the gaps in a need leave out, by the path of each of the viewer's communities."""
+    residents = population.count_residents_by_building(times.walking_map, now)
+    omissions = {}
+    for community in list_permitted_communities(viewer, MAP_EDIT_PERMISSION):
+        uncounted = population.count_uncounted_residents(times.walking_map, [community.path], now)
+        unregistered_count = count_unregistered_people(times, residents, [community.path], need)
+        omissions[community.path] = describe_uncounted_residents(uncounted, unregistered_count)
+    return omissions
+
+
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
 def list_service_gaps(request: Request, need: str) -> HttpResponse:
     """List the compounds that have no facility of one kind within a ten-minute walk."""
@@ -235,7 +251,9 @@ def list_service_gaps(request: Request, need: str) -> HttpResponse:
             Column(_("步行时间"), lambda gap: render_to_string("nearby/span.html", {"gap": gap}), sort="nearest"),
             Column(_("直线距离"), build_straight_distance_cell, sort="straight_m"),
         ],
-        export=Export(NOBODY, build_service_gap_export_rows),
+        export=Export(
+            NOBODY, lambda rows: build_service_gap_export_rows(rows, _describe_omissions(viewer, times, need, now))
+        ),
         primary=Link(_("选址测算"), f"{reverse('nearby:new_study')}?need={need}", "map-pin"),
         empty=_describe_lack_of_gaps(times, residents, list_editable_place_paths(viewer), need)
         or _("已定位楼栋的居民均可步行到达"),

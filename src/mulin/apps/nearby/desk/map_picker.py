@@ -20,7 +20,7 @@ from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.rules.map_layout import SIZE, Frame
 from mulin.apps.nearby.rules.points import Point, format_map_points, parse_map_points
 from mulin.core.places.models import Place
-from mulin.core.places.picture_frames import measure_offset
+from mulin.core.places.picture_frames import has_invented_position, measure_offset
 from mulin.core.places.queries import geocode_address
 from mulin.core.places.walking_network import WalkingMap
 from mulin.core.refusals import require
@@ -55,6 +55,11 @@ class MapPicker:
     def points_text(self) -> str:
         """Return the clicked points as the text of the form field."""
         return format_map_points(self.points)
+
+    @property
+    def has_invented_points(self) -> bool:
+        """Return whether a point lies on a picture whose coordinates are invented, and so must not be shown."""
+        return any(has_invented_position(*point) for point in self.points)
 
     @property
     def centre_text(self) -> str:

@@ -30,13 +30,11 @@ from mulin.core.records import numbering
 
 
 def _adapt_to_drawing(form: forms.Form) -> None:
-    """Offer only the paces that a drawing knows, and explain the numbers that a click on it puts into the form."""
+    """Offer only the paces that a drawing knows."""
     if not is_estimated():
         return
 
     form.fields["pace"].choices = list(get_paces(estimated=True).items())  # type: ignore[attr-defined]
-    points = form.fields["points"]
-    points.help_text = _("%(help)s点选后出现的数字只表示图上的位置。") % {"help": points.help_text}
 
 
 class StudyForm(TokenForm):

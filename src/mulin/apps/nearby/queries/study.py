@@ -26,7 +26,7 @@ from mulin.apps.nearby import map_svg
 from mulin.apps.nearby.models import Study
 from mulin.apps.nearby.queries import room_plans, siting_proof, timetable, walking_times
 from mulin.apps.nearby.queries.siting import list_facilities_kept_in_siting
-from mulin.apps.nearby.queries.study_basis import build_basis_context, is_on_todays_map
+from mulin.apps.nearby.queries.study_basis import build_basis_context, has_drawing_changed, is_on_todays_map
 from mulin.apps.nearby.queries.timetable import convert_walking_times_to_minutes, format_head_count
 from mulin.apps.nearby.rules import siting as rules
 from mulin.apps.nearby.rules.paces import PACES
@@ -121,11 +121,12 @@ def _build_study_map_context(question: rules.SitingQuestion, answer: dict[str, A
 
 def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) -> dict[str, Any]:
     """Build a study's template context; a public page omits communities below `rules.MIN_PEOPLE_TO_PUBLISH` people."""
+    answer = json.loads(study.answer or "{}")
+    is_outdated = has_drawing_changed(answer, load_walking_map(now), study.place.path)
     if study.thread.kind == rules.ROOMS:
-        return timetable.build_room_plan_context(study, now)
+        return timetable.build_room_plan_context(study, now) | {"is_outdated": is_outdated}
 
     question = rules.parse_siting_study_input(json.loads(study.asked))
-    answer = json.loads(study.answer or "{}")
     need = Need.objects.filter(code=question.need).order_by("-starts_on").first()
     target_group_label, _age_groups = rules.TARGET_GROUPS[question.who]
     context: dict[str, Any] = {
@@ -137,6 +138,7 @@ def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) 
         "aim": rules.OBJECTIVES[question.aim],
         "state": rules.STATES[study.thread.state],
         "found": answer,
+        "is_outdated": is_outdated,
     }
     if not answer:
         return context

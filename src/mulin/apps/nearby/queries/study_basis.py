@@ -1,10 +1,12 @@
 """What a study rests on, stored with its answer: whom it leaves out, and whether it was made on a drawing.
 
-The keys are "uncounted", the fields of `population.Uncounted`, and on a drawing "estimated" and "near_edge".
+The keys are "uncounted", the fields of `population.Uncounted`, and on a drawing "estimated", "near_edge" and
+"drawing", a digest of the marks.
 """
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Collection, Mapping
 from datetime import datetime
 from typing import Any
@@ -16,7 +18,27 @@ from mulin.apps.nearby.queries.gaps import count_buildings_near_edge
 from mulin.apps.nearby.queries.population import count_uncounted_residents
 from mulin.apps.nearby.rules.points import Point
 from mulin.core.places.picture_frames import has_invented_position
+from mulin.core.places.queries import get_community_path
 from mulin.core.places.walking_network import WalkingMap
+
+
+def _digest_drawing(walking_map: WalkingMap, place_path: str) -> str:
+    """Return a text that changes with a place's buildings, and with the walls and gates of its communities."""
+    marks = [
+        (mark.kind, mark.points)
+        for mark in walking_map.marks
+        if mark.place_path.startswith(place_path) or place_path.startswith(get_community_path(mark.place_path))
+    ]
+    doors = zip(walking_map.buildings, walking_map.doors.lon7.tolist(), walking_map.doors.lat7.tolist(), strict=True)
+    positions = [(lon, lat) for path, lon, lat in doors if path.startswith(place_path)]
+    return hashlib.sha256(repr((sorted(marks), sorted(positions))).encode()).hexdigest()
+
+
+def has_drawing_changed(answer: Mapping[str, Any], walking_map: WalkingMap | None, place_path: str) -> bool:
+    """Return whether the drawing on which a study was made now has other walls, gates or buildings."""
+    if "drawing" not in answer or walking_map is None or not walking_map.is_drawn:
+        return False
+    return bool(answer["drawing"] != _digest_drawing(walking_map, place_path))
 
 
 def build_study_basis(
@@ -32,6 +54,7 @@ def build_study_basis(
     basis: dict[str, Any] = {"uncounted": uncounted._asdict()}
     if walking_map.is_drawn:
         basis["estimated"] = True
+        basis["drawing"] = _digest_drawing(walking_map, place_path)
         basis["near_edge"] = count_buildings_near_edge(walking_map, [place_path])
     return basis
 

@@ -140,9 +140,12 @@ def record_sign_removed(*, sign: Sign, by: Viewer, now: datetime, on: date | Non
 
 
 def on_map_picture_moved(event: MapPictureMoved) -> None:
-    """Keep a community's signs at their spots on its picture, when that gets a new scale or position."""
+    """Keep a community's signs at their spots and facing the same way on its picture, when that moves or turns."""
     move = PictureMove.from_event(event)
+    heading_change = 45 * round(move.clockwise_degrees / 45)  # a sign faces one of eight directions
     for sign in Sign.objects.all():
-        if sign.place_path.startswith(event.place_paths):
-            sign.lon_e7, sign.lat_e7 = move.carry_point((sign.lon_e7, sign.lat_e7))
-            sign.save(update_fields=["lon_e7", "lat_e7"])
+        point = (sign.lon_e7, sign.lat_e7)
+        if sign.place_path.startswith(event.place_paths) and move.carries(point):
+            sign.lon_e7, sign.lat_e7 = move.move_point(point)
+            sign.heading = (sign.heading + heading_change) % 360
+            sign.save(update_fields=["lon_e7", "lat_e7", "heading"])

@@ -132,7 +132,9 @@ def list_street_signs(request: Request) -> HttpResponse:
 
 def _describe_how_signs_are_computed() -> str:
     if is_estimated():
-        return _("方向和步行时间按底图上的标注估计，未对齐的底图以上方为北。制作前请到现场核对箭头方向。")
+        return _(
+            "方向和步行时间按底图上的标注估计。底图未对齐到经纬度的，选观看方向时请把图的上方当作北。制作前请到现场核对箭头方向。"
+        )
     return _("方向、步行时间（按老年人步速）和沿途有无台阶由系统自动计算。道路或设施有变化时，列表中会提示更换标牌。")
 
 

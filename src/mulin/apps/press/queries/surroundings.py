@@ -13,6 +13,7 @@ from mulin.apps.press.queries.street_signs import OLD, SignPosition
 from mulin.apps.press.rules.street_signs import Arrow
 from mulin.core.places.map_lines import classify_map_line
 from mulin.core.places.models import EditKind
+from mulin.core.places.picture_frames import has_invented_position
 from mulin.core.places.sketch_marks import list_sketch_marks
 from mulin.core.places.walking_network import WalkingMap
 from mulin.engines import identity, reach
@@ -131,6 +132,7 @@ def build_sign_surroundings(
         goals=_list_goals(walking_map, sign_point, arrows),
         reached=[] if walking_map.is_drawn else _compute_walking_area(walking_map, spot, sign_point),
         reached_minutes=MINUTES,
+        is_north_known=not has_invented_position(spot.lon_e7, spot.lat_e7),
     )
 
 

@@ -58,6 +58,9 @@ class AlignStep(TwoPointStep):
     def build_scene(self) -> Scene:
         """Ask for two spots, then for what they are."""
         question = _("请点两个已知的地点，至少相距 %(metres)s 米") % {"metres": MIN_METRES_APART}
+        if self.picture.is_aligned and not self.ends:
+            question = _("底图已对齐。如需重新对齐，请再点两个已知的地点")
+
         scene = self.build_two_point_scene(_("请说明这两点是哪里") if len(self.ends) == 2 else question)
         scene.hint = _("已知的地点，是相邻社区标过的楼栋、设施，或知道经纬度的地方。对齐后，步行可以跨到相邻的底图。")
         if len(self.ends) == 2:
@@ -65,7 +68,6 @@ class AlignStep(TwoPointStep):
             scene.saves_by_itself = False
 
         if self.picture.is_aligned:
-            scene.notes.append(_("这张底图已对齐。"))
             scene.buttons.append(Button(_("撤销对齐"), "take_back"))
         return scene
 

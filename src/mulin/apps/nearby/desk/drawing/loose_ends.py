@@ -55,7 +55,9 @@ def _list_unconnected(sheet: Sheet, ground: Ground) -> list[Row]:
     walking_map = load_walking_map(sheet.now)
     buildings = {building.path: building for building in sheet.buildings if ground.is_placed(building)}
     rows = []
-    for path, reason, row in list_unconnected(walking_map, (sheet.community.path,)) if walking_map else []:
+    for path, street_reason, row in list_unconnected(walking_map, (sheet.community.path,)) if walking_map else []:
+        # The engine's reason speaks of roads, and she has drawn none.
+        reason = _("走不通，请补门或桥") if isinstance(ground, PictureGround) else street_reason
         if isinstance(row, Facility):
             query = {"need": row.need, "facility": str(row.uuid)}
             rows += [Row(row.title, sheet.build_url(FacilityStep.code, query), reason)] if ground.is_placed(row) else []

@@ -19,13 +19,14 @@ def build_picture_actions(sheet: Sheet) -> dict[str, Action]:
         return {}
 
     acting: dict[str, Any] = {"by": sheet.viewer, "now": sheet.now}
+    uploading: dict[str, Any] = {"button": _("上传"), "intro": "nearby/file_size.html"}
 
     def add_picture(form: PictureForm) -> str:
         added = pictures.add_picture(community=sheet.community, **form.cleaned_data, **acting)
         return sheet.build_url("picture", {"picture": str(added.pk)} if sheet.ground else {})
 
     advice = _("请用天地图等地图的截图，或按比例画的网格图。上方朝北，社区四周多留 500 米。底图仅工作人员可见。")
-    actions = {"add": Action(_("添加底图"), add_picture, PictureForm, note=advice, success="", button=_("上传"))}
+    actions = {"add": Action(_("添加底图"), add_picture, PictureForm, note=advice, success="", **uploading)}
     if not isinstance(sheet.ground, PictureGround):
         return actions
 
@@ -40,7 +41,7 @@ def build_picture_actions(sheet: Sheet) -> dict[str, Action]:
         return sheet.build_url("picture")
 
     note = _("已有标注保留。如新图的范围不同，请再用“对齐”，选两处本图已有的标注。")
-    actions["replace"] = Action(_("更换底图"), replace_picture, PictureForm, note=note, button=_("上传"))
+    actions["replace"] = Action(_("更换底图"), replace_picture, PictureForm, note=note, **uploading)
     if picture.file_id:
         note = _("图片将被删除，无法恢复。标注和步行时间保留。")
         actions["delete"] = Action(

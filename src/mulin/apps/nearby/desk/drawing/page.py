@@ -179,7 +179,7 @@ def _describe_step(request: Request, step: Step, tabs: list[Row], *, has_frame: 
     onward = [Button(_("下一步：%(step)s") % {"step": tab.label}, url=tab.url) for tab in tabs[index + 1 :]]
     publication = ""
     if isinstance(ground, PictureGround):
-        publication = _("已公布") if ground.picture.is_published else _("尚未公布")
+        publication = _("已向居民公布") if ground.picture.is_published else _("尚未公布")
 
     marks = {
         "ground": {"key": ground.key, "url": ground.url, "size": ground.size},

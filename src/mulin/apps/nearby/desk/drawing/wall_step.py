@@ -155,7 +155,7 @@ class WallStep(Step):
         return [section for section in sections if section.rows]
 
     def _build_estate_row(self, estate: Place) -> Row:
-        note = _("未画") if estate in self.open_estates else _("在其他底图上")
+        note = _("围墙未画") if estate in self.open_estates else _("在其他底图上")
         if estate.path in self.unwalled_paths:
             note = _("没有围墙")
         return Row(estate.title, self.build_url({"estate": str(estate.uuid)}), note, estate == self.estate)
