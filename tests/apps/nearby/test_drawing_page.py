@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 from django.core.cache import cache
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.db.models import F
 from django.test import Client
 from django.utils import timezone
 
@@ -15,7 +16,7 @@ from mulin.apps.nearby.queries.drawing import find_pixel, select_marks
 from mulin.core.gate import SYSTEM
 from mulin.core.places.actions import add_place
 from mulin.core.places.models import Facility, Kind, MapPicture, Place, WayEdit
-from mulin.core.places.walking_network import load_walking_map
+from mulin.core.places.walking_network import invalidate_walking_map, load_walking_map
 from mulin.core.records import checks
 from tests import street_map
 from tests.browsers import signed_in
@@ -155,6 +156,7 @@ def test_a_picture_stays_with_its_staff_and_only_the_secretary_publishes(communi
     neighbour = signed_in("yx-worker", "worker", Place.objects.get(path="BG/YX/"))
     assert worker.get(image_url)["Cache-Control"] == "private, no-store"
     assert [client.get(image_url).status_code for client in (worker, neighbour, Client())] == [200, 404, 302]
+    assert signed_in("unit-gh-property", None, community).get(image_url).status_code == 404
     assert neighbour.get(f"{DRAW}?community=GH").status_code == 404
 
     Drawer(worker, "step=buildings").click("100,100")
@@ -238,6 +240,18 @@ def test_imported_streets_take_every_kind_of_mark_and_show_what_is_unconnected(
     home = Place.objects.get(path="BG/GH/3/")
     Drawer(worker, f"step=buildings&building={home.uuid}").click(format_street_spot(500, 900))
     assert home.title_with_area in Drawer(worker, "step=check").rows
+
+
+def test_the_page_opens_on_a_street_when_every_building_lies_far_away(community: Place, worker: Client) -> None:
+    street_map.build_street_map(community)
+    Place.objects.exclude(lat_e7=None).update(lat_e7=F("lat_e7") + 3_000_000)  # 33 km to the north
+    invalidate_walking_map()
+
+    marks = Drawer(worker, "step=buildings").marks
+    (left, top), (right, bottom) = marks["view"]["spots"]
+    street_spots = [(east, -north) for east, north in load_walking_map(timezone.now()).net.xy.tolist()]
+
+    assert any(left < x < right and top < y < bottom for x, y in street_spots)
 
 
 def test_the_former_pages_lead_here(worker: Client) -> None:

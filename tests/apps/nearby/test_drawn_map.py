@@ -15,7 +15,7 @@ from django.core.files.base import ContentFile
 from django.utils import timezone
 from PIL import Image
 
-from mulin.apps.nearby import checks, map_svg
+from mulin.apps.nearby import checks, map_svg, sketch_svg
 from mulin.apps.nearby.actions import alignment, drawing, path_network, pictures, siting
 from mulin.apps.nearby.queries import drawing as queries
 from mulin.apps.nearby.queries import walking_times
@@ -110,7 +110,9 @@ def test_walking_times_follow_every_click(world: World) -> None:
 
     # A map shows the wall, but neither the lattice nor an area.
     walking_map = load_walking_map(timezone.now())
-    assert [line.kind for line in map_svg.list_visible_lines(walking_map, Frame(0, 0, 2000))] == ["wall"]
+    sketch = "".join(map_svg.draw_base_layers(walking_map, Frame(0, 0, 2000)))
+    assert sketch_svg.draw_walls(walking_map, Frame(0, 0, 2000)) in sketch
+    assert 100 < len(sketch) < 3000  # the lattice has 32,000 ways
     times = walking_times.compute_walking_times(walking_map, "old")
     assert walking_times.compute_ten_minute_walking_area(times, 0) is None
 

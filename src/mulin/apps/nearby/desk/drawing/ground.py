@@ -111,9 +111,12 @@ class StreetGround:
             if path.startswith(self.community.path) and self.walking_map.is_connected(path)
         ]
 
-        # The middle of a scattered village may be an empty field.
-        x, y = min(houses, key=lambda house: math.dist(house, centre), default=centre)
+        # The middle of a scattered village may be an empty field, and so may a mistyped position.
+        x, y = min(houses or self._list_street_spots(), key=lambda spot: math.dist(spot, centre))
         return (x - FIRST_HALF_WIDTH, y - FIRST_HALF_WIDTH), (x + FIRST_HALF_WIDTH, y + FIRST_HALF_WIDTH)
+
+    def _list_street_spots(self) -> list[Spot]:
+        return [(east, -north) for east, north in self.walking_map.net.xy.tolist()]
 
     def to_spot(self, point: Point) -> Spot:
         """Convert coordinates to a spot."""
