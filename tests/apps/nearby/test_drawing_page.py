@@ -15,7 +15,7 @@ from mulin.apps.nearby.map_svg import project_to_metres
 from mulin.apps.nearby.queries.drawing import find_pixel, select_marks
 from mulin.core.gate import SYSTEM
 from mulin.core.places.actions import add_place
-from mulin.core.places.models import Facility, Kind, MapPicture, Place, WayEdit
+from mulin.core.places.models import Facility, Kind, MapPicture, Place, Survey, WayEdit
 from mulin.core.places.walking_network import invalidate_walking_map, load_walking_map
 from mulin.core.records import checks
 from tests import street_map
@@ -252,6 +252,14 @@ def test_the_page_opens_on_a_street_when_every_building_lies_far_away(community:
     street_spots = [(east, -north) for east, north in load_walking_map(timezone.now()).net.xy.tolist()]
 
     assert any(left < x < right and top < y < bottom for x, y in street_spots)
+
+
+def test_streets_without_a_credit_are_not_called_a_staff_picture(community: Place, worker: Client) -> None:
+    street_map.build_street_map(community)
+    Survey.objects.update(credit="")
+    invalidate_walking_map()
+
+    assert "底图仅工作人员可见" not in Drawer(worker, "step=buildings").response.text
 
 
 def test_the_former_pages_lead_here(worker: Client) -> None:

@@ -273,6 +273,7 @@ def test_north_is_shown_only_when_it_is_known_and_a_sign_turns_with_its_picture(
     assert walking_map
 
     assert "↑北" in read_text(Client(), build_url("building"))
+    assert "如需重新对齐" in read_text(signed_in("gh-worker", "worker", world.gh), "/desk/nearby/draw/?step=align")
     assert sign.heading == 270
     assert [arrow.turn for arrow in compute_current_sign_arrows(walking_map, sign)] == [90]
     assert build_board(sign).is_north_known
