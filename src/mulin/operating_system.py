@@ -9,7 +9,6 @@ import ctypes
 import os
 import shutil
 import signal
-import socket
 import stat
 import string
 import struct
@@ -39,6 +38,7 @@ WINDOWS_ADDRESS_GONE = 0x08 | 0x40  # disconnected, being deleted
 WINDOWS_MOST_ADDRESSES = 256
 INTERFACE_CONNECTED = 0x01 | 0x40  # IFF_UP, IFF_RUNNING
 INTERFACE_TUNNEL = 0x10  # IFF_POINTOPOINT
+IPV4_FAMILY = 2  # AF_INET
 WM_ENDSESSION = 0x16
 GWLP_WNDPROC = -4
 MOUNT_PATTERNS = ("media/*", "media/*/*", "run/media/*/*", "mnt/*", "Volumes/*")
@@ -213,7 +213,7 @@ def _read_interface_addresses(pointer: int | None) -> Iterator[IPv4Address]:
         # A `sockaddr_in` holds the family, the port and the address. Outside Linux, its length precedes the family.
         socket_address = ctypes.string_at(entry.address, 8)
         family = int.from_bytes(socket_address[:2], sys.byteorder) if sys.platform == "linux" else socket_address[1]
-        if family == socket.AF_INET:
+        if family == IPV4_FAMILY:
             yield IPv4Address(socket_address[4:])
 
 
