@@ -129,10 +129,10 @@ def _check_table_ownership() -> Iterator[Finding]:
 
 def _check_clock_against_latest_entry(now: datetime) -> Iterator[Finding]:
     if clock.is_date_doubted(now):
-        day = to_local_date(clock.read_clock() if clock.is_clock_behind() else now)
+        shown_day = to_local_date(clock.read_clock() if clock.is_clock_behind() else now)
         yield Finding(
-            WARNING, "clock-doubted", f"系统日期（{day}）待核对，到期处理已暂停。",
-            f"The date ({day}) is doubted, so timed work waits.",
+            WARNING, "clock-doubted", f"系统日期（{shown_day}）待核对，到期处理已暂停。",
+            f"The date ({shown_day}) is doubted, so timed work waits.",
             "请校准时间；如日期正确，请登录工作台确认。", "Correct the clock, or confirm the date on any staff page.",
         )  # fmt: skip
 
