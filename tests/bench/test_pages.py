@@ -7,14 +7,18 @@ measure `ratio_to_list` is the page's time divided by that of a plain list, and 
 
 from __future__ import annotations
 
+import random
 from typing import Any
 
 import pytest
 
 from mulin.apps.voice.models import Matter, Voice
 from mulin.bench import contract, pages, report
-from mulin.bench.pages import measuring, routes, thread_clones
+from mulin.bench.pages import measuring, mornings, routes, thread_clones
+from mulin.bench.pages.simulated_browsers import build_signed_in_browser
 from mulin.bench.pages.town import SEED, TownSize
+from mulin.core.access.models import Login
+from mulin.core.places.models import Place
 from mulin.core.records import checks
 from mulin.demo import build
 from mulin.demo.clock import END
@@ -64,6 +68,7 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     assert {name for name, target in targets.items() if target == 10} == {
         "desk_secretary.ratio_to_list",
         "desk_office.ratio_to_list",
+        "desk_first_visit.ratio_to_list",
         "search.ratio_to_list",
         "office.ratio_to_list",
         "residents.ratio_to_list",
@@ -73,7 +78,6 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     }
     assert targets["communities_year.ratio_to_list"] == 1
     assert targets["desk.ratio_to_list"] == 6
-    assert targets["desk_first_visit.ratio_to_list"] is None
     assert targets["residents_grid.ratio_to_list"] == 2
     assert targets["residents_grid_alone.ratio_to_list"] == 2
     assert targets["matter_detail.ratio_to_list"] == 4
@@ -85,7 +89,7 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
     measured_pages = {name.partition(".")[0] for name in query_counts_before}
     assert query_counts_before["table_open.queries"] == query_counts_before["table_50.queries"]
     assert measured_pages >= PAGES_THAT_MUST_BE_MEASURED
-    assert {*measured_pages, "ballot_save"} == set(report.list_labelled_subjects("pages"))  # the names that it takes
+    assert {*measured_pages, "ballot_save", "twenty_staff"} == set(report.list_labelled_subjects("pages"))
 
     named_figures = pages.bench_pages(TINY, rounds=1, times=1, only=["slip", "grids"])
     assert {figure.name.partition(".")[0] for figure in named_figures} == {"town", "slip", "grids", "memory"}
@@ -108,3 +112,11 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
         query_counts_before.pop(f"{page_name}.queries")
         query_counts_after.pop(f"{page_name}.queries")
     assert query_counts_after == query_counts_before
+
+    # Every press of a morning is answered, and one of them records a report.
+    voice_count = Voice.objects.count()
+    worker = build_signed_in_browser(Login.objects.get(username=routes.WORKER), method="password")
+    presses = mornings.plan_morning(Place.objects.get(path="BG/GH/"), random.Random(SEED))
+    waits = mornings.play_morning(worker, presses, with_pauses=False)
+    assert [wait.failure for wait in waits] == [""] * 12
+    assert Voice.objects.count() == voice_count + 1

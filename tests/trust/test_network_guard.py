@@ -24,6 +24,8 @@ PLUGS = {
     "core/tls.py": "chooses the root certificates for the others, and opens nothing",
     "core/storage/s3.py": "loaded only if the operator names an object store",
     "bench/pages/streaming_load.py": "a bench, which asks the servers it started on the loopback address",
+    "bench/pages/mornings.py": "names the errors of the bench's client, and opens nothing",
+    "bench/pages/twenty_staff.py": "a bench, which asks the server it started on the loopback address",
     "district/client.py": "asks the streets that were added, and only where MULIN_DISTRICT is set",
     "operations/desktop/sharing.py": "asks for this computer's own name and addresses",
     "operations/serving/ports.py": "opens the port that the server listens on",

@@ -29,6 +29,11 @@ def run(options: Options) -> Iterator[Figure]:
     with _use_benchmark_town(size, options):
         yield from bench_pages(size, rounds=rounds, times=times, only=options.pages)
 
+        if not options.pages or "twenty_staff" in options.pages:
+            from mulin.bench.pages import twenty_staff
+
+            yield from twenty_staff.bench_twenty_staff(rounds=1 if options.quick else 2)
+
 
 def _require_known_pages(names: Collection[str]) -> None:
     """Refuse a mistyped name now, and not after the minutes in which the town is built."""

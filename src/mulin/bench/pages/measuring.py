@@ -20,6 +20,7 @@ from mulin.bench.pages.routes import BenchmarkedPage
 from mulin.core.records import fragment_cache
 
 WARM_UP_REQUESTS = 3
+ROUND_SECONDS = 1  # long enough for a steady average
 
 
 def get_database_cpu_seconds() -> float:
@@ -57,17 +58,21 @@ def _compute_median_cost(costs: list[_RequestCost]) -> _RequestCost:
 
 
 def _time_requests(send_request: Callable[[], bytes], times: int) -> _RequestCost:
-    """Repeat a request and return its average cost."""
+    """Repeat a request `times` times, or until `ROUND_SECONDS` have passed, and return its average cost."""
     database_start = get_database_cpu_seconds()
     wall_start = time.perf_counter()
     cpu_start = time.process_time()
-    for _ in range(times):
+    count = 0
+    while count < times:
         send_request()
+        count += 1
+        if time.perf_counter() - wall_start >= ROUND_SECONDS:
+            break
 
     cpu_seconds = time.process_time() - cpu_start
     wall_seconds = time.perf_counter() - wall_start
     database_seconds = get_database_cpu_seconds() - database_start
-    return _RequestCost(cpu_seconds / times * 1e3, database_seconds / times * 1e3, wall_seconds / times * 1e3)
+    return _RequestCost(cpu_seconds / count * 1e3, database_seconds / count * 1e3, wall_seconds / count * 1e3)
 
 
 def capture_sql_queries(send_request: Callable[[], bytes]) -> list[str]:
@@ -102,8 +107,8 @@ def _describe_wall_time(cost: _RequestCost) -> str:
 def bench_page(route: BenchmarkedPage, *, yardstick: BenchmarkedPage, rounds: int, times: int) -> Iterator[Figure]:
     """Measure one page: uncached against the `yardstick` page, then cached against its baseline view.
 
-    A page's `ours` requests it from Mulin, and its `bare` from a bare Django view. Each round repeats a request `times`
-    times, and the two sides take turns.
+    A page's `ours` requests it from Mulin, and its `bare` from a bare Django view. Each round repeats a request up to
+    `times` times, and the two sides take turns.
     """
     with disable_page_caches():
         for _ in range(WARM_UP_REQUESTS):

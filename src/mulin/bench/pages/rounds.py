@@ -30,7 +30,9 @@ from mulin.core.questions import NUMBER, ONE, TEXT
 from mulin.demo.names import NameGenerator
 
 TITLE = "全社区信息核对"
+COMMUNITY_TITLE = "网格入户核对"
 ROUND_ROWS = 3000
+COMMUNITY_ROUND_ROWS = 300
 TABLE_ROWS = 5000
 SMALL_TABLE_ROWS = 50
 COLUMN_TYPES = (ONE, MONEY, TEXT, YES_NO, DATE, TEXT, ONE, NUMBER, TEXT, PERSON) * 3
@@ -70,24 +72,34 @@ def _add_building(community: Place, number: int, names: NameGenerator) -> None:
             add_person(name=name, place=door, birth_year=BIRTH_YEAR, phone=phone, by=SYSTEM, now=now)
 
 
+def _create_round(title: str, community: Place, row_count: int) -> Table:
+    now = timezone.now()
+    check = TEMPLATES[Table.Kind.CHECK]
+    due_on = to_local_date(now) + timedelta(days=check.days or 0)
+    terms = TableTerms(
+        title=title, purpose=check.purpose, columns=check.columns, hand_out=HandOutTerms(check.way, due_on)
+    )
+    residents = Person.objects.filter(place_path__startswith=community.path)
+    targets = TargetList(Table.Target.PEOPLE, list_person_targets(residents)[:row_count])
+    (table,) = create_tables(kind=Table.Kind.CHECK, terms=terms, targets=targets, by=SYSTEM, now=now)
+    return table
+
+
+def create_community_round(community: Place) -> Table:
+    """Create, once, a round of about a grid's size in one of the town's communities, and return it."""
+    existing_table = Table.objects.filter(title=COMMUNITY_TITLE, place_path=community.path).first()
+    return existing_table or _create_round(COMMUNITY_TITLE, community, COMMUNITY_ROUND_ROWS)
+
+
 def create_large_round() -> Table:
     """Create the round with its community, once, and return it."""
     if existing_table := Table.objects.filter(title=TITLE).first():
         return existing_table
 
-    now = timezone.now()
-    check = TEMPLATES[Table.Kind.CHECK]
-    due_on = to_local_date(now) + timedelta(days=check.days or 0)
-    terms = TableTerms(
-        title=TITLE, purpose=check.purpose, columns=check.columns, hand_out=HandOutTerms(check.way, due_on)
-    )
     with transaction.atomic():
-        community = _add_community()
-        residents = Person.objects.filter(place_path__startswith=community.path)
-        targets = TargetList(Table.Target.PEOPLE, list_person_targets(residents)[:ROUND_ROWS])
-        (table,) = create_tables(kind=Table.Kind.CHECK, terms=terms, targets=targets, by=SYSTEM, now=now)
+        table = _create_round(TITLE, _add_community(), ROUND_ROWS)
         finished_rows = list(table.rows.order_by("pk"))[::3]  # every third
-        record_row_outcomes(rows=finished_rows, outcome=Attempt.Outcome.REACHED, by=SYSTEM, now=now)
+        record_row_outcomes(rows=finished_rows, outcome=Attempt.Outcome.REACHED, by=SYSTEM, now=timezone.now())
     return table
 
 

@@ -184,7 +184,7 @@ def _list_task_pages_to_benchmark(community: Place, worker: Browser, office: Bro
         workers_page,
         _build_page_benchmark("desk_secretary", secretary, url, view, COMBINED_PAGE_RATIO),
         _build_page_benchmark("desk_office", office, url, view, COMBINED_PAGE_RATIO),
-        replace(workers_page, name="desk_first_visit", ours=make_first_visit, most_ratio=None),
+        replace(workers_page, name="desk_first_visit", ours=make_first_visit, most_ratio=COMBINED_PAGE_RATIO),
     ]
 
 
@@ -296,28 +296,31 @@ def _build_matter_pages_benchmark(name: str, browser: Browser, url_name: str, nu
     )
 
 
+def build_intake_form_data(community: Place, door: Place, day: str) -> dict[str, str]:
+    """Return the counter's form, filled in with a new report from a door."""
+    *_higher_codes, building, code = door.path.strip("/").split("/")
+    return {
+        "community": community.path,
+        "heard_on": day,
+        "channel": "counter",
+        "door": f"{building}-{code}",
+        "name": "",
+        "words": f"{building} 幢的楼道灯又不亮了，晚上老人上下楼看不见，请来看看。",
+        "key": uuid.uuid4().hex,
+    }
+
+
 def _build_voice_intake_benchmark(browser: Browser, community: Place, day: str) -> BenchmarkedPage:
     doors = cycle(list(Place.objects.filter(path__startswith=community.path, kind="door").order_by("pk")[:50]))
-
-    def build_intake_form_data() -> dict[str, str]:
-        door = next(doors)
-        *_higher_codes, building, code = door.path.strip("/").split("/")
-        return {
-            "community": community.path,
-            "heard_on": day,
-            "channel": "counter",
-            "door": f"{building}-{code}",
-            "name": "",
-            "words": f"{building} 幢的楼道灯又不亮了，晚上老人上下楼看不见，请来看看。",
-            "key": uuid.uuid4().hex,
-        }
 
     path = reverse("voice:intake")
     return BenchmarkedPage(
         "intake_post",
-        lambda: browser.send_request(path, build_intake_form_data()),
+        lambda: browser.send_request(path, build_intake_form_data(community, next(doors), day)),
         lambda: baseline_views.call_baseline_view(
-            baseline_views.build_baseline_voice_intake_view(community), path, build_intake_form_data()
+            baseline_views.build_baseline_voice_intake_view(community),
+            path,
+            build_intake_form_data(community, next(doors), day),
         ),
         most_ratio=None,
     )
