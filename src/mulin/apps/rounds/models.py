@@ -333,6 +333,7 @@ class Row(models.Model):
     class Meta:
         db_table = "care_stop"
         constraints = [models.UniqueConstraint(fields=["table", "person"], name="once_in_a_round")]
+        indexes = [models.Index(fields=["hand_out", "turn_outcome"], name="row_in_turn")]
 
     def __str__(self) -> str:
         return self.title

@@ -211,10 +211,10 @@ class DoorPage:
             "replies": Reply.objects.filter(row__in=[row.pk for row in self.rows]).defer("sealed"),
             "past_visits": self._list_past_visits(roll),
             "table_url": self.walk.build_table_url(self.row),
-            "list_url": self.walk.build_list_url(),
+            "list_url": self.walk.build_list_url,  # like the count, only if it is shown: a call's page has neither
             "previous_url": self.walk.build_door_url(previous) if previous else "",
-            "waiting_count": self.walk.count_waiting_doors(),
-            **build_outbox_context(self.walk),
+            "waiting_count": self.walk.count_waiting_doors,
+            **build_outbox_context(self.walk, is_call=self.walk.is_call(self.row)),
             **extra_context,
         }
         return render(self.request, "rounds/door.html", context)

@@ -58,9 +58,10 @@ SHELL = offline.OfflineShell(
 )
 
 
-def build_outbox_context(walk: Walk) -> dict[str, str]:
-    """Return what the script of a page of this walk needs."""
-    query = walk.build_query(state="")
+def build_outbox_context(walk: Walk, *, is_call: bool = False) -> dict[str, str]:
+    """Return what the script of a page of this walk needs; a call leaves it to the pack to find the default scope."""
+    scope = walk.query.get("grid", "") if is_call else walk.scope
+    query = walk.build_query(state="", grid=scope)
     return {"pack_url": reverse("rounds:pack", query=query), "public_key": get_public_key()}
 
 

@@ -15,12 +15,14 @@ from django.http import QueryDict
 from django.urls import reverse
 from django.utils import timezone
 
-from mulin.apps.rounds.models import Channel, Row, Table
+from mulin.apps.rounds.models import Channel, HandOut, Row, Table
 from mulin.apps.rounds.queries.rows import (
     HANDED_OUT,
     RELATED,
     RUNNING,
+    SETTLED,
     UNREACHED,
+    match_any_indexed,
     select_counted_rows,
 )
 from mulin.apps.rounds.tasks import list_own_row_ids
@@ -39,6 +41,7 @@ EVERYBODYS = "all"
 DIALLED_FROM = "dialled_from"  # the parameter with the query of the table in which 拨打 was pressed
 _PARAMETERS = ("grid", "round", "state", "day", "how")
 _IS_MISSED = Q(turn_outcome=Row.Outcome.MISSED)
+_UNSETTLED = [outcome for outcome in ("", *Row.Outcome.values) if outcome not in SETTLED]
 # The second part of `Row.door_key`.
 _DOORLESS_ID = Case(
     When(person__place__kind=Kind.DOOR, then=None),
@@ -147,7 +150,10 @@ class Walk:
 
     @cached_property
     def _everybodys_open_rows(self) -> QuerySet[Row]:
-        return self._visible_rows.filter(self._is_on_walk, UNREACHED)
+        # Said in this way, an index finds them, and neither finished rows nor those of other tables are read.
+        visits = HandOut.objects.filter(way=Table.Way.VISIT, table__closed_at=None)
+        open_rows = Row.objects.filter(hand_out__in=visits, turn_outcome__in=_UNSETTLED)
+        return self._visible_rows.filter(self._is_on_walk, pk__in=open_rows.values("pk"))
 
     @cached_property
     def _own_open_row_ids(self) -> list[int]:
@@ -181,7 +187,9 @@ class Walk:
     def list_rows_at_door(self, row: Row) -> list[Row]:
         """Return this row and those of all running tables at its door, annotated with `is_asked`."""
         is_this_row = Q(pk=row.pk)
-        rows = self._visible_rows.filter((build_door_filter(row) & RUNNING) | is_this_row)
+        rows = self._visible_rows.filter(
+            match_any_indexed(is_this_row, *_list_door_filters(row)), RUNNING | is_this_row
+        )
         is_asked = _build_waiting_filter(Table.Way.CALL if self.is_call(row) else Table.Way.VISIT)
         if self.is_dialled:  # her unanswered telephone says nothing about the others at her door
             is_asked &= Q(person=row.person_id)
@@ -233,7 +241,9 @@ class Walk:
 
     def build_query(self, **changes: object) -> dict[str, str]:
         """Return the parameters that continue this walk; an empty change drops one."""
-        parameters = {name: self.query.get(name, "") for name in _PARAMETERS} | {"grid": self.scope} | changes
+        parameters = {name: self.query.get(name, "") for name in _PARAMETERS} | changes
+        if "grid" not in changes:  # the default scope takes reading all open rows
+            parameters["grid"] = self.scope
         return {name: str(value) for name, value in parameters.items() if value}
 
     def build_list_url(self, **changes: object) -> str:
@@ -250,17 +260,17 @@ class Walk:
         return reverse("rounds:door", args=[row_uuid], query=self.build_query(**changes))
 
 
-def build_door_filter(row: Row) -> Q:
-    """Return a `Q` for the rows at the same door as this one."""
+def _list_door_filters(row: Row) -> list[Q]:
+    """Return the conditions of which a row at the same door as this one meets one."""
     if row.is_unmatched:
-        return Q(pk=row.pk)
+        return [Q(pk=row.pk)]
 
     place_id, doorless_person_id = row.door_key
     if doorless_person_id:
-        return Q(person=doorless_person_id)
+        return [Q(person=doorless_person_id)]
     if row.home.kind == Kind.DOOR:
-        return Q(place=place_id) | Q(person__in=row.home.people.values("pk"))
-    return Q(place=place_id)  # a building
+        return [Q(place=place_id), Q(person__in=row.home.people.values("pk"))]
+    return [Q(place=place_id)]  # a building
 
 
 def sort_rows_at_door(rows: Iterable[Row]) -> list[Row]:

@@ -126,6 +126,15 @@ def build_former_family_filter() -> Q:
     return Q(person=None) & (Q(change__in=DEPARTED) | _build_former_household_filter() | _build_former_tenant_filter())
 
 
+def match_any_indexed(first: Q, *others: Q) -> Q:
+    """Return a `Q` for the rows that meet one of some conditions, each of which is looked up in its own index.
+
+    For a plain OR, SQLite reads all rows once its statistics say that one of the columns is nearly always empty.
+    """
+    first_ids, *other_ids = (Row.objects.filter(condition).values("pk") for condition in (first, *others))
+    return Q(pk__in=first_ids.union(*other_ids, all=True))
+
+
 def build_resident_filter(person: Person) -> Q:
     """Return a `Q` for the rows about a resident: the person's own, the household's and the door's."""
     of_person = Q(person=person)
