@@ -13,7 +13,14 @@ from django.utils.translation import gettext as _
 from mulin.apps.rounds.models import Answer, Row, Table
 from mulin.apps.rounds.queries.logs import select_day_cells
 from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
-from mulin.apps.rounds.queries.rows import RUNNING, SETTLED, STAYING, build_resident_filter, load_progress
+from mulin.apps.rounds.queries.rows import (
+    RUNNING,
+    SETTLED,
+    STAYING,
+    build_resident_filter,
+    load_progress,
+    match_any_indexed,
+)
 from mulin.core import gate
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.gate import Viewer
@@ -44,7 +51,8 @@ def _list_row_history(person: Person, viewer: Viewer, limit: int) -> Iterator[Hi
     names_her = Q(pk__in=Answer.objects.filter(person=person, shown_in__isnull=False).values("shown_in"))
     is_waiting = RUNNING & Q(outcome="") & ~Q(table__kind=Table.Kind.PAIRING)
     has_cells = Exists(Answer.objects.filter(shown_in=OuterRef("pk")))
-    her_rows = Row.objects.filter(build_resident_filter(person) | names_her, is_waiting | has_cells)
+    nearby_rows = Row.objects.filter(match_any_indexed(Q(person=person), Q(place=person.place_id), names_her))
+    her_rows = nearby_rows.filter(build_resident_filter(person) | names_her, is_waiting | has_cells)
     times = _load_row_times(gate.filter_visible(her_rows, viewer, "list"))
     latest_ids = sorted(times, key=lambda row_id: (times[row_id], row_id), reverse=True)[:limit]
     rows_by_id = Row.objects.select_related("table").in_bulk(latest_ids)

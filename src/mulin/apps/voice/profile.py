@@ -22,11 +22,18 @@ def _find_open_cases(people: Sequence[Person], viewer: Viewer) -> Iterator[OpenC
     """Yield these people's waiting voices, and the unclosed matters of their linked voices."""
     their_voices = Voice.objects.filter(viewer.build_scope_filter("voice.read"), speaker__in=people)
     voices = gate.filter_visible(their_voices, viewer, "list")
-    waiting = voices.filter(state=Voice.State.WAITING).order_by("pk")
-    for person, number in waiting.values_list("speaker", "thread__number"):
-        yield OpenCase(person, _("待受理诉求"), number, reverse("voice:voice_desk", args=[number]))
 
-    links = VoiceLink.objects.filter(voice__in=voices.filter(state=Voice.State.LINKED), undone_at=None)
+    # Asked for one state, SQLite may go through everybody's voices in that state.
+    linked_ids = []
+    for voice_id, state, person, number in voices.order_by("pk").values_list(
+        "pk", "state", "speaker", "thread__number"
+    ):
+        if state == Voice.State.WAITING:
+            yield OpenCase(person, _("待受理诉求"), number, reverse("voice:voice_desk", args=[number]))
+        elif state == Voice.State.LINKED:
+            linked_ids.append(voice_id)
+
+    links = VoiceLink.objects.filter(voice__in=linked_ids, undone_at=None)
     links = links.exclude(matter__phase__in=[Phase.CLOSED, Phase.MERGED]).order_by("matter")
     rows = links.values_list("voice__speaker", "matter__title", "matter__thread__number")
     for person, title, number in dict.fromkeys(rows):  # one person may have several voices in a matter

@@ -69,16 +69,17 @@ def get_visible_place(viewer: Viewer, uuid: UUID, kind: Kind) -> Place:
 
 def group_residents_by_door(place: Place, viewer: Viewer) -> dict[int, list[Person]]:
     """Return the residents at or below a place by the primary key of their door, counting second homes."""
-    residents = gate.filter_visible(queries.list_current_residents(), viewer, "list").order_by("pk")
-    residents_by_door = defaultdict(list)
-    for person in residents.filter(place_path__below=place.path):
-        residents_by_door[person.place_id].append(person)
+    # Asked for the path together with the other conditions, SQLite reads the whole roll until it has statistics.
+    homes = sorted(Person.records.filter(place_path__below=place.path).values_list("pk", "place"))
 
     # Where two records of someone with two homes were merged, the merged-away one (`other`) names the second home.
     merges = Merge.objects.filter(two_homes=True, other__place_path__below=place.path)
-    second_homes = list(merges.values_list("other__merged_into", "other__place"))
-    people = residents.in_bulk([person_id for person_id, _door_id in second_homes])
-    for person_id, door_id in second_homes:
+    homes += merges.values_list("other__merged_into", "other__place")
+
+    residents = gate.filter_visible(queries.list_current_residents(), viewer, "list")
+    people = residents.in_bulk([person_id for person_id, _door_id in homes])
+    residents_by_door = defaultdict[int, list[Person]](list)
+    for person_id, door_id in homes:
         if person_id in people and people[person_id] not in residents_by_door[door_id]:
             residents_by_door[door_id].append(people[person_id])
     return residents_by_door
