@@ -46,7 +46,7 @@ _SEALED_UUID = re.compile(r'"sealed":"([0-9a-f-]{36})"')  # in a payload's JSON,
 Row = TypeVar("Row", bound=Model)
 
 
-def clone_row(row: Row, by: timedelta, **changes: Any) -> Row:
+def clone_row(row: Row, by: timedelta, /, **changes: Any) -> Row:
     """Return an unsaved copy of a row with a new UUID, all dates shifted by `by`, and the given changes."""
     values: dict[str, Any] = {}
     for column in row._meta.concrete_fields:
