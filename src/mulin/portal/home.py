@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from functools import cache, partial
 from typing import Any
 from uuid import UUID
 
@@ -21,6 +22,7 @@ from mulin.apps.care.queries.my_care import is_in_open_pair
 from mulin.apps.election.queries.public import list_elected_officers
 from mulin.apps.press.queries.branding import find_home_photo
 from mulin.apps.press.queries.notices import CurrentNotice, list_current_notices
+from mulin.apps.voice.queries.past_places import match_matters_of_place
 from mulin.core.access.own_items import OwnItem, Stage, list_own_items
 from mulin.core.access.phone_memory import ESTATES, find_own_community, find_own_estate, remember_place
 from mulin.core.dates import to_local_date
@@ -40,7 +42,7 @@ from mulin.core.records.fragment_cache import get_cached_fragment
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.portal.contacts import list_public_phone_contacts
 from mulin.portal.home_news import render_coming_events, render_latest_news
-from mulin.portal.home_outcomes import has_solved_matter, render_results
+from mulin.portal.home_outcomes import has_solved_matter, list_solved_examples, render_results
 from mulin.portal.page_cache import cache_public_page, get_cached_rows
 
 MAX_ROWS = 3  # of her items and of notices, so that a phone shows the page in three screens
@@ -154,6 +156,10 @@ def _render_home_page(request: Request, community: CommunitySummary | None, *, o
     own_estate = find_own_estate(request)
     estate = own_estate if own_estate and get_community_path(own_estate.path) == path else None
 
+    # Two fragments need the examples, and either may be cached.
+    list_examples = cache(lambda: list_solved_examples(match_matters_of_place(path), now=now))
+    render_news = partial(get_cached_fragment, f"news.{path}", lambda: render_latest_news(path, list_examples(), now))
+
     own_context = _build_own_context(request, now)
     has_items = bool(own_context["items"])
     context = {
@@ -165,13 +171,13 @@ def _render_home_page(request: Request, community: CommunitySummary | None, *, o
         "chooser": _build_place_chooser(community, estates, estate, has_items=has_items),
         "is_returning": has_items or estate is not None,
         "notices": _list_notices(community, estates, estate, now),
-        "news": get_cached_fragment(f"news.{path}", lambda: render_latest_news(path, now)) if community else "",
+        "news": render_news() if community else "",
         "calendar": get_cached_fragment(
             f"calendar.{path}.{own_page}", lambda: render_coming_events(path, now, above=not own_page)
         ),
         "is_paired": is_in_open_pair(request.viewer),
         "has_results": has_solved_matter(path),
-        "results": get_cached_fragment(f"results.{path}", lambda: render_results(community, now)),
+        "results": get_cached_fragment(f"results.{path}", lambda: render_results(community, list_examples(), now)),
         "now": now,
         "today": to_local_date(now),
     }

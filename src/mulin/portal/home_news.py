@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date, datetime, timedelta
 from typing import NamedTuple
@@ -11,13 +12,12 @@ from django.template.loader import render_to_string
 from django.utils.html import escape
 from django.utils.safestring import SafeString
 
-from mulin.apps.voice.queries.past_places import match_matters_of_place
+from mulin.apps.voice.models import Matter
 from mulin.core.dates import to_local_date
 from mulin.core.publications.news import NewsPeriod
 from mulin.core.publications.results import Result, build_public_scope, list_latest_headlines
 from mulin.core.records.models import Thread
 from mulin.portal.calendar import list_upcoming_events
-from mulin.portal.home_outcomes import list_solved_examples
 from mulin.portal.public_pages import describe_thread_kind, get_thread_link
 
 _MAX_AGE = timedelta(days=120)
@@ -40,9 +40,8 @@ def _build_line(thread: Thread, result: Result | None = None) -> _NewsLine:
     return _NewsLine(result, thread.title, get_thread_link(thread), describe_thread_kind(thread), day)
 
 
-def render_latest_news(path: str, now: datetime) -> SafeString:
+def render_latest_news(path: str, examples: Sequence[Matter], now: datetime) -> SafeString:
     """Render the list, or nothing. The solved examples stand further up on the page, and are not told again."""
-    examples = list_solved_examples(match_matters_of_place(path), now=now)
     example_numbers = {matter.thread.number for matter in examples}
     scope = build_public_scope(NewsPeriod(path, now - _MAX_AGE, now, past=True))
     scope = replace(scope, latest=_MATTERS_READ, told=example_numbers)

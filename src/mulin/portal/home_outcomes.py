@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from itertools import filterfalse, islice
 from urllib.parse import urlencode
 
 from django.db.models import Count, Exists, OuterRef, Q, QuerySet
@@ -86,13 +88,11 @@ def list_solved_examples(is_local: Q, *, now: datetime) -> list[Matter]:
     )
     ranked_matters = ranked_matters.order_by("-quoted", "-paired", "-closed_at", "-pk")
     candidates = ranked_matters.select_related("thread", "holder")[:MAX_STORIES_TRIED]
-    examples: list[Matter] = [matter for matter in candidates if not is_matter_private(matter)]
-    return examples[:STORIES]
+    return list(islice(filterfalse(is_matter_private, candidates), STORIES))
 
 
-def list_success_stories(is_local: Q, *, now: datetime) -> list[SuccessStory]:
-    """List a place's solved examples with what was done."""
-    matters = list_solved_examples(is_local, now=now)
+def list_success_stories(matters: Sequence[Matter], *, now: datetime) -> list[SuccessStory]:
+    """List solved examples with what was done."""
     voices = _list_voices_with_public_text().filter(links__matter__in=matters, links__undone_at__isnull=True)
     # The earliest voice comes last, so its text wins.
     public_words = Coalesce("shortened_words__text", "words__text")
@@ -135,14 +135,14 @@ def has_solved_matter(within: str) -> bool:
     return Matter.objects.filter(place_path__startswith=within, outcome=Outcome.SOLVED).exists()
 
 
-def render_results(place: CommunitySummary | None, now: datetime) -> SafeString:
+def render_results(place: CommunitySummary | None, examples: Sequence[Matter], now: datetime) -> SafeString:
     """Render a place's solved examples and figures, which are the same for all visitors."""
     within = place.path if place else ""
     is_local = match_matters_of_place(within)
     context = {
         "place": place,
         "filter": urlencode({"place": within}) if within else "",
-        "stories": list_success_stories(is_local, now=now),
+        "stories": list_success_stories(examples, now=now),
         "figures": count_matters_by_state(is_local, "solved", "unsolved", "judging", "running", "late", now=now),
         "unjudged": count_closed_matters_by_outcome(is_local).get(Outcome.UNJUDGED, 0),
         "recent": count_recent_matter_ratings(within, now=now),

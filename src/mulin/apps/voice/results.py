@@ -12,10 +12,10 @@ from django.db.models import Exists, F, OuterRef, Q, QuerySet
 from django.urls import reverse
 
 from mulin.apps.voice.models import Commitment, Matter, Voice, VoiceLink
-from mulin.apps.voice.queries.act_days import match_done_after, match_done_before, select_given_day
+from mulin.apps.voice.queries.act_days import match_done_before, select_given_day
 from mulin.apps.voice.queries.as_of import rewind_matters_in_memory, select_matters_running_at
 from mulin.apps.voice.queries.kinds import match_private_matters
-from mulin.apps.voice.queries.past_places import annotate_step_place, select_place_before
+from mulin.apps.voice.queries.past_places import annotate_step_place, match_threads_ever_in, select_place_before
 from mulin.apps.voice.queries.standing import can_wait_for_meeting
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.act_times import get_act_time
@@ -105,16 +105,19 @@ def select_tellable_matters(scope: ResultScope) -> QuerySet[Matter]:
 
 def _map_latest_news(scope: ResultScope) -> dict[int, _LatestNews]:
     """Return, by thread, the day and place of each matter's last newsworthy step in the period."""
-    is_since_start = match_done_after(scope.start) | Q(at=scope.start)
     entries = Entry.objects.filter(
-        is_since_start, match_done_before(scope.end), thread__kind="matter", verb__in=_NEWSWORTHY_VERBS
+        match_threads_ever_in(scope.path), thread__kind="matter", verb__in=_NEWSWORTHY_VERBS, at__gte=scope.start
     )
-    steps = annotate_step_place(exclude_undone_verdicts(entries)).filter(counted_in__below=scope.path)
+    steps = annotate_step_place(exclude_undone_verdicts(entries)).filter(match_done_before(scope.end))
 
+    first_day = to_local_date(scope.start)
     latest_news: dict[int, _LatestNews] = {}
     for thread_id, typed_at, given_day, path in steps.values_list("thread", "at", select_given_day(), "counted_in"):
         step = _LatestNews(min(to_local_date(typed_at), date.fromisoformat(given_day)), path)
-        latest_news[thread_id] = max(step, latest_news.get(thread_id, step))
+        # Asked here, because the database would work out the day and the place anew for each condition.
+        is_since_start = step.day >= first_day or typed_at == scope.start
+        if is_since_start and path.startswith(scope.path):
+            latest_news[thread_id] = max(step, latest_news.get(thread_id, step))
     return latest_news
 
 

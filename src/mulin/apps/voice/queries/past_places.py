@@ -79,6 +79,12 @@ def match_matters_of_place(path: str) -> Q:
     return (is_stored_here & ~Q(thread__in=sorted(closed_elsewhere))) | Q(thread__in=sorted(closed_here))
 
 
+def match_threads_ever_in(path: str) -> Q:
+    """Return the condition that a row's thread lies or once lay in a place; far cheaper than its place on a day."""
+    former_threads = FormerPlace.objects.filter(place_path__below=path).values("thread")
+    return Q(thread__place_path__below=path) | Q(thread__in=former_threads)
+
+
 def annotate_opening_place(matters: QuerySet[Matter]) -> QuerySet[Any]:
     """Give matters `counted_in`, their place on the day on which they were accepted."""
     return matters.annotate(counted_in=select_place_at("opened_at"))
