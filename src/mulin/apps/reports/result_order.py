@@ -21,9 +21,12 @@ def sort_by_practice(results: Sequence[Result]) -> list[Result]:
     positions = {practice.code: position for position, practice in enumerate(list_switchable_features())}
     work = [result for result in results if result.kind in WORK_KINDS]
 
+    # Links that differ only in a record's number lead to one page, and resolving thousands of them is slow.
+    examples = {(result.category, result.link.replace(result.number, "")): result for result in work}
+
     # A category stays together, so the work log's total of meetings goes with the meetings, whose practice is later.
     category_positions: dict[str, int] = {}
-    for result in work:
+    for result in examples.values():
         practice = find_practice(result)
         position = positions[practice.code] if practice else 0
         category_positions[result.category] = max(position, category_positions.get(result.category, 0))

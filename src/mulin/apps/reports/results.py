@@ -9,7 +9,7 @@ from datetime import timedelta
 from typing import Any
 from urllib.parse import urlencode
 
-from django.db.models import Q, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.urls import reverse
 
 from mulin.apps.reports.community_figures import count_matter_figure, get_scope_days
@@ -26,7 +26,7 @@ from mulin.apps.voice.results import select_tellable_matters, waits_for_meeting
 from mulin.apps.voice.rules.matter import Outcome, Phase
 from mulin.core.dates import to_deadline_day, to_local_date
 from mulin.core.places.models import Kind, Place
-from mulin.core.places.paths import get_community_path
+from mulin.core.places.paths import get_community_path, list_path_prefixes
 from mulin.core.publications import results
 from mulin.core.publications.result_states import ResultState
 from mulin.core.publications.result_text import join_recorded_texts
@@ -39,6 +39,7 @@ from mulin.core.publications.results import (
 )
 from mulin.core.publications.summary_titles import quote_title
 from mulin.core.publications.work_summary import join_counted_clauses
+from mulin.core.records.models import Entry
 
 MIN_RECURRENCES = 3
 _OVERDUE_WEIGHT = 1000  # no other problem pushes it out of a draft
@@ -133,38 +134,46 @@ def _list_overdue_problem(scope: ResultScope) -> Iterator[Result]:
         )
 
 
+def _find_unsolved_keys(matters: QuerySet[Matter], scope: ResultScope) -> set[int]:
+    """Return which matters were still running or had been given up on the last day, whatever became of them since."""
+    given_up = Q(outcome=Outcome.EXPLAINED, closed_at__lt=scope.end)
+    running = Q(pk__in=select_matters_running_at(scope.end))
+    candidates = Matter.objects.filter(given_up | running, pk__in=matters.values("pk"))
+    phases = dict(candidates.values_list("pk", "phase"))
+
+    # A matter without a later entry stood then as it stands now, so only the others are replayed.
+    has_changed = Exists(Entry.objects.filter(thread=OuterRef("thread"), at__gte=scope.end))
+    changed_since = list(candidates.filter(has_changed).select_related("holder"))
+    rewind_matters_in_memory(changed_since, scope.end)
+    phases.update((matter.pk, matter.phase) for matter in changed_since)
+    return {key for key, phase in phases.items() if phase not in (Phase.DONE, Phase.MERGED)}
+
+
 def _list_recurring_problems(scope: ResultScope) -> Iterator[Result]:
     """Yield each kind of matter that came up again and again in one compound or hamlet, or else in one community."""
     estates = Place.objects.filter(path__below=scope.path, kind__in=(Kind.COMPOUND, Kind.HAMLET))
     estate_names = dict(estates.values_list("path", "name"))
 
-    # What was still running or had been given up on the last day, whatever became of it since.
-    given_up = Q(outcome=Outcome.EXPLAINED, closed_at__lt=scope.end)
-    running = Q(pk__in=select_matters_running_at(scope.end))
-    opened = list(_select_counted("opened", scope).exclude(category="other").order_by("pk"))
-    unsolved = list(
-        Matter.objects.filter(given_up | running, pk__in=[matter.pk for matter in opened]).select_related("holder")
-    )
-    rewind_matters_in_memory(unsolved, scope.end)
-    unsolved_keys = {matter.pk for matter in unsolved if matter.phase not in (Phase.DONE, Phase.MERGED)}
+    opened = _select_counted("opened", scope).exclude(category="other")
+    unsolved_keys = _find_unsolved_keys(opened, scope)
 
     groups = defaultdict(list)
-    for matter in opened:
-        estate_paths = (path for path in estate_names if matter.counted_in.startswith(path))
-        groups[next(estate_paths, get_community_path(matter.counted_in)), matter.category].append(matter)
+    for key, place_path, category in opened.order_by("pk").values_list("pk", "counted_in", "category"):
+        estate_paths = (path for path in list_path_prefixes(place_path) if path in estate_names)
+        groups[next(estate_paths, get_community_path(place_path)), category].append(key)
 
-    for (path, category), matters in groups.items():
-        if len(matters) < MIN_RECURRENCES:
+    for (path, category), matter_keys in groups.items():
+        if len(matter_keys) < MIN_RECURRENCES:
             continue
-        unsolved_count = sum(matter.pk in unsolved_keys for matter in matters)
+        unsolved_count = len(unsolved_keys.intersection(matter_keys))
         sentences = join_counted_clauses(
-            (len(matters), f"{estate_names.get(path, '')}{scope.period_word}受理{{}}件"),
+            (len(matter_keys), f"{estate_names.get(path, '')}{scope.period_word}受理{{}}件"),
             (unsolved_count, f"截至{scope.format_day(scope.last_day)}仍有{{}}件未解决"),
             opening=f"{get_category_name(category)}方面的问题多次出现，",
         )
         link = _link_matters(place=get_community_path(path), category=category)
         total = build_total(f"recurring:{path}{category}", Heading.SERVICES, sentences, "事项", link)
-        yield replace(total, kind=ResultKind.PROBLEM, place_path=path, weight=len(matters))
+        yield replace(total, kind=ResultKind.PROBLEM, place_path=path, weight=len(matter_keys))
 
 
 def _list_proposals(scope: ResultScope) -> Iterator[Result]:

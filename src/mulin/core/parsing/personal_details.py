@@ -10,6 +10,7 @@ import re
 import unicodedata
 from collections.abc import Iterable, Iterator, Sequence
 from enum import StrEnum
+from functools import lru_cache
 from typing import NamedTuple
 
 from mulin.core.parsing.sign_up_remarks import LIKELY_NAME
@@ -131,6 +132,7 @@ def fold_characters(text: str) -> str:
     return "".join(map(_fold_character, text.translate(_LOOKALIKES)))
 
 
+@lru_cache(maxsize=8192)  # a year's summary has half a million characters, but few different ones
 def _fold_character(character: str) -> str:
     folded = unicodedata.normalize("NFKC", character).lower()
     return folded if len(folded) == 1 else character
