@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
 
-from django.db.models import Count, QuerySet
+from django.db.models import QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -20,6 +20,7 @@ from mulin.core.people.facts.households import build_household_key
 from mulin.core.people.models import SENSITIVE, Person
 from mulin.core.places.grids import NO_GRID, GridMap
 from mulin.core.places.models import Grid
+from mulin.core.places.paths import get_parent_path
 from mulin.core.places.queries import get_community_path, list_path_prefixes
 from mulin.core.workbench import Cell
 from mulin.core.workbench.action_pages import Text
@@ -61,7 +62,8 @@ def build_grid_resident_selection(area: Area) -> Selection:
 
 
 def _count_residents_by_place_path(residents: QuerySet[Person]) -> list[tuple[str, int]]:
-    return list(residents.order_by().values_list("place_path").annotate(Count("pk")))
+    # Grouping would make SQLite read the roll in the order of its paths, which is slower and saves few rows.
+    return list(Counter(residents.order_by().values_list("place_path", flat=True)).items())
 
 
 class GridCounts:
@@ -80,9 +82,16 @@ class GridCounts:
         """List the table columns of resident counts that the viewer may see."""
         return [column for column in COUNT_COLUMNS if self.viewer.can_somewhere(column.verb)]
 
+    def _find_area(self, path: str) -> Area:
+        parent_path = get_parent_path(path)
+        lies_within_community = parent_path.count("/") > 1
+        if lies_within_community and path not in self.map.by_path:  # then it goes with its building or estate
+            return self._get_grid_key_for_place_path(parent_path)
+        return get_grid_count_key(path, self.map.find_grid(path))
+
     def _get_grid_key_for_place_path(self, path: str) -> Area:
         if path not in self._areas:  # every column asks about the same doors
-            self._areas[path] = get_grid_count_key(path, self.map.find_grid(path))
+            self._areas[path] = self._find_area(path)
         return self._areas[path]
 
     @cached_property

@@ -7,7 +7,7 @@ from datetime import date, datetime
 from functools import cached_property, reduce
 from operator import and_, or_
 
-from django.db.models import Q, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.http import QueryDict
 from django.urls import reverse
 from django.utils.translation import gettext as _
@@ -294,7 +294,9 @@ class SelectionResult:
             return self.among.none()
         fails_none = reduce(and_, (match.yes | match.unknown for match in self._condition_filters), EVERYBODY)
         lacks_data = reduce(or_, (match.unknown for match in self._condition_filters))
-        return self.among.filter(lacks_data, fails_none).exclude(pk__in=self._people_meeting_conditions.values("pk"))
+        # Asked of the few who lack data; a list of all who meet the conditions would read the whole roll again.
+        meets_conditions = Exists(self._people_meeting_conditions.filter(pk=OuterRef("pk")))
+        return self.among.filter(lacks_data, fails_none, ~meets_conditions)
 
     def load_homes(self) -> dict[int, Home]:
         """Return where each of `people` lived on the day, by primary key."""
