@@ -57,6 +57,7 @@ def test_the_summary_counts_as_the_monthly_report_and_its_problems_are_real(worl
     assert list_lines("reports", date(2026, 3, 7)) == ["承办单位办结1项。"]
     assert list_lines("late", *MARCH)[0].startswith("截至3月31日，2件事项逾期未办结。")
     assert list_lines("recurring", *MARCH)[0].endswith("本期受理3件，截至3月31日仍有2件未解决。")
+    assert list_lines("recurring", MARCH[0], date(2026, 3, 6))[0].endswith("截至3月6日仍有3件未解决。")
 
 
 def test_a_matter_is_told_as_it_stood_at_the_end_of_the_period(world: World) -> None:
