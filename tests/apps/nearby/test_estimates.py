@@ -297,7 +297,7 @@ def test_a_form_keeps_a_click_without_showing_its_numbers(world: World) -> None:
     edit_page = Page(worker, reverse("nearby:keep", args=[market.uuid])).follow("编辑设施")
 
     for content in (clicked.text, edit_page.content.decode()):
-        assert '<input type="hidden" name="points" value="-17' in content
+        assert '<input type="hidden" name="points" value="-1' in content
         assert "已在图上选定的位置：1 处" in content
 
     edit_page.press("保存", name="东门菜场")

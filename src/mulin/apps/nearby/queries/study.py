@@ -33,7 +33,7 @@ from mulin.apps.nearby.rules.paces import PACES
 from mulin.apps.nearby.rules.points import Point
 from mulin.core.places.models import Facility, Need, Place
 from mulin.core.places.picture_frames import measure_offset
-from mulin.core.places.walking_network import load_walking_map
+from mulin.core.places.walking_network import WalkingMap, load_walking_map
 
 _SAME_AREA_METRES = 10_000  # invented origins lie much farther apart
 
@@ -80,12 +80,13 @@ def _is_in_same_area(facility: Facility, site: Point) -> bool:
     return facility.point is not None and abs(measure_offset(site, facility.point)) <= _SAME_AREA_METRES
 
 
-def _build_study_map_context(question: rules.SitingQuestion, answer: dict[str, Any], now: datetime) -> dict[str, Any]:
+def _build_study_map_context(
+    question: rules.SitingQuestion, answer: dict[str, Any], walking_map: WalkingMap | None
+) -> dict[str, Any]:
     """Return the study's map and the existing facilities of its need.
 
     A study's question may assume that some existing facilities move away. Those are "gone", and the rest are "stays".
     """
-    walking_map = load_walking_map(now)
     if not walking_map or not is_on_todays_map(tuple(answer["sites"][0]["at"]), walking_map):
         return {"map": "", "corners": "", "stays": [], "gone": [], "credit": "", "source": ""}
 
@@ -122,7 +123,8 @@ def _build_study_map_context(question: rules.SitingQuestion, answer: dict[str, A
 def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) -> dict[str, Any]:
     """Build a study's template context; a public page omits communities below `rules.MIN_PEOPLE_TO_PUBLISH` people."""
     answer = json.loads(study.answer or "{}")
-    is_outdated = has_drawing_changed(answer, load_walking_map(now), study.place.path)
+    walking_map = load_walking_map(now)
+    is_outdated = has_drawing_changed(answer, walking_map, study.place.path)
     if study.thread.kind == rules.ROOMS:
         return timetable.build_room_plan_context(study, now) | {"is_outdated": is_outdated}
 
@@ -160,4 +162,4 @@ def build_siting_study_context(study: Study, now: datetime, *, everybody: bool) 
         ],
         "checked": None,  # the report's view sets this to True or False when asked to verify the proof again
     }
-    return context | _build_study_map_context(question, answer, now)
+    return context | _build_study_map_context(question, answer, walking_map)
