@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from datetime import date
 
 import shapely
-from django.db.models import Q, QuerySet
+from django.db.models import Exists, Q, QuerySet
 
 from mulin.core.places.geometry import Point
 from mulin.core.places.models import DeclaredAbsence, Facility, MapPicture, Place, Survey, WayEdit
@@ -24,9 +24,7 @@ def _get_path(place: Place | str) -> str:
 
 def select_pictures_in_use() -> QuerySet[MapPicture]:
     """Return the pictures from which walking times come: those with a scale, unless a street map is in use."""
-    if Survey.objects.exists():
-        return MapPicture.objects.none()
-    return MapPicture.objects.exclude(metres_per_pixel=None)
+    return MapPicture.objects.exclude(metres_per_pixel=None).filter(~Exists(Survey.objects.all()))
 
 
 def is_estimated(place: Place | str = "") -> bool:

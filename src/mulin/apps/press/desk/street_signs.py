@@ -194,7 +194,7 @@ def _list_outdated_reasons(sign: Sign) -> list[str]:
     return [reason for outdated in outdated_signs for reason in outdated.reasons]
 
 
-def _build_sign_record(sign: Sign, *, is_mapped: bool) -> Record:
+def _build_sign_record(sign: Sign) -> Record:
     return Record(
         title=sign.name,
         url=reverse("press:sign", args=[sign.uuid]),
@@ -204,7 +204,7 @@ def _build_sign_record(sign: Sign, *, is_mapped: bool) -> Record:
         facts="press/sign_facts.html",
         context=lambda: {
             "sign": sign,
-            "mapped": is_mapped,
+            "mapped": can_make_signs(sign.place_path),
             "state": _build_sign_state_cell(sign),
             "community": get_community_title(sign.place_path),
             "reasons": _list_outdated_reasons(sign),
@@ -243,13 +243,13 @@ def show_street_sign(request: Request, uuid: UUID) -> HttpResponse:
     download_link = Link(_("下载印刷文件"), f"{reverse('press:sign_picture', args=[uuid])}?pdf=1", "printer")
     links = [download_link]
     next_step: str | Link = "up" if sign.state == SignState.PLANNED else download_link
-    is_mapped = can_make_signs(sign.place_path)
-    if not is_mapped:  # the map has been withdrawn
+    if not can_make_signs(sign.place_path):  # the map has been withdrawn
         links = []
         next_step = ""
 
-    record = _build_sign_record(sign, is_mapped=is_mapped)
-    return serve_record(request, record, _build_sign_actions(request.viewer, sign), next_step=next_step, links=links)
+    return serve_record(
+        request, _build_sign_record(sign), _build_sign_actions(request.viewer, sign), next_step=next_step, links=links
+    )
 
 
 @declare_page_access(verb=MAP_EDIT_PERMISSION)
