@@ -70,11 +70,11 @@ def get_visible_place(viewer: Viewer, uuid: UUID, kind: Kind) -> Place:
 def group_residents_by_door(place: Place, viewer: Viewer) -> dict[int, list[Person]]:
     """Return the residents at or below a place by the primary key of their door, counting second homes."""
     # Asked for the path together with the other conditions, SQLite reads the whole roll until it has statistics.
-    homes = sorted(Person.records.filter(place_path__below=place.path).values_list("pk", "place"))
+    first_homes = sorted(Person.records.filter(place_path__below=place.path).values_list("pk", "place"))
 
     # Where two records of someone with two homes were merged, the merged-away one (`other`) names the second home.
     merges = Merge.objects.filter(two_homes=True, other__place_path__below=place.path)
-    homes += merges.values_list("other__merged_into", "other__place")
+    homes = [*first_homes, *merges.values_list("other__merged_into", "other__place")]
 
     residents = gate.filter_visible(queries.list_current_residents(), viewer, "list")
     people = residents.in_bulk([person_id for person_id, _door_id in homes])
