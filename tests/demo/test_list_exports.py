@@ -37,7 +37,6 @@ EXPORTED_ROW_FOR_ROW = {
     "/desk/briefs/": "台账号",
     "/desk/press/?state=published": "台账号",
     "/desk/signs/": "立在哪里",
-    "/desk/nearby/gaps/market/": "社区",
 }
 EXPORTED_WITH_OTHER_ROWS = {  # lines of the table are not rows of the page
     "/desk/voices/": "台账号",
@@ -86,6 +85,16 @@ def test_every_row_of_a_list_is_in_its_table(office: Client) -> None:
         assert headings[0] == first_heading, path
         assert len(rows) == page.context["page"].paginator.count, path
         assert all(len(row) == len(headings) for row in rows), path
+
+
+def test_gaps_are_exported_row_for_row_and_then_who_is_uncounted(office: Client) -> None:
+    path = "/desk/nearby/gaps/market/"
+    gap_count = office.get(path).context["page"].paginator.count
+    headings, *rows = _download_table(office, path)
+
+    assert (headings[1], headings[-1]) == ("在哪里", "备注")
+    assert sum(bool(row[1]) for row in rows) == gap_count
+    assert {row[-1][:4] for row in rows[gap_count:]} == {"未计入："}
 
 
 def test_exports_with_more_lines_than_their_page_are_rectangular(office: Client) -> None:
