@@ -48,8 +48,10 @@ MORE_ACTIONS = "main .record summary"
 GUIDE_PICTURES = {
     "resident-home": Picture("", "/", size=PHONE),
     "resident-say": Picture("", "/say/", size=PHONE),
+    "resident-progress": Picture("slip", "", size=PHONE),
     "worker-todo": Picture("worker", "/desk/"),
     "worker-intake": Picture("worker", "/desk/say/"),
+    "worker-accept": Picture("worker", "/desk/voices/", (FIRST_ROW, "main .record a.button--primary")),
     "worker-note": Picture("worker", "/desk/diary/write/", size=PHONE),
     "worker-matter": Picture("worker", "/desk/matters/?state=late", (FIRST_ROW,)),
     "worker-post": Picture(
@@ -59,9 +61,11 @@ GUIDE_PICTURES = {
     "worker-building": Picture("worker", "/desk/buildings/", ("main tbody tr:nth-child(7) a",)),
     "worker-table": Picture("worker", "/desk/rounds/", ("main tbody a:has-text('医保')",)),
     "worker-sheet": Picture("worker", "/desk/sheets/", ("main tbody tr:has-text('花名册') button",)),
+    "worker-map": Picture("worker", "/desk/nearby/draw/?step=check"),
     "secretary-meeting": Picture("secretary", "/desk/meetings/?state=noticed", (FIRST_ROW,)),
     "unit-matter": Picture("unit", "/desk/", ("main a[href^='/unit/matter/']",)),
-    "office-overview": Picture("office", "/office/"),
+    "office-communities": Picture("office", "/office/communities/"),
+    "office-circular": Picture("office", "/desk/circulars/", ("main tbody a:has-text('灭鼠')",)),
     "steward-checklist": Picture("steward", "/desk/setup/"),
 }
 TOUR_PICTURES = {
