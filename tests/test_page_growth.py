@@ -120,6 +120,7 @@ def test_ten_times_the_other_rows_at_most_double_the_steps(time_machine: TimeMac
         "call": (worker, f"/desk/rounds/doors/{calls.rows.get(person=world.wang).uuid}/"),
         "door's record": (worker, f"/desk/households/{world.door.uuid}/"),
         "matter": (worker, f"/desk/matter/{number}/"),
+        "public matter": (Client(), f"/t/{number}/"),
         "receipt": (phone.client, f"/slip/{own_number}/"),
         "unit's link": (Client(), get_link(world.property)),
         "resident": (worker, f"/desk/people/{world.wang.uuid}/"),

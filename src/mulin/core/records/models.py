@@ -70,7 +70,11 @@ class Thread(models.Model):
     changed_at = models.DateTimeField()
 
     class Meta:
-        indexes = [models.Index(fields=["kind", "state", "due"]), models.Index(fields=["public", "-changed_at"])]
+        indexes = [
+            models.Index(fields=["kind", "state", "due"]),
+            models.Index(fields=["public", "-changed_at"]),
+            models.Index(fields=["continues_in"], name="thread_continues_in"),
+        ]
 
     def __str__(self) -> str:
         return self.number

@@ -12,7 +12,7 @@ from django.db.models import Count, F, Q, QuerySet
 from django.utils.translation import gettext_lazy, pgettext_lazy
 
 from mulin.apps.voice import search
-from mulin.apps.voice.models import Commitment, Matter, Voice
+from mulin.apps.voice.models import Commitment, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries import reminders
 from mulin.apps.voice.queries.cached_counts import count_closed_matters_by_outcome
 from mulin.apps.voice.queries.next_steps import OWN_PARTIES
@@ -196,7 +196,8 @@ def list_merged_threads(matter: Matter, voices: Sequence[Voice]) -> list[Thread]
 
 
 def _load_public_voices(matter: int) -> QuerySet[Voice]:
-    voices = Voice.objects.filter(links__matter=matter, links__undone_at__isnull=True).filter(Voice.match_shown_words())
+    links = VoiceLink.objects.filter(matter=matter, undone_at=None)
+    voices = Voice.objects.filter(Voice.match_shown_words(), pk__in=links.values("voice"))
     return (
         voices.select_related("words", "shortened_words")
         .only("heard_at", "state", "words_public", "words_review", "shortened_words__text", *WORDS_COLUMNS)
