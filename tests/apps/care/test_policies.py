@@ -87,10 +87,6 @@ def test_a_helper_is_seen_by_staff_and_the_resident_they_help_or_are_proposed_to
     }
 
 
-def make_own_pairs_query(group):
-    return lambda viewer: my_care.group_own_pairs_by_state(viewer, NOW)[group] if viewer.person else []
-
-
 def is_found_by_door_code(viewer, pair):
     door_code = my_care.derive_door_code(pair.person)
     return my_care.find_pair_by_door_code(viewer, door_code) == pair
@@ -133,8 +129,8 @@ def is_found_by_door_code(viewer, pair):
     arranged=pairs.select_managed_pairs,
     whom_i_help=my_care.list_own_helping_pairs,
     at_door=is_found_by_door_code,
-    my_helpers=make_own_pairs_query("helpers"),
-    my_ended_pairs=make_own_pairs_query("ended"),
+    my_helpers=lambda viewer: my_care.list_pairs_with_own_helpers(viewer) if viewer.person else [],
+    my_ended_pairs=lambda viewer: my_care.list_own_ended_pairs(viewer, NOW) if viewer.person else [],
 )
 def test_a_pair_is_read_by_both_its_sides_only_while_it_is_active(town):
     """A proposed helper, here `neighbour`, is asked to agree before learning who the resident is.
@@ -153,8 +149,8 @@ def test_a_pair_is_read_by_both_its_sides_only_while_it_is_active(town):
     }
 
 
-def make_own_visits_query(part):
-    return lambda viewer: my_care.group_own_visits_by_state(viewer, NOW)[part] if viewer.person else []
+def list_visits_to_confirm(viewer):
+    return my_care.group_received_visits_by_state(viewer, NOW)["to_confirm"] if viewer.person else []
 
 
 @access_table(
@@ -194,8 +190,8 @@ def make_own_visits_query(part):
         any other                   NOBODY
     """,
     to_confirm=pairs.select_visits_to_confirm,
-    made_by_me=make_own_visits_query("made"),
-    mine_to_confirm=make_own_visits_query("to_confirm"),
+    made_by_me=lambda viewer: my_care.list_own_made_visits(viewer, NOW) if viewer.person else [],
+    mine_to_confirm=list_visits_to_confirm,
     agreed=lambda viewer: weekly_visits.select_upcoming_visits(viewer, NOW),
 )
 def test_a_visit_is_read_by_resident_and_active_helper_but_not_confirmed_by_its_recorder(town):

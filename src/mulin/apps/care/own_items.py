@@ -9,7 +9,7 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from mulin.apps.care.models import Pair
-from mulin.apps.care.queries.my_care import group_own_pairs_by_state, group_own_visits_by_state
+from mulin.apps.care.queries.my_care import group_received_visits_by_state, list_pairs_with_own_helpers
 from mulin.core.access.own_items import OwnItem, Stage, format_appointment, format_near_day
 from mulin.core.dates import to_local_date
 from mulin.core.web.pages import Request
@@ -24,7 +24,7 @@ def list_received_care_items(request: Request, now: datetime) -> Iterator[OwnIte
         return
 
     url = reverse("care:mine")
-    visits = group_own_visits_by_state(viewer, now)
+    visits = group_received_visits_by_state(viewer, now)
     for visit in visits["to_confirm"]:
         day = to_local_date(visit.began_at or visit.starts_at)
         title = _("%(name)s来过吗？") % {"name": visit.pair.helper.person.name}
@@ -38,7 +38,7 @@ def list_received_care_items(request: Request, now: datetime) -> Iterator[OwnIte
         # Today's visit needs her at home, so it stands before the matters that others are working on.
         yield OwnItem(Stage.WAITING if day == to_local_date(now) else Stage.COMING, title, detail, url, ICON, day)
 
-    for pair in group_own_pairs_by_state(viewer, now)["helpers"]:
+    for pair in list_pairs_with_own_helpers(viewer):
         if pair.state != Pair.State.ACTIVE and not pair.home_yes_at:
             title = _("%(name)s想来看望您") % {"name": pair.helper.person.name}
             yield OwnItem(Stage.WAITING, title, _("请告诉社区您愿不愿意"), url, ICON)

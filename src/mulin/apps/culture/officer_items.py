@@ -21,9 +21,11 @@ def list_led_associations(request: Request, now: datetime) -> Iterator[OwnItem]:
         return
 
     today = to_local_date(now)
-    led_associations = queries.get_association_queryset().filter(
-        group__in=list_groups_managed_by(request.viewer, today)
-    )
+    managed_groups = list(list_groups_managed_by(request.viewer, today))
+    if not managed_groups:
+        return
+
+    led_associations = queries.get_association_queryset().filter(group__in=managed_groups)
     owing_ids = set(queries.filter_owing_account(led_associations, today.year - 1).values_list("pk", flat=True))
     for association in led_associations.order_by("pk"):
         url = reverse("culture:association_keep", args=[association.number])

@@ -28,6 +28,9 @@ def _select_sign_ups() -> QuerySet[SignUp]:
 
 def _list_sign_ups_of_receipts(request: Request) -> list[SignUp]:
     receipts = [] if is_counter_browser(request) else list_kept_receipts(request)
+    if not receipts:
+        return []
+
     candidates = _select_sign_ups().filter(
         activity__thread__number__in=[number for number, _receipt in receipts],
         code__in=[receipt.code for _number, receipt in receipts],

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.db.models import Q, QuerySet
 
 from mulin.apps.rounds.models import TABLE_PERMISSION, Reply, Row, Table
 from mulin.apps.rounds.queries.rows import build_former_family_filter
 from mulin.core import gate
 from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
 from mulin.core.people.queries import list_current_residents
 from mulin.core.places.models import Kind
 
@@ -43,12 +44,12 @@ class RowPolicy:
 
     def _build_own_filter(self, viewer: Viewer) -> Q:
         """Match the rows for the viewer in person, for the viewer's door as a whole, and for their household."""
-        viewer_at_door = list_current_residents().filter(
-            uuid=viewer.person, place=OuterRef("place"), place__kind=Kind.DOOR
-        )
-        is_own_door = Q(household=None) & Exists(viewer_at_door)
-        is_own_household = Exists(viewer_at_door.filter(household=OuterRef("household")))
-        return Q(person__uuid=viewer.person) | ((is_own_door | is_own_household) & ~build_former_family_filter())
+        is_in_person = Q(person__in=Person.records.filter(uuid=viewer.person))
+
+        viewer_at_door = list_current_residents().filter(uuid=viewer.person, place__kind=Kind.DOOR)
+        is_at_own_door = Q(place__in=viewer_at_door.values("place"))
+        is_for_own_household = Q(household=None) | Q(household__in=viewer_at_door.values("household"))
+        return is_in_person | (is_at_own_door & is_for_own_household & ~build_former_family_filter())
 
     def may(self, viewer: Viewer, verb: str, row: Row) -> bool:
         """Allow anything to the workers who see the row."""

@@ -16,14 +16,14 @@ class LoanPolicy:
 
     def visible(self, rows: QuerySet[Loan], viewer: Viewer, purpose: str) -> QuerySet[Loan]:
         """Return the loans at the viewer's stations, the viewer's own loans, or both, depending on the purpose."""
-        at_own_stations = Q(station__in=list_managed_stations(viewer, timezone.localdate()).values("pk"))
         own_loans = Q(person__uuid=viewer.person) if viewer.person else Q(pk__in=[])
         own_loans |= build_group_borrower_filter(viewer)
-
-        if purpose == "desk":
-            return rows.filter(at_own_stations)
         if purpose == "own":
             return rows.filter(own_loans)
+
+        at_own_stations = Q(station__in=list_managed_stations(viewer, timezone.localdate()).values("pk"))
+        if purpose == "desk":
+            return rows.filter(at_own_stations)
         return rows.filter(at_own_stations | own_loans)
 
     def may(self, viewer: Viewer, verb: str, row: Loan) -> bool:

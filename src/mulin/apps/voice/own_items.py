@@ -14,7 +14,7 @@ from mulin.apps.voice.models import Evaluation, Matter, Petition, Voice
 from mulin.apps.voice.queries.standing import Standing, map_voice_matters, map_voice_standings
 from mulin.apps.voice.queries.voices import build_speaker_page, find_voice_ids_awaiting_evaluation
 from mulin.apps.voice.rules.rounds import UNTOLD_DAYS
-from mulin.apps.voice.rules.state import Outcome, Phase
+from mulin.apps.voice.rules.state import JUDGING, Outcome, Phase
 from mulin.apps.voice.views import receipt_session
 from mulin.core import gate
 from mulin.core.access.own_items import OwnItem, Stage, build_past_item, register_own_items
@@ -44,7 +44,9 @@ def _find_voice_ids_to_rate(
     voices: Sequence[Voice], matters: dict[int, Matter], rated_ids: set[int], now: datetime
 ) -> set[int]:
     unrated_voices = [voice for voice in voices if voice.pk in matters and voice.pk not in rated_ids]
-    awaited_ids = find_voice_ids_awaiting_evaluation(unrated_voices)
+    is_any_judged = any(matter.phase in JUDGING for matter in matters.values())
+    awaited_ids = find_voice_ids_awaiting_evaluation(unrated_voices) if is_any_judged else set()
+
     candidates = [voice for voice in unrated_voices if voice.pk in awaited_ids]
     candidates += [voice for voice in unrated_voices if _may_be_rated_late(matters[voice.pk], now)]
     return {voice.pk for voice in candidates[:MAX_CHECKED_RATINGS] if build_speaker_page(voice, now=now).may_judge}

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from operator import attrgetter
 
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 from django.utils.functional import Promise
 
 from mulin.apps.care.models import OPEN, Assessment, Helper, Pair, Visit
@@ -114,45 +114,47 @@ def list_pairs_awaiting_helper(viewer: Viewer) -> list[tuple[Pair, list[str | Pr
     ]
 
 
-def group_own_pairs_by_state(viewer: Viewer, now: datetime) -> dict[str, list[Pair]]:
-    """Return the viewer's current and proposed `helpers`, and the recently `ended` pairs, to show without names."""
-    is_recipient = Q(person__uuid=viewer.participant)
-    is_either_side = is_recipient | Q(helper__person__uuid=viewer.participant)
-    ended_recently = is_either_side & Q(ended_at__gt=now - RECENT_PERIOD, began_at__isnull=False)
+def list_pairs_with_own_helpers(viewer: Viewer) -> list[Pair]:
+    """Return the current and proposed pairs in which the viewer is helped."""
+    pairs = Pair.objects.filter(person__uuid=viewer.participant, state__in=OPEN)
+    return list(pairs.select_related("helper__person", "person").order_by("pk"))
+
+
+def list_own_ended_pairs(viewer: Viewer, now: datetime) -> list[Pair]:
+    """Return the viewer's recently ended pairs, on either side, to show without names."""
+    is_either_side = Q(person__uuid=viewer.participant) | Q(helper__person__uuid=viewer.participant)
+    pairs = Pair.objects.filter(is_either_side, ended_at__gt=now - RECENT_PERIOD, began_at__isnull=False)
     # A pair that ended as `ONCE` was only a single visit.
-    own_pairs = Pair.objects.filter((is_recipient & Q(state__in=OPEN)) | ended_recently).exclude(end=Pair.End.ONCE)
-    own_pairs = own_pairs.select_related("helper__person", "person").prefetch_related("helper__person__consents")
-    pairs = list(own_pairs.order_by("pk"))
-    return {
-        "helpers": [pair for pair in pairs if pair.state in OPEN],
-        "ended": [pair for pair in pairs if pair.ended_at],
-    }
+    return list(pairs.exclude(end=Pair.End.ONCE).select_related("helper__person", "person").order_by("pk"))
 
 
-def group_own_visits_by_state(viewer: Viewer, now: datetime) -> dict[str, list[Visit]]:
-    """Return the viewer's visits in four groups: `coming`, `to_confirm`, `recorded` and `made`.
+def _select_readable_visits(viewer: Viewer, condition: Q) -> QuerySet[Visit]:
+    visits = gate.filter_visible(Visit.objects.filter(condition), viewer, "read")
+    return visits.select_related("pair__helper__person", "pair__person")
 
-    `recorded` are recently confirmed visits, which the viewer can still deny. `made` are the viewer's recent
-    visits as a helper, latest first.
+
+def group_received_visits_by_state(viewer: Viewer, now: datetime) -> dict[str, list[Visit]]:
+    """Return the visits to the viewer in three groups: `coming`, `to_confirm` and `recorded`.
+
+    `recorded` are recently confirmed visits, which the viewer can still deny.
     """
     to_viewer = Q(pair__person__uuid=viewer.participant) & (
         Q(state=Visit.State.ENDED)
         | Q(state=Visit.State.PLANNED, starts_at__gte=start_of_day(to_local_date(now)))
         | Q(state=Visit.State.CONFIRMED, confirmed_at__gt=now - RECENT_PERIOD)
     )
-    by_viewer = Q(pair__helper__person__uuid=viewer.participant, ended_at__gt=now - RECENT_PERIOD)
-    visible_visits = gate.filter_visible(Visit.objects.filter(to_viewer | by_viewer), viewer, "read")
-    visits = list(visible_visits.select_related("pair__helper__person", "pair__person").order_by("starts_at", "pk"))
-
-    received_visits = [visit for visit in visits if str(visit.pair.person.uuid) == viewer.participant]
-    made_visits = [visit for visit in visits if visit not in received_visits]
-    made_visits.sort(key=attrgetter("ended_at", "pk"), reverse=True)
+    visits = list(_select_readable_visits(viewer, to_viewer).order_by("starts_at", "pk"))
     return {
-        "made": made_visits[:RECENT_VISITS_SHOWN],
-        "coming": [visit for visit in received_visits if visit.state == Visit.State.PLANNED],
-        "to_confirm": [visit for visit in received_visits if visit.state == Visit.State.ENDED],
-        "recorded": [visit for visit in received_visits if visit.state == Visit.State.CONFIRMED],
+        "coming": [visit for visit in visits if visit.state == Visit.State.PLANNED],
+        "to_confirm": [visit for visit in visits if visit.state == Visit.State.ENDED],
+        "recorded": [visit for visit in visits if visit.state == Visit.State.CONFIRMED],
     }
+
+
+def list_own_made_visits(viewer: Viewer, now: datetime) -> list[Visit]:
+    """Return the viewer's recent visits as a helper, latest first."""
+    by_viewer = Q(pair__helper__person__uuid=viewer.participant, ended_at__gt=now - RECENT_PERIOD)
+    return list(_select_readable_visits(viewer, by_viewer).order_by("-ended_at", "-pk")[:RECENT_VISITS_SHOWN])
 
 
 def find_pair_by_door_code(viewer: Viewer, code: str) -> Pair | None:

@@ -39,8 +39,11 @@ def show_own_care(request: Request) -> HttpResponse:
 
     helping_pairs = queries.list_own_helping_pairs(viewer)
     prefetch_related_objects(helping_pairs, "person__consents")
-    own_visits = queries.group_own_visits_by_state(viewer, now)
-    reports_by_visit = group_reports_by_visit(own_visits["made"], viewer)
+    helped_pairs = queries.list_pairs_with_own_helpers(viewer)
+    prefetch_related_objects(helped_pairs, "helper__person__consents")
+
+    made_visits = queries.list_own_made_visits(viewer, now)
+    reports_by_visit = group_reports_by_visit(made_visits, viewer)
     with log_access(
         subjects=[pair.person.uuid for pair in helping_pairs], field="care", purpose=ACCESS_PURPOSE, by=viewer, now=now
     ):
@@ -48,12 +51,13 @@ def show_own_care(request: Request) -> HttpResponse:
             "today": to_local_date(now),
             "helped": queries.list_helped_households(helping_pairs, to_local_date(now)),
             "asked": queries.list_pairs_awaiting_helper(viewer),
-            **queries.group_own_pairs_by_state(viewer, now),
+            "helpers": helped_pairs,
+            "ended": queries.list_own_ended_pairs(viewer, now),
             "reportable": list(gate.filter_visible(Pair.objects.all(), viewer, REPORT)),
             "contacts": list_contacts_with_deadlines(Person.objects.get(uuid=viewer.person)) if viewer.person else [],
             "now": now,
-            **own_visits,
-            "made": [(visit, reports_by_visit[visit.pk]) for visit in own_visits["made"]],
+            **queries.group_received_visits_by_state(viewer, now),
+            "made": [(visit, reports_by_visit[visit.pk]) for visit in made_visits],
         }
         return render(request, "care/mine.html", context)
 

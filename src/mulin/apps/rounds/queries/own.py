@@ -8,14 +8,15 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from django.db.models import QuerySet
+from django.db.models import Q, QuerySet
 
-from mulin.apps.rounds.models import Attempt, Reply, Row
+from mulin.apps.rounds.models import Attempt, Reply, Row, Table
 from mulin.apps.rounds.policies import OWN
 from mulin.apps.rounds.queries.roll_values import describe_answers, get_asked_facts
 from mulin.apps.rounds.queries.rows import SETTLED, STAYING, WAITING, load_progress
 from mulin.core import gate
 from mulin.core.gate import Viewer
+from mulin.core.people.models import Person
 
 
 @dataclass(frozen=True)
@@ -58,5 +59,12 @@ def list_own_rows(viewer: Viewer) -> list[OwnRow]:
 
 def find_row_to_answer(viewer: Viewer) -> Row | None:
     """Return a row at which the viewer's answers would save a visit or call, and for which no reply is waiting."""
+    # Most residents have no waiting row, and telling hers from those of a former family costs far more than this.
+    resident = Person.records.filter(uuid=viewer.person)
+    is_at_her_door = Q(person__in=resident) | Q(place__in=resident.values("place"))
+    tables = Table.objects.filter(pk__in=Row.objects.filter(WAITING, is_at_her_door).values("table"))
+    if not any(table.takes_replies for table in tables):
+        return None
+
     waiting_rows = _select_own_rows(viewer).filter(WAITING, replies=None)
     return next((row for row in waiting_rows if row.table.takes_replies), None)
