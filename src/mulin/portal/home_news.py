@@ -50,8 +50,9 @@ def render_latest_news(path: str, examples: Sequence[Matter], now: datetime) -> 
     threads = Thread.objects.in_bulk([result.number for result in results], field_name="number")
     lines = [_build_line(threads[result.number], result) for result in results]
 
+    # The threads of these kinds are far fewer than those of a place, so the place's index is not offered.
     displayed = Thread.objects.filter(
-        public=True, kind__in=_DISPLAYED_KINDS, place_path__below=path, changed_at__gte=scope.start
+        public=True, kind__in=_DISPLAYED_KINDS, place_path__startswith=path, changed_at__gte=scope.start
     )
     latest_by_kind = {thread.kind: thread for thread in displayed.exclude(number__in=scope.told).order_by("changed_at")}
     lines += [_build_line(thread) for thread in latest_by_kind.values()]

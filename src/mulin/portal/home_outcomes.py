@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from itertools import filterfalse, islice
 from urllib.parse import urlencode
 
-from django.db.models import Count, Exists, OuterRef, Q, QuerySet
+from django.db.models import Case, Exists, OuterRef, Q, QuerySet, Value, When
 from django.db.models.functions import Coalesce
 from django.template.loader import render_to_string
 from django.utils.safestring import SafeString
@@ -16,7 +16,7 @@ from django.utils.safestring import SafeString
 from mulin.apps.voice.models import Evaluation, Matter, Voice, VoiceLink
 from mulin.apps.voice.queries.act_days import match_done_after
 from mulin.apps.voice.queries.cached_counts import count_closed_matters_by_outcome
-from mulin.apps.voice.queries.kinds import is_matter_private
+from mulin.apps.voice.queries.kinds import match_private_matters
 from mulin.apps.voice.queries.matters import count_matters_by_state
 from mulin.apps.voice.queries.past_places import match_matters_of_place
 from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
@@ -30,7 +30,6 @@ from mulin.core.publications.results import TAKEN_DOWN, build_public_scope, map_
 from mulin.core.records.models import Attachment, Entry
 
 STORIES = 3
-MAX_STORIES_TRIED = 30
 RECENT = timedelta(days=30)
 MAX_STORY_AGE = timedelta(days=365)
 
@@ -77,7 +76,8 @@ def list_solved_examples(is_local: Q, *, now: datetime) -> list[Matter]:
         is_local, phase=Phase.CLOSED, outcome=Outcome.SOLVED, closed_at__gte=now - MAX_STORY_AGE
     )
     is_in_a_home = Exists(VoiceLink.objects.filter(IN_OWN_HOME, matter=OuterRef("pk"), undone_at=None))
-    solved_matters = solved_matters.exclude(is_in_a_home).exclude(title__contains=TAKEN_DOWN)
+    solved_matters = solved_matters.exclude(is_in_a_home).exclude(match_private_matters())
+    solved_matters = solved_matters.exclude(title__contains=TAKEN_DOWN)
 
     has_quote = Exists(
         _list_voices_with_public_text().filter(links__matter=OuterRef("pk"), links__undone_at__isnull=True)
@@ -87,8 +87,7 @@ def list_solved_examples(is_local: Q, *, now: datetime) -> list[Matter]:
         quoted=has_quote, paired=has_before_photo
     )
     ranked_matters = ranked_matters.order_by("-quoted", "-paired", "-closed_at", "-pk")
-    candidates = ranked_matters.select_related("thread", "holder")[:MAX_STORIES_TRIED]
-    return list(islice(filterfalse(is_matter_private, candidates), STORIES))
+    return list(ranked_matters.select_related("thread", "holder")[:STORIES])
 
 
 def list_success_stories(matters: Sequence[Matter], *, now: datetime) -> list[SuccessStory]:
@@ -119,15 +118,16 @@ def count_recent_matter_ratings(within: str, *, now: datetime) -> dict[str, int]
     rated_unsolved = Exists(Evaluation.objects.filter(matter=OuterRef("pk"), solved=False, at__gte=since))
     reopenings = Entry.objects.filter(match_done_after(since), thread=OuterRef("thread"), verb="reopened")
     reopened = Exists(exclude_undone_verdicts(reopenings))
-    unsolved = ~Q(outcome=Outcome.SOLVED) & (Q(outcome=Outcome.EXPLAINED) | Q(rated_unsolved) | Q(reopened))
 
     open_phases = [phase for phase in Phase if phase not in {Phase.CLOSED, Phase.MERGED}]
     matters = Matter.objects.filter(Q(phase=Phase.CLOSED, closed_at__gte=since) | Q(phase__in=open_phases))
-    return matters.filter(match_matters_of_place(within)).aggregate(
-        solved=Count("pk", filter=Q(outcome=Outcome.SOLVED)),
-        unsolved=Count("pk", filter=unsolved),
-        unjudged=Count("pk", filter=Q(outcome=Outcome.UNJUDGED) & ~unsolved),
+    rating = Case(
+        When(outcome=Outcome.SOLVED, then=Value("solved")),
+        When(Q(outcome=Outcome.EXPLAINED) | Q(rated_unsolved) | Q(reopened), then=Value("unsolved")),
+        When(outcome=Outcome.UNJUDGED, then=Value("unjudged")),
     )
+    counts = Counter(matters.filter(match_matters_of_place(within)).values_list(rating, flat=True))
+    return {name: counts[name] for name in ("solved", "unsolved", "unjudged")}
 
 
 def has_solved_matter(within: str) -> bool:

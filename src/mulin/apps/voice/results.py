@@ -327,7 +327,7 @@ def _build_next_step(matter: Matter, open_work: Sequence[Work], scope: ResultSco
 
 def _list_results(scope: ResultScope) -> Iterator[Result]:
     latest_news = _map_latest_news(scope)
-    thread_ids = sorted(latest_news, key=lambda thread_id: latest_news[thread_id], reverse=True)[: scope.latest]
+    thread_ids = sorted(latest_news, key=lambda thread: (latest_news[thread], thread), reverse=True)[: scope.latest]
     matters, running = _load_matters(thread_ids, scope)
 
     changed_since = [matter for matter in matters if matter.thread.changed_at >= scope.end]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import date, datetime
+from functools import cache
 
 from django.db.models import BigIntegerField, CharField, JSONField, OuterRef, Q, Subquery, Value
 from django.db.models.expressions import Combinable
@@ -19,6 +20,7 @@ CORRECTED_SEQ = "corrected_seq"  # in a date correction, so that a query can fin
 _ISO_DAY_LENGTH = 10
 
 
+@cache  # building it takes as long as a small query, and each use works on a copy
 def select_given_day() -> Combinable:
     """Return an expression for the ISO day that staff gave an entry, as last corrected; without one, the last day."""
     payload = Cast("payload", JSONField())

@@ -26,6 +26,7 @@ from mulin.core.places.models import Kind, Place
 
 _LONGEST_SHORT_TEXT = 150  # for a longer text, reading every name is quicker than asking for each of its parts
 _NAME_LENGTHS = range(2, 21)
+_CLAUSE_END = re.compile(r"[。,;“”]")  # no name runs across these; a squeezed text has ASCII commas
 _WORD_LENGTH = 2
 _BEFORE_NAME = re.compile(
     r"(?:^|[\W\d找叫是和与跟给被让向请由经室]|\d的|联系|居民|村民|业主|住户|邻居|感谢|楼[上下]|隔壁|对门)$"
@@ -39,8 +40,12 @@ def _list_names_on_roll(text: str) -> list[str]:
     squeezed_text = squeeze_name(text)
     name_keys = Person.records.values_list("name_key", flat=True)
     if len(squeezed_text) <= _LONGEST_SHORT_TEXT:
+        clauses = _CLAUSE_END.split(squeezed_text)
         parts = {
-            squeezed_text[start : start + length] for start in range(len(squeezed_text)) for length in _NAME_LENGTHS
+            clause[start : start + length]
+            for clause in clauses
+            for start in range(len(clause))
+            for length in _NAME_LENGTHS
         }
         return list(name_keys.filter(name_key__in=parts))
 
