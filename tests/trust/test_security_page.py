@@ -1,4 +1,4 @@
-"""docs/security.md names only tests that exist, and answers every item of the checklist."""
+"""Every item of the checklist in docs/security.md has tests in security_checklist.txt, and all named tests exist."""
 
 from __future__ import annotations
 
@@ -8,6 +8,9 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 PAGE = (ROOT / "docs" / "security.md").read_text(encoding="utf-8")
+CHECKLIST = Path(__file__).with_name("security_checklist.txt").read_text(encoding="utf-8")
+# Each line has an item's number and one of its tests: "7 tests/trust/test_every_page.py::test_…".
+CHECKLIST_TESTS = re.findall(r"(?m)^(\d+) (tests/[\w/]+\.py)::(test_\w+)$", CHECKLIST)
 
 
 def list_function_names(path: Path) -> set[str]:
@@ -24,7 +27,9 @@ def is_existing_test(file: str, name: str) -> bool:
 
 def test_every_test_it_names_exists() -> None:
     named_tests = re.findall(r"`(tests/[\w/]+\.py)(?:::(\w+))?`", PAGE)
+    named_tests += [(file, name) for _number, file, name in CHECKLIST_TESTS]
 
+    assert len(CHECKLIST_TESTS) == len(CHECKLIST.splitlines())
     assert len(named_tests) > 40
 
     missing = [f"{file}::{name}" for file, name in named_tests if not is_existing_test(file, name)]
@@ -32,6 +37,7 @@ def test_every_test_it_names_exists() -> None:
 
 
 def test_every_item_is_answered() -> None:
-    rows = dict(re.findall(r"^\| (\d+) \|(.*)\|$", PAGE, re.MULTILINE))
-    assert [int(number) for number in rows] == list(range(1, 28))  # the checklist has 27 items
-    assert not [number for number, row in rows.items() if "::test_" not in row]
+    item_numbers = re.findall(r"(?m)^(\d+)\. ", PAGE)
+
+    assert [int(number) for number in item_numbers] == list(range(1, 28))  # the checklist has 27 items
+    assert {number for number, _file, _name in CHECKLIST_TESTS} == set(item_numbers)
