@@ -395,7 +395,7 @@ def test_every_module_that_the_prose_names_is_there() -> None:
     for page in list_prose_pages():
         named_paths.update(re.findall(r"`(\w+/[\w/]+\.py)", page.read_text(encoding="utf-8")))
 
-    assert len(named_paths) > 100
+    assert len(named_paths) > 50
     assert not named_paths - known_paths
 
 

@@ -1,4 +1,4 @@
-"""Every form is sent with all its fields filled in, and twice; docs/every-form.md says what is checked.
+"""Every form is sent with all its fields filled in, and twice; docs/simulation.md says what is checked.
 
 One app: `-k care`. Some of its forms: also `FORMS=care:pair`, a pattern for the names that a failure gives.
 """

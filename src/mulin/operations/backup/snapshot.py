@@ -213,6 +213,7 @@ def take_database_snapshot(scratch: Path) -> Iterator[Snapshot]:
         copy = scratch / "copy.sqlite3"
         copy.touch(mode=0o600)
         with closing(sqlite3.connect(str(connection.settings_dict["NAME"]), timeout=60)) as source:
+            # SQLite's incremental backup would start again whenever another connection writes.
             source.execute("VACUUM INTO ?", [str(copy)])
 
         snapshot = SqliteSnapshot(copy)

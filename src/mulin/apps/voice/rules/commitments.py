@@ -28,6 +28,7 @@ from mulin.core.dates import end_of_day
 from mulin.core.records.writing import EntryData
 from mulin.core.refusals import Refusal, require
 
+# An entry without this marker is of an older version, in which the farthest open commitment is the deadline.
 NEAREST_DEADLINE_MARKER = {"clock": "nearest"}
 
 
