@@ -73,9 +73,9 @@ def test_every_binding_figure_is_measured_and_queries_do_not_grow(town: None) ->
         "office.ratio_to_list",
         "residents.ratio_to_list",
         "grids.ratio_to_list",
-        "year_summary.ratio_to_list",
         "communities_week.ratio_to_list",
     }
+    assert targets["year_summary.ratio_to_list"] == 100
     assert targets["communities_year.ratio_to_list"] == 1
     assert targets["desk.ratio_to_list"] == 6
     assert targets["residents_grid.ratio_to_list"] == 2

@@ -32,6 +32,7 @@ OFFICE = "office-1"
 ORDINARY_PAGE_RATIO = 4
 COMBINED_PAGE_RATIO = 10  # Today, search and the overview combine what many apps hold
 WORKERS_TASKS_RATIO = 6
+YEAR_SUMMARY_RATIO = 100  # it reads the history of every matter of the year
 FILTER_RATIO = 2  # of a filtered list to the plain one
 TABLE_RATIO = 2  # of a table to the residents' list
 SAMPLED_MATTER_COUNT = 12  # different matters that are opened in turn
@@ -163,7 +164,7 @@ def _list_period_pages_to_benchmark(office: Browser) -> list[BenchmarkedPage]:
         return replace(_build_page_benchmark(name, office, url, view, most_ratio), yardstick=yardstick)
 
     return [
-        build_benchmark("year_summary", reverse("reports:summary", query=year), COMBINED_PAGE_RATIO, "office"),
+        build_benchmark("year_summary", reverse("reports:summary", query=year), YEAR_SUMMARY_RATIO, "matter_list"),
         build_benchmark("communities_year", reverse("reports:communities", query=year), 1, "year_summary"),
         build_benchmark("communities_week", reverse("reports:communities"), COMBINED_PAGE_RATIO, "matter_list"),
     ]
