@@ -31,13 +31,13 @@ from mulin.apps.care.queries import contacts
 from mulin.apps.voice.actions import intake, matters
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.models import Voice
-from mulin.core.access.models import Login, RoleGrant
+from mulin.core.access.models import Login, Look, RoleGrant
 from mulin.core.access.viewers import build_login_viewer
 from mulin.core.dates import to_local_date
 from mulin.core.gate import SYSTEM, Viewer
 from mulin.core.people.models import Person
 from mulin.core.places.grids import GridMap, describe_grid_area
-from mulin.core.places.models import Grid, Place
+from mulin.core.places.models import Grid, GridPlace, Place
 from mulin.core.places.removal import delete_unused_places
 from mulin.portal.todo.rows import list_task_items
 from tests.core.street_setup import sign_in_with_role
@@ -168,6 +168,31 @@ def test_every_count_links_to_as_many_people_and_says_who_is_missing(town: Town)
         assert str(list_context["page"].paginator.count) == link.text
         uncounted_note = f"另 {list_context['uncounted']} 人不详" if list_context.get("uncounted") else None
         assert uncounted_note == cell.findtext("small")
+
+
+@pytest.mark.both_databases
+def test_a_door_is_counted_in_its_own_grid_and_a_year_of_birth_may_settle_an_age(town: Town) -> None:
+    GridPlace.objects.create(grid=town.first, place=town.roll["jiang"].place)
+    building = town.roll.buildings["3"]
+    people = Person.objects.all()
+    people.filter(pk=town.roll["long"].pk).update(place=building, place_path=building.path, household=None)
+    people.filter(pk=town.roll["yang"].pk).update(household=None)  # her door still counts as a household
+    this_year = to_local_date(timezone.now()).year
+    people.filter(pk=town.roll["shen68"].pk).update(birth_date=None, birth_year=this_year - 70)
+    people.filter(pk=town.roll["yang"].pk).update(birth_date=None, birth_year=None)
+
+    first, second, _rest = read_rows(town.secretary.get("/desk/grids/").text)
+
+    assert first[2:4] == ["4", "7 另 1 人不详"]  # with jiang; long may live at his door
+    assert second[2:6] == ["2", "3", "1 另 1 人不详", "0 另 1 人不详"]  # shen68 is over 60, and yang's age is unknown
+
+
+def test_the_counts_of_marks_are_logged_as_a_look_at_those_who_have_them(town: Town) -> None:
+    town.secretary.get("/desk/grids/")
+
+    looks = Look.objects.filter(field="marks", purpose="查名单或做统计", viewer=get_viewer("secretary-gh").ref)
+    expected = {town.roll[key].uuid for key in ("shen91", "shen68", "zhou", "wu", "son")}
+    assert set(looks.values_list("subject", flat=True)) == expected
 
 
 def test_the_administrator_counts_no_marks(town: Town) -> None:

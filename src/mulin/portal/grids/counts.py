@@ -6,8 +6,9 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
+from typing import Any
 
-from django.db.models import QuerySet
+from django.db.models import Case, Count, Min, Q, QuerySet, Value, When
 from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -16,34 +17,37 @@ from mulin.apps.voice.models import Matter
 from mulin.apps.voice.queries.matter_filters import match_matter_state
 from mulin.core.gate import Viewer
 from mulin.core.people.facts import Condition, Selection
-from mulin.core.people.facts.households import build_household_key
+from mulin.core.people.facts.households import select_household_key
+from mulin.core.people.facts.selection import SelectionResult
 from mulin.core.people.models import SENSITIVE, Person
 from mulin.core.places.grids import NO_GRID, GridMap
-from mulin.core.places.models import Grid
+from mulin.core.places.models import Grid, Kind
 from mulin.core.places.paths import get_parent_path
 from mulin.core.places.queries import get_community_path, list_path_prefixes
 from mulin.core.workbench import Cell
 from mulin.core.workbench.action_pages import Text
 
 Area = tuple[str, str]  # a community's path, and the uuid of one of its grids or NO_GRID
+_UNKNOWN = "_unknown"  # after a column's name, for its count of those who lack the data
 
 
 @dataclass(frozen=True)
 class CountColumn:
     """A column of resident counts, with its filter conditions and the permission needed to see it."""
 
+    name: str
     label: Text
     verb: str
     conditions: tuple[Condition, ...] = ()
 
 
-PEOPLE = CountColumn(gettext_lazy("人数"), "people.read")
+PEOPLE = CountColumn("people", gettext_lazy("人数"), "people.read")
 COUNT_COLUMNS = (
     PEOPLE,
-    CountColumn(gettext_lazy("60 岁及以上"), "people.read", (Condition.between("age", 60, None),)),
-    CountColumn(gettext_lazy("80 岁及以上"), "people.read", (Condition.between("age", 80, None),)),
-    CountColumn(gettext_lazy("独居"), SENSITIVE, (Condition("mark", ("alone",)),)),
-    CountColumn(gettext_lazy("低保"), SENSITIVE, (Condition("mark", ("dibao",)),)),
+    CountColumn("aged_60", gettext_lazy("60 岁及以上"), "people.read", (Condition.between("age", 60, None),)),
+    CountColumn("aged_80", gettext_lazy("80 岁及以上"), "people.read", (Condition.between("age", 80, None),)),
+    CountColumn("alone", gettext_lazy("独居"), SENSITIVE, (Condition("mark", ("alone",)),)),
+    CountColumn("dibao", gettext_lazy("低保"), SENSITIVE, (Condition("mark", ("dibao",)),)),
 )
 
 
@@ -61,11 +65,6 @@ def build_grid_resident_selection(area: Area) -> Selection:
     return Selection(tuple(conditions))
 
 
-def _count_residents_by_place_path(residents: QuerySet[Person]) -> list[tuple[str, int]]:
-    # Grouping would make SQLite read the roll in the order of its paths, which is slower and saves few rows.
-    return list(Counter(residents.order_by().values_list("place_path", flat=True)).items())
-
-
 class GridCounts:
     """The counts for all grids (workers' patches) in or below a place, taken in a fixed number of queries."""
 
@@ -75,9 +74,8 @@ class GridCounts:
         self.among = among
         self.map = GridMap()
         self._areas: dict[str, Area] = {}
-        self._counts_by_column: dict[CountColumn, tuple[Counter[Area], Counter[Area]]] = {}
 
-    @property
+    @cached_property
     def questions(self) -> list[CountColumn]:
         """List the table columns of resident counts that the viewer may see."""
         return [column for column in COUNT_COLUMNS if self.viewer.can_somewhere(column.verb)]
@@ -90,7 +88,7 @@ class GridCounts:
         return get_grid_count_key(path, self.map.find_grid(path))
 
     def _get_grid_key_for_place_path(self, path: str) -> Area:
-        if path not in self._areas:  # every column asks about the same doors
+        if path not in self._areas:  # every column asks about the same places
             self._areas[path] = self._find_area(path)
         return self._areas[path]
 
@@ -104,33 +102,56 @@ class GridCounts:
                 areas_by_path[ancestor_path].add(get_grid_count_key(path, grid))
         return areas_by_path
 
-    def _count_residents_by_grid(self, column: CountColumn) -> tuple[Counter[Area], Counter[Area]]:
-        """Return two counts by grid: the residents who meet a column's conditions, and those who might.
+    def _select_residents(self, conditions: tuple[Condition, ...] = ()) -> SelectionResult:
+        return Selection(conditions).run(self.viewer, self.now, among=self.among)
 
-        A resident might belong in a grid's count for two reasons. Either the data for the conditions is missing, such
-        as the year of birth, or the address is not exact enough to tell the grid.
+    @cached_property
+    def _counts_by_place(self) -> list[dict[str, Any]]:
+        """All columns' counts, from one reading of the roll; the doors that go with their building share a row."""
+        results = {column.name: self._select_residents(column.conditions) for column in self.questions}
+        aggregates = {"households": Count(select_household_key(), distinct=True)}
+        for name, result in results.items():
+            aggregates[name], aggregates[name + _UNKNOWN] = result.build_aggregates()
+
+        goes_with_building = Q(place__kind=Kind.DOOR, place__grid_link=None)
+        own_path = Case(When(goes_with_building, then=Value("")), default="place_path")
+        places = self._select_residents().people.order_by().values("place__parent", own_path=own_path)
+        rows = list(places.annotate(path=Min("place_path"), **aggregates))
+
+        for name, result in results.items():
+            result.log_counts(sum(row[name] for row in rows), sum(row[name + _UNKNOWN] for row in rows))
+        return rows
+
+    @cached_property
+    def _residents(self) -> Counter[tuple[str, Area]]:
+        """By column and grid, the residents who meet the column's conditions."""
+        counts = Counter[tuple[str, Area]]()
+        for row in self._counts_by_place:
+            area = self._get_grid_key_for_place_path(row["path"])
+            for column in self.questions:
+                counts[column.name, area] += row[column.name]
+        return counts
+
+    @cached_property
+    def _uncounted(self) -> Counter[tuple[str, Area]]:
+        """By column and grid, the residents who might belong in the count.
+
+        Either the data for the conditions is missing, such as the year of birth, or the address is not exact enough to
+        tell the grid.
         """
-        selected = Selection(column.conditions).run(self.viewer, self.now, among=self.among)
-        matching_by_path = _count_residents_by_place_path(selected.people)
-        lacking_data_by_path = _count_residents_by_place_path(selected.uncounted)
+        counts = Counter[tuple[str, Area]]()
+        for row in self._counts_by_place:
+            own_area = self._get_grid_key_for_place_path(row["path"])
+            # Suppose that building 3 belongs to grid A, but some of its doors to grid B. A resident registered only at
+            # "building 3" is counted for A. They may live behind one of those doors, so B notes them as unknown.
+            other_areas = self._grids_below.get(row["path"], set()) - {own_area}
 
-        counted = Counter[Area]()
-        for path, resident_count in matching_by_path:
-            counted[self._get_grid_key_for_place_path(path)] += resident_count
-
-        uncounted = Counter[Area]()
-        for path, resident_count in lacking_data_by_path:
-            uncounted[self._get_grid_key_for_place_path(path)] += resident_count
-
-        # Suppose that building 3 belongs to grid A, but some of its doors to grid B. A resident registered only at
-        # "building 3" is counted for A above. They may live behind one of those doors, so B notes them as unknown.
-        for path, resident_count in matching_by_path + lacking_data_by_path:
-            own_area = self._get_grid_key_for_place_path(path)
-            for area in self._grids_below.get(path, ()):
-                if area != own_area:
-                    uncounted[area] += resident_count
-
-        return counted, uncounted
+            for column in self.questions:
+                lacking_data = row[column.name + _UNKNOWN]
+                counts[column.name, own_area] += lacking_data
+                for area in other_areas:
+                    counts[column.name, area] += row[column.name] + lacking_data
+        return counts
 
     def build_cell(self, question: CountColumn, area: Area) -> Cell:
         """Return a grid's count in a column (`question`) as a link, noting how many residents could not be counted."""
@@ -138,23 +159,17 @@ class GridCounts:
         if not self.viewer.can(question.verb, community_path):
             return Cell()
 
-        if question not in self._counts_by_column:
-            self._counts_by_column[question] = self._count_residents_by_grid(question)
-        counted, uncounted = self._counts_by_column[question]
-
-        note = _("另 %(n)s 人不详") % {"n": uncounted[area]} if uncounted[area] else ""
+        uncounted = self._uncounted[question.name, area]
+        note = _("另 %(n)s 人不详") % {"n": uncounted} if uncounted else ""
         selection = build_grid_resident_selection(area).with_conditions(*question.conditions)
-        return Cell(counted[area], href=selection.url, note=note)
+        return Cell(self._residents[question.name, area], href=selection.url, note=note)
 
     @cached_property
     def _households(self) -> Counter[Area]:
-        residents = Selection().run(self.viewer, self.now, among=self.among).people
-        homes = residents.order_by().values_list("place_path", "household", "place", "place__kind").distinct()
-        return Counter(
-            self._get_grid_key_for_place_path(path)
-            for path, household_id, place_id, kind in homes
-            if build_household_key(household_id, place_id, kind)
-        )
+        counts = Counter[Area]()
+        for row in self._counts_by_place:
+            counts[self._get_grid_key_for_place_path(row["path"])] += row["households"]
+        return counts
 
     def build_household_cell(self, area: Area) -> Cell:
         """Return a grid's number of households, linking to their members sorted by address."""

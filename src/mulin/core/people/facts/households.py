@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from datetime import date, datetime
 
-from django.db.models import F, IntegerField, Min, Q, QuerySet
+from django.db.models import Case, F, IntegerField, Min, Q, QuerySet, When
 from django.db.models.functions import Coalesce
 from django.utils import timezone
 from django.utils.translation import gettext_lazy
@@ -61,6 +61,15 @@ def build_household_key(household: int | None, place: int, kind: str) -> Househo
     return ("door", place) if kind == Kind.DOOR else None
 
 
+def select_household_key() -> Case:
+    """Return `build_household_key` as an expression on people: a number for each household, else null."""
+    return Case(
+        When(household__isnull=False, then="household"),
+        When(place__kind=Kind.DOOR, then=-F("place")),
+        output_field=IntegerField(),
+    )
+
+
 def select_one_per_household(people: QuerySet[Person], context: FactContext) -> QuerySet[Person]:
     """Keep one person for each key of `build_household_key`: the head, if she is among these people."""
     if context.past:  # the database knows only the present households
@@ -70,7 +79,7 @@ def select_one_per_household(people: QuerySet[Person], context: FactContext) -> 
         return people.filter(pk__in=[pk for key, pk in id_by_key.items() if key])
 
     members = Person.records.filter(Q(household__isnull=False) | Q(place__kind=Kind.DOOR), pk__in=people.values("pk"))
-    households = members.order_by().values(key=Coalesce("household", -F("place"), output_field=IntegerField()))
+    households = members.order_by().values(key=select_household_key())
     chosen_id = Coalesce(Min("pk", filter=Q(relation=Relation.HEAD)), Min("pk"))
     return people.filter(pk__in=households.annotate(chosen_id=chosen_id).values("chosen_id"))
 

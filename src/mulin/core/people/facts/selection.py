@@ -7,7 +7,7 @@ from datetime import date, datetime
 from functools import cached_property, reduce
 from operator import and_, or_
 
-from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.db.models import Case, Count, Exists, OuterRef, Q, QuerySet, When
 from django.http import QueryDict
 from django.urls import reverse
 from django.utils.translation import gettext as _
@@ -16,7 +16,7 @@ from django.utils.translation import gettext_noop
 from mulin.core import parsing
 from mulin.core.gate import Viewer
 from mulin.core.people.access_log import log_person_access
-from mulin.core.people.facts.catalogue import EVERYBODY, ConditionMatch, Criterion, Fact, FactContext, get_facts
+from mulin.core.people.facts.catalogue import EVERYBODY, NOBODY, ConditionMatch, Criterion, Fact, FactContext, get_facts
 from mulin.core.people.facts.households import build_household_key
 from mulin.core.people.facts.roll import adapt_to_day, load_homes, select_residents
 from mulin.core.people.models import Person
@@ -249,8 +249,17 @@ class SelectionResult:
         return [condition.match(self.reading) for condition in self.conditions]
 
     @cached_property
+    def _joint_match(self) -> ConditionMatch:
+        """All conditions as one; whoever is in both `yes` and `unknown` counts as yes."""
+        matches = self._condition_filters
+        meets_all = reduce(and_, (match.yes for match in matches), EVERYBODY)
+        fails_none = reduce(and_, (match.yes | match.unknown for match in matches), EVERYBODY)
+        lacks_data = reduce(or_, (match.unknown for match in matches), NOBODY)
+        return ConditionMatch(yes=meets_all, unknown=lacks_data & fails_none)
+
+    @cached_property
     def _people_meeting_conditions(self) -> QuerySet[Person]:
-        return self.among.filter(*(match.yes for match in self._condition_filters))
+        return self.among.filter(self._joint_match.yes)
 
     def _log_sensitive_access(self, people: QuerySet[Person]) -> QuerySet[Person]:
         viewer = self.reading.viewer
@@ -292,11 +301,23 @@ class SelectionResult:
     def _people_lacking_data(self) -> QuerySet[Person]:
         if not self.conditions:
             return self.among.none()
-        fails_none = reduce(and_, (match.yes | match.unknown for match in self._condition_filters), EVERYBODY)
-        lacks_data = reduce(or_, (match.unknown for match in self._condition_filters))
         # Asked of the few who lack data; a list of all who meet the conditions would read the whole roll again.
         meets_conditions = Exists(self._people_meeting_conditions.filter(pk=OuterRef("pk")))
-        return self.among.filter(lacks_data, fails_none, ~meets_conditions)
+        return self.among.filter(self._joint_match.unknown, ~meets_conditions)
+
+    def build_aggregates(self) -> tuple[Count, Count]:
+        """Return what counts `people` and `uncounted` in a query on `among`; follow it with `log_counts`."""
+        match = self._joint_match
+        # Not `~match.yes`: a comparison with a missing value stays untrue when it is negated.
+        unless_met = Case(When(match.yes, then=None), default="pk")
+        return Count("pk", filter=match.yes), Count(unless_met, filter=match.unknown)
+
+    def log_counts(self, number: int, uncounted: int) -> None:
+        """Log the access to those whom the aggregates counted, as reading `people` and `uncounted` does."""
+        if number:
+            self._log_sensitive_access(self._people_meeting_conditions)
+        if uncounted:
+            self._log_sensitive_access(self._people_lacking_data)
 
     def load_homes(self) -> dict[int, Home]:
         """Return where each of `people` lived on the day, by primary key."""
