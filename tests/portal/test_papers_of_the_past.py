@@ -13,6 +13,7 @@ from mulin.apps.care.models import Visit
 from mulin.apps.diary.models import DiaryEntry
 from mulin.core.dates import start_of_day
 from mulin.core.gate import SYSTEM
+from mulin.core.people.actions.households import move_household_members
 from mulin.core.people.actions.merging import find_undoable_merge, merge_people, unmerge_people
 from mulin.core.people.actions.moves import record_departure
 from mulin.core.people.actions.registration import add_person
@@ -49,6 +50,15 @@ def test_last_years_summary_opens_with_last_years_residents(street: NewStreet) -
 
     assert read_line("roll", *YEAR) == "截至12月31日，百果街道有居民11户、11人，其中60岁及以上老人11人。"
     assert "、12人，" in read_line("roll", JANUARY.date(), JANUARY.date())
+
+
+def test_two_households_that_have_joined_since_are_still_two_in_last_years_summary(street: NewStreet) -> None:
+    person = Person.objects.get(name="钱美芳")
+    host = Person.objects.get(name="孙国平")
+    move_household_members(people=[person], to=host.place, joins=host.household, relations={}, by=SYSTEM, now=JANUARY)
+
+    assert "居民11户、11人" in read_line("roll", *YEAR)
+    assert "居民10户、11人" in read_line("roll", JANUARY.date(), JANUARY.date())
 
 
 def test_a_roll_does_not_answer_for_a_day_before_its_first(street: NewStreet) -> None:

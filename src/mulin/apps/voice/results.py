@@ -51,6 +51,7 @@ IN_OWN_HOME = Q(voice__spot__kind=Kind.DOOR, voice__spot=F("voice__place"))  # o
 _RESOLVED = 2
 _NEWSWORTHY_VERBS = ("promised", "milestone", "met", "discussed", "delivered", "explained", "reopened", "settled")
 _UNTOLD_VERBS = (
+    "asked",
     "judged",
     "linked",
     "slip_issued",
@@ -60,6 +61,11 @@ _UNTOLD_VERBS = (
     "transcript_checked",
     "late_told",
     "nudged",
+)
+# A year has thousands of matters, and their other columns take longer to load than these.
+_TOLD_COLUMNS = (
+    *("title", "description", "category", "place_path", "phase", "due_at", "speaker_count"),
+    *("thread__number", "thread__public", "thread__changed_at", "holder__name", "holder__kind"),
 )
 _HEADINGS = {
     "safety": Heading.SAFETY,
@@ -302,7 +308,7 @@ def _build_matter_result(
 
 def _load_matters(thread_ids: Sequence[int], scope: ResultScope) -> tuple[list[Matter], list[Matter]]:
     """Return the matters of these threads, the most raised first, and those that were running at the period's end."""
-    tellable = select_tellable_matters(scope)
+    tellable = select_tellable_matters(scope).only(*_TOLD_COLUMNS)
     with_news = list(tellable.filter(thread__in=thread_ids).order_by("-speaker_count", "-pk"))
     if scope.past:
         return with_news, []

@@ -31,8 +31,7 @@ def _describe_roll(scope: ResultScope) -> list[str]:
         return [f"居民档案自{format_full_chinese_date(first_day)}起登记，此前的人数无法得知。"]
 
     residents = select_residents(scope)
-    households = {home.household for _person_id, home in PastRoll(scope.last_day).iter_homes(residents)}
-    household_count = len(households - {None})
+    household_count = PastRoll(scope.last_day).count_households(residents)
     elder_count = residents.filter(build_min_age_filter(ELDER_AGE, scope.last_day)).count()
 
     name = Place.objects.filter(path=scope.path).values_list("name", flat=True).first() or ""

@@ -211,6 +211,13 @@ class PastRoll:
                 home = home._replace(household=_parse_household_key(changes[Change.HOUSEHOLD]))
             yield pk, home
 
+    def count_households(self, people: QuerySet[Person]) -> int:
+        """Count the recorded households to which these people belonged on the day."""
+        has_changed = Q(pk__in=self._list_later_changes(Change.HOUSEHOLD).values("person"))
+        unchanged = people.exclude(has_changed).order_by().values_list("household", flat=True).distinct()
+        former = (home.household for _pk, home in self.iter_homes(people.filter(has_changed)))
+        return len({*unchanged, *former} - {None})
+
     def rewind(self, people: Iterable[Person], viewer: Viewer) -> list[Person]:
         """Return people with the values of the day. Those who have changed are copies, which must not be saved."""
         originals = list(people)
