@@ -24,15 +24,15 @@ def test_every_address_shows_the_tour_and_tells_a_script_to_wait(path: str) -> N
     assert "script-src 'self'" in response["Content-Security-Policy"]
 
     page = lxml.html.fromstring(response.text)
-    stops = page.xpath("//form[@action='/tour/']//button/@value")
-    assert stops == ["report", "day", "table", "log", "form", "overview"]
+    stops = page.xpath("//form[@action='/tour/']//li//button/@value")
+    assert stops == ["remark", "talk", "vote", "plan", "judge", "helper", "circle", "table", "newspaper", "tamper"]
     assert page.xpath("//progress/@value") == ["8"]
     assert page.xpath("//progress/following-sibling::p/text()") == ["8% · 单位和账号"]
     assert page.xpath("//meta[@http-equiv]") == []
 
 
 def test_button_pressed_too_early_shows_the_progress() -> None:
-    response = build_visitor(BuildState(hundredths=40)).post("/tour/", {"stop": "day"})
+    response = build_visitor(BuildState(hundredths=40)).post("/tour/", {"stop": "vote"})
 
     assert response.status_code == 503
     assert "正在生成演示数据" in response.text

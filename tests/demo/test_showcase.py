@@ -171,7 +171,9 @@ def test_the_first_screens_show_a_well_run_community(settings: Any) -> None:
     assert "care.danger" not in list_overdue_types("gh-worker", END)
     assert "voice.waiting" not in list_overdue_types("office-1", END + timedelta(hours=8))
 
-    work_log = Client().post("/tour/", {"stop": "log"}, follow=True)
+    worker = Client()
+    worker.post("/demo/step/worker/")
+    work_log = worker.get("/desk/worklog/")
     assert len(work_log.context["page"]) >= 4
 
 

@@ -1,4 +1,4 @@
-"""The tour's stops open the right pages, and tampering with the register is detected."""
+"""The tour leads from stop to stop in the right roles, and tampering with the register is detected."""
 
 from __future__ import annotations
 
@@ -18,6 +18,21 @@ from mulin.demo.context import get_story_reference_number
 from tests.apps.sheets.form_filling import Desk, read_rows
 from tests.browsing import Page
 
+CHINESE = "[\u3400-\u9fff]+"
+# What each stop's page shows in English; its caption tells the same.
+SHOWN_AT_STOP = {
+    "remark": "I am an old Party member here",
+    "talk": "It cannot be decided here",
+    "vote": "19 for, 1 against, 1 abstained",
+    "plan": "Sub-district office has put it in the plan",
+    "judge": "Is it solved?",
+    "helper": "Neighbours I help",
+    "circle": "Within a ten-minute walk",
+    "table": "Meals for older people.xlsx",
+    "newspaper": "Newspaper",
+    "tamper": "Change and verify",
+}
+
 
 @pytest.fixture
 def visitor(demo: build.DemoInfo, settings: object) -> Client:
@@ -25,33 +40,133 @@ def visitor(demo: build.DemoInfo, settings: object) -> Client:
     return Client()
 
 
+@pytest.fixture
+def english_visitor(visitor: Client) -> Client:
+    visitor.get("/language/en/")
+    return visitor
+
+
+def read_bar(page: Page) -> str:
+    return " ".join(" ".join(page.tree.xpath("//aside[contains(@class, 'tour-bar')]//text()")).split())
+
+
+def follow_bar(page: Page, direction: str) -> Page:
+    (address,) = page.tree.xpath("//aside//a[@rel=$direction]/@href", direction=direction)
+    return page.open(address)
+
+
 @pytest.mark.parametrize(("language", "code"), [("en", "en"), ("zh-CN", "zh")])
-def test_tour_has_six_stops_with_a_picture_and_a_button(visitor: Client, language: str, code: str) -> None:
+def test_every_stop_has_a_picture_and_a_button(visitor: Client, language: str, code: str) -> None:
     page = lxml.html.fromstring(visitor.get("/tour/", headers={"accept-language": language}).text)
 
-    stops = ["report", "day", "table", "log", "form", "overview"]
-    assert page.xpath("//li[@class='stop']//button/@value") == stops
-    pictures = [f"demo/tour/{stop}.{code}.png" for stop in stops]
+    assert page.xpath("//li[@class='stop']//button/@value") == list(SHOWN_AT_STOP)
+    pictures = [f"demo/tour/{stop}.{code}.png" for stop in SHOWN_AT_STOP]
     assert page.xpath("//li[@class='stop']/img/@src") == [f"/static/{picture}" for picture in pictures]
     assert [picture for picture in pictures if not finders.find(picture)] == []
 
 
-def test_tour_in_english_is_short_and_has_no_chinese(visitor: Client) -> None:
-    page = lxml.html.fromstring(visitor.get("/tour/", headers={"accept-language": "en"}).text)
+def test_next_leads_through_every_stop_and_back_leads_home(english_visitor: Client) -> None:
+    page = Page(english_visitor, "/tour/", {"stop": "remark"})
+    addresses = []
+    for number, (stop, shown) in enumerate(SHOWN_AT_STOP.items(), 1):
+        if number > 1:
+            page = follow_bar(page, "next")
+        assert (page.status, page.url.partition("?")[2]) == (200, f"tour={stop}")
+        assert read_bar(page).startswith(f"Stop {number} of 10")
+        assert shown in page.text
+        addresses.append(page.url)
 
-    text = page.xpath("//main")[0].text_content()
-    assert 100 < len(text.split()) <= 250
-    assert not re.search("[\u3400-\u9fff]", text)
+    for address in reversed(addresses[:-1]):
+        page = follow_bar(page, "prev")
+        assert (page.status, page.url) == (200, address)
+    assert follow_bar(page, "prev").url == "/tour/"
 
 
-@pytest.mark.parametrize(
-    ("stop", "path"), [("report", "/slip/GH-"), ("day", "/desk/"), ("log", "/desk/worklog/"), ("overview", "/office/")]
-)
-def test_stop_opens_its_page_signed_in(visitor: Client, stop: str, path: str) -> None:
-    response = visitor.post("/tour/", {"stop": stop})
+@pytest.mark.parametrize("stop", [stop for stop in SHOWN_AT_STOP if stop != "table"])
+def test_an_english_reader_meets_no_chinese(english_visitor: Client, stop: str) -> None:
+    page = Page(english_visitor, "/tour/", {"stop": stop})
 
-    assert response["Location"].startswith(path)
-    assert visitor.get(response["Location"]).status_code == 200
+    assert re.findall(CHINESE, page.text + read_bar(page)) == []
+
+
+def test_the_excel_file_is_said_to_be_chinese(english_visitor: Client) -> None:
+    page = Page(english_visitor, "/tour/", {"stop": "table"})
+
+    assert "The file is in Chinese" in read_bar(page)
+    assert "Name Address How served Meals a week First meal" in page.text
+
+
+def test_the_browsers_history_brings_back_a_stops_role(visitor: Client) -> None:
+    remark = Page(visitor, "/tour/", {"stop": "remark"})
+    assert "no-store" in remark.response["Cache-Control"]
+    follow_bar(remark, "next")  # signs the secretary out
+
+    again = Page(visitor, remark.url)
+
+    assert (again.status, again.url) == (200, remark.url)
+    assert "导览第 1 站" in read_bar(again)
+
+
+def test_next_pressed_twice_moves_one_stop(visitor: Client) -> None:
+    circle = Page(visitor, "/tour/", {"stop": "circle"})
+
+    addresses = [follow_bar(circle, "next").url for _press in range(2)]
+
+    assert addresses == ["/tour/table/?tour=table", "/tour/table/?tour=table"]
+
+
+def test_only_a_token_begins_the_tour_and_a_second_press_is_not_refused(visitor: Client) -> None:
+    browser = Client(enforce_csrf_checks=True)
+    assert browser.post("/tour/", {"stop": "remark"}).status_code == 403
+
+    (token,) = Page(browser, "/tour/").tree.xpath("//main//input[@name='csrfmiddlewaretoken']/@value")
+    pages = [Page(browser, "/tour/", {"stop": "remark", "csrfmiddlewaretoken": token}) for _press in range(2)]
+
+    assert [(page.status, page.url.partition("?")[2]) for page in pages] == [(200, "tour=remark")] * 2
+
+
+def test_another_page_offers_the_way_back_to_the_stop(visitor: Client) -> None:
+    vote = Page(visitor, "/tour/", {"stop": "vote"})
+    elsewhere = vote.follow("查看相关事项")
+
+    assert "回到本站：第二次会议，表决通过" in read_bar(elsewhere)
+    assert "19 票" not in read_bar(elsewhere)
+    assert elsewhere.open(elsewhere.tree.xpath("//aside//a/@href")[0]).url == vote.url
+
+
+def test_a_printout_has_no_bar(visitor: Client) -> None:
+    printout = Page(visitor, "/tour/", {"stop": "vote"}).follow("打印结果")
+
+    assert (printout.status, read_bar(printout)) == (200, "")
+
+
+def test_only_the_visitor_on_the_tour_sees_the_bar(visitor: Client) -> None:
+    Page(visitor, "/tour/", {"stop": "vote"})
+
+    bars = [read_bar(Page(client, "/")) for client in (visitor, Client(), visitor)]
+
+    assert [bool(bar) for bar in bars] == [True, False, True]
+
+
+def test_after_leaving_the_tour_its_addresses_sign_nobody_in(visitor: Client) -> None:
+    remark = Page(visitor, "/tour/", {"stop": "remark"})
+    last_stop = remark.open("/tour/?tour=tamper")
+    assert follow_bar(last_stop, "next").url == "/demo/"
+
+    assert read_bar(Page(visitor, "/")) == ""
+    assert Page(visitor, "/tour/?tour=remark").url == "/tour/?tour=remark"
+    assert Page(visitor, remark.url).url.startswith("/in/")
+
+
+@pytest.mark.parametrize("mode", ["test", "production"])
+def test_outside_the_demo_the_cookie_does_nothing(demo: build.DemoInfo, settings: object, mode: str) -> None:
+    settings.MULIN_MODE = mode
+    client = Client()
+    client.cookies["tour"] = "vote"
+
+    page = Page(client, "/meetings/?tour=remark")
+
+    assert (page.status, page.url, read_bar(page)) == (200, "/meetings/?tour=remark", "")
 
 
 def test_unknown_stop_is_not_found(visitor: Client) -> None:
@@ -108,10 +223,9 @@ def test_a_word_that_is_not_there_cannot_be_changed(demo: build.DemoInfo) -> Non
     assert tampering is None
 
 
-@pytest.mark.parametrize("path", ["/tour/", "/tour/fill/"])
-def test_form_is_filled_from_the_resident_records_with_two_presses(visitor: Client, path: str) -> None:
+def test_form_is_filled_from_the_resident_records_with_two_presses(visitor: Client) -> None:
     desk = Desk(visitor)
-    page = desk.follow(visitor.post(path, {"stop": "form"}))
+    page = desk.follow(visitor.post("/tour/fill/"))
     assert "与上次对比" in page
 
     filled_file = desk.press("确认并下载").content

@@ -15,7 +15,7 @@ from tests.pages.conftest import WINDOWS
 from tests.pages.offline_phone import CONTEXT
 
 pytestmark = pytest.mark.browser
-BUTTON = "button[value=overview]"
+BUTTON = "button[value=table]"
 
 
 def read_button_position(page: Page) -> float:
@@ -50,8 +50,8 @@ def test_reader_keeps_her_place_and_the_buttons_work_when_the_build_ends(
 
         for window in (page, page_without_script):
             window.locator(BUTTON).click()
-            expect(window).to_have_url(f"{demo.site}/office/")
-            expect(window.locator("h1")).to_contain_text("概览")
+            expect(window).to_have_url(f"{demo.site}/tour/table/?tour=table")
+            expect(window.locator("h1")).to_contain_text("登记表")
 
         demo.process.send_signal(signal.SIGINT)
         assert demo.process.wait(60) == 0

@@ -34,6 +34,8 @@ from mulin.demo.units import OFFICE
 
 STORY = "stamp-journey"
 XZ = "XZ"
+TALK_PROCEDURE = "party_talk"
+COUNCIL_PROCEDURE = "party_council"
 # Days of the demo year.
 TALK_DAY = 41
 COUNCIL_DAY = 150
@@ -70,7 +72,7 @@ def _seed_party_members_forum(stage: DemoContext) -> Iterator[datetime]:
     talk = MeetingSeeder(stage, XZ, get_demo_evening(stage, TALK_DAY))
     members = sample_adult_residents(stage, XZ, count=14, key="members talk")
     yield (now := talk.begins - timedelta(days=3, hours=1))
-    talk.create_meeting("party_talk", "党员恳谈会：听见了什么，带来说", now, OFFICE)
+    talk.create_meeting(TALK_PROCEDURE, "党员恳谈会：听见了什么，带来说", now, OFFICE)
     with talk.batch_writes(now):
         talk.add_agenda_items([get_story_reference_number(STORY)], "hear", now)
         talk.announce_meeting("香樟家园党员活动室", "这一个月您在楼里听见了什么，请原样带来。讲不完的，写在纸上。", now)
@@ -103,7 +105,7 @@ def _seed_council_decision(stage: DemoContext, council: MeetingSeeder) -> Iterat
     by = council.by
     members = sample_adult_residents(stage, XZ, MEMBERS, "members council")
     yield (now := council.begins - timedelta(days=5))
-    council.create_meeting("party_council", "党员议事会：五个村的章，能不能进一个门", now, OFFICE)
+    council.create_meeting(COUNCIL_PROCEDURE, "党员议事会：五个村的章，能不能进一个门", now, OFFICE)
     number = council.number
     with council.batch_writes(now):
         council.add_agenda_items([get_story_reference_number(STORY)], "decide", now)

@@ -259,7 +259,7 @@ def format_welcome_message(port: int) -> str:
   睦邻 · Mulin
 
   打开 Open              {home}/
-  一分钟导览 Tour (en)   {home}/tour/
+  五分钟导览 Tour (en)   {home}/tour/
   切换身份 Any role      {home}/demo/
 
   也可以自己登录 Or sign in yourself, password {PASSWORD}

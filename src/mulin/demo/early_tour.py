@@ -19,7 +19,7 @@ from django.views.decorators.csrf import ensure_csrf_cookie
 from mulin.core.gate import ANONYMOUS
 from mulin.core.i18n.language import is_english_active
 from mulin.core.places.queries import HOTLINE
-from mulin.demo.tour import STOPS
+from mulin.demo.tour import STOPS_CONTEXT
 from mulin.portal.preferences import PreferencesMiddleware, get_text_size
 
 BUILD_STATE = "mulin.demo.build"  # key of the WSGI environment
@@ -85,7 +85,7 @@ def _answer_without_database(request: HttpRequest) -> HttpResponse:
 def _show_early_tour(request: HttpRequest) -> HttpResponse:
     """Show the tour with status 503, so that a script that waits for the demo goes on waiting."""
     context = {
-        "stops": STOPS,
+        **STOPS_CONTEXT,
         "build": request.META[BUILD_STATE],
         "csrf_token": get_token(request),  # so that the buttons of this very page work once the demo is built
         "size": get_text_size(request),

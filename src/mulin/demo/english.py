@@ -39,6 +39,8 @@ SHORTENED = re.compile(f"(?:(?<=“)|(?=[{HAN}]))([^“”…]{{12,}})…")
 PLEDGE = re.compile(f"(?:副?主任|委员)(?P<name>[{HAN}·]+)在选举（(?P<election>[-A-Z0-9]+)）时的承诺：")
 # A notice's date is filled in when it is seeded: 1月3日星期日上午八点半开始.
 DATED = re.compile(r"(?<!\d)(?P<month>[1-9]|1[0-2])月(?P<day>\d+)日星期(?P<weekday>[一二三四五六日])(?P<text>\S+)")
+# The first character of a name, drawn in place of a portrait, and the name after it.
+INITIAL = re.compile(rf'(?<=aria-hidden="true">)(?P<initial>[{HAN}])(?=(?:\s|<[^>]*>)+(?P<name>(?P=initial)[{HAN}]+))')
 CHINESE = re.compile(f"[{HAN}]")
 
 
@@ -121,6 +123,11 @@ def _translate_dated_text(match: re.Match[str]) -> str:
     return f"{weekday} {match['day']} {month}, {translations[match['text']]}"
 
 
+def _translate_initial(match: re.Match[str]) -> str:
+    name = load_demo_translations().get(match["name"], match["name"])
+    return name[0]
+
+
 def _translate_text_node(text: str) -> str:
     """Translate the text between two tags: first the forms that vary, then the demo texts that stand there whole."""
     text = DATED.sub(_translate_dated_text, text)
@@ -138,6 +145,7 @@ def translate_demo_texts_in_html(page: str) -> str:
     page = PHRASES.sub(_translate_text_across_tags, page)
     if "<mark>" in page:
         page = HIGHLIGHTED.sub(_translate_text_across_tags, page)
+    page = INITIAL.sub(_translate_initial, page)
 
     parts = MARKUP.split(page)
     # Splitting on a capturing pattern leaves the text nodes at the even positions.

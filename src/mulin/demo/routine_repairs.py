@@ -24,8 +24,9 @@ DELIVERED_AFTER = {"solved": 3, "unjudged": 4, "late": DUE + 3}  # "running" and
 
 
 def _list_named_story_residents(community: str) -> list[StoryVoice]:
-    """Return the named residents who report in a community's demo stories, except in the tour's story."""
-    first_voices = (story.first for story in stories.load_all_demo_stories() if story is not stories.get_tour_story())
+    """Return the named residents who report in a community's demo stories, except in the flagship story."""
+    flagship = stories.get_flagship_story()
+    first_voices = (story.first for story in stories.load_all_demo_stories() if story is not flagship)
     return [
         voice
         for voice in first_voices

@@ -12,6 +12,7 @@ from django.conf import settings
 from django.contrib import auth
 from django.http import Http404, HttpResponse
 from django.shortcuts import redirect, render
+from django.urls import reverse
 from django.utils import timezone
 from django.utils.functional import Promise
 from django.utils.translation import gettext as _
@@ -180,12 +181,16 @@ def sign_in_as_demo_role(request: Request, role: str) -> HttpResponse:
     get_built_demo_or_404()
     if request.method != "POST":
         return redirect("demo")
+    return redirect(take_demo_role(request, role))
 
+
+def take_demo_role(request: Request, role: str) -> str:
+    """Sign the visitor in as a demo role, and return the path of its first page."""
     demo_role = next((candidate for candidate in ROLES if candidate.key == role), None)
     if demo_role is None:
         raise Http404
 
-    resident_sign_ins: dict[str, Callable[[Request], HttpResponse]] = {
+    resident_sign_ins: dict[str, Callable[[Request], str]] = {
         SLIP: _sign_in_with_demo_receipt,
         CARD: _sign_in_with_demo_neighbour_card,
         KEEPER: _sign_in_as_demo_librarian,
@@ -198,17 +203,17 @@ def sign_in_as_demo_role(request: Request, role: str) -> HttpResponse:
         raise Http404
 
     sign_in_as_demo_user(request, login)
-    return redirect(demo_role.to)
+    return reverse(demo_role.to)
 
 
-def _sign_in_with_demo_receipt(request: Request) -> HttpResponse:
+def _sign_in_with_demo_receipt(request: Request) -> str:
     number, _secret = get_story_receipt(choose_story_for_demo_receipt())
     auth.logout(request)
     remember_receipt_in_session(request, number)
-    return redirect("voice:slip", number=number)
+    return reverse("voice:slip", args=[number])
 
 
-def _sign_in_with_demo_neighbour_card(request: Request) -> HttpResponse:
+def _sign_in_with_demo_neighbour_card(request: Request) -> str:
     card_and_pin = find_demo_card_and_pin()
     if card_and_pin is None:
         raise Http404
@@ -219,12 +224,12 @@ def _sign_in_with_demo_neighbour_card(request: Request) -> HttpResponse:
         raise Http404
 
     sign_in_as_demo_user(request, login)
-    return redirect("home")
+    return reverse("home")
 
 
-def _sign_in_as_demo_librarian(request: Request) -> HttpResponse:
+def _sign_in_as_demo_librarian(request: Request) -> str:
     login = Login.objects.filter(person__offices__group__key=borrowing.KEEPERS).first()
     if login is None:
         raise Http404
     sign_in_as_demo_user(request, login)
-    return redirect("sharing:line")
+    return reverse("sharing:line")

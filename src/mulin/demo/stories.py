@@ -118,8 +118,8 @@ def parse_demo_story_file(file: Path) -> tuple[Story, ...]:
     return tuple(_parse_demo_story(raw) for raw in read_toml_file(file)["story"])
 
 
-def get_tour_story() -> Story:
-    """Return the demo story that the guided tour follows."""
+def get_flagship_story() -> Story:
+    """Return the story of building 7's stairs, whose commitment the tour rewrites."""
     return next(story for story in load_all_demo_stories() if story.key == "flagship")
 
 

@@ -8,7 +8,7 @@ from django.shortcuts import render
 from mulin.core.records.queries import find_latest_day_with_checksum
 from mulin.core.web.pages import Request, declare_page_access
 from mulin.demo.start_page import get_built_demo_or_404, get_story_receipt, require_demo_mode
-from mulin.demo.stories import get_tour_story
+from mulin.demo.stories import get_flagship_story
 from mulin.demo.tamper import simulate_tampering
 
 # A word of the story's first commitment that an administrator might like to soften.
@@ -24,7 +24,7 @@ def show_tampering_demo(request: Request) -> HttpResponse:
 
     tampering = None
     if request.method == "POST":
-        number, _secret = get_story_receipt(get_tour_story().key)
+        number, _secret = get_story_receipt(get_flagship_story().key)
         tampering = simulate_tampering(number, verb="promised", field="what", word=ORIGINAL_WORD, other=FORGED_WORD)
 
     return render(request, "demo/tamper.html", {"day": find_latest_day_with_checksum(), "tampering": tampering})

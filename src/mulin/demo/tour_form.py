@@ -1,4 +1,4 @@
-"""The stop of the tour that fills in a higher authority's form from the demo's resident records."""
+"""The button below the tour that fills in a higher authority's form from the demo's resident records."""
 
 from __future__ import annotations
 

@@ -152,6 +152,7 @@ MIDDLEWARE = [
     "mulin.portal.unsent_files.UnsentFilesMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
     "mulin.core.access.viewers.ViewerMiddleware",
+    *([] if PRODUCTION else ["mulin.demo.tour_bar.TourBarMiddleware"]),
     "mulin.portal.backdating.BackdatingMiddleware",
     "django.contrib.messages.middleware.MessageMiddleware",
     "mulin.portal.repeated_forms.middleware.RepeatedFormMiddleware",  # sees the redirects and cookies of those below

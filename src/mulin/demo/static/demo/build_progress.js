@@ -5,7 +5,7 @@
   const panel = document.querySelector("[data-build]");
   const status = panel.querySelector("[role=status]");
   const meter = panel.querySelector(".build__meter");
-  const buttons = document.querySelectorAll(".stop button");
+  const buttons = document.querySelectorAll(".tour button");
 
   function showState(state, note) {
     if (state === panel.dataset.build) return; // or a screen reader would repeat the note
