@@ -8,12 +8,13 @@ history, so make again only those whose page has changed. The tour's pictures ad
 """
 
 import argparse
+import base64
 import io
 import shutil
 from dataclasses import dataclass
 from pathlib import Path
 
-from PIL import Image, ImageDraw, ImageOps
+from PIL import Image, ImageOps
 from playwright.sync_api import Browser, Page, sync_playwright
 
 ROOT = Path(__file__).resolve().parent.parent
@@ -22,10 +23,11 @@ TOUR_IMAGES = ROOT / "src" / "mulin" / "demo" / "static" / "demo" / "tour"
 LOCALES = {"zh": "zh-CN", "en": "en"}
 DESK = (1280, 760)
 PHONE = (390, 760)
+TOUR_WINDOW = (1100, 720)
+TOUR_MARGIN = 12
+README_WINDOW = (480, 2000)
+README_SCALE = 2
 BORDER = "#c9bfab"
-BACKGROUND = "#efe8db"
-GAP = 28
-CORNER = 14
 QUALITY = 80
 
 
@@ -68,16 +70,66 @@ GUIDE_PICTURES = {
     "office-circular": Picture("office", "/desk/circulars/", ("main tbody a:has-text('灭鼠')",)),
     "steward-checklist": Picture("steward", "/desk/setup/"),
 }
+DECISION = "section[aria-labelledby=decided]"
+# For each stop of the tour: what is pressed on its page, and the part at which the picture begins.
 TOUR_PICTURES = {
-    "report": Picture("slip", ""),
-    "day": Picture("worker", "/desk/"),
-    "table": Picture("", "/tour/", ("main button[value=table]", "main .button--primary", "main button[value=store]")),
-    "log": Picture("worker", "/desk/worklog/"),
-    "form": Picture("", "/tour/", ("main button[value=form]",)),
-    "overview": Picture("office", "/office/"),
+    "remark": ((), "body"),
+    "talk": ((), "main h1"),
+    "vote": ((), DECISION),
+    "plan": ((), "body"),
+    "judge": ((), "body"),
+    "helper": ((), "body"),
+    "circle": ((), "main h1"),
+    "table": (("main .button--primary", "main button[value=store]"), "body"),
+    "newspaper": ((), "main h1"),
+    "tamper": (("main .button--primary",), "main h1"),
 }
-README_PHONE = Picture("", "/", size=(PHONE[0], 2 * DESK[1] + GAP))
-README_DESKS = (TOUR_PICTURES["day"], TOUR_PICTURES["overview"])
+
+
+@dataclass(frozen=True)
+class ReadmeStep:
+    """A step of the READMEs' picture: the page of a stop from the top of one part to the bottom of another."""
+
+    stop: str
+    first_part: str
+    last_part: str
+    captions: dict[str, str]
+
+
+README_STEPS = (
+    ReadmeStep(
+        "remark",
+        "main .quote",
+        "main .quote",
+        {"en": "A resident speaks up at a forum", "zh": "居民在恳谈会上说了一句话"},
+    ),
+    ReadmeStep(
+        "talk", "#decided", f"{DECISION} li", {"en": "It is carried up the next day", "zh": "定不了，第二天报到街道"}
+    ),
+    ReadmeStep(
+        "vote",
+        "#decided",
+        f"{DECISION} li > .soft",
+        {"en": "A second meeting votes to build a service centre", "zh": "第二次会议表决：建服务中心"},
+    ),
+    ReadmeStep(
+        "plan",
+        "main .standing",
+        "main .standing",
+        {"en": "It is in the plan, and those who spoke will judge the result", "zh": "列入计划，办结后由反映人评价"},
+    ),
+)
+README_STYLE = """
+body { margin: 0; font: 700 21px/1.3 "Noto Sans CJK SC", sans-serif; color: #21302d; }
+main { display: grid; grid-template-columns: 420px 420px; gap: 12px 24px; width: 864px; padding: 20px 24px 8px;
+       background: #efe8db; counter-reset: step; }
+figure { display: grid; grid-row: span 2; grid-template-rows: subgrid; margin: 0 0 16px; counter-increment: step; }
+figcaption { display: flex; gap: 10px; align-items: center; }
+figcaption::before { content: counter(step); flex: none; width: 34px; border-radius: 50%; background: #0f5a50;
+                     color: #fff; line-height: 34px; text-align: center; }
+div { display: flex; align-items: center; padding: 16px; border-radius: 14px; background: #fff; }
+img { width: 100%; }
+"""
 NAMES = (*GUIDE_PICTURES, "readme", "tour")
 
 
@@ -98,10 +150,10 @@ def open_page(page: Page, site: str, path: str) -> None:
         raise SystemExit(f"{path} does not open. Is this the demo?")
 
 
-def take_screenshot(browser: Browser, site: str, picture: Picture, language: str = "zh") -> Image.Image:
+def take_screenshot(browser: Browser, site: str, picture: Picture) -> Image.Image:
     width, height = picture.size
     viewport = {"width": width, "height": height}
-    with browser.new_context(viewport=viewport, locale=LOCALES[language], has_touch=width == PHONE[0]) as context:
+    with browser.new_context(viewport=viewport, locale=LOCALES["zh"], has_touch=width == PHONE[0]) as context:
         page = context.new_page()
         if picture.role:
             open_page(page, site, "/demo/")
@@ -115,16 +167,18 @@ def take_screenshot(browser: Browser, site: str, picture: Picture, language: str
         return Image.open(io.BytesIO(page.screenshot(animations="disabled"))).convert("RGB")
 
 
-def paste_framed(sheet: Image.Image, shot: Image.Image, left: int, top: int) -> None:
-    mask = Image.new("L", shot.size)
-    ImageDraw.Draw(mask).rounded_rectangle((0, 0, shot.width - 1, shot.height - 1), CORNER, fill=255)
-    sheet.paste(shot, (left, top), mask)
+def open_tour_stop(page: Page, site: str, stop: str, clicks: tuple[str, ...] = ()) -> None:
+    """Open a stop's page as it looks without the tour's bar."""
+    open_page(page, site, "/tour/")
+    for selector in (f".stop button[value={stop}]", *clicks):
+        follow_link(page, selector)
 
-    box = (left - 1, top - 1, left + shot.width, top + shot.height)
-    ImageDraw.Draw(sheet).rounded_rectangle(box, CORNER, outline=BORDER, width=2)
+    page.locator(".tour-bar").evaluate("bar => bar.remove()")
+    page.mouse.move(0, 0)
 
 
-def save_png(image: Image.Image, file: Path) -> None:
+def save_png(screenshot: bytes, file: Path) -> None:
+    image = Image.open(io.BytesIO(screenshot)).convert("RGB")
     image.quantize(method=Image.Quantize.MAXCOVERAGE, kmeans=1, dither=Image.Dither.NONE).save(file, optimize=True)
     print(file)
 
@@ -137,22 +191,44 @@ def make_guide_picture(browser: Browser, site: str, name: str) -> None:
 
 
 def make_tour_pictures(browser: Browser, site: str) -> None:
-    for language in LOCALES:
-        for name, picture in TOUR_PICTURES.items():
-            # PNG, because Safari 13 shows no WebP.
-            save_png(take_screenshot(browser, site, picture, language), TOUR_IMAGES / f"{name}.{language}.png")
+    width, height = TOUR_WINDOW
+    for language, locale in LOCALES.items():
+        with browser.new_context(viewport={"width": width, "height": height}, locale=locale) as context:
+            page = context.new_page()
+            for stop, (clicks, part) in TOUR_PICTURES.items():
+                open_tour_stop(page, site, stop, clicks)
+                top = page.locator(part).evaluate("part => part.getBoundingClientRect().top + scrollY")
+                clip = {"x": 0, "y": max(0, top - TOUR_MARGIN), "width": width, "height": height}
+                screenshot = page.screenshot(clip=clip, full_page=True, animations="disabled")
+                save_png(screenshot, TOUR_IMAGES / f"{stop}.{language}.png")  # Safari 13 shows no WebP
+
+
+def render_readme_step(page: Page, site: str, step: ReadmeStep, language: str) -> str:
+    """Return a step of the READMEs' picture as an HTML figure."""
+    open_tour_stop(page, site, step.stop)
+    first_box = page.locator(step.first_part).bounding_box()
+    last_box = page.locator(step.last_part).bounding_box()
+
+    clip = {**first_box, "height": last_box["y"] + last_box["height"] - first_box["y"]}
+    screenshot = base64.b64encode(page.screenshot(clip=clip, animations="disabled")).decode()
+    image = f'<img src="data:image/png;base64,{screenshot}">'
+    return f"<figure><figcaption>{step.captions[language]}</figcaption><div>{image}</div></figure>"
 
 
 def make_readme_pictures(browser: Browser, site: str) -> None:
+    """Set four pages side by side at a phone's width, so that their text keeps its size in a README."""
+    width, height = README_WINDOW
+    viewport = {"width": width, "height": height}
     for language, name in (("en", "overview.png"), ("zh", "overview.zh.png")):
-        phone = take_screenshot(browser, site, README_PHONE, language)
-        sheet = Image.new("RGB", (phone.width + DESK[0] + 3 * GAP, phone.height + 2 * GAP), BACKGROUND)
-        paste_framed(sheet, phone, GAP, GAP)
+        locale = LOCALES[language]
+        with browser.new_context(viewport=viewport, locale=locale, device_scale_factor=README_SCALE) as context:
+            page = context.new_page()
+            figures = "".join(render_readme_step(page, site, step, language) for step in README_STEPS)
 
-        for row, picture in enumerate(README_DESKS):
-            desk = take_screenshot(browser, site, picture, language)
-            paste_framed(sheet, desk, phone.width + 2 * GAP, GAP + row * (DESK[1] + GAP))
-        save_png(sheet, IMAGES / name)
+            sheet = context.new_page()
+            sheet.set_viewport_size({"width": DESK[0], "height": height})
+            sheet.set_content(f'<html lang="{locale}"><style>{README_STYLE}</style><main>{figures}</main>')
+            save_png(sheet.locator("main").screenshot(), IMAGES / name)
 
 
 def main() -> None:
