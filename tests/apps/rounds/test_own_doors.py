@@ -18,13 +18,19 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 from time_machine import TimeMachineFixture
 
+from mulin.apps.rounds.models import Row
+from mulin.bench.pages.thread_clones import clone_row
 from mulin.core.access.models import Login
+from mulin.core.gate import SYSTEM
+from mulin.core.people.actions import add_person
+from mulin.core.places.actions import add_place
 from mulin.core.places.models import Grid, Place
 from tests.apps.rounds.test_doors import ALL_WELL
+from tests.browsing import Page
 from tests.contact_pages import read_last_visit
 from tests.grids import add_grid
 from tests.new_street import NOW, NewStreet, street
-from tests.round_pages import answer_door, list_walk, open_row_door, start_round
+from tests.round_pages import answer_door, get_row, list_walk, open_row_door, read_heading, start_round
 
 __all__ = ["street"]
 
@@ -154,3 +160,51 @@ def test_a_phone_whose_clock_was_reset_dates_no_visit_before_its_table(street: N
 
     assert response.json() == {"remarks": "手机时间有误，已按上传时间登记。"}
     assert read_last_visit(street, "高立群") == "今天"
+
+
+def read_crumbs(door: Page) -> str:
+    return str(door.main.xpath('normalize-space(.//form[@data-door]//nav[@class="crumbs"])'))
+
+
+def add_unmatched_rows(street: NewStreet, count: int) -> None:
+    """Lengthen the walk by lines that match nobody; each is a door of its own."""
+    row = get_row("高立群")
+    Row.objects.bulk_create(
+        clone_row(row, timedelta(), person=None, place=street.community, typed_name=f"住户{number}")
+        for number in range(count)
+    )
+
+
+def add_row_in_new_building(street: NewStreet, code: str, name: str) -> None:
+    """Put a new resident on the walk, in a building of her own."""
+    building = add_place(parent=street.community, kind="building", code=code, name=f"{code}幢", by=SYSTEM, now=NOW)
+    door = add_place(parent=building, kind="door", code="8", name="8号", by=SYSTEM, now=NOW)
+    person = add_person(name=name, place=door, birth_year=1940, by=SYSTEM, now=NOW)
+    clone_row(get_row("高立群"), timedelta(), person=person).save()
+
+
+def test_a_door_counts_its_whole_walk_up_to_200_open_rows_and_then_its_building(street: NewStreet) -> None:
+    add_unmatched_rows(street, 196)
+    assert read_crumbs(open_row_door(street, "高立群").open("?grid=all")) == "上门走访 / 待上门 200 户"
+
+    add_unmatched_rows(street, 1)
+    door = open_row_door(street, "高立群")
+    assert read_crumbs(door.open("?grid=all")) == "上门走访 / 3幢 / 待上门 4 户"
+    assert read_crumbs(door) == "上门走访 / 3幢 / 待上门 2 户"
+    assert read_crumbs(door.press("未联系上")) == "上门走访 / 3幢 / 待上门 1 户 · 上一户"
+
+
+def test_a_row_without_a_door_counts_nothing_of_a_long_walk(street: NewStreet) -> None:
+    add_unmatched_rows(street, 197)
+    row = Row.objects.get(typed_name="住户0")
+
+    assert read_crumbs(street.open(f"/desk/rounds/doors/{row.uuid}/", "worker")) == "上门走访 / 桂花社区"
+
+
+def test_the_last_door_of_a_building_leads_to_the_next_building(street: NewStreet) -> None:
+    for code, name in (("2", "罗小川"), ("10", "方一诺"), ("30", "韩冬")):
+        add_row_in_new_building(street, code, name)
+
+    next_door = open_row_door(street, "段建军").open("?grid=all").press("未联系上")
+    assert read_heading(next_door) == "3幢201"
+    assert "方一诺" in next_door.press("未联系上").text

@@ -10,7 +10,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any
 from uuid import UUID
 
@@ -186,6 +186,7 @@ class DoorPage:
 
         today = to_local_date(self.now)
         previous = parse_uuid(self.request.GET.get("previous", ""))
+        scope = self.request.GET.get("grid", "")  # the default one takes reading all open rows
         people_with_phones = [person for person in self.people if person.phone and not person.left_on]
         refusing_calls = [person for person in people_with_phones if person.has_refused_calls(now=self.now)]
         absences = describe_absences(self.people, self.viewer, self.now)
@@ -211,10 +212,10 @@ class DoorPage:
             "replies": Reply.objects.filter(row__in=[row.pk for row in self.rows]).defer("sealed"),
             "past_visits": self._list_past_visits(roll),
             "table_url": self.walk.build_table_url(self.row),
-            "list_url": self.walk.build_list_url,  # like the count, only if it is shown: a call's page has neither
-            "previous_url": self.walk.build_door_url(previous) if previous else "",
-            "waiting_count": self.walk.count_waiting_doors,
-            **build_outbox_context(self.walk, is_call=self.walk.is_call(self.row)),
+            "list_url": self.walk.build_list_url(grid=scope),
+            "previous_url": self.walk.build_door_url(previous, grid=scope) if previous else "",
+            "find_counted_walk": partial(self.walk.narrow_for_counting, self.row),  # a call's page counts nothing
+            **build_outbox_context(self.walk, scope),
             **extra_context,
         }
         return render(self.request, "rounds/door.html", context)

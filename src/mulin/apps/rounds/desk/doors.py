@@ -158,6 +158,6 @@ def list_doors(request: Request) -> HttpResponse:
         "buildings": [(name, list(own_lines)) for name, own_lines in groupby(lines, key=lambda line: line.building)],
         "has_open_doors": counts[WAITING] + counts[MISSED] > 0,
         "today": to_local_date(timezone.now()),
-        **build_outbox_context(walk),
+        **build_outbox_context(walk, walk.scope),
     }
     return render(request, "rounds/doors.html", context)

@@ -58,9 +58,8 @@ SHELL = offline.OfflineShell(
 )
 
 
-def build_outbox_context(walk: Walk, *, is_call: bool = False) -> dict[str, str]:
-    """Return what the script of a page of this walk needs; a call leaves it to the pack to find the default scope."""
-    scope = walk.query.get("grid", "") if is_call else walk.scope
+def build_outbox_context(walk: Walk, scope: str) -> dict[str, str]:
+    """Return what the script of a page of this walk needs; without a `scope`, the pack finds the default one."""
     query = walk.build_query(state="", grid=scope)
     return {"pack_url": reverse("rounds:pack", query=query), "public_key": get_public_key()}
 

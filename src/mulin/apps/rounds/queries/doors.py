@@ -26,10 +26,11 @@ from mulin.apps.rounds.queries.rows import (
     select_counted_rows,
 )
 from mulin.apps.rounds.tasks import list_own_row_ids
+from mulin.core import gate
 from mulin.core.gate import Viewer
 from mulin.core.parsing import parse_typed_date, parse_uuid
 from mulin.core.places.grids import GridMap
-from mulin.core.places.models import Kind
+from mulin.core.places.models import Kind, Place
 from mulin.core.places.normalization import build_natural_sort_key
 from mulin.core.refusals import catch_refusal
 
@@ -40,6 +41,8 @@ MINE = "mine"
 EVERYBODYS = "all"
 DIALLED_FROM = "dialled_from"  # the parameter with the query of the table in which 拨打 was pressed
 _PARAMETERS = ("grid", "round", "state", "day", "how")
+_MOST_ROWS_OF_SHORT_WALK = 200  # open ones, of all workers together
+_HAS_NO_DOOR = Q(table__kind=Table.Kind.PAIRING) | Q(table__target=Table.Target.FREE)
 _IS_MISSED = Q(turn_outcome=Row.Outcome.MISSED)
 _UNSETTLED = [outcome for outcome in ("", *Row.Outcome.values) if outcome not in SETTLED]
 # The second part of `Row.door_key`.
@@ -123,15 +126,28 @@ def _build_waiting_filter(way: str) -> Q:
     return RUNNING & UNREACHED & Q(hand_out__way=way)
 
 
+def _build_building_filter(building: Place) -> Q:
+    # Both start from the places, so that SQLite reads neither all residents nor all rows.
+    places = Place.objects.filter(path__below=building.path)
+    return match_any_indexed(Q(place__in=places), Q(person__in=places.values("people")))
+
+
+def _get_building(row: Row) -> Place | None:
+    """Return the building of a row's door, or in a village its group; None if the row has no door."""
+    return row.home.parent if row.home.kind == Kind.DOOR else None
+
+
 class Walk:
     """The doors that a query string selects: the viewer's own, a grid's or everybody's, perhaps for one table.
 
-    It has the rows that were handed out to be visited, and never those that are to be rung.
+    It has the rows that were handed out to be visited, and never those that are to be rung. With a `building`, its
+    open rows are only those in it.
     """
 
-    def __init__(self, viewer: Viewer, query: QueryDict) -> None:
+    def __init__(self, viewer: Viewer, query: QueryDict, building: Place | None = None) -> None:
         self.viewer = viewer
         self.query = query
+        self.building = building
         self.table_uuid = parse_uuid(query.get("round", ""))
         self.is_dialled = DIALLED_FROM in query
         requested_state = query.get("state", "")
@@ -140,8 +156,7 @@ class Walk:
     @cached_property
     def _visible_rows(self) -> QuerySet[Row]:
         """The rows that have a door's page. A pairing table is completed in the care app instead."""
-        has_no_door = Q(table__kind=Table.Kind.PAIRING) | Q(table__target=Table.Target.FREE)
-        return select_counted_rows(self.viewer).exclude(has_no_door)
+        return select_counted_rows(self.viewer).exclude(_HAS_NO_DOOR)
 
     @cached_property
     def _is_on_walk(self) -> Q:
@@ -149,11 +164,21 @@ class Walk:
         return is_visited & Q(table__uuid=self.table_uuid) if self.table_uuid else is_visited
 
     @cached_property
+    def _unsettled_rows(self) -> QuerySet[Row]:
+        """The rows that may be open. An index finds them, so neither finished ones nor other tables' are read."""
+        tables = gate.filter_visible(Table.objects.filter(closed_at=None), self.viewer, "list")
+        if self.table_uuid:
+            tables = tables.filter(uuid=self.table_uuid)
+
+        visits = HandOut.objects.filter(way=Table.Way.VISIT, table__in=tables).exclude(_HAS_NO_DOOR)
+        return Row.objects.filter(hand_out__in=visits, turn_outcome__in=_UNSETTLED)
+
+    @cached_property
     def _everybodys_open_rows(self) -> QuerySet[Row]:
-        # Said in this way, an index finds them, and neither finished rows nor those of other tables are read.
-        visits = HandOut.objects.filter(way=Table.Way.VISIT, table__closed_at=None)
-        open_rows = Row.objects.filter(hand_out__in=visits, turn_outcome__in=_UNSETTLED)
-        return self._visible_rows.filter(self._is_on_walk, pk__in=open_rows.values("pk"))
+        rows = self._visible_rows.filter(self._is_on_walk)
+        if self.building:
+            return rows.filter(_build_building_filter(self.building), UNREACHED)
+        return rows.filter(pk__in=self._unsettled_rows.values("pk"))
 
     @cached_property
     def _own_open_row_ids(self) -> list[int]:
@@ -227,6 +252,15 @@ class Walk:
             door.rows.append(DoorRow(*row_values))
         return sorted(doors.values(), key=lambda door: door.walking_key)
 
+    def narrow_for_counting(self, row: Row) -> Walk | None:
+        """Return what a row's page counts: a short walk whole, of a long one the row's building, or else nothing."""
+        is_long = self._unsettled_rows[_MOST_ROWS_OF_SHORT_WALK:].exists()
+        if not is_long:
+            return self
+
+        building = _get_building(row)
+        return Walk(self.viewer, self.query, building) if building else None
+
     def count_waiting_doors(self) -> int:
         """Count the doors that nobody has knocked on yet."""
         columns: list[Any] = ["path", _DOORLESS_ID]
@@ -234,6 +268,13 @@ class Walk:
 
     def find_next_door(self, after: Row) -> Door | None:
         """Return the next door on the way that is in the state being worked through."""
+        # The doors of a building follow each other, so the whole walk is read only on leaving one.
+        if self.building is None and (building := _get_building(after)):
+            query = self.query.copy()
+            query["grid"] = self.scope
+            if door := Walk(self.viewer, query, building).find_next_door(after):
+                return door
+
         position = _get_walking_key(after)
         state = MISSED if self.state == MISSED else WAITING  # a finished door leads on to a waiting one
         doors_ahead = (door for door in self.list_open_doors() if door.state == state and door.walking_key > position)
