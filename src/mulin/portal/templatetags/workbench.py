@@ -42,6 +42,7 @@ def editable_cell(row: TableRow, column: Column, cell: Cell, edit: CellEdit, edi
         classes.append("editable--blank")
 
     styles = column.editor.styles if column.editor else {}
+    tag_html = ' <small class="editable__tag tag tag--{1}">{0}</small>'
     return format_html(
         '<td class="{}" data-label="{}" data-column="{}" data-subject="{}" data-value="{}">'
         '<a href="{}"><span class="{}">{}</span>{}<span class="visually-hidden"> {}</span></a></td>',
@@ -53,7 +54,7 @@ def editable_cell(row: TableRow, column: Column, cell: Cell, edit: CellEdit, edi
         edit.url,
         styles.get(edit.value, cell.style),
         cell.text,
-        format_html_join("", ' <small class="editable__tag tag tag--{1}">{0}</small>', cell.tags),
+        format_html_join("", tag_html, cell.tags) if cell.tags else "",  # few cells have any, and joining is slow
         f"{edit_word} {name_cell.text} {column.label}",
     )
 
