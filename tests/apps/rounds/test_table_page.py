@@ -6,17 +6,20 @@ import io
 import re
 from collections.abc import Sequence
 from dataclasses import replace
-from datetime import date
+from datetime import date, timedelta
 
 import pytest
 from django.utils import timezone
 from openpyxl import load_workbook
+from time_machine import TimeMachineFixture
 
-from mulin.apps.rounds.actions.hand_outs import HandOutTerms
+from mulin.apps.rounds.actions.attempts import record_row_outcomes
+from mulin.apps.rounds.actions.hand_outs import HandOutTerms, hand_out_rows
 from mulin.apps.rounds.actions.imports import import_table
 from mulin.apps.rounds.actions.tables import TableTerms, create_tables
 from mulin.apps.rounds.models import Row, Table
 from mulin.apps.rounds.queries.import_plan import CellChange, RowChange
+from mulin.apps.rounds.queries.suggestions import load_suggestions
 from mulin.apps.rounds.queries.targets import Target, TargetList, list_person_targets
 from mulin.apps.rounds.rules.column_types import DATE, MONEY, PERSON
 from mulin.apps.rounds.rules.columns import Column, dump_columns
@@ -26,7 +29,7 @@ from mulin.core.gate import SYSTEM
 from mulin.core.people.actions import add_person
 from mulin.core.people.models import Person
 from mulin.core.questions import MANY, NUMBER, ONE, TEXT
-from tests.apps.rounds.running_tables import set_answer
+from tests.apps.rounds.running_tables import act_now, set_answer
 from tests.browsing import Page
 from tests.contact_pages import mark_as_alone
 from tests.new_street import NewStreet, street
@@ -261,3 +264,52 @@ def test_the_office_sees_a_series_joined_and_a_worker_only_her_part(
 
     monkeypatch.setattr("mulin.apps.rounds.queries.cells.MOST_COMPUTED_ROWS", 2)
     assert "汇总超过 2 行时" in joined.follow("分派给").text
+
+
+def create_free_table(street: NewStreet, columns: Sequence[Column], values: Sequence[str]) -> str:
+    """Create a table with a free row for each value of its first column, and return its address."""
+    target = Target(street.community.path, place_id=street.community.pk)
+    rows = [RowChange(target, [CellChange(columns[0], value)] if value else []) for value in values]
+    return create_table(street, "物资出入库", "free", columns, rows)
+
+
+@pytest.mark.both_databases
+def test_over_a_thousand_computed_cells_are_sorted_as_one(street: NewStreet) -> None:
+    amount = Column(key="amount", kind=NUMBER, label="数量")
+    rest = Column(key="rest", kind=NUMBER, label="剩余", formula="2000-{amount}")
+    unfilled = Column(key="unfilled", kind=NUMBER, label="补发")
+    blank = Column(key="blank", kind=NUMBER, label="合计", formula="{unfilled}*2")
+    url = create_free_table(street, [amount, rest, unfilled, blank], ["", *map(str, range(1, 1003))])
+
+    assert read_names(street.open(f"{url}?sort=-by_rest")).startswith("2 3 4 5 ")
+    assert read_names(street.open(f"{url}?sort=by_rest&page=41")) == "3 2 1"
+    assert read_names(street.open(f"{url}?sort=-by_blank")).startswith("1 2 3 4 ")
+
+
+@pytest.mark.both_databases
+def test_texts_are_suggested_from_the_300_rows_that_were_filled_last(
+    street: NewStreet, time_machine: TimeMachineFixture
+) -> None:
+    create_free_table(street, [REMARK], ["", *["南门"] * 298, "北门", "西门"])
+    rows = Row.objects.order_by("pk")
+    assert load_suggestions(rows, [REMARK]) == {"remark": ["南门", "北门", "西门"]}
+
+    time_machine.shift(timedelta(minutes=1))
+    write_cell(street, rows[0], REMARK, "东门")
+    assert load_suggestions(rows, [REMARK]) == {"remark": ["南门", "东门", "北门"]}
+
+
+def test_each_hand_out_counts_its_own_rows(street: NewStreet, fees: str) -> None:
+    table = Table.objects.get()
+    progress = './/p[@class="hand-out__progress"]'
+
+    def hand_out(*names: str) -> None:
+        row_ids = [get_row(name).pk for name in names]
+        hand_out_rows(table=table, row_ids=row_ids, terms=HandOutTerms("visit", date(2026, 12, 31)), **act_now())
+
+    hand_out("高立群", "贺敏", "段建军")
+    record_row_outcomes(rows=[get_row("贺敏")], outcome="skipped", **act_now())
+    assert read_texts(street.open(fees), progress) == ["完成 1 / 3 还剩 2 人"]
+
+    hand_out("陆文华")
+    assert read_texts(street.open(fees), progress) == ["完成 1 / 3 还剩 2 人", "完成 0 / 1 还剩 1 人"]

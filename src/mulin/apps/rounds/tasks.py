@@ -130,13 +130,15 @@ def list_row_task_hashes(rows: QuerySet[Row], now: datetime) -> list[str]:
     return [compute_task_hash(Task(_VISIT, "", key, to_local_date(now))) for key in keys]
 
 
-def load_handlers(rows: QuerySet[Row], viewer: Viewer, now: datetime) -> dict[int, Assignee]:
+def load_handlers(
+    rows: QuerySet[Row], viewer: Viewer, now: datetime, grids: GridMap | None = None
+) -> dict[int, Assignee]:
     """Return by row whom 待办 names for it, or would if it were waiting; a row that is nobody's is left out."""
     row_values = list(
         rows.filter(HANDED_OUT).order_by().values_list("pk", ROW_COLUMNS["key"], _HANDLER, ROW_COLUMNS["place"])
     )
     claimed_keys = find_claimed_keys(_VISIT, [key for _pk, key, _handler, _path in row_values])
-    grids = GridMap()
+    grids = grids or GridMap()
 
     # A table has thousands of rows, so only one is looked up of each group that must have the same handler.
     sample_row_ids: list[int] = []
@@ -171,9 +173,11 @@ def list_own_row_ids(rows: QuerySet[Row], viewer: Viewer, now: datetime) -> list
     return [pk for pk, handler in load_handlers(rows, viewer, now).items() if handler.is_mine]
 
 
-def load_handler_names(rows: QuerySet[Row], viewer: Viewer, now: datetime) -> dict[int, str]:
+def load_handler_names(
+    rows: QuerySet[Row], viewer: Viewer, now: datetime, grids: GridMap | None = None
+) -> dict[int, str]:
     """Return by primary key who handles each of the rows of `select_rows`, if anybody does."""
-    return {pk: handler.name for pk, handler in load_handlers(rows, viewer, now).items()}
+    return {pk: handler.name for pk, handler in load_handlers(rows, viewer, now, grids).items()}
 
 
 def list_handler_names(tables: list[Table], viewer: Viewer, now: datetime) -> dict[UUID, list[str]]:

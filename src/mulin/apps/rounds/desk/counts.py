@@ -13,7 +13,7 @@ from django.db.models import Count, QuerySet
 from django.utils.translation import gettext as _
 
 from mulin.apps.rounds.desk.facets import BLANK, UNREADABLE, Facet
-from mulin.apps.rounds.desk.table_query import CONTACT, DOOR, HANDLER, NAME, STATE_LABELS, TableQuery, count_states
+from mulin.apps.rounds.desk.table_query import CONTACT, DOOR, HANDLER, NAME, STATE_LABELS, TableQuery
 from mulin.apps.rounds.desk.totals import describe_left_out, format_total
 from mulin.apps.rounds.models import Row
 from mulin.apps.rounds.queries.numbers import Total
@@ -192,7 +192,7 @@ class CountStrip:
         return [(label, self.table_query.build_url({COUNTED_BY: key})) for key, label in self._labels.items()]
 
     @cached_property
-    def _state_numbers(self) -> dict[str, int]:
+    def _state_numbers(self) -> Counter[str]:
         """The rows in each state, whichever of the strip's own counts are ticked."""
         table_query = self.table_query
         facet = table_query.facets.get(self.key)
@@ -202,7 +202,7 @@ class CountStrip:
         for control in table_query.form.controls:
             if control.setting and control.filter not in own_filters:
                 rows = control.filter.filter_rows(rows, table_query.form.cleaned_data)
-        return table_query.totals if rows is table_query.rows else count_states(rows)
+        return table_query.totals if rows is table_query.rows else table_query.count_states(rows)
 
     @property
     def row_count(self) -> int:

@@ -10,7 +10,7 @@ from functools import partial
 from hashlib import sha256
 from typing import Any
 
-from django.db.models import QuerySet
+from django.db.models import Exists, OuterRef, QuerySet
 from django.urls import reverse
 from django.utils.translation import gettext as _
 
@@ -162,9 +162,9 @@ def build_hand_out_actions(table_query: TableQuery) -> dict[str, Action]:
         for verb, action in _build_running_actions(table_query, hand_out).items():
             actions[_name_action(verb, hand_out)] = action
 
-    ended_hand_outs = table.hand_outs.filter(
-        ended_at__isnull=False, former_rows__isnull=False, former_rows__hand_out=None
-    )
+    # With a join, SQLite would start from the plain rows of all tables.
+    returning_rows = Row.objects.filter(former_hand_out=OuterRef("pk"), hand_out=None)
+    ended_hand_outs = table.hand_outs.filter(Exists(returning_rows), ended_at__isnull=False)
     if ended := ended_hand_outs.order_by("ended_at").last():
         actions["resume"] = Action(
             _("恢复已结束的分派"),
@@ -212,6 +212,15 @@ def _list_menu(table_query: TableQuery, hand_out: HandOut, actions: Mapping[str,
             yield f"?do={name}", action.label
 
 
+def _count_progress_by_hand_out(table_query: TableQuery) -> dict[int, Progress]:
+    first_hand_out, *other_hand_outs = table_query.hand_outs
+    if other_hand_outs:
+        return count_progress(table_query.rows, "hand_out")
+
+    totals = table_query.totals  # the page has counted these already
+    return {first_hand_out.pk: Progress(totals["done"], totals["open"])}
+
+
 def list_hand_out_lines(table_query: TableQuery, actions: Mapping[str, Action]) -> list[HandOutLine]:
     """Return the lines of a table's running hand-outs."""
     table = table_query.table
@@ -219,13 +228,13 @@ def list_hand_out_lines(table_query: TableQuery, actions: Mapping[str, Action]) 
         return []
 
     pending_rows = table_query.rows.filter(PENDING)
-    handlers = load_handlers(pending_rows, table_query.viewer, table_query.now)
+    handlers = load_handlers(pending_rows, table_query.viewer, table_query.now, table_query.grids.map)
     handlers_by_hand_out = defaultdict(list)
-    for row_id, hand_out_id in pending_rows.values_list("pk", "hand_out"):
+    for row_id, hand_out_id in Row.objects.filter(hand_out__in=table.running_hand_outs).values_list("pk", "hand_out"):
         if row_id in handlers:
             handlers_by_hand_out[hand_out_id].append(handlers[row_id])
 
-    progress_by_hand_out = count_progress(table_query.rows, "hand_out")
+    progress_by_hand_out = _count_progress_by_hand_out(table_query)
     given_names = get_public_actor_names(hand_out.handler for hand_out in table.running_hand_outs)
     today = to_local_date(table_query.now)
 

@@ -169,7 +169,7 @@ def load_shown_rows(table_query: TableQuery, rows: list[Row], *, is_export: bool
 
     handlers = {}
     if table_query.is_handed_out:
-        handlers = load_handler_names(table_query.rows.filter(pk__in=progress), viewer, now)
+        handlers = load_handler_names(table_query.rows.filter(pk__in=progress), viewer, now, table_query.grids.map)
 
     whereabouts = {}
     if not is_export:  # a file must not tell who is in hospital

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
@@ -60,16 +61,19 @@ HANDLER = "row_handler"
 CONTACT = "row_contact"
 
 _MOST_WORDS = 5  # of a search; any further ones must stand in the same cell as the last
-STATES = {
+_WORK_STATES = {  # no row of a plain table is in any of these
     "handed": HANDED_OUT,
     "open": PENDING,
     "done": DONE,
     "missed": PENDING & Q(turn_outcome__in=(Row.Outcome.MISSED, Row.Outcome.UNANSWERED)),
+    "waiting": WAITING,
+}
+_MARKED_STATES = {
     "review": Q(has_conflict=True) | Q(receipt_count__gt=1),
     "unmatched": ~Q(typed_name="", typed_door=""),
     "changed": ~Q(change=""),
-    "waiting": WAITING,
 }
+STATES = _WORK_STATES | _MARKED_STATES
 STATE_LABELS = {
     "handed": gettext_lazy("已分派"),
     "done": gettext_lazy("已完成"),
@@ -82,12 +86,6 @@ STATE_LABELS = {
     "mine": gettext_lazy("我的待办"),
     UNFILLED: gettext_lazy("没填"),
 }
-
-
-def count_states(rows: QuerySet[Row]) -> dict[str, int]:
-    """Count rows in one query: "all", those that were "tried", and those in each of `STATES`."""
-    conditions = {**STATES, "all": Q(), "tried": ~Q(outcome="")}
-    return rows.aggregate(**{state: Count("pk", filter=condition or None) for state, condition in conditions.items()})
 
 
 def _list_shared_columns(tables: Sequence[Table]) -> Iterator[Column]:
@@ -129,7 +127,9 @@ class TableQuery:
         self.paper_day = None if "print" in request.GET or self.is_joined else read_day(request.GET)
         self.left_since = list_rows_left_since(table, self.paper_day) if self.paper_day else set[int]()
         purpose = PAPER if self.left_since else RESULTS
-        self.rows = select_rows(self.viewer, purpose, left_since=self.left_since).filter(table__in=list(self.tables))
+        has_pairing = any(read_table.kind == Table.Kind.PAIRING for read_table in self.tables.values())
+        rows = select_rows(self.viewer, purpose, left_since=self.left_since, with_pairing=has_pairing)
+        self.rows = rows.filter(table__in=list(self.tables))
 
     @cached_property
     def series(self) -> list[Table]:
@@ -316,10 +316,17 @@ class TableQuery:
         """Return the rows under all filters, or under all but one."""
         return cast("QuerySet[Row]", self.form.filter_rows(self.rows, but=but))
 
+    def count_states(self, rows: QuerySet[Row]) -> Counter[str]:
+        """Count some of the rows in one query: "all", those that were "tried", and those in each of `STATES`."""
+        states = STATES if self.is_handed_out else _MARKED_STATES
+        conditions = {**states, "all": Q(), "tried": ~Q(outcome="")}
+        counts = {state: Count("pk", filter=condition or None) for state, condition in conditions.items()}
+        return Counter(rows.aggregate(**counts))
+
     @cached_property
-    def totals(self) -> dict[str, int]:
+    def totals(self) -> Counter[str]:
         """The whole table's `count_states`."""
-        return count_states(self.rows)
+        return self.count_states(self.rows)
 
     def sum_rows(self, rows: QuerySet[Row]) -> dict[str, Total]:
         """Return the totals of some rows for the visible columns that have one."""

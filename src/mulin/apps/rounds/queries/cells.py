@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Any
 
-from django.db.models import Case, Count, Exists, OuterRef, Q, QuerySet, Subquery, TextField, Value, When
+from django.db.models import Case, Count, Exists, IntegerField, OuterRef, Q, QuerySet, Subquery, TextField, Value, When
 from django.db.models.functions import Cast, Coalesce, Concat, NullIf, StrIndex
 from django.db.models.lookups import In, Range
 from django.utils.translation import gettext as _
@@ -28,6 +28,7 @@ from mulin.core.refusals import Refusal
 NO_ROWS = Q(pk__in=[])
 RANGE_TYPES = (NUMBER, MONEY, DATE)
 MOST_COMPUTED_ROWS = 10_000  # only joined tables have more; SQLite limits the keys in a query
+_KEYS_PER_PART = 1000
 PERSON_MARK = "#"  # between a name and the resident's uuid, which keeps namesakes apart in a count
 
 ValueCounts = Counter[tuple[int, str]]  # by the key of the table and the value
@@ -92,6 +93,10 @@ class ComputedCells:
     def _values(self) -> Mapping[int, str]:
         return self.load()
 
+    @cached_property
+    def _numbers_by_value(self) -> dict[str, int | None]:
+        return {value: self.compute_number(value) for value in set(self._values.values())}
+
     def _match(self, is_wanted: Callable[[str], bool]) -> Q:
         wanted_values = set(filter(is_wanted, set(self._values.values())))
         wanted_ids = {row_id for row_id, value in self._values.items() if value in wanted_values}
@@ -99,15 +104,23 @@ class ComputedCells:
         return Q(pk__in=sorted(wanted_ids)) if len(wanted_ids) <= len(other_ids) else ~Q(pk__in=sorted(other_ids))
 
     @property
-    def order(self) -> NullIf:
-        """A row's place in the text of all sorted keys, which is far cheaper than a `When` for each row."""
+    def order(self) -> Case:
+        """A row's place in the text of the sorted keys, which is far cheaper than a `When` for each row."""
         values = set(self._values.values()) - {"", DECLINED}
-        ranks = {value: (self.compute_number(value) or 0, build_text_sort_key(value)) for value in values}
+        ranks = {value: (self._numbers_by_value[value] or 0, build_text_sort_key(value)) for value in values}
         row_ids = sorted(row_id for row_id, value in self._values.items() if value in ranks)
         row_ids.sort(key=lambda row_id: ranks[self._values[row_id]])
-        sorted_keys = "".join(f"({row_id})" for row_id in row_ids)
+
+        # The text is searched once for each row, so it is cut into parts.
         own_key = Concat(Value("("), Cast("pk", TextField()), Value(")"), output_field=TextField())
-        return NullIf(StrIndex(Value(sorted_keys), own_key), 0)
+        parts = []
+        offset = 0
+        for start in range(0, len(row_ids), _KEYS_PER_PART):
+            part_ids = row_ids[start : start + _KEYS_PER_PART]
+            sorted_keys = "".join(f"({row_id})" for row_id in part_ids)
+            parts.append(When(pk__in=part_ids, then=StrIndex(Value(sorted_keys), own_key) + offset))
+            offset += len(sorted_keys)
+        return Case(*parts, default=Cast(Value(None), IntegerField()))  # PostgreSQL does not order by a bare NULL
 
     def match_words(self, words: str) -> Q:
         """Return a `Q` for the rows whose value has all these words."""
@@ -121,7 +134,7 @@ class ComputedCells:
         """Return a `Q` for the rows whose number lies between two others, or is one of them."""
 
         def is_in_range(value: str) -> bool:
-            number = self.compute_number(value)
+            number = self._numbers_by_value[value]
             return number is not None and low <= number <= high
 
         return self._match(is_in_range)

@@ -73,13 +73,21 @@ def select_counted_rows(viewer: Viewer, purpose: str = "list", *, left_since: Co
     return gate.filter_visible(rows.annotate(path=PATH), viewer, purpose)
 
 
-def select_rows(viewer: Viewer, purpose: str = "list", *, left_since: Collection[int] = ()) -> QuerySet[Row]:
-    """Return the rows of `select_counted_rows`, annotated with `is_open`: the row is handed out and not done."""
-    # A PAIRING table finds out who needs a helper. That is answered for anybody who has been registered for care at
-    # some time since the table was made, so such a row needs no visit.
-    is_care_recipient = profile.build_care_recipient_filter("person", "table__made_at")
-    is_looked_after = Q(table__kind=Table.Kind.PAIRING) & is_care_recipient
-    is_open = Case(When(~UNREACHED | is_looked_after, then=False), default=True, output_field=BooleanField())
+def select_rows(
+    viewer: Viewer, purpose: str = "list", *, left_since: Collection[int] = (), with_pairing: bool = True
+) -> QuerySet[Row]:
+    """Return the rows of `select_counted_rows`, annotated with `is_open`: the row is handed out and not done.
+
+    Whoever reads no PAIRING table gets a much shorter query without `with_pairing`.
+    """
+    needs_nothing = ~UNREACHED
+    if with_pairing:
+        # A PAIRING table finds out who needs a helper. That is answered for anybody who has been registered for care
+        # at some time since the table was made, so such a row needs no visit.
+        is_care_recipient = profile.build_care_recipient_filter("person", "table__made_at")
+        needs_nothing |= Q(table__kind=Table.Kind.PAIRING) & is_care_recipient
+
+    is_open = Case(When(needs_nothing, then=False), default=True, output_field=BooleanField())
     return select_counted_rows(viewer, purpose, left_since=left_since).annotate(is_open=is_open)
 
 

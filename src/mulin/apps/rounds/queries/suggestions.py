@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from django.db.models import Count, QuerySet
+from django.db.models import Count, F, QuerySet
 from django.db.models.functions import Length
 
 from mulin.apps.rounds.models import Answer, Row
@@ -13,16 +13,19 @@ from mulin.core.people.rules.forbidden_topics import find_forbidden_topic
 from mulin.core.questions import TEXT
 
 MOST_SUGGESTIONS = 20
-_MOST_READ_CELLS = 2000  # counting all texts of a full table would take a tenth of its page's time
+_MOST_READ_ROWS = 300  # reading all texts of a full table would take a seventh of its page's time
 _LONGEST_SUGGESTION = 12  # a longer text is a remark about somebody
 
 
 def load_suggestions(rows: QuerySet[Row], columns: Sequence[Column]) -> dict[str, list[str]]:
-    """Return the commonest short texts among the latest cells of some rows, by the key of their column."""
+    """Return the commonest short texts in those of some rows that were filled last, by the key of their column."""
     keys = [column.key for column in columns if column.kind == TEXT and not column.fact and not column.secret]
-    cells = Answer.objects.filter(shown_in__in=rows.order_by().values("pk"), column__in=keys)
-    latest_cells = Answer.objects.filter(pk__in=cells.order_by("-pk").values("pk")[:_MOST_READ_CELLS])
-    short_cells = latest_cells.alias(length=Length("value")).filter(length__lte=_LONGEST_SUGGESTION)
+    if not keys:
+        return {}
+
+    latest_rows = rows.order_by(F("noted_at").desc(nulls_last=True), "pk")[:_MOST_READ_ROWS]
+    cells = Answer.objects.filter(shown_in__in=latest_rows.values("pk"), column__in=keys)
+    short_cells = cells.alias(length=Length("value")).filter(length__lte=_LONGEST_SUGGESTION)
     counts = (
         short_cells.exclude(value__in=DECLINED_OR_UNSURE).values_list("column", "value").annotate(count=Count("pk"))
     )

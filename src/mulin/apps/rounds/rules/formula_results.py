@@ -108,6 +108,7 @@ def _evaluate_rows(column: Column, input_rows: Iterable[tuple[Input, ...]]) -> I
 
 def _build_results(column: Column, values: Iterable[Input]) -> Iterator[Result]:
     sums_changes = is_running(column)
+    build_result = Result if sums_changes else cache(Result)  # but for a balance, many rows have the same result
     previous_number = 0
     for value in values:
         if not isinstance(value, Decimal):
@@ -115,7 +116,7 @@ def _build_results(column: Column, values: Iterable[Input]) -> Iterator[Result]:
             continue
 
         number = int(value * _SCALE)
-        yield Result(number, number - previous_number if sums_changes else number)
+        yield build_result(number, number - previous_number if sums_changes else number)
         previous_number = number
 
 
