@@ -74,13 +74,13 @@ linux: $(VENV)/dev  ## The Linux bundles under glibc 2.28: set-up, a solved repo
 	$(BIN)/python tools/bundle.py --only $(addprefix linux-,$(or $(CPU),x86_64 aarch64))
 	LINUX_BUNDLES=dist $(BIN)/python -m pytest tests/operations/desktop -m linux -k "$(CPU)"
 lock:  ## Rewrite the lock files (maintainers; wants `pip install uv`)
-	uv pip compile --quiet --no-header --universal --python-version 3.11 --generate-hashes pyproject.toml -o requirements/run.lock
-	uv pip compile --quiet --no-header --universal --python-version 3.11 --generate-hashes pyproject.toml --extra s3 -c requirements/run.lock -o requirements/s3.lock
-	uv pip compile --quiet --no-header --universal --python-version 3.11 --generate-hashes pyproject.toml --extra s3 --group dev -c requirements/s3.lock -o requirements/dev.lock
-	uv pip compile --quiet --no-header --universal --python-version 3.11 --generate-hashes pyproject.toml --extra s3 --group dev --group bench -c requirements/dev.lock -o requirements/bench.lock
-	uv pip compile --quiet --no-header --universal --python-version 3.11 --generate-hashes --group build -c requirements/dev.lock -o requirements/build.lock
-	uv pip compile --quiet --no-header --universal --python-version 3.11 --generate-hashes --group quality -c requirements/dev.lock -o requirements/quality.lock
-	uv pip compile --quiet --no-header --python-version 3.11 --generate-hashes --group chrome69 -o requirements/chrome69.lock
+	uv pip compile --quiet --no-header --universal --python-version 3.14 --generate-hashes pyproject.toml -o requirements/run.lock
+	uv pip compile --quiet --no-header --universal --python-version 3.14 --generate-hashes pyproject.toml --extra s3 -c requirements/run.lock -o requirements/s3.lock
+	uv pip compile --quiet --no-header --universal --python-version 3.14 --generate-hashes pyproject.toml --extra s3 --group dev -c requirements/s3.lock -o requirements/dev.lock
+	uv pip compile --quiet --no-header --universal --python-version 3.14 --generate-hashes pyproject.toml --extra s3 --group dev --group bench -c requirements/dev.lock -o requirements/bench.lock
+	uv pip compile --quiet --no-header --universal --python-version 3.14 --generate-hashes --group build -c requirements/dev.lock -o requirements/build.lock
+	uv pip compile --quiet --no-header --universal --python-version 3.14 --generate-hashes --group quality -c requirements/dev.lock -o requirements/quality.lock
+	uv pip compile --quiet --no-header --python-version 3.14 --generate-hashes --group chrome69 -o requirements/chrome69.lock
 messages: $(VENV)/dev  ## Collect and compile the interface texts (maintainers; wants gettext)
 	cd src/mulin && ../../$(BIN)/python -m django makemessages --settings mulin.project.settings -l en --no-wrap --no-location && ../../$(BIN)/python -m django compilemessages --settings mulin.project.settings -l en
 reference: $(VENV)/dev  ## Rewrite the pages of docs/ that come from the code
@@ -89,9 +89,8 @@ clean:  ## Forget the environment and the demo's data
 	rm -rf $(VENV) .mulin
 
 $(VENV)/bin/python:
-	@$(PYTHON) -c 'import sys, ensurepip; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || { \
-	  echo 'Mulin needs Python 3.11 or newer, with venv. On Debian, as root:'; \
-	  echo '  apt-get install python3-venv'; exit 1; }
+	@$(PYTHON) -c 'import sys, ensurepip; sys.exit(sys.version_info < (3, 14))' 2>/dev/null || { \
+	  echo 'Mulin needs Python 3.14 or newer, with venv; see deploy/README.md for getting one.'; exit 1; }
 	$(PYTHON) -m venv $(VENV)
 $(VENV)/run: requirements/run.lock | $(VENV)/bin/python
 	@$(BIN)/python -m compileall -qq src &  # on the other core, while pip works

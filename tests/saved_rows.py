@@ -11,7 +11,7 @@ from copy import deepcopy
 from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 import time_machine
 from django.apps import apps
@@ -24,13 +24,12 @@ from django.utils import timezone
 from mulin.core.practices.state import broadcast_feature_switch_change
 from mulin.core.records.terms import TermsField
 
-Result = TypeVar("Result")
 Row = dict[str, Any]
 Tables = dict[type[models.Model], dict[object, Row]]  # each model's rows, by primary key
 
 
 @dataclass(frozen=True)
-class SavedRows(Generic[Result]):
+class SavedRows[Result]:
     """What a function wrote into the empty database and the media folder, and what it returned."""
 
     empty_tables: Tables
@@ -78,7 +77,7 @@ def _read_tables() -> Tables:
     return tables
 
 
-def save_rows(build: Callable[[], Result], *, moment: datetime, folder: Path) -> SavedRows[Result]:
+def save_rows[Result](build: Callable[[], Result], *, moment: datetime, folder: Path) -> SavedRows[Result]:
     """Call `build` at a moment, keep what it writes, and leave the database empty again."""
     _default_hasher, *other_hashers = settings.PASSWORD_HASHERS
     quick_hashers = ["tests.fast_hasher.QuickArgon2", *other_hashers]

@@ -150,7 +150,7 @@ def list_changed_collections(module: Module) -> list[str]:
 def find_object(path: str) -> object:
     try:
         return resolve_name(path)
-    except (ImportError, AttributeError):
+    except ImportError, AttributeError:
         return None
 
 

@@ -21,7 +21,7 @@ from pathlib import Path
 from packaging.requirements import Requirement
 
 ROOT = Path(__file__).resolve().parent.parent
-PYTHON = "3.11"
+PYTHON = "3.14"
 GLIBC_MINOR = 28  # UOS 20 has glibc 2.28; deploy/linux/start.sh refuses an older one
 # conda-forge's Noto CJK is a variable font, of which typst can set only one weight.
 FONT_PACKAGE = "fonts-noto-cjk=1:20220127+repack1-1"

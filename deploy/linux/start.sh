@@ -98,7 +98,7 @@ add_to_start_menu() {
     command=$(printf '%s' "$program_link/${script##*/}" | sed 's/\\/\\\\\\\\/g; s/["`$]/\\\\&/g; s/%/%%/g')
     printf '%s\n' '[Desktop Entry]' Type=Application Name=启动睦邻 'Name[en]=Mulin' Categories=Office\; \
         "Exec=\"$command\"" \
-        "Icon=$program_link/python/lib/python3.11/site-packages/mulin/portal/static/icons/mark.png" \
+        "Icon=$program_link/python/lib/python3.14/site-packages/mulin/portal/static/icons/mark.png" \
         >"$user_data/applications/mulin.desktop"
 }
 

@@ -68,5 +68,5 @@ def load_c_library(source: Path) -> Any | None:
             if not (may_compile and compile_c_library(source, target)):
                 return None
         return ctypes.CDLL(str(target))
-    except (OSError, RuntimeError):
+    except OSError, RuntimeError:
         return None

@@ -34,7 +34,8 @@ def _wrap_queryset_as_list(make: Callable[..., Iterable[Any]]) -> Callable[..., 
 
 
 def _find_first_matching_model_row(model: Any, *joins: str, **lookup: Any) -> Any:
-    return model.objects.select_related(*joins).filter(**lookup).order_by("pk").first()
+    rows = model.objects.select_related(*joins) if joins else model.objects.all()
+    return rows.filter(**lookup).order_by("pk").first()
 
 
 # Modules that are gone, and what stands in for the names that ARCHITECTURE.md taught.

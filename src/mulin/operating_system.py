@@ -20,9 +20,6 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from ipaddress import IPv4Address
 from pathlib import Path
-from typing import TypeVar
-
-_Outcome = TypeVar("_Outcome")
 
 IS_WINDOWS = sys.platform == "win32"
 BROKEN_PIPE_STATUS = 141  # as a shell reports SIGPIPE
@@ -139,7 +136,7 @@ def sync_to_disk(path: Path) -> None:
         os.close(handle)
 
 
-def retry_while_file_is_open(access: Callable[[], _Outcome]) -> _Outcome:
+def retry_while_file_is_open[Outcome](access: Callable[[], Outcome]) -> Outcome:
     """Read, rename or delete; Windows refuses that while a download or a virus scanner has the file open."""
     deadline = time.monotonic() + (BUSY_FILE_SECONDS if IS_WINDOWS else 0)
     while time.monotonic() < deadline:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from datetime import date, datetime, timedelta
 from itertools import count
-from typing import Any, TypeVar
+from typing import Any
 from uuid import uuid4
 from zoneinfo import ZoneInfo
 
@@ -58,8 +58,6 @@ ROLES = {
 }
 _WITH_CARD = ("resident", "housemate", "neighbour", "helper", "former_helper", "leader", "former_leader", "moved_away")
 
-Row = TypeVar("Row", bound=models.Model)
-
 
 class Town:
     """`here` is the resident's community, `there` the other one. `people`, `logins` and `viewers` are keyed by role."""
@@ -91,7 +89,7 @@ class Town:
         """How rows name the login of a role."""
         return f"login:{self.logins[role].uuid}"
 
-    def make(self, model: type[Row], /, **fields: Any) -> Row:
+    def make[Row: models.Model](self, model: type[Row], /, **fields: Any) -> Row:
         """Store a row. What it needs beyond the given fields is filled in, and lies in the resident's community."""
         for field in model._meta.concrete_fields:
             is_optional = field.null or field.has_default() or field.auto_created

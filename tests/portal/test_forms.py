@@ -6,6 +6,7 @@ import re
 
 from django import forms
 
+from mulin.core.places.models import Place
 from mulin.portal.gallery import SampleForm
 
 
@@ -23,6 +24,12 @@ def test_mistake_is_told_beside_the_field_and_in_the_summary() -> None:
     assert 'id="id_door_error"' in page
     assert "请填写此项" in page
     assert "&lt;i&gt;楼道灯&lt;/i&gt;</textarea>" in page
+
+
+def test_the_empty_choice_of_a_list_is_chinese() -> None:
+    field = forms.ModelChoiceField(Place.objects.none())
+
+    assert field.empty_label == "请选择"
 
 
 def test_group_of_choices_is_one_question_and_its_link_leads_to_the_first() -> None:

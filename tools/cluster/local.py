@@ -69,7 +69,7 @@ def ask_status(address: str, path: str, *, seconds: float = 20) -> int:
     try:
         connection.request("GET", path)
         return connection.getresponse().status
-    except (OSError, HTTPException):
+    except OSError, HTTPException:
         return 0
     finally:
         connection.close()

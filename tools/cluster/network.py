@@ -6,7 +6,6 @@ kernel removes each with its last process. The computer's own interfaces, routes
 
 from __future__ import annotations
 
-import ctypes
 import json
 import os
 import shutil
@@ -17,7 +16,6 @@ from dataclasses import dataclass
 from tools.cluster.config import ClusterError, Machine
 from tools.cluster.streets import run
 
-CLONE_NEWNET = 0x40000000
 OWN_NAMESPACE = "/proc/thread-self/ns/net"
 # The switch drops the packets, so that a sender gets no error, as with a broken cable.
 CUT = """
@@ -32,13 +30,6 @@ table bridge split {{
 """
 
 
-def _call_libc(name: str, *arguments: int) -> None:
-    """Python has `os.unshare` and `os.setns` only from 3.12 on."""
-    if getattr(ctypes.CDLL(None, use_errno=True), name)(*arguments):
-        reason = os.strerror(ctypes.get_errno())
-        raise ClusterError(f"This computer refuses network namespaces ({name}: {reason}). The trial needs root.")
-
-
 @contextmanager
 def _keep_namespace() -> Iterator[None]:
     """Put this thread back into its present namespace after the block."""
@@ -47,7 +38,7 @@ def _keep_namespace() -> Iterator[None]:
         yield
     finally:
         if os.stat(OWN_NAMESPACE).st_ino != os.fstat(namespace).st_ino:  # noqa: PTH116
-            _call_libc("setns", namespace, CLONE_NEWNET)
+            os.setns(namespace, os.CLONE_NEWNET)
         os.close(namespace)
 
 
@@ -55,7 +46,12 @@ def _keep_namespace() -> Iterator[None]:
 def _create_namespace() -> Iterator[int]:
     """Yield a file descriptor that holds a new, empty namespace."""
     with _keep_namespace():
-        _call_libc("unshare", CLONE_NEWNET)
+        try:
+            os.unshare(os.CLONE_NEWNET)
+        except OSError as fault:
+            reason = f"This computer refuses network namespaces (unshare: {fault.strerror}). The trial needs root."
+            raise ClusterError(reason) from fault
+
         namespace = os.open(OWN_NAMESPACE, os.O_RDONLY)
 
     try:
@@ -67,7 +63,7 @@ def _create_namespace() -> Iterator[int]:
 @contextmanager
 def _enter_namespace(namespace: int) -> Iterator[None]:
     with _keep_namespace():
-        _call_libc("setns", namespace, CLONE_NEWNET)
+        os.setns(namespace, os.CLONE_NEWNET)
         yield
 
 

@@ -122,7 +122,7 @@ class Resident(threading.Thread):
             sent_at = time.monotonic()
             try:
                 response, page = self.ask("/say/", body)
-            except (OSError, HTTPException):
+            except OSError, HTTPException:
                 self.answers[0] += 1
             else:
                 self.answers[response.status] += 1

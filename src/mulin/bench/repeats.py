@@ -13,7 +13,6 @@ from collections.abc import Iterator, Sequence
 from contextlib import ExitStack
 from dataclasses import replace
 from pathlib import Path
-from typing import TypeVar
 
 from mulin.bench import Figure, Options, repeat_data, text_data
 from mulin.bench.cluster import provide_database_url
@@ -24,7 +23,6 @@ from mulin.operations.installing.schema_dump import migrate_database
 TITLE = "repeats: how often a worker is offered the open matter for a later report of it, and any matter for others"
 MANY_OTHER_MATTERS = 200
 UNRELATED_MESSAGES = 300
-Row = TypeVar("Row")
 
 
 def _load_repeat_sets(options: Options, everyday: RepeatSet) -> dict[str, RepeatSet]:
@@ -68,7 +66,7 @@ def _build_trials(options: Options) -> dict[str, RepeatSet]:
     return trials
 
 
-def _take_evenly(rows: Sequence[Row], count: int) -> Sequence[Row]:
+def _take_evenly[Row](rows: Sequence[Row], count: int) -> Sequence[Row]:
     step = max(len(rows) // count, 1)
     return rows[::step][:count]
 

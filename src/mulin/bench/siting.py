@@ -92,7 +92,7 @@ def _generate_distance_matrix(node_count: int, seed: int) -> Ints:
     rng = np.random.default_rng(seed)
     graph = np.zeros((node_count, node_count))
     chain = [(node, node + 1) for node in range(node_count - 1)]  # keeps the graph connected
-    shortcuts = [tuple(rng.choice(node_count, 2, replace=False)) for _ in range(node_count * node_count // 50)]
+    shortcuts = [rng.choice(node_count, 2, replace=False).tolist() for _ in range(node_count * node_count // 50)]
     for start, end in [*chain, *shortcuts]:
         graph[start, end] = graph[end, start] = rng.integers(1, 101)
     lengths: Ints = shortest_path(graph, directed=False).astype(np.int64)

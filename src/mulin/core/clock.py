@@ -77,7 +77,7 @@ def load_clock_state() -> ClockState | None:
         note = operating_system.retry_while_file_is_open(_get_state_path().read_bytes)
         moments = dict(json.loads(note))
         return ClockState(**{name: datetime.fromisoformat(moment) for name, moment in moments.items()})
-    except (OSError, ValueError, TypeError):
+    except OSError, ValueError, TypeError:
         return None
 
 

@@ -7,15 +7,14 @@ outside the database (mail, print, files) is a row of the job table, never done 
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, TypeVar
+from typing import Any
 
 from mulin.core.registry import Registry
 
-Event = TypeVar("Event")
 _handlers: Registry[type[Any], tuple[Callable[[Any], object], ...]] = Registry()
 
 
-def subscribe(kind: type[Event], handler: Callable[[Event], object]) -> None:
+def subscribe[Event](kind: type[Event], handler: Callable[[Event], object]) -> None:
     """Subscribe a handler to an event class; subscribing the same handler again changes nothing."""
     if handler not in list_event_handlers(kind):
         _handlers.add(kind, (*list_event_handlers(kind), handler))

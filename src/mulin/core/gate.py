@@ -12,7 +12,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from operator import attrgetter
-from typing import Any, Protocol, TypeVar
+from typing import Any, Protocol
 
 from django.db.models import Model, Q, QuerySet
 from django.http import Http404
@@ -99,8 +99,6 @@ class Viewer:
 ANONYMOUS = Viewer()
 SYSTEM = Viewer(ref="system", name="系统")
 
-AnyModel = TypeVar("AnyModel", bound=Model)
-
 
 class Policy(Protocol):
     """The protocol of a model's access policy."""
@@ -170,7 +168,7 @@ def get_registered_policies() -> dict[type[Model], Policy]:
     return dict(_policies)
 
 
-def filter_visible(rows: QuerySet[AnyModel], viewer: Viewer, purpose: str) -> QuerySet[AnyModel]:
+def filter_visible[AnyModel: Model](rows: QuerySet[AnyModel], viewer: Viewer, purpose: str) -> QuerySet[AnyModel]:
     """Filter a queryset to the rows the viewer may see for a purpose.
 
     The usual purposes are `list`, `read`, `search`, `export`, `print` and `desk`; a model's policy may know others.
@@ -183,7 +181,9 @@ def has_permission(viewer: Viewer, verb: str, row: Model) -> bool:
     return _policies[type(row)].may(viewer, verb, row)
 
 
-def get_visible_or_404(rows: QuerySet[AnyModel], viewer: Viewer, purpose: str, **lookup: Any) -> AnyModel:
+def get_visible_or_404[AnyModel: Model](
+    rows: QuerySet[AnyModel], viewer: Viewer, purpose: str, **lookup: Any
+) -> AnyModel:
     """Return the one row that matches the lookup and is visible to the viewer.
 
     Hidden and missing rows both answer 404.

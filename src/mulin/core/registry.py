@@ -22,13 +22,9 @@ from __future__ import annotations
 import warnings
 from collections.abc import Callable, ItemsView, Iterator, Mapping, ValuesView
 from contextlib import contextmanager
-from typing import Generic, TypeVar
-
-Key = TypeVar("Key")
-Item = TypeVar("Item")
 
 
-class Registry(Mapping[Key, Item]):
+class Registry[Key, Item](Mapping[Key, Item]):
     """Items that other modules contribute at start-up, read like a dict in the order of registration.
 
     A module keeps its registry private and fills it in a function named `register` or `register_<thing>`.
@@ -74,7 +70,7 @@ class Registry(Mapping[Key, Item]):
         return self._items.items()
 
 
-class DeprecatedList(Generic[Item]):
+class DeprecatedList[Item]:
     """A stand-in for a list that apps used to append to, which passes each item to its `register` function."""
 
     def __init__(self, register: Callable[[str, Item], None]) -> None:

@@ -142,7 +142,7 @@ class ActivitySeeder:
 
     def _confirm_shifts_as_second_worker(self, activity: Activity, now: datetime) -> None:
         second_worker = self.stage.staff.get_worker(HOME, turn=1)
-        second_worker_kwargs = self.build_action_kwargs(activity, now) | {"by": second_worker}
+        second_worker_kwargs: dict[str, Any] = self.build_action_kwargs(activity, now) | {"by": second_worker}
         attendance.confirm_helper_shifts(order=1, **second_worker_kwargs)
 
     def seed_course(

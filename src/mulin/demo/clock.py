@@ -83,7 +83,7 @@ def _load_time_reached() -> datetime | None:
     try:
         note = json.loads(operating_system.retry_while_file_is_open(_get_clock_path().read_bytes))
         return datetime.fromisoformat(note["reached"]) if note["owner"] == _compute_owner() else None
-    except (OSError, ValueError, KeyError, TypeError):
+    except OSError, ValueError, KeyError, TypeError:
         return None
 
 

@@ -41,7 +41,7 @@ def decrypt_token(street: Street) -> str:
     """Return a sub-district's API token, or "" if the token was deleted or the secret key is lost."""
     try:
         return encryption.decrypt_file(base64.b64decode(street.token)).decode()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return ""
 
 

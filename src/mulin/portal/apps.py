@@ -22,6 +22,7 @@ class PortalConfig(AppConfig):
         from mulin.portal.practices.tasks import FEATURE_REQUEST
 
         form_errors.install_plain_error_messages()
+        form_errors.install_blank_choice_label()
         distances.register_indicators()
         list_exports.register_export_job()
         register_full_export()

@@ -126,8 +126,8 @@ def _list_surveys_closing_between(viewer: Viewer, first: date, last: date, withi
     """List the visible surveys whose last day is from `first` up to, but not including, `last`."""
     # A survey ends on its closing day, or on the day it was closed if that was earlier.
     surveys = Survey.objects.alias(ends_on=Least("closes_on", Coalesce(TruncDate("closed_at"), "closes_on")))
-    surveys = surveys.filter(ends_on__gte=first, ends_on__lt=last, place_path__below=within)
-    return gate.filter_visible(surveys, viewer, "list").select_related("thread", "place").order_by("ends_on", "pk")
+    surveys = surveys.filter(ends_on__gte=first, ends_on__lt=last, place_path__below=within).order_by("ends_on", "pk")
+    return gate.filter_visible(surveys, viewer, "list").select_related("thread", "place")
 
 
 def _list_holidays_and_workdays(first: date, last: date) -> Iterator[CalendarEvent]:

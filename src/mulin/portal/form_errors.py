@@ -1,10 +1,11 @@
-"""Plain wording for Django's form errors, such as "this field is required"."""
+"""Plain wording for Django's form errors, such as "this field is required", and for its empty choice."""
 
 from __future__ import annotations
 
 from typing import Any
 
 from django import forms
+from django.db.models import fields
 from django.utils.translation import gettext_lazy as _
 from django.utils.translation import ngettext_lazy
 
@@ -27,3 +28,8 @@ def install_plain_error_messages() -> None:
     """Replace the default error messages of Django's form fields; a form's own messages are kept."""
     for field_class, plain_messages in PLAIN_ERROR_MESSAGES.items():
         field_class.default_error_messages = {**field_class.default_error_messages, **plain_messages}
+
+
+def install_blank_choice_label() -> None:
+    """Replace the label of a list's empty choice, for which Django has no Chinese."""
+    fields.BLANK_CHOICE_LABEL = _("请选择")

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import wraps
 from http import HTTPStatus
-from typing import Any, TypeVar
+from typing import Any
 
 from django.conf import settings
 from django.core.cache import cache
@@ -23,14 +23,12 @@ from mulin.core.records.queries import get_latest_register_hash, pin_latest_regi
 from mulin.core.web.pages import View
 from mulin.portal.preferences import LANGUAGE_COOKIE, SIZE_COOKIE, get_text_size, get_visitor_language
 
-Row = TypeVar("Row")
-
 SECONDS = 60
 # These cookies say nothing about who the visitor is.
 ANONYMOUS_COOKIES = {SIZE_COOKIE, LANGUAGE_COOKIE, PLACE_COOKIE, settings.CSRF_COOKIE_NAME}
 
 
-def get_cached_rows(key: str, ask: Callable[[], list[Row]]) -> list[Row]:
+def get_cached_rows[Row](key: str, ask: Callable[[], list[Row]]) -> list[Row]:
     """Return rarely changing rows from the cache, querying at most once a minute."""
     rows: list[Row] = cache.get_or_set(f"mulin.kept.{key}", ask, SECONDS) or []
     return rows

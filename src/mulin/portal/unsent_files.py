@@ -71,7 +71,7 @@ def encode_uploads_for_resubmission(request: HttpRequest) -> PackedUploads:
     return packed
 
 
-def _estimate_base64_upload_size(files: list[UploadedFile]) -> int:
+def _estimate_base64_upload_size(files: list[UploadedFile[bytes]]) -> int:
     """Estimate the files' size in base64, with room for their names."""
     return sum((file.size or 0) * 4 // 3 + 4096 for file in files)
 

@@ -8,7 +8,7 @@ ROOT_URLCONF = "mulin.operations.desktop.first_page"
 MIDDLEWARE = [
     "django.middleware.security.SecurityMiddleware",
     "whitenoise.middleware.WhiteNoiseMiddleware",
-    "csp.middleware.CSPMiddleware",
+    "django.middleware.csp.ContentSecurityPolicyMiddleware",
     "django.middleware.clickjacking.XFrameOptionsMiddleware",
     "mulin.portal.preferences.PreferencesMiddleware",
     "django.middleware.common.CommonMiddleware",

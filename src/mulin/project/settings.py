@@ -6,8 +6,8 @@ import os
 from pathlib import Path
 from typing import Any
 
-from csp.constants import NONE, SELF
 from django.core.exceptions import ImproperlyConfigured
+from django.utils.csp import CSP
 
 from mulin.operations import address_parsing, database_settings, settings_file, storage_settings
 
@@ -41,22 +41,22 @@ MULIN_GATEWAYS = {
 }
 
 # For outside apps and gateways that use Django's `send_mail`.
-EMAIL_HOST = MULIN_GATEWAYS.get("MULIN_EMAIL_HOST", "")
-EMAIL_HOST_USER = MULIN_GATEWAYS.get("MULIN_EMAIL_USER", "")
-EMAIL_HOST_PASSWORD = MULIN_GATEWAYS.get("MULIN_EMAIL_PASSWORD", "")
 _email_port = MULIN_GATEWAYS.get("MULIN_EMAIL_PORT", "")
 _email_security = MULIN_GATEWAYS.get("MULIN_EMAIL_SECURITY", "").lower()
-EMAIL_USE_SSL = _email_security in ("", "ssl")
-EMAIL_USE_TLS = _email_security == "starttls"
-if _email_port.isdecimal():
-    EMAIL_PORT = int(_email_port)
-elif EMAIL_USE_SSL:
-    EMAIL_PORT = 465
-elif EMAIL_USE_TLS:
-    EMAIL_PORT = 587
-else:
-    EMAIL_PORT = 25
-EMAIL_TIMEOUT = 10
+MAILERS = {
+    "default": {
+        "BACKEND": "django.core.mail.backends.smtp.EmailBackend",
+        "OPTIONS": {
+            "host": MULIN_GATEWAYS.get("MULIN_EMAIL_HOST", ""),
+            "port": int(_email_port) if _email_port.isdecimal() else None,  # Django chooses it by the security
+            "username": MULIN_GATEWAYS.get("MULIN_EMAIL_USER", ""),
+            "password": MULIN_GATEWAYS.get("MULIN_EMAIL_PASSWORD", ""),
+            "use_ssl": _email_security in ("", "ssl"),
+            "use_tls": _email_security == "starttls",
+            "timeout": 10,
+        },
+    }
+}
 
 MULIN_ICP = os.environ.get("MULIN_ICP", "").strip()
 MULIN_POLICE = os.environ.get("MULIN_POLICE", "").strip()
@@ -79,7 +79,6 @@ def build_database_settings(url: str) -> dict[str, Any]:
 
 
 DATABASES = {"default": build_database_settings(os.environ.get("DATABASE_URL", ""))}
-DEFAULT_AUTO_FIELD = "django.db.models.BigAutoField"
 AUTH_USER_MODEL = "access.Login"
 
 INSTALLED_APPS = [
@@ -90,9 +89,7 @@ INSTALLED_APPS = [
     "django.contrib.staticfiles",
     "django_otp",
     "django_otp.plugins.otp_totp",
-    "csp",
     "django_cotton.apps.SimpleAppConfig",
-    "template_partials.apps.SimpleAppConfig",
     "mulin.core.jobs",
     "mulin.core.records",
     "mulin.core.places",
@@ -138,7 +135,7 @@ MIDDLEWARE = [
     "whitenoise.middleware.WhiteNoiseMiddleware",
     "mulin.operations.desktop.sharing.SharingMiddleware",  # before all that ask for the host
     "django.middleware.http.ConditionalGetMiddleware",
-    "csp.middleware.CSPMiddleware",
+    "django.middleware.csp.ContentSecurityPolicyMiddleware",
     "django.middleware.clickjacking.XFrameOptionsMiddleware",
     *([] if PRODUCTION else ["mulin.demo.early_tour.EarlyTourMiddleware"]),  # before all that need the database
     "mulin.core.access.sessions.SessionMiddleware",
@@ -175,10 +172,8 @@ TEMPLATES: list[dict[str, Any]] = [
                 "mulin.checklist.context_processors.build_backup_context",
                 "mulin.checklist.context_processors.build_sharing_context",
             ],
-            # cotton and partials each insert loaders of their own, and the last one wins: so both are named by hand
             "builtins": [
                 "django_cotton.templatetags.cotton",
-                "template_partials.templatetags.partials",
                 "django.templatetags.static",
                 "django.templatetags.i18n",
                 "mulin.portal.templatetags.mulin",
@@ -187,16 +182,11 @@ TEMPLATES: list[dict[str, Any]] = [
             ],
             "loaders": [
                 (
-                    "template_partials.loader.Loader",
+                    "django.template.loaders.cached.Loader",
                     [
-                        (
-                            "django.template.loaders.cached.Loader",
-                            [
-                                "django_cotton.cotton_loader.Loader",
-                                "django.template.loaders.filesystem.Loader",
-                                "django.template.loaders.app_directories.Loader",
-                            ],
-                        )
+                        "django_cotton.cotton_loader.Loader",
+                        "django.template.loaders.filesystem.Loader",
+                        "django.template.loaders.app_directories.Loader",
                     ],
                 )
             ],
@@ -233,21 +223,19 @@ SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https") if HTTPS else None
 SECURE_CONTENT_TYPE_NOSNIFF = True
 SECURE_REFERRER_POLICY = "same-origin"
 X_FRAME_OPTIONS = "DENY"
-CONTENT_SECURITY_POLICY = {
-    "DIRECTIVES": {
-        "default-src": [NONE],
-        "script-src": [SELF],
-        "style-src": [SELF],
-        "img-src": [SELF],
-        "font-src": [SELF],
-        "connect-src": [SELF],
-        "media-src": [SELF, "blob:"],  # a recording is heard before it is sent
-        "manifest-src": [SELF],
-        "worker-src": [SELF],
-        "form-action": [SELF],
-        "base-uri": [NONE],
-        "frame-ancestors": [NONE],
-    }
+SECURE_CSP = {
+    "default-src": [CSP.NONE],
+    "script-src": [CSP.SELF],
+    "style-src": [CSP.SELF],
+    "img-src": [CSP.SELF],
+    "font-src": [CSP.SELF],
+    "connect-src": [CSP.SELF],
+    "media-src": [CSP.SELF, "blob:"],  # a recording is heard before it is sent
+    "manifest-src": [CSP.SELF],
+    "worker-src": [CSP.SELF],
+    "form-action": [CSP.SELF],
+    "base-uri": [CSP.NONE],
+    "frame-ancestors": [CSP.NONE],
 }
 
 LANGUAGE_CODE = "zh-hans"

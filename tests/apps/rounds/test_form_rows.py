@@ -28,7 +28,7 @@ CARD = replace(NAME, key="card", label="卡号", secret=True)
 
 
 def build_row(place: Place, columns: list[Column], cells: str) -> RowChange:
-    return RowChange(Target(place.path, place_id=place.pk), list(map(CellChange, columns, cells.split())))
+    return RowChange(Target(place.path, place_id=place.pk), list(map(CellChange, columns, cells.split(), strict=False)))
 
 
 def test_free_rows_are_listed_narrowed_remembered_and_completed(street: NewStreet) -> None:

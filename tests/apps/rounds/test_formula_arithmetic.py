@@ -105,7 +105,7 @@ def compute_exactly(term: Term, rows: list[dict[str, str]], places: int) -> list
         cells = {column.label: Fraction(row[column.key] or 0) for column in INPUTS}
         try:
             value = round_half_up(term.compute(cells | above), places)
-        except (ZeroDivisionError, KeyError):
+        except ZeroDivisionError, KeyError:
             value = None
         above = {ABOVE: value} if value is not None and abs(value) < 10**11 else {}
         results.append(above.get(ABOVE, "算不出"))

@@ -83,7 +83,7 @@ def fees(street: NewStreet) -> str:
         target = Target(street.community.path, place_id=street.community.pk, typed_name=name, typed_door="6幢102")
         if person := street.people.get(name):
             target = Target(person.place_path, person_id=person.pk)
-        rows.append(RowChange(target, list(map(CellChange, columns, values))))
+        rows.append(RowChange(target, list(map(CellChange, columns, values, strict=False))))
 
     url = create_table(street, "医保催缴", "people", columns, rows)
     for name, value in (("高立群", "no"), ("程嘉敏", "不愿回答")):
@@ -109,7 +109,7 @@ def loans(street: NewStreet) -> str:
     ]
     rows = []
     for values, person in lines:
-        cells = [*map(CellChange, columns, values), CellChange(columns[-1], person.name, person.pk)]
+        cells = [*map(CellChange, columns, values, strict=False), CellChange(columns[-1], person.name, person.pk)]
         rows.append(RowChange(Target(street.community.path, place_id=street.community.pk), cells))
     return create_table(street, "物资出入库", "free", columns, rows)
 

@@ -91,7 +91,7 @@ class Street:
         self.tried[name] += 1
         try:
             getattr(self, name)()
-        except (Refusal, Http404):
+        except Refusal, Http404:
             return False
 
         self.done[name] += 1

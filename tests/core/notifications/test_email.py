@@ -116,6 +116,15 @@ def test_the_whole_text_arrives_with_its_link(world: World, server: MailServer) 
     assert "http://127.0.0.1:8000/me/told/message/?t=" in mail.get_content()
 
 
+def test_chinese_domains_and_a_senders_name_are_sent_in_ascii(world: World, server: MailServer, settings: Any) -> None:
+    settings.MULIN_GATEWAYS["MULIN_EMAIL_FROM"] = "桂花社区 <mulin@例子.example>"
+
+    assert send_note_by_email(world, "你好", "wang@例子.example") == (Channel.EMAIL, "sent")
+
+    (mail,) = server.mails
+    assert (mail["To"], mail["From"]) == ("wang@xn--fsqu00a.example", "桂花社区 <mulin@xn--fsqu00a.example>")
+
+
 @pytest.mark.parametrize(
     ("answer", "expected_way"),
     [

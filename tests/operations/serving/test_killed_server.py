@@ -57,7 +57,7 @@ class Speaker(threading.Thread):
         while not self.stop.is_set():
             try:
                 self.numbers.append(self.say())
-            except (OSError, http.client.HTTPException):
+            except OSError, http.client.HTTPException:
                 time.sleep(0.02)
 
     def say(self) -> str:

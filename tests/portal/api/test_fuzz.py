@@ -6,7 +6,6 @@ requests are answered and invalid ones refused, and that unsupported methods get
 
 from __future__ import annotations
 
-import gc
 from collections.abc import Iterator
 
 import pytest
@@ -28,12 +27,6 @@ from tests.portal.api.sample_data import create_sample_matters
 # The document lists the current categories, but it is read before the test database exists.
 cache.set(categories.KEY, {usual.code: categories.CategoryInfo(*usual, now=True) for usual in DEFAULT_CATEGORIES})
 schema = schemathesis.openapi.from_wsgi("/api/openapi.json", application)
-
-
-@pytest.fixture(scope="module", autouse=True)
-def _earlier_garbage_is_collected() -> None:
-    """Hypothesis parses source code, which fails in Python 3.11 if a finaliser parses some too (CPython gh-106905)."""
-    gc.collect()
 
 
 @pytest.fixture

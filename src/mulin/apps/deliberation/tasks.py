@@ -168,6 +168,7 @@ def _build_written_up_filter() -> Exists:
 def _build_meeting_task_types() -> list[TaskType]:
     common_options: dict[str, Any] = {"verb": MANAGE_PERMISSION, "text": "title", "key": "thread__number"}
     common_options["pile_url"] = lambda: reverse("meetings:desk")
+    resolution_options: dict[str, Any] = common_options | {"text": JSONObject(title="title", procedure="procedure")}
     organiser_url = _make_task_url_builder("meetings:keep")
     has_unanswered_opinions = Exists(Opinion.objects.filter(meeting=OuterRef("pk"), answer=""))
     unanswered_writeups = select_writeups_awaiting_answers().filter(thread=OuterRef("thread"))
@@ -256,7 +257,7 @@ def _build_meeting_task_types() -> list[TaskType]:
             url=_make_task_url_builder("meetings:keep", "resolve"),
             refine=_drop_resolution_task_for_proposals,
             since=closing_typed_at,
-            **common_options | {"text": JSONObject(title="title", procedure="procedure")},
+            **resolution_options,
         ),
         TaskType(
             "meetings.invitation",

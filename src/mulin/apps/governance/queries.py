@@ -141,7 +141,7 @@ def list_regular_meetings(places: QuerySet[Place], today: date) -> Iterator[tupl
 
     last_meeting_by_body = {body: build_last_meeting_subquery(body) for body in rules.REGULAR}
     for place in places.annotate(staffed_on=build_first_staffed_day_subquery(), **last_meeting_by_body):
-        staffed_on = place.staffed_on  # type: ignore[attr-defined]
+        staffed_on = place.staffed_on
         regular_meetings = []
         for body in rules.REGULAR:
             code = rules.PROCEDURES[body][place.kind]

@@ -32,7 +32,7 @@ def _verify_articles() -> Iterator[int | Finding]:
         verbs = verbs_by_thread[article.thread_id]
         try:
             state = article_states.replay_article_events(verbs)
-        except (Refusal, KeyError):
+        except Refusal, KeyError:
             state = ""  # the entries lead to no state, which is reported as a mismatch
 
         if state != article.state:

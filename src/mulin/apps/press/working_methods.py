@@ -72,7 +72,7 @@ def _verify_working_methods() -> Iterator[int | Finding]:
             for verb, digest in events_by_thread[method.thread_id]:
                 state = rules.compute_next_working_method_state(state, verb)
                 latest_digest = digest or latest_digest
-        except (Refusal, KeyError):
+        except Refusal, KeyError:
             state = ""  # an impossible history, which matches no stored state
 
         content_differs = state == SHOWN and latest_digest != method.digest

@@ -68,7 +68,7 @@ def _list_citation_mismatches(brief: Brief) -> Iterator[str]:
         frozen_figures = json.loads(brief.figures)
         cited = {number: (seq, entry_hash) for number, seq, entry_hash in frozen_figures["cited"]}
         numbers = [*frozen_figures["matters"]]
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         yield "无法读取公布时记录的数据"
         return
 

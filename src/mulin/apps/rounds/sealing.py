@@ -54,7 +54,7 @@ def open_phone_part(sealed: bytes, phone_key: str) -> bytes:
             cipher = AESGCM(hashlib.sha256(shared_secret).digest())
             nonce, encrypted = sealed[:NONCE_BYTES], sealed[NONCE_BYTES:]
             return cipher.decrypt(nonce, encrypted, associated_data=None)
-        except (InvalidTag, ValueError):
+        except InvalidTag, ValueError:
             continue
 
     raise Refusal(_("加密密钥已更换，无法读取这份回答，请重新询问。"))

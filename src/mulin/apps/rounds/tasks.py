@@ -62,6 +62,7 @@ ROW_COLUMNS: dict[str, Any] = {
     "person": "person__uuid",
     "sensitive": "dealings",
 }
+_NOTED_ROW_COLUMNS: dict[str, Any] = ROW_COLUMNS | {"by": "noted_by"}
 REPLY_COLUMNS: dict[str, Any] = {
     "day": "received_at",
     "text": "table__title",
@@ -230,7 +231,7 @@ def register_tasks() -> None:
             url=_build_door_url,
             icon="door-open",
             suggestion=True,
-            **ROW_COLUMNS | {"by": "noted_by"},
+            **_NOTED_ROW_COLUMNS,
         ),
         TaskType(
             "rounds.new",

@@ -33,7 +33,9 @@ def describe_station_entry(line: EntryData) -> tuple[str, str]:
         for key, known_names in TRANSLATED_NAMES.items()
         if key in line.payload
     }
-    days = {key: format_full_date(line.payload[key]) for key in ("first", "last") if key in line.payload}
+    days: dict[str, str] = {
+        key: format_full_date(line.payload[key]) for key in ("first", "last") if key in line.payload
+    }
     sentence = str(ENTRY_TEXTS[line.verb]) % {**line.payload, **names, **days}
     return sentence, describe_late_entry(line)
 

@@ -94,7 +94,7 @@ class AnswerSheetForm(PaperSheetForm):
         super().__init__(*args, columns=_list_columns(survey, self.questions))
         add_community_field(self, communities)
 
-    def _read_file(self, upload: UploadedFile, *, room: int) -> list[dict[str, str]]:
+    def _read_file(self, upload: UploadedFile[bytes], *, room: int) -> list[dict[str, str]]:
         fields = [column.field for column in self.columns]
         lines, self.notices = read_answer_file(upload.read(MOST_BYTES + 1), fields)
         require(len(lines) <= room, self.too_large_message)

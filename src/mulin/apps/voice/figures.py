@@ -7,7 +7,6 @@ from datetime import date
 from typing import Any
 
 from django.db.models import Q, QuerySet
-from django.db.models.expressions import Combinable
 from django.utils.translation import gettext_lazy as _
 
 from mulin.apps.voice.models import Commitment, Matter, Round, Voice
@@ -23,6 +22,7 @@ from mulin.apps.voice.queries.undone_verdicts import exclude_undone_verdicts
 from mulin.apps.voice.rules.matter import Phase
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.dates import end_of_day, start_of_day
+from mulin.core.db.sql_values import SqlValue
 from mulin.core.records import figures
 from mulin.core.records.figures import QuotableFigure
 from mulin.core.records.models import Entry, Thread
@@ -32,7 +32,7 @@ def _build_date_range_filter(column: str, since: date, until: date) -> Q:
     return Q(**{f"{column}__gte": start_of_day(since), f"{column}__lt": end_of_day(until)})
 
 
-def _build_row_counter(rows: QuerySet[Any], time_column: str, path: Combinable) -> Callable[[str, date, date], int]:
+def _build_row_counter(rows: QuerySet[Any], time_column: str, path: SqlValue) -> Callable[[str, date, date], int]:
     """Return a function that counts the rows within a period and a place."""
 
     def count_rows(place: str, since: date, until: date) -> int:

@@ -110,7 +110,7 @@ def bench_saving_attendance_list(rounds: int) -> Iterator[Figure]:
             sign_ups.sign_up_helpers(order=order, people=helpers, **course_kwargs)
 
     for order, day in enumerate(days, 1):
-        roll_kwargs = course_kwargs | {"now": day + TWO_HOURS}
+        roll_kwargs: dict[str, Any] = course_kwargs | {"now": day + TWO_HOURS}
         cpu_start = time.process_time()
         wall_start = time.perf_counter()
         attendance.record_attendance(order=order, came=people, signed=True, **roll_kwargs)

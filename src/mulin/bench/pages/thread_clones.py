@@ -15,7 +15,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date, datetime, timedelta
 from functools import singledispatchmethod
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from django.db.models import Model
 
@@ -43,10 +43,8 @@ DAY = re.compile(r"\d{4}-\d\d-\d\d")
 MOMENT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d\S*")  # such as 2026-03-01T09:30:00+08:00
 _SEALED_UUID = re.compile(r'"sealed":"([0-9a-f-]{36})"')  # in a payload's JSON, the reference to a sealed text
 
-Row = TypeVar("Row", bound=Model)
 
-
-def clone_row(row: Row, by: timedelta, /, **changes: Any) -> Row:
+def clone_row[Row: Model](row: Row, by: timedelta, /, **changes: Any) -> Row:
     """Return an unsaved copy of a row with a new UUID, all dates shifted by `by`, and the given changes."""
     values: dict[str, Any] = {}
     for column in row._meta.concrete_fields:
@@ -263,7 +261,7 @@ class RelatedRows:
         for file in Attachment.objects.order_by("pk"):
             self.rows.setdefault(Attachment, {}).setdefault(file.thread_id, []).append(file)
 
-    def list_related(self, model: type[Row], key: int) -> list[Row]:
+    def list_related[Row: Model](self, model: type[Row], key: int) -> list[Row]:
         """Return a model's rows for one matter, or for one thread in the case of attachments."""
         return self.rows.get(model, {}).get(key, [])
 

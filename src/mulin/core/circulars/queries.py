@@ -92,7 +92,7 @@ def list_shown_notices(viewer: Viewer, now: datetime) -> list[Answer]:
     answers = Answer.objects.annotate(
         news_at=Coalesce("circular__ended_at", "circular__corrected_at", "circular__sent_at")
     ).filter(_STILL_ASKED, is_notice | is_corrected | is_withdrawn)
-    return list(keep_own_answers(answers, viewer).select_related("circular").order_by("-news_at", "-pk"))
+    return list(keep_own_answers(answers.order_by("-news_at", "-pk"), viewer).select_related("circular"))
 
 
 def list_awaited_circulars(viewer: Viewer, today: date) -> list[Circular]:

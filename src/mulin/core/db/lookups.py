@@ -13,7 +13,7 @@ from django.db.models.lookups import Lookup, StartsWith
 
 
 @CharField.register_lookup
-class Below(Lookup):  # type: ignore[type-arg]
+class Below(Lookup):
     """A lookup for rows whose path begins with a place path."""
 
     lookup_name = "below"

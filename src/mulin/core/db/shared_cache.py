@@ -34,7 +34,8 @@ def listen_for_cache_invalidations() -> None:
 
 
 def _start_cache_invalidation_listener(connection: Any, **_signal: Any) -> None:
-    if connection is connections["default"]:
+    is_default = connection is connections["default"]
+    if is_default:
         with suppress(connection.Database.Error):  # a standby server refuses LISTEN
             connection.connection.execute("LISTEN mulin_cache")
             # `core.practices.state` listens on this connection too, for changes of the feature switches. Reading with

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any, TypeVar
+from typing import Any
 from uuid import UUID
 
 from django.db.models import Expression, QuerySet
@@ -16,8 +16,6 @@ from django.http import HttpRequest, HttpResponse
 from django.http.response import HttpResponseBase
 from django.shortcuts import render
 from django.utils.http import content_disposition_header
-
-AnyResponse = TypeVar("AnyResponse", bound=HttpResponseBase)
 
 
 @dataclass(frozen=True)
@@ -43,7 +41,7 @@ def iter_column_uuids(rows: QuerySet[Any], *columns: str | Expression) -> Iterat
         yield from row
 
 
-def attach_disclosure(response: AnyResponse, discloses: Disclosure) -> AnyResponse:
+def attach_disclosure[AnyResponse: HttpResponseBase](response: AnyResponse, discloses: Disclosure) -> AnyResponse:
     """Attach to a response the declaration of whose personal data it exports, and return the response."""
     vars(response)["disclosure"] = discloses  # through `vars`, since Django's response declares no such attribute
     return response
@@ -55,7 +53,9 @@ def find_disclosure(response: HttpResponseBase) -> Disclosure | None:
     return disclosure
 
 
-def mark_as_download(response: AnyResponse, name: str, *, discloses: Disclosure, inline: bool = False) -> AnyResponse:
+def mark_as_download[AnyResponse: HttpResponseBase](
+    response: AnyResponse, name: str, *, discloses: Disclosure, inline: bool = False
+) -> AnyResponse:
     """Give a response a file name and declare whose personal data it holds; `inline` shows it in the browser."""
     header = content_disposition_header(as_attachment=not inline, filename=name)
     response["Content-Disposition"] = header or "attachment"

@@ -13,7 +13,7 @@ from django.core.files.uploadedfile import UploadedFile
 PREFIX = "unsent_file_"  # of the hidden field's name
 
 
-def encode_upload_as_base64(name: str, file: UploadedFile) -> str:
+def encode_upload_as_base64(name: str, file: UploadedFile[bytes]) -> str:
     """Pack an upload into the value of one hidden field: "<field>:<file name>:<content type>:<content>"."""
     file.seek(0)
     header_parts = (quote(part or "", safe="") for part in (name, file.name, file.content_type))

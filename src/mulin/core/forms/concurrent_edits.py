@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from html import unescape
-from typing import Any, TypeVar
+from typing import Any
 from urllib.parse import parse_qsl, urlencode
 
 from django import forms
@@ -31,8 +31,6 @@ SNAPSHOT = "opened_with"
 VERSION_FIELDS = ("based_on", "version", "seen")
 HASH_LENGTH = 10
 LONGEST_QUOTED_TEXT = 40  # a longer text is compared phrase by phrase
-
-Form = TypeVar("Form", bound=forms.BaseForm)
 
 
 class UnshownValuesMixin:
@@ -193,7 +191,7 @@ def _merge_field(field: forms.BoundField, opened_hashes: set[str], data: QueryDi
     return None if sent_texts == stored_texts else _build_conflict(field, stored_texts, sent_texts)
 
 
-def _note_published_texts(form: Form) -> Form:
+def _note_published_texts[Form: forms.BaseForm](form: Form) -> Form:
     """Tell an edit form's public fields what is stored, so that they ask only about new personal details."""
     for name, field in form.fields.items():
         if isinstance(field, PublicTextField):
@@ -201,7 +199,7 @@ def _note_published_texts(form: Form) -> Form:
     return form
 
 
-def bind_edit_form(build_form: Callable[..., Form], request: HttpRequest) -> Form:
+def bind_edit_form[Form: forms.BaseForm](build_form: Callable[..., Form], request: HttpRequest) -> Form:
     """Return a request's edit form; a POST is merged with what is stored now, and a conflict is a field's error.
 
     `build_form` is called like a form class. A form that is shown again counts as opened now. A request without a

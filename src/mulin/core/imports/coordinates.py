@@ -87,7 +87,7 @@ def locate_point_per_coordinate_system(sheet: Sheet, mapped: Mapped) -> dict[Coo
         lon = line.cells[mapped["lon"]].text if "lon" in mapped else ""
         try:
             points = {source: parse_coordinates(lat, lon, source) for source in CoordinateSystem}
-        except (Wrong, Refusal):
+        except Wrong, Refusal:
             continue
         if all(points.values()):
             return {source: _format_lon_lat(point) for source, point in points.items() if point}

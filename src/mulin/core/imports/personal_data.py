@@ -43,7 +43,7 @@ def _is_person_in_upload(person: Person, upload: StagedUpload) -> bool:
                 return True
             if phone_digits and extract_phone_digits(text) == phone_digits:
                 return True
-    except (BadTable, OSError):
+    except BadTable, OSError:
         return False
     return False
 

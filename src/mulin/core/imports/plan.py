@@ -17,7 +17,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field
 from datetime import date
-from typing import Any, TypeVar
+from typing import Any
 
 from django.utils.translation import gettext as _
 
@@ -61,9 +61,6 @@ class Wrong(Exception):  # noqa: N818 - named by what it is
         self.field = field_code
 
 
-T = TypeVar("T")
-
-
 class ImportRow:
     """One import row during validation: its texts and parsed values by field, its errors and its changes."""
 
@@ -85,7 +82,7 @@ class ImportRow:
             new_text = "" if new is None else str(new)
             self.changes.append(ValueChange(self.line, subject, str(label), old_text, new_text))
 
-    def parse_field(self, code: str, otherwise: T, clean: Callable[..., T], *values: object) -> T:
+    def parse_field[T](self, code: str, otherwise: T, clean: Callable[..., T], *values: object) -> T:
         """Parse a field with the given function; if that refuses, record the row's error and return the fallback."""
         if code in self.faults:
             return otherwise
@@ -103,7 +100,7 @@ class ImportRow:
 
         return otherwise
 
-    def parse_optional(self, code: str, otherwise: T, parse: Callable[..., T], *more: object) -> T:
+    def parse_optional[T](self, code: str, otherwise: T, parse: Callable[..., T], *more: object) -> T:
         """Parse a field's text with a function that also gets `more`; an empty or refused cell gives the fallback."""
         return self.parse_field(code, otherwise, parse, self.text(code), *more) if self.text(code) else otherwise
 
@@ -111,7 +108,7 @@ class ImportRow:
         """Return a field's text on one line; one that is too long is an error."""
         return self.parse_field(code, "", require_max_length, collapse_whitespace(self.text(code)), longest)
 
-    def parse_word(self, code: str, meanings: Mapping[str, T], advice: object) -> T | None:
+    def parse_word[T](self, code: str, meanings: Mapping[str, T], advice: object) -> T | None:
         """Return what a field's word means, by its name key; any other word is an error with this advice."""
         key = build_name_key(self.text(code))
         if key in meanings:

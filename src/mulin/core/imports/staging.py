@@ -84,7 +84,7 @@ def _load_upload_metadata(uuid: UUID | str) -> StagedUpload | None:
         metadata = json.loads(storage.read_file(_format_storage_name(uuid, "json")) or b"")
         upload = StagedUpload(**metadata)
         datetime.fromisoformat(upload.at)  # raises if the time is malformed
-    except (OSError, ValueError, TypeError):
+    except OSError, ValueError, TypeError:
         return None
     return upload
 
@@ -103,7 +103,7 @@ def find_staged_upload(uuid: UUID, *, owner: str, now: datetime) -> StagedUpload
         if upload is None or head is None:
             return None
         find_file_key(head)  # raises if no key can decrypt the file
-    except (OSError, ValueError, TypeError):
+    except OSError, ValueError, TypeError:
         return None
 
     is_fresh = now - datetime.fromisoformat(upload.at) < UPLOAD_LIFETIME
@@ -127,7 +127,7 @@ def load_upload_problems(uuid: str) -> list[RowProblem]:
         data = storage.read_file(_format_storage_name(uuid, "problems"))
         stored_problems = json.loads(decrypt_file(data)) if data else []
         return [RowProblem(*fields) for fields in stored_problems]
-    except (OSError, ValueError, TypeError):
+    except OSError, ValueError, TypeError:
         return []
 
 

@@ -127,7 +127,7 @@ def load_backend(way: str) -> GatewayBackend | None:
         return None
     try:
         return _instantiate_backend(way, get_backend_setting(way))
-    except (ImportError, AttributeError, ValueError):  # a misspelt name must not block the action that queues a message
+    except ImportError, AttributeError, ValueError:  # a misspelt name must not block the action that queues a message
         log.exception("%s names no port", GATEWAY_SETTINGS[Channel(way)])
         return None
 

@@ -60,7 +60,7 @@ def decrypt_channel_settings(row: SavedChannel) -> dict[str, str] | None:
     """Return a row's settings; None if its key is lost or it was altered."""
     try:
         return dict(json.loads(encryption.decrypt_file(base64.b64decode(row.ciphertext))))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
 
 

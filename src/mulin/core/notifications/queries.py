@@ -65,7 +65,7 @@ class RecipientRow:
         return self.texts[0].about
 
 
-def list_recipients_to_call_or_visit(viewer: Viewer, way: str = "") -> QuerySet[Notification, dict[str, Any]]:
+def list_recipients_to_call_or_visit(viewer: Viewer, way: str = "") -> QuerySet[Notification, Any]:
     """List the recipients awaiting a call or visit in the viewer's places, each by their first register number.
 
     Those tried least come first, then those waiting longest. A registered person is one row, however many

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from datetime import datetime
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from django.db.models import DateTimeField, Model, Q, QuerySet
 from django.utils import timezone
@@ -19,8 +19,6 @@ from mulin.core.people.models import Person
 from mulin.core.people.personal_data import ErasureOutcome, ErasureResult, PersonalDataRow, Text
 from mulin.core.people.personal_models import DepartureHooks, Link, PersonalModel, Retention
 from mulin.core.records import retention
-
-Declaration = TypeVar("Declaration", bound=PersonalModel[Any])
 
 
 class DataSection:
@@ -38,7 +36,7 @@ class DataSection:
         self._declarations: list[PersonalModel[Any]] = []
         self._model_labels: list[str] = []
 
-    def declare(self, declaration_class: type[Declaration]) -> type[Declaration]:
+    def declare[Declaration: PersonalModel[Any]](self, declaration_class: type[Declaration]) -> type[Declaration]:
         """Add a model to the section; a class decorator."""
         declaration = declaration_class()
         self._declarations.append(declaration)

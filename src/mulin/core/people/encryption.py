@@ -71,7 +71,7 @@ def decrypt_identity_number(row: IdentityNumber) -> str | None:
         raw = base64.b64decode(row.ciphertext)
         nonce, encrypted = raw[:NONCE], raw[NONCE:]
         return key.cipher.decrypt(nonce, encrypted, row.uuid.bytes).decode()
-    except (InvalidTag, ValueError):
+    except InvalidTag, ValueError:
         return None
 
 

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import KW_ONLY, dataclass, replace
 from datetime import date, datetime
 from operator import attrgetter
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from django.db.models import Model, Q, QuerySet
 
@@ -22,7 +22,6 @@ from mulin.core.people.personal_data import ErasureOutcome, PersonalDataRow, Tex
 from mulin.core.records.retention import LONGEST, ExpiredRows
 from mulin.core.records.sealed_texts import redact_sealed_texts
 
-Row = TypeVar("Row", bound=Model)
 ALL_ROWS = Q()
 
 
@@ -101,7 +100,7 @@ class Retention:
     exempt: Text = ""
 
 
-class PersonalModel(Generic[Row]):
+class PersonalModel[Row: Model]:
     """A model about a person. By default an erasure deletes their rows, and a merge moves them to the kept record."""
 
     model: type[Row]
@@ -218,7 +217,7 @@ class PersonalModel(Generic[Row]):
             redact_sealed_texts(threads_and_texts, by=by, now=now)
 
 
-class UnlistedModel(PersonalModel[Row]):
+class UnlistedModel[Row: Model](PersonalModel[Row]):
     """A model that has no lines of its own in a person's copy, because other lines say what it holds."""
 
     def describe(self, rows: QuerySet[Row], person: Person) -> Iterable[PersonalDataRow]:

@@ -15,7 +15,7 @@ def _relabel_places(*, using: str, apps: Apps | None = None, **_signal: Any) -> 
         return
     try:
         apps.get_model("places", "Place")._meta.get_field("ended_on")
-    except (LookupError, FieldDoesNotExist):  # migrated to an earlier state
+    except LookupError, FieldDoesNotExist:  # migrated to an earlier state
         return
     Place.objects.using(using).relabel()
 

@@ -7,17 +7,14 @@ from collections import defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import Generic, TypeVar
 
 from mulin.core.places.normalization import build_name_key
-
-Bearer = TypeVar("Bearer")
 
 _INSIDE_NUMBER = re.compile(r"(?<=[\da-zA-Z])[\da-zA-Z]|(?<=[一二三四五六七八九十百])[一二三四五六七八九十百]")
 
 
 @dataclass(frozen=True, slots=True)
-class NameInText(Generic[Bearer]):
+class NameInText[Bearer]:
     """Where a name stands in a text and what bears it; `splits_number` is true of the 3幢 in 13幢."""
 
     start: int
@@ -38,7 +35,7 @@ def _fold_text(text: str) -> tuple[str, list[int]]:
     return "".join(pieces), [position for position, piece in enumerate(pieces) for _character in piece]
 
 
-class NameFinder(Generic[Bearer]):
+class NameFinder[Bearer]:
     """A set of names, each with the things that bear it."""
 
     def __init__(self) -> None:

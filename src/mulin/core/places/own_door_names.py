@@ -16,7 +16,7 @@ _NUMBER_INITIALS = [*digits, *ascii_lowercase, "-", ""]
 def load_own_door_names(within: str) -> NameFinder[str]:
     """Return the paths of a place's named doors, by the name without its building's."""
     doors = Place.objects.standing().filter(kind=Kind.DOOR, path__startswith=within)
-    doors = doors.annotate(own_name=Replace("name_key", F("parent__name_key"), Value("")))  # type: ignore[arg-type]
+    doors = doors.annotate(own_name=Replace("name_key", F("parent__name_key"), Value("")))
     named_doors = doors.alias(initial=Left("own_name", 1)).exclude(initial__in=_NUMBER_INITIALS)
 
     names = NameFinder[str]()

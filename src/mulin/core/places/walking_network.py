@@ -15,7 +15,7 @@ from dataclasses import dataclass, field, fields
 from datetime import date, datetime
 from functools import cached_property
 from threading import RLock
-from typing import Any, TypeVar
+from typing import Any
 
 import numpy as np
 from django.db.models import Q
@@ -36,10 +36,6 @@ MAX_CACHED_RESULTS = 24  # per version of the map, such as results for different
 MAX_CACHED_DAYS = 6  # days in memory: today, and those it is compared with
 MAX_CACHED_LATTICES = 3  # each takes some megabytes for a square kilometre
 WALL_FLAGS = {EditKind.WALL.value: reach.Way.WALL, EditKind.RIVER.value: reach.Way.WATER}
-
-
-K = TypeVar("K")
-T = TypeVar("T")
 
 
 def serialize_walking_network(raw: reach.RawWays) -> bytes:
@@ -131,7 +127,7 @@ class WalkingMap:
     marks: tuple[WayEdit, ...] = ()
     _made: dict[Any, Any] = field(default_factory=dict, repr=False, compare=False)
 
-    def memoize(self, key: Any, make: Callable[[], T]) -> T:
+    def memoize[T](self, key: Any, make: Callable[[], T]) -> T:
         """Compute a result for this map once per key, evicting the oldest when there are many."""
         with _lock:
             if key not in self._made:
@@ -205,7 +201,7 @@ def load_walking_map(now: datetime, *, day: date | None = None) -> WalkingMap | 
         return _cached_maps[key]
 
 
-def store_in_bounded_cache(entries: dict[K, T], key: K, value: T, max_size: int) -> T:
+def store_in_bounded_cache[K, T](entries: dict[K, T], key: K, value: T, max_size: int) -> T:
     """Store a value in a dict cache of at most `max_size` items, evicting the oldest, and return the value."""
     while len(entries) >= max_size:
         entries.pop(next(iter(entries)))

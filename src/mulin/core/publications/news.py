@@ -10,7 +10,7 @@ import zlib
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from datetime import datetime
-from typing import Literal, TypeVar
+from typing import Literal
 
 from django.utils import translation
 from django.utils.translation import pgettext_lazy
@@ -104,7 +104,6 @@ class Story:
     about: tuple[str, ...] = ()
 
 
-Wording = TypeVar("Wording", str, tuple[str, str])
 StorySource = Callable[[NewsPeriod], Iterable[Story]]
 _story_sources: Registry[str, StorySource] = Registry()
 
@@ -134,7 +133,7 @@ def _append_matter_statuses_to_story(story: Story, states: dict[str, str]) -> St
     return replace(story, text=(*story.text, *status_lines))
 
 
-def choose_wording(key: str, *wordings: Wording) -> Wording:
+def choose_wording[Wording: (str, tuple[str, str])](key: str, *wordings: Wording) -> Wording:
     """Choose one of several equivalent wordings; the same key always gives the same one.
 
     >>> {choose_wording(str(number), "办好了", "办完了") for number in range(9)} == {"办好了", "办完了"}

@@ -38,7 +38,7 @@ def delete_files_on_commit(*names: str, now: datetime) -> None:
 
         try:
             _delete_files(names)
-        except (storage.StorageUnavailable, OSError):
+        except storage.StorageUnavailable, OSError:
             log.exception("deleting a file failed; the worker tries again")
             _failed_at[backend] = time.monotonic()
             if job is None:

@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from datetime import date, datetime
 from enum import Enum, auto
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from django.utils.functional import Promise
 from django.utils.translation import gettext_lazy as _
@@ -22,7 +22,6 @@ from mulin.core.dates import end_of_day, start_of_day
 from mulin.core.registry import Registry
 
 Text = str | Promise
-T = TypeVar("T")
 
 DISTANCES = {"voice": _("民情沟通"), "care": _("弱势关爱"), "culture": _("文化惠民"), "contact": _("组织渗透")}
 OUTCOMES = {
@@ -59,7 +58,7 @@ class MonthRange:
         """Return the queryset lookups for a datetime column that lies within the range."""
         return {f"{column}__gte": self.start, f"{column}__lt": self.end}
 
-    def memoize(self, key: str, make: Callable[[], T]) -> T:
+    def memoize[T](self, key: str, make: Callable[[], T]) -> T:
         """Compute a value once per key, for all the indicators that are counted over this range of months."""
         if key not in self.memo:
             self.memo[key] = make()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from django.db import InterfaceError, OperationalError, connection
 from django.db.models import Model
@@ -12,25 +12,24 @@ from django.http import Http404
 from mulin.core.records.standby import is_read_only_error
 from mulin.core.storage import StorageUnavailable
 
-AnyModel = TypeVar("AnyModel", bound=Model)
 
-
-def lock_row(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel | None:
+def lock_row[AnyModel: Model](model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel | None:
     """Lock the row that matches the lookup, then read it with its joins; return None if there is none.
 
     In a single query PostgreSQL would find nothing if the row's foreign key changed during the wait.
     """
     manager = model._base_manager
+    rows = manager.select_related(*joins) if joins else manager.all()
     if not connection.features.has_select_for_update:  # SQLite: the transaction holds the whole database
-        return next(iter(manager.select_related(*joins).filter(**lookup)), None)
+        return next(iter(rows.filter(**lookup)), None)
 
     locked_pks = list(manager.select_for_update(of=("self",)).filter(**lookup).values_list("pk", flat=True))
     if not locked_pks:
         return None
-    return manager.select_related(*joins).get(pk=locked_pks[0])
+    return rows.get(pk=locked_pks[0])
 
 
-def lock_row_or_404(model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel:
+def lock_row_or_404[AnyModel: Model](model: type[AnyModel], *joins: str, **lookup: Any) -> AnyModel:
     """Lock and return the row that matches the lookup, with its joins, or raise Http404."""
     row = lock_row(model, *joins, **lookup)
     if row is None:

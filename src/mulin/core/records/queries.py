@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import cached_property
-from typing import TypeVar
+from typing import Any
 
 from django.core.paginator import Page, Paginator
 from django.db.models import Model, QuerySet, Subquery
@@ -18,7 +18,6 @@ from mulin.core.records.days import build_daily_checksum_input
 from mulin.core.records.models import Chain, Day, Entry
 from mulin.core.records.writing import REGISTER
 
-AnyRow = TypeVar("AnyRow", bound=Model)
 _pinned_hash: ContextVar[str] = ContextVar("register head", default="")
 
 
@@ -53,9 +52,9 @@ def get_latest_register_hash() -> str:
     return Chain.objects.filter(name=REGISTER).values_list("head", flat=True).first() or ""
 
 
-def annotate_latest_register_hash(rows: QuerySet[AnyRow]) -> QuerySet[AnyRow]:
+def annotate_latest_register_hash[AnyRow: Model](rows: QuerySet[AnyRow]) -> QuerySet[AnyRow]:
     """Annotate rows with the register's latest hash as `head`, saving a query before `pin_latest_register_hash`."""
-    annotated: QuerySet[AnyRow] = rows.annotate(head=Subquery(Chain.objects.filter(name=REGISTER).values("head")))
+    annotated: QuerySet[Any] = rows.annotate(head=Subquery(Chain.objects.filter(name=REGISTER).values("head")))
     return annotated
 
 

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import date, datetime, timedelta
 from itertools import pairwise
-from typing import Any, TypeVar
+from typing import Any
 
 from django.utils.translation import gettext as _
 
@@ -15,7 +15,6 @@ from mulin.core.records.calendar import build_working_calendar
 from mulin.core.records.models import CalendarDay
 from mulin.core.records.workdays import WorkingCalendar
 
-_Deadline = TypeVar("_Deadline", date, datetime)
 _RECENT = timedelta(days=30)  # a computer may be switched off for the holidays right after a change
 
 
@@ -26,7 +25,9 @@ class CalendarChange:
     current: WorkingCalendar
     earlier: tuple[WorkingCalendar, ...] = ()
 
-    def recount(self, due: _Deadline, count: Callable[[WorkingCalendar], _Deadline], earliest: _Deadline) -> _Deadline:
+    def recount[Deadline: (date, datetime)](
+        self, due: Deadline, count: Callable[[WorkingCalendar], Deadline], earliest: Deadline
+    ) -> Deadline:
         """Count a deadline by the current calendar, if it was counted by an earlier one.
 
         One that came about otherwise stays. So does one that would end before `earliest`: nobody becomes overdue.

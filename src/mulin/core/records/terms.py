@@ -74,7 +74,7 @@ def format_tsvector(terms: str) -> str:
     return " ".join(lexemes)
 
 
-class TermsField(models.TextField):  # type: ignore[type-arg]  # generic only in the stubs
+class TermsField(models.TextField):
     """A model field of search terms; PostgreSQL returns them in its own form, so compare them in SQL."""
 
     def db_type(self, connection: Any) -> str | None:

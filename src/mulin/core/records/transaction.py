@@ -7,14 +7,12 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from mulin.core.gate import Viewer
 from mulin.core.records import idempotency
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import EntryData, RegisterWriter, write_to_register
-
-State = TypeVar("State")
 
 
 @dataclass
@@ -39,7 +37,7 @@ class ActionTransaction:
 
 
 @dataclass
-class FoldedTransaction(ActionTransaction, ABC, Generic[State]):
+class FoldedTransaction[State](ActionTransaction, ABC):
     """An action's transaction on a row whose `state` is computed by replaying its thread's entries."""
 
     state: State
@@ -68,11 +66,8 @@ class FoldedTransaction(ActionTransaction, ABC, Generic[State]):
         return after
 
 
-Locked = TypeVar("Locked", bound=ActionTransaction)
-
-
 @contextmanager
-def action_transaction(
+def action_transaction[Locked: ActionTransaction](
     lock: Callable[[RegisterWriter], Locked],
     authorize: Callable[[Locked], None] | None,
     *,

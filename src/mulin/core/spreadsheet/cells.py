@@ -207,7 +207,7 @@ def _convert_serial_date(value: float, kind: str, epoch: datetime) -> SheetCell:
             minutes = round(value * 24 * 60)
             return SheetCell(f"{minutes // 60}:{minutes % 60:02}")
         moment = from_excel(value, epoch)
-    except (OverflowError, ValueError):
+    except OverflowError, ValueError:
         return build_error_cell("####")
 
     if isinstance(moment, time):

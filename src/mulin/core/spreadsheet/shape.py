@@ -54,7 +54,7 @@ class TableShape:
             first, last = map(int, stored["head_rows"] or NO_HEAD)
             roles = {int(number): RowRole(role) for number, role in stored["roles"].items()}
             return cls((first, last) if stored["head_rows"] else None, max(int(stored["label_column"]), 0), roles)
-        except (ValueError, TypeError, KeyError, AttributeError, OverflowError, RecursionError):
+        except ValueError, TypeError, KeyError, AttributeError, OverflowError, RecursionError:
             return cls()
 
 

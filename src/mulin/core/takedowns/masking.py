@@ -81,7 +81,7 @@ def _parse_json_container(value: str) -> list[Any] | dict[str, Any] | None:
     try:
         container: list[Any] | dict[str, Any] = json.loads(value)
         canon.to_canonical_json(container)  # raises for what could not be written back
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return None
     return container
 
@@ -146,7 +146,7 @@ def differs_only_in_text(written: Any, shown: Any) -> bool:
     if isinstance(written, dict) and isinstance(shown, dict):
         return written.keys() == shown.keys() and all(differs_only_in_text(written[key], shown[key]) for key in written)
     if isinstance(written, list) and isinstance(shown, list):
-        return len(written) == len(shown) and all(map(differs_only_in_text, written, shown))
+        return len(written) == len(shown) and all(map(differs_only_in_text, written, shown, strict=True))
 
     if isinstance(written, str) and isinstance(shown, str) and written != shown:
         if DIGEST.fullmatch(written):

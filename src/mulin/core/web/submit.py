@@ -43,7 +43,7 @@ def refusal_as_form_error(form: BaseForm, field: str | None = None, *, files: st
 def update_form_version(form: BaseForm, version: object, field: str = "based_on") -> None:
     """Set a stale form's version to the current one, keeping the input, so that the user can choose to save again."""
     form.data = form.data.copy()  # type: ignore[attr-defined]
-    form.data[field] = str(version)  # type: ignore[index]
+    form.data[field] = str(version)
 
 
 @contextmanager

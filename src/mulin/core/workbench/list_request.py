@@ -92,7 +92,7 @@ class ListRequest:
             return [row for row in rows if str(resolve_attribute_path(row, key)) in keys]
         try:
             return rows.filter(**{f"{key}__in": keys})
-        except (ValidationError, ValueError):
+        except ValidationError, ValueError:
             return rows.none()
 
     def find_rows(self, keys: Iterable[str]) -> dict[str, Any]:

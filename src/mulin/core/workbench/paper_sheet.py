@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
 from dataclasses import field as dataclass_field
-from typing import Any, TypeVar
+from typing import Any
 
 from django import forms
 from django.core.files.uploadedfile import UploadedFile
@@ -28,7 +28,6 @@ BUTTONS_TEMPLATE = "workbench/paper_sheet_buttons.html"
 MAX_ROWS = 100
 _MAX_CELLS = 1700  # a request may hold 2,000 fields
 _SPARE_ROWS = 10
-Value = TypeVar("Value")
 
 
 @dataclass(frozen=True)
@@ -145,7 +144,7 @@ class PaperSheetForm(TokenForm):
             lines.pop()
         return lines
 
-    def _read_file(self, upload: UploadedFile, *, room: int) -> list[dict[str, str]]:
+    def _read_file(self, upload: UploadedFile[bytes], *, room: int) -> list[dict[str, str]]:
         sheet = read_spreadsheet(upload.read(MOST_BYTES + 1))
         require(len(sheet.lines) <= room, self.too_large_message)
 
@@ -239,7 +238,7 @@ class PaperSheetForm(TokenForm):
         placed_names = {"file", *(cell.name for cells in self.table for cell in cells)}
         return [field for field in self if field.name not in placed_names]
 
-    def parse_cell(self, row: PaperRow, code: str, parse: Callable[[str], Value]) -> Value | None:
+    def parse_cell[Value](self, row: PaperRow, code: str, parse: Callable[[str], Value]) -> Value | None:
         """Return a cell's value, or None if it is empty or `parse` refuses it; the cell shows a refusal."""
         if not row.texts[code]:
             return None

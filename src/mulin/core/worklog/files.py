@@ -36,7 +36,7 @@ def store_temporary_file(file: TemporaryFile, content: bytes | IO[bytes]) -> Non
     storage.save_file(file.path, content)
 
 
-def _hold_upload(upload: UploadedFile, role: str, token: str, owner: Viewer, now: datetime) -> None:
+def _hold_upload(upload: UploadedFile[bytes], role: str, token: str, owner: Viewer, now: datetime) -> None:
     require(list_temporary_files(token, owner).count() < MAX_FILES, _("每场最多上传 %(n)s 个文件。") % {"n": MAX_FILES})
 
     data = upload.read(attachments.BYTES + 1)  # one byte over the limit is enough to refuse a larger file
@@ -52,7 +52,9 @@ def _hold_upload(upload: UploadedFile, role: str, token: str, owner: Viewer, now
     storage.save_file(file.path, content)
 
 
-def hold_uploads(uploads: Mapping[str, Sequence[UploadedFile]], token: str, owner: Viewer, now: datetime) -> list[str]:
+def hold_uploads(
+    uploads: Mapping[str, Sequence[UploadedFile[bytes]]], token: str, owner: Viewer, now: datetime
+) -> list[str]:
     """Store the usable uploads of each role under a form's token, and return a message for each of the others.
 
     A browser cannot fill a file input again, so the files must outlive a form that comes back with a question.

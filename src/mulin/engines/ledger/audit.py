@@ -92,7 +92,7 @@ class _Audit:
         self.first = row.first
         try:
             replay_row(self.accounts, row)
-        except (KeyError, ValueError, TypeError):
+        except KeyError, ValueError, TypeError:
             self.add_finding("account", row.number, f"src={row.src} dst={row.dst}")
         else:
             self._check_account_balances(row)

@@ -144,6 +144,9 @@ def explain(problem: Problem, plan: Plan, household: str, *, most: int = 3) -> W
         There is no such household.
 
     """
+    if household not in problem.households:
+        raise ValueError(f"There is no household {household!r}.")
+
     problem = problem.without(plan.left)  # the helpers who have left
     row = list(problem.households).index(household)
     edges = _list_available_edges(problem, row)

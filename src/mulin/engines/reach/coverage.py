@@ -37,7 +37,7 @@ class Circle:
         """Return the homes that cannot reach a type of facility in time, those with most residents first."""
         unserved_doors = np.flatnonzero(~self.served[:, need] & (self.weights > 0))
         order = np.lexsort((unserved_doors, -self.weights[unserved_doors]))  # the last key sorts first
-        return unserved_doors[order].tolist()  # type: ignore[no-any-return]
+        return unserved_doors[order].tolist()
 
     def worst(self, count: int = 10) -> list[int]:
         """Return the homes with the fewest facility types in reach, those with most residents first among equals."""

@@ -140,7 +140,8 @@ class _JunctionLocator:
         past_last = np.searchsorted(self._sorted_x, high_x, side="right")
         with_fitting_x = self._by_x[first:past_last]
         y = self._xy[with_fitting_x, 1]
-        return np.sort(with_fitting_x[(y >= low_y) & (y <= high_y)])
+        inside: NDArray[np.int64] = np.sort(with_fitting_x[(y >= low_y) & (y <= high_y)])
+        return inside
 
 
 def _search_among_junctions(

@@ -251,8 +251,8 @@ class _CapacitatedProblem:
         n = len(self.demand)
         k = len(chosen)
         # The variables are the n * k flows. Each row of these matrices adds up the flows of one address, or one site.
-        people_per_address = scipy.sparse.kron(np.eye(n), np.ones((1, k)), format="csr")
-        people_per_site = scipy.sparse.kron(np.ones((1, n)), np.eye(k), format="csr")
+        people_per_address = scipy.sparse.kron(scipy.sparse.eye_array(n), np.ones((1, k)), format="csr")
+        people_per_site = scipy.sparse.kron(np.ones((1, n)), scipy.sparse.eye_array(k), format="csr")
         solution = scipy.optimize.linprog(
             self.cost[:, chosen].ravel().astype(float),
             A_eq=people_per_address,
@@ -381,14 +381,14 @@ class _CapacitatedProblem:
         demand = self.demand.astype(float)
 
         # For each address: the sum of its flows = its demand.
-        flows_of_address = sparse.kron(np.eye(n), np.ones((1, m)))  # (n, n * m)
+        flows_of_address = sparse.kron(sparse.eye_array(n), np.ones((1, m)))  # (n, n * m)
         no_flags = sparse.csr_array((n, m))
         blocks = [sparse.hstack([flows_of_address, no_flags])]
         low = [demand]
         high = [demand]
 
         # For each site: the sum of its flows - its capacity * its flag <= 0.
-        flows_to_site = sparse.kron(np.ones((1, n)), np.eye(m))  # (m, n * m)
+        flows_to_site = sparse.kron(np.ones((1, n)), sparse.eye_array(m))  # (m, n * m)
         minus_capacities = sparse.csr_array(-np.diag(self.capacity.astype(float)))  # (m, m)
         blocks.append(sparse.hstack([flows_to_site, minus_capacities]))
         low.append(np.full(m, -np.inf))
@@ -396,7 +396,7 @@ class _CapacitatedProblem:
 
         # For each flow: the flow - its address's demand * its site's flag <= 0, so nobody goes to a closed site.
         # The capacities imply this, but it is tighter when said flow by flow.
-        minus_demands = sparse.kron(-demand[:, None], np.eye(m))  # (n * m, m)
+        minus_demands = sparse.kron(-demand[:, None], sparse.eye_array(m))  # (n * m, m)
         blocks.append(sparse.hstack([sparse.eye_array(n * m), minus_demands]))
         low.append(np.full(n * m, -np.inf))
         high.append(np.zeros(n * m))

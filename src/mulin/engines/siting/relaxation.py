@@ -70,7 +70,7 @@ def _solve_lp_relaxation(
     - sum of y = p.
     """
     n, m = problem.cost.shape  # demands, sites
-    unit = float(max(problem.cost.max(), 1))  # the solver gets costs between 0 and 1
+    unit = max(float(problem.cost.max()), 1.0)  # the solver gets costs between 0 and 1
     demand, site = np.nonzero(pairs)
     pair_count = len(demand)
     ones = np.ones(pair_count)

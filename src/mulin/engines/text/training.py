@@ -44,7 +44,7 @@ def _compute_keyword_share(example_count: int) -> np.float32:
     For example, it is worth 2 among 500 examples and 1 among 1,000, but never more than 3 or less than 0.3.
     """
     unlimited_share = _EXAMPLES_AT_FULL_WORD_SHARE / max(example_count, 1)
-    return np.float32(np.clip(unlimited_share, _MIN_WORD_SHARE, _MAX_WORD_SHARE))
+    return np.float32(min(max(unlimited_share, _MIN_WORD_SHARE), _MAX_WORD_SHARE))
 
 
 def _train_classifier(

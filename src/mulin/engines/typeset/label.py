@@ -25,7 +25,7 @@ def draw_barcode(code: str) -> SvgImage:
 
     """
     symbol = zxingcpp.create_barcode(code, zxingcpp.BarcodeFormat.Code128)
-    image = memoryview(zxingcpp.write_barcode_to_image(symbol, scale=1, add_quiet_zones=False))  # type: ignore[arg-type]
+    image = memoryview(zxingcpp.write_barcode_to_image(symbol, scale=1, add_quiet_zones=False))
     _height, total_width, *_channels = image.shape or (0, 0)
     first_pixel_row = image.tobytes()[:total_width]
 

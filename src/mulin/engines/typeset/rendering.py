@@ -215,7 +215,7 @@ def _validate_document_batch(name: str, data: Piece | Sequence[Piece]) -> list[P
     if name not in DOCUMENT_CLASSES:
         raise BadSheet("文档类型", "只能是 " + "、".join(DOCUMENT_CLASSES))
 
-    pieces = list(data) if isinstance(data, list | tuple) else [data]
+    pieces: list[Any] = list(data) if isinstance(data, list | tuple) else [data]
     if not pieces:
         raise BadSheet("内容", "不能为空")
 

@@ -326,7 +326,7 @@ def is_formula_understood(formula: str, reader: CellReader) -> bool:
     compiler = _FormulaCompiler(1, reader)
     try:
         compiler.compile(parser.parse_expression())
-    except (NoResultError, RecursionError):
+    except NoResultError, RecursionError:
         return False
     return compiler.knows_all_calls and not parser.tokens
 

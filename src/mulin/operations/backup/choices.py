@@ -29,7 +29,7 @@ def read_backup_choices(home: Path) -> BackupChoices:
     """Return the choices; none if the file is missing or unreadable."""
     try:
         return BackupChoices(**json.loads((home / FILE).read_bytes()))
-    except (OSError, ValueError, TypeError):
+    except OSError, ValueError, TypeError:
         return BackupChoices()
 
 

@@ -120,7 +120,7 @@ def create_backup_set(
             # The set gets its real name last, so a half-written one is never taken for a backup.
             replace_path(partial_folder, shelf.sets / name)
             sync_to_disk(shelf.sets)
-        except (Unusable, storage.StorageUnavailable):  # the night's job waits for the store
+        except Unusable, storage.StorageUnavailable:  # the night's job waits for the store
             raise
         except Exception as error:
             cause = describe_system_error(error)

@@ -104,7 +104,7 @@ def delete_unlisted_pieces(sets: Path) -> None:
     for set_folder in sets.iterdir():
         try:
             lines.update((set_folder / FILE_LIST).read_text(encoding="ascii", errors="replace").splitlines())
-        except (FileNotFoundError, NotADirectoryError):
+        except FileNotFoundError, NotADirectoryError:
             if (set_folder / "manifest.json").exists():  # a virus scanner may give the list back
                 return
         except OSError:  # which pieces this set needs is unknown, until it can be read or expires

@@ -50,7 +50,7 @@ def _read_note(note: Path, now: datetime) -> tuple[int, int]:
         facts = json.loads(note.read_bytes())
         skipped = int(facts["skipped"]) + compute_skip(datetime.fromisoformat(facts["at"]), now)
         last_year = int(facts["last_year"])
-    except (OSError, ValueError, LookupError, TypeError):
+    except OSError, ValueError, LookupError, TypeError:
         return 0, 0
     return (skipped, last_year) if skipped <= MOST_NOTED else (0, 0)
 

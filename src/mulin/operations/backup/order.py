@@ -57,7 +57,7 @@ def read_set_standing(manifest: Path) -> SetStanding:
         header = json.loads(manifest.read_bytes())
         rank = compute_backup_sort_key(header["heads"], get_backup_sequence_number(header))
         return SetStanding(str(header["first"]), header.get("restores", []), rank)
-    except (OSError, ValueError, LookupError, TypeError, AttributeError):
+    except OSError, ValueError, LookupError, TypeError, AttributeError:
         return SetStanding("", [], BackupRank())
 
 

@@ -168,7 +168,7 @@ def _summarize_last_made_set(root: Path) -> BackupSummary | None:
         if folder is None:
             return None
         set_manifest = manifest.read_manifest(folder)
-    except (OSError, Unusable):
+    except OSError, Unusable:
         return None
 
     has_keys_file = any(backup_folder.keys.glob(f"{folder.name}.keys*"))
@@ -203,7 +203,7 @@ def find_latest_restore_drill(root: Path | None = None) -> DrillResult | None:
 def _read_restore_drill_result(root: Path) -> DrillResult | None:
     try:
         return _parse_restore_drill_result(json.loads((root / DRILL).read_bytes()))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
 
 
@@ -216,7 +216,7 @@ def _parse_restore_drill_result(fields: Any) -> DrillResult | None:
             checked=tuple(fields["checked"]),
             wrong=tuple(fields["wrong"]),
         )
-    except (ValueError, KeyError, TypeError):
+    except ValueError, KeyError, TypeError:
         return None
 
 
@@ -243,7 +243,7 @@ def _parse_other_server_backup_status(report: dict[str, Any], local_folder: Back
 
         backup = BackupSummary(**fields)
         return None if (local_folder.sets / backup.name).is_dir() else backup
-    except (OSError, ValueError, KeyError, TypeError):
+    except OSError, ValueError, KeyError, TypeError:
         return None
 
 

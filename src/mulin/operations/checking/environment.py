@@ -21,8 +21,8 @@ from mulin.operations.upkeep.channels import list_alert_recipients
 
 MIN_KEY_LENGTH = 50
 MIN_DISTINCT_CHARACTERS = 12
-OLDEST_PYTHON = (3, 11)
-OLDEST_SQLITE = (3, 35)
+OLDEST_PYTHON = (3, 14)
+OLDEST_SQLITE = (3, 37)
 # Covered by Mulin's own findings, or irrelevant: the site is one host and not on a browser's preload list.
 IGNORED_DJANGO_CHECKS = frozenset(f"security.W{n:03}" for n in (4, 5, 8, 9, 10, 16, 18, 20, 21))
 
@@ -180,14 +180,14 @@ def _check_software_versions() -> Iterator[Finding]:
             "python",
             "Python 版本过低。",
             "This Python is too old.",
-            "请使用 3.11 及以上版本。",
-            "Use 3.11 or newer.",
+            "请使用 3.14 及以上版本。",
+            "Use 3.14 or newer.",
         )
     uses_sqlite = settings.DATABASES["default"]["ENGINE"].endswith("sqlite3")
     if uses_sqlite and sqlite3.sqlite_version_info < OLDEST_SQLITE:
         yield Finding(
             UNSAFE, "sqlite", f"SQLite {sqlite3.sqlite_version} 过旧。", f"SQLite {sqlite3.sqlite_version} is too old.",
-            "请使用 3.35 及以上版本（Debian 12 自带版本即可）。", "Use 3.35 or newer, as in Debian 12.",
+            "请使用 3.37 及以上版本（Debian 12 自带版本即可）。", "Use 3.37 or newer, as in Debian 12.",
         )  # fmt: skip
 
 

@@ -57,7 +57,7 @@ def _read_copies(set_folder: Path, names: Container[str]) -> Iterator[tuple[str,
     try:
         set_manifest = read_manifest(set_folder)
         files = [file for file in read_file_list(set_folder) if file.name in names]
-    except (OSError, ValueError, TypeError, Unusable):
+    except OSError, ValueError, TypeError, Unusable:
         return
 
     for file in files:
@@ -67,7 +67,7 @@ def _read_copies(set_folder: Path, names: Container[str]) -> Iterator[tuple[str,
             for piece in file.pieces:
                 path = set_manifest.locate_files(set_folder) / piece.name
                 read_backup_part(path, content, find_disk_key(set_manifest))
-        except (OSError, Unusable):
+        except OSError, Unusable:
             continue
         yield file.name, content.getvalue()
 

@@ -116,7 +116,7 @@ class GridCounts:
         goes_with_building = Q(place__kind=Kind.DOOR, place__grid_link=None)
         own_path = Case(When(goes_with_building, then=Value("")), default="place_path")
         places = self._select_residents().people.order_by().values("place__parent", own_path=own_path)
-        rows = list(places.annotate(path=Min("place_path"), **aggregates))
+        rows: list[Any] = list(places.annotate(path=Min("place_path"), **aggregates))
 
         for name, result in results.items():
             result.log_counts(sum(row[name] for row in rows), sum(row[name + _UNKNOWN] for row in rows))

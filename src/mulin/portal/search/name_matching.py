@@ -53,7 +53,7 @@ def _holds_variant(text: str, name: str) -> bool:
     """Return whether a text has a Chinese name with one character replaced, as 发起活动 has 发布活动."""
     if len(name) < SHORTEST_VARIED_NAME or name.isascii():
         return False
-    return any(sum(map(ne, text[start:], name)) == 1 for start in range(len(text) - len(name) + 1))
+    return any(sum(map(ne, text[start:], name, strict=False)) == 1 for start in range(len(text) - len(name) + 1))
 
 
 def match_names(words: str, names: Sequence[str]) -> NameMatch | None:

@@ -36,7 +36,7 @@ def _can_any_owner(scene: Scene, rows: list[Row], action: Callable[..., object])
         with scene.branch():
             try:
                 action(number=row.number, by=scene.cast.staff[row.owner], now=scene.now)
-            except (Refusal, Http404):
+            except Refusal, Http404:
                 continue
             return True
     return False

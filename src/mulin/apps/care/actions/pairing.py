@@ -398,7 +398,7 @@ def _plan_endings(
     ready_pairs: list[Pair], open_pairs: list[Pair], active_ids_by_helper: Mapping[int, set[int]]
 ) -> dict[int, dict[int, str]]:
     """Return, by each ready pair's pk, `{old pair's pk: reason}` for the pairs that it would end if it began."""
-    runs = Run.objects.filter(pk__in={pair.run_id for pair in ready_pairs})
+    runs = Run.objects.filter(pk__in={pair.run_id for pair in ready_pairs if pair.run_id})
     unpaired_by_run = {run.pk: _list_unpaired_people(run) for run in runs}
     regular_pairs = [pair for pair in open_pairs if pair.last_on is None]
     ids_needing_room = _find_pairs_needing_room(ready_pairs, active_ids_by_helper)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from typing import Any, TypeVar
+from typing import Any
 
 from django.urls import reverse
 from django.utils import timezone
@@ -17,7 +17,6 @@ from mulin.core.people.models import Person
 from mulin.core.workbench import ActionSubject, Cell, Link
 
 PURPOSE = gettext_noop("安排结对和走访")
-Row = TypeVar("Row")
 
 
 def build_care_overview_link() -> Link:
@@ -37,7 +36,7 @@ def log_care_access(people: Iterable[Person], viewer: Viewer, field: str = "care
     )
 
 
-def build_row_access_logger(
+def build_row_access_logger[Row](
     person_of: Callable[[Row], Person], viewer: Viewer, field: str = "care", purpose: str = PURPOSE
 ) -> Callable[[list[Row]], list[Row]]:
     """Return a `Listing.prepare` callback that logs access to the person in each row shown."""

@@ -210,7 +210,7 @@ def admit_members(*, books: Books, rows: Sequence[Stake], by: Viewer, now: datet
         if locked.is_replay or not rows:
             return
 
-        people = Person.objects.filter(pk__in=[stake.person_id for stake in rows]).order_by("pk")
+        people = Person.objects.filter(pk__in=[stake.person_id for stake in rows if stake.person_id]).order_by("pk")
         # Lock the people, because another village may be admitting them at the same time.
         validator = StakeValidator(list(people.select_for_update(no_key=True).values_list("pk", flat=True)))
         for stake in rows:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from functools import lru_cache
-from typing import Any, TypeVar
+from typing import Any
 
 from django.utils.translation import gettext as _
 
@@ -13,7 +13,6 @@ from mulin.apps.collective.models import Asset, Contract
 from mulin.core.places.normalization import build_name_key
 from mulin.core.refusals import Refusal
 
-Code = TypeVar("Code")
 Kind = Asset.Kind
 State = Asset.State
 Found = Contract.Found
@@ -60,7 +59,9 @@ _FOUND = {
 }
 
 
-def _match_text_to_choice_code(text: str, patterns: Mapping[Any, str], choices: Sequence[tuple[Code, object]]) -> Code:
+def _match_text_to_choice_code[Code](
+    text: str, patterns: Mapping[Any, str], choices: Sequence[tuple[Code, object]]
+) -> Code:
     """Return the first choice whose label, code or pattern is the whole text, or refuse with the list of labels."""
     text_key = build_name_key(text)
     for code, label in choices:

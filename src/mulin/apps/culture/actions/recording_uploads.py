@@ -187,7 +187,7 @@ def _run_conversion_job(work: JobRun) -> None:
                 lesson_fields = _run_conversion_step(upload, step)
             else:
                 lesson_fields = _store_without_conversion(source)
-        except (recordings.Broken, FileNotFoundError):
+        except recordings.Broken, FileNotFoundError:
             lesson_fields = {"problem": Problem.BROKEN}
 
     with work.step():

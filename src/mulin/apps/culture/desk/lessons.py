@@ -153,7 +153,7 @@ def list_managed_lessons(request: Request) -> HttpResponse:
 
 def _build_lesson_actions(lesson: Lesson, by: Viewer, *, has_pending_upload: bool) -> dict[str, Action]:
     arguments: dict[str, Any] = {"number": lesson.number, "by": by}
-    timed_arguments = arguments | {"now": timezone.now()}
+    timed_arguments: dict[str, Any] = arguments | {"now": timezone.now()}
     require_draft = partial(actions.require_draft_lesson, lesson)
     has_recording = bool(lesson.film or lesson.sound)
     initial = {name: getattr(lesson, name) for name in lesson_forms.LessonContentForm.base_fields}

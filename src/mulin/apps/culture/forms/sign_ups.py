@@ -305,7 +305,9 @@ class AttendanceForm(ActivityActionForm):
         came: list[Attendee] = [line.who for line, mark in marked_lines if mark in present_marks]
         came += self._resolve_unlisted_attendees()
 
-        optional_arguments = {name: cleaned[name] for name in ("signed", "based_on", "key") if name in cleaned}
+        optional_arguments: dict[str, Any] = {
+            name: cleaned[name] for name in ("signed", "based_on", "key") if name in cleaned
+        }
         return {
             "order": self.occasion.order if self.occasion else 0,
             "came": came,

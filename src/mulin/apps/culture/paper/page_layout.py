@@ -42,7 +42,7 @@ class ActivityPrintContext:
         activity = self.file.row
         sealed_day = find_latest_day_with_checksum()
         day_code = sealed_day.code if sealed_day else ""
-        defaults = {"title": activity.title, "link": self.link, "day_code": day_code}
+        defaults: dict[str, Any] = {"title": activity.title, "link": self.link, "day_code": day_code}
         signature = activity.group.title if activity.group else ""
         return Poster(
             kind=str(kind)[:24],  # the longest that a poster accepts

@@ -6,6 +6,8 @@
 
 from __future__ import annotations
 
+from typing import Any
+
 from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
@@ -156,7 +158,7 @@ def build_course_certificate(print_context: ActivityPrintContext, proof: Proof, 
         (_("合计"), formatting.format_duration(proof.minutes)),
         (_("编号"), proof.number),
     ]
-    head = print_context.header_values | {"day": to_local_date(proof.issued_at)}
+    head: dict[str, Any] = print_context.header_values | {"day": to_local_date(proof.issued_at)}
     return Record(
         title=_("学习证明"),
         number=print_context.file.row.number,

@@ -112,7 +112,7 @@ def _serve_whole_recording(name: str, size: int, content_type: str) -> HttpRespo
 
     try:
         file = _LimitedDownload(storage.get_storage_backend().open_stream(name))
-    except (OSError, storage.StorageUnavailable):
+    except OSError, storage.StorageUnavailable:
         _downloads.release()
         raise
 

@@ -84,7 +84,7 @@ def on_delivery_taken_back(event: DeliveryTakenBack) -> None:
             locked.apply_entry("delivery_taken_back", payload)
 
             # The news of a duty is recognised by its time, which is the moment when the duty was done.
-            mistaken_news = Notification.objects.filter(about=number, at__in=done_at_by_duty.values())
+            mistaken_news = Notification.objects.filter(about=number, at__in=filter(None, done_at_by_duty.values()))
             mistaken_news = mistaken_news.exclude(kind=duty_notices.KIND)
             retracting.retract_notifications(
                 mistaken_news, text=f"更正：决议 {number} 中此前通知已办结的一项登记有误，仍在办理中。", now=event.at

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import Any, TypeVar
+from typing import Any
 
 from django.db.models import Model
 
@@ -23,7 +23,6 @@ from mulin.core.records.writing import EntryData
 
 LONGEST_GIST = 4000
 LONGEST_TEXT = 2000
-Row = TypeVar("Row", bound=Model)
 
 
 @dataclass
@@ -71,7 +70,7 @@ class RoomTransaction(FoldedTransaction[Room]):
         self.rows[str(row.uuid)] = row
         return reference
 
-    def get_row(self, model: type[Row], row_uuid: uuid.UUID | str) -> Row:
+    def get_row[Row: Model](self, model: type[Row], row_uuid: uuid.UUID | str) -> Row:
         """Return the row with a uuid, querying only if this transaction has not just written it."""
         row = self.rows.get(str(row_uuid))
         return row if isinstance(row, model) else model._default_manager.get(uuid=row_uuid)

@@ -91,7 +91,7 @@ def _build_minutes_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[str, 
         meetings.confirm_minutes(number=number, by=by, now=follow_up.now, **data)
 
     def record_objection(form: MinutesObjectionForm) -> None:
-        data = form.cleaned_data | {"seat": UUID(form.cleaned_data["seat"])}
+        data: dict[str, Any] = form.cleaned_data | {"seat": UUID(form.cleaned_data["seat"])}
         meetings.object_to_minutes(number=number, by=by, now=follow_up.now, **data)
 
     build_post_action = partial(
@@ -173,7 +173,7 @@ def _build_post_meeting_actions(follow_up: MeetingFollowUp, by: Viewer) -> dict[
     number = follow_up.meeting.thread.number
 
     def create_resolution_from_form(form: CreateResolutionForm) -> str:
-        data = form.cleaned_data | {"motion": UUID(form.cleaned_data["motion"])}
+        data: dict[str, Any] = form.cleaned_data | {"motion": UUID(form.cleaned_data["motion"])}
         resolution = actions.create_resolution(number=number, by=by, now=follow_up.now, **data)
         return reverse("deliberation:resolution_desk", args=[resolution.thread.number])
 

@@ -115,7 +115,7 @@ def _build_resolution_actions(page: ResolutionPage, by: Viewer) -> dict[str, Act
         actions.post_resolution(photo=photo_content, **arguments, **form.cleaned_data)
 
     def save_duty_done(form: DutyDoneForm) -> None:
-        data = form.cleaned_data | {"duty": UUID(form.cleaned_data["duty"])}
+        data: dict[str, Any] = form.cleaned_data | {"duty": UUID(form.cleaned_data["duty"])}
         actions.record_duty_done(**arguments, **data)
 
     return {

@@ -66,7 +66,7 @@ class StepForm(JoinedForm):
     def build_action_arguments(self) -> dict[str, Any]:
         """Return the cleaned data as the action's keyword arguments, with people resolved and the photo read."""
         person_fields = [name for name, field in self.fields.items() if isinstance(field, PersonField)]
-        data = self.cleaned_data | {name: self.resolve_person(name) for name in person_fields}
+        data: dict[str, Any] = self.cleaned_data | {name: self.resolve_person(name) for name in person_fields}
         if data.get("photo"):
             data["photo"] = data["photo"].read()
         return data

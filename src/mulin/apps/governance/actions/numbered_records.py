@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import TypeVar
 
 from mulin.apps.governance.models import Registered
 from mulin.core.dates import to_local_date
@@ -12,8 +11,6 @@ from mulin.core.records.act_days import build_day_fact
 from mulin.core.records.locking import lock_row_or_404
 from mulin.core.records.models import Thread
 from mulin.core.records.writing import RegisterWriter
-
-Row = TypeVar("Row", bound=Registered)
 
 
 def open_governance_thread(writer: RegisterWriter, kind: str, title: str, place: Place) -> Thread:
@@ -24,7 +21,7 @@ def open_governance_thread(writer: RegisterWriter, kind: str, title: str, place:
     )
 
 
-def lock_governance_record(model: type[Row], number: str) -> Row:
+def lock_governance_record[Row: Registered](model: type[Row], number: str) -> Row:
     """Return the row with this register number, locked until the transaction ends, or raise 404."""
     return lock_row_or_404(model, "thread", "place", thread__number=number)
 

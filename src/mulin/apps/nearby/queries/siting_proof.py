@@ -50,9 +50,10 @@ class SitingProblem:
         if self.aim == FAR:
             longest_walks: Ints = seconds.max(axis=0)
             return longest_walks
-        if self.aim == WITHIN:
-            return self.weight @ (seconds > WALK_LIMIT_SECONDS)  # the residents left beyond the limit
-        return self.weight @ seconds
+
+        costs = seconds > WALK_LIMIT_SECONDS if self.aim == WITHIN else seconds  # a resident beyond the limit counts 1
+        weighted_costs: Ints = self.weight @ costs
+        return weighted_costs
 
     def to_comparable_value(self, value: int) -> int:
         """Convert the solver's objective value to the figure shown: for ten-minute coverage, residents covered."""

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from dataclasses import fields, is_dataclass, replace
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 NAME_PLACEHOLDER = "某某"  # no longer than the names it replaces, so the text still fits its field and its page
 TEXT_FIELDS = frozenset({"title", "deck", "byline", "text", "by", "items", "rows", "photo", "alt", "caption", "credit"})
-Value = TypeVar("Value")
 
 
-def mask_names(value: Value, names: Collection[str]) -> Value:
+def mask_names[Value](value: Value, names: Collection[str]) -> Value:
     """Replace names with a placeholder in a string, an article block, a piece or a tuple of them.
 
     >>> mask_names(("王桂芳说好。", "灯亮了。"), ["王桂芳"])

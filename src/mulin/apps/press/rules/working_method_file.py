@@ -107,7 +107,7 @@ def _load_json_verifying_check_code(data: bytes) -> dict[str, Any]:
     code = document.pop("code", "")
     try:
         code_matches = canon.compute_check_code(canon.to_canonical_json(document)) == code
-    except (canon.NotCanonical, RecursionError):
+    except canon.NotCanonical, RecursionError:
         code_matches = False
 
     require(code_matches, _("文件已损坏或被修改，请对方重新发送。"))

@@ -6,7 +6,6 @@ from datetime import date
 from typing import Any, NamedTuple
 
 from django.db.models import F, Q, QuerySet
-from django.db.models.expressions import Combinable
 
 from mulin.apps.voice.models import Commitment, Matter, Round
 from mulin.apps.voice.queries.past_places import (
@@ -18,6 +17,7 @@ from mulin.apps.voice.queries.past_places import (
 from mulin.apps.voice.queries.rates import JUDGED
 from mulin.apps.voice.rules.matter import LIVE, Phase
 from mulin.apps.voice.rules.state import Outcome, RoundResult
+from mulin.core.db.sql_values import SqlValue
 from mulin.core.places.models import Kind
 
 # A pin would reveal the home of somebody who is ill, frail or in a quarrel.
@@ -35,7 +35,7 @@ class FigureQuery(NamedTuple):
 
     rows: QuerySet[Any]
     day: str
-    place: Combinable
+    place: SqlValue
     category: str
     unit: str
 
@@ -46,7 +46,7 @@ class FigureQuery(NamedTuple):
         return rows
 
 
-def _build_matter_count_query(matters: QuerySet[Matter], place: Combinable) -> FigureQuery:
+def _build_matter_count_query(matters: QuerySet[Matter], place: SqlValue) -> FigureQuery:
     return FigureQuery(matters, day="opened_at__date", place=place, category="category", unit="holder")
 
 

@@ -12,7 +12,6 @@ from datetime import date, datetime
 from typing import Any, NamedTuple
 
 from django.db.models import CharField, Count, F, Manager, OuterRef, Q, QuerySet, Subquery, Value
-from django.db.models.expressions import Combinable
 
 from mulin.apps.voice.models import Commitment, Escalation, Matter, Round, Voice
 from mulin.apps.voice.queries import as_of
@@ -31,6 +30,7 @@ from mulin.apps.voice.rules.month import Month
 from mulin.apps.voice.rules.state import RoundResult
 from mulin.core.dates import end_of_day, start_of_day
 from mulin.core.db.community_paths import select_community_path
+from mulin.core.db.sql_values import SqlValue
 from mulin.core.meetings.models import AgendaItem, Meeting
 from mulin.core.meetings.queries import HELD_STATES
 from mulin.core.records.models import Entry
@@ -73,10 +73,10 @@ class FigureType(NamedTuple):
     """
 
     rows: Callable[[Month, datetime], QuerySet[Any]]
-    breakdown_by: str | Callable[[Month], Combinable]
+    breakdown_by: str | Callable[[Month], SqlValue]
     order: str
 
-    def build_breakdown_key(self, month: Month) -> Combinable:
+    def build_breakdown_key(self, month: Month) -> SqlValue:
         """Return the expression that the figure is broken down by, as of the end of the month."""
         return F(self.breakdown_by) if isinstance(self.breakdown_by, str) else self.breakdown_by(month)
 

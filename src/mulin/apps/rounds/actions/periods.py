@@ -6,6 +6,7 @@ from collections.abc import Collection, Mapping, Sequence
 from copy import copy
 from dataclasses import dataclass
 from datetime import date, datetime
+from typing import Any
 from uuid import uuid4, uuid5
 
 from django.db import transaction
@@ -140,7 +141,7 @@ def _add_last_period_column(period: Table, repeat: Repeat) -> list[tuple[str, st
 
 def _copy_cells(new_rows: Mapping[int, Row], key_pairs: Sequence[tuple[str, str]], by: Viewer, now: datetime) -> None:
     """Copy cells from the first column of each pair to the second; the new rows are given by the former ones' keys."""
-    cells = []
+    cells: list[tuple[Any, ...]] = []
     for former_key, new_key in key_pairs:
         answers = Answer.objects.filter(shown_in__in=new_rows, column=former_key, state="").order_by("pk")
         cells += [(row_id, new_key, *values) for row_id, *values in answers.values_list("shown_in", *_KEPT_CELL_FIELDS)]

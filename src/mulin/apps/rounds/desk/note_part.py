@@ -69,7 +69,7 @@ def list_row_parts(person: Person, viewer: Viewer, data: QueryDict | None, **_si
 def _save_answers(note: SentNote) -> None:
     """Store the answers. They state no contact, since the note writes that itself."""
     names = [name for name, value in note.data.items() if name.startswith(_PREFIX) and value]
-    uuids = {parse_uuid(name.split("-")[1]) for name in names} - {None}
+    uuids = {uuid for name in names if (uuid := parse_uuid(name.split("-")[1]))}
     if not uuids:
         return
 
@@ -94,7 +94,7 @@ def save_row_parts(note: SentNote, **_signal: object) -> None:
     """Store the answers, and count the result as a try for the rows in whose table 拨打 was pressed."""
     _save_answers(note)
 
-    uuids = {parse_uuid(key) for key in note.data.get("rows", "").split()} - {None}
+    uuids = {uuid for key in note.data.get("rows", "").split() if (uuid := parse_uuid(key))}
     if uuids and note.finding:
         rows = gate.filter_visible(Row.objects.filter(uuid__in=uuids), note.by, "list")
         add_note_attempts(note, rows.values_list("uuid", flat=True))

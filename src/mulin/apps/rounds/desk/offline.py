@@ -213,7 +213,7 @@ class EnvelopeForm(forms.Form):
         return now - _MILLISECOND * max(min(waited_ms, longest_ms), 0)
 
 
-def _open_envelope(parts: MultiValueDict[str, UploadedFile], phone_key: str) -> SentDoor:
+def _open_envelope(parts: MultiValueDict[str, UploadedFile[bytes]], phone_key: str) -> SentDoor:
     """Return the door's form from its parts: `fields`, and a part for each photo."""
     contents = {name: files[-1].read() for name, files in parts.lists()}
     if phone_key:

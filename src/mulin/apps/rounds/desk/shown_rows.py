@@ -139,9 +139,8 @@ def _describe_absences(table_query: TableQuery, people: dict[int, list[Person]])
 
 
 def _log_access(table_query: TableQuery, shown_rows: list[ShownRow]) -> None:
-    named_ids = {
-        answer.person_id for shown_row in shown_rows for answer in shown_row.progress.latest_answers.values()
-    } - {None}
+    answers = [answer for shown_row in shown_rows for answer in shown_row.progress.latest_answers.values()]
+    named_ids = {answer.person_id for answer in answers if answer.person_id}
     people = [person for shown_row in shown_rows for person in shown_row.people]
     named_people = Person.objects.filter(pk__in=named_ids).only("uuid")
     log_table_access([*people, *named_people], table_query.viewer, table_query.now)

@@ -30,5 +30,5 @@ def open_held_cells(sealed: str) -> HeldCells:
     """Return what `seal_held_cells` has packed, or nothing if the text is damaged or from another installation."""
     try:
         return dict(json.loads(zlib.decompress(decrypt_file(base64.b32decode(sealed))))) if sealed else {}
-    except (OSError, ValueError, TypeError, zlib.error):
+    except OSError, ValueError, TypeError, zlib.error:
         return {}

@@ -404,7 +404,7 @@ class ImportPlan:
 
             cells = file_column.cells
             if self.shows_roll_phone(file_column):
-                cells = list(map(_compare_phone, self.new_rows.values(), cells))
+                cells = list(map(_compare_phone, self.new_rows.values(), cells, strict=False))
             content = read_column(column, cells, self.line_numbers, self.year_span)
             person_ids = self._link_residents(file_column, content) if column.kind == PERSON else {}
             if any(content.values) or not self.shows_roll_phone(file_column):

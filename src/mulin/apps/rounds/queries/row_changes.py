@@ -100,7 +100,7 @@ class RowComparison:
         return path.startswith(self._table.place_path)
 
     def _follow_people(self) -> None:
-        people = Person.records.filter(pk__in=[row.person_id for row in self._rows])
+        people = Person.records.filter(pk__in=[row.person_id for row in self._rows if row.person_id])
         departed_people = people.exclude(left_on=None, place_path__startswith=self._table.place_path)
         departed_by_id = annotate_deaths(departed_people).in_bulk()
 
@@ -114,7 +114,7 @@ class RowComparison:
 
     def _follow_places(self) -> None:
         """Give a row the place that its own has become, as when a building was put under another estate."""
-        place_ids = {row.place_id for row in self._rows}
+        place_ids = {row.place_id for row in self._rows if row.place_id}
         former_places = Place.objects.filter(pk__in=place_ids, successor__isnull=False).select_related("successor")
         successors = {place.pk: find_latest_successor(place) for place in former_places}
 

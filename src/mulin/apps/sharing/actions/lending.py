@@ -613,7 +613,9 @@ def record_return_condition(
             changes["photo"] = attachment
             entries.add_entry("thing_photographed", name=loan.station.facility.name, file=attachment.sha256)
         if broken:  # a copy in good order is KEPT even while on loan; a lost or withdrawn one keeps its state
-            copies = Copy.objects.filter(pk__in=[piece.copy_id for piece in pieces], state=Copy.State.KEPT)
+            copies = Copy.objects.filter(
+                pk__in=[piece.copy_id for piece in pieces if piece.copy_id], state=Copy.State.KEPT
+            )
             copies.update(state=Copy.State.BROKEN)
         for piece in pieces:
             if piece.state == State.OUT and piece.copy:
@@ -639,7 +641,9 @@ def mark_loan_lost(*, loan: Loan, by: Viewer, now: datetime, on: date | None = N
 
         lost_at = compute_act_moment(on, since=loan.out_at or now, now=now)
         pieces = _choose_pieces(loan, count)
-        Copy.objects.filter(pk__in=[piece.copy_id for piece in pieces]).update(state=Copy.State.LOST, box=None)
+        Copy.objects.filter(pk__in=[piece.copy_id for piece in pieces if piece.copy_id]).update(
+            state=Copy.State.LOST, box=None
+        )
         for piece in pieces:
             close_loan(piece, State.LOST, now)
             _date_loan_end_back(piece, gettext_noop("遗失日期"), lost_at, by, now)

@@ -191,7 +191,7 @@ def assign_free_copies(item: Item, now: datetime, *, by: Viewer = SYSTEM) -> Non
         return
 
     lendable_copies = Copy.objects.filter(item=item, state=Copy.State.KEPT).order_by("pk")
-    lent_copy_ids = [loan.copy_id for loan in open_loans if loan.state == State.OUT]
+    lent_copy_ids = [loan.copy_id for loan in open_loans if loan.state == State.OUT and loan.copy_id]
     station_by_free_copy = dict(lendable_copies.exclude(pk__in=lent_copy_ids).values_list("pk", "station"))
 
     # First, each reader keeps the held copy if it is still there, or else goes back into the queue.

@@ -49,9 +49,9 @@ class FileForm(forms.Form):
         label=gettext_lazy("填好的表"), help_text=gettext_lazy("请使用街道下发的表格，不要修改栏目。")
     )
 
-    def clean_file(self) -> UploadedFile:
+    def clean_file(self) -> UploadedFile[bytes]:
         """Reject a file over the size limit."""
-        file: UploadedFile = self.cleaned_data["file"]
+        file: UploadedFile[bytes] = self.cleaned_data["file"]
         if (file.size or 0) > MAX_UPLOAD_MEGABYTES * 2**20:
             raise forms.ValidationError(
                 _("文件不能超过 %(n)s MB，请删除不需要的工作表和图片。") % {"n": MAX_UPLOAD_MEGABYTES}
@@ -159,7 +159,9 @@ class ResidentSelectionForm(SelectionForm):
     def build_setup(self) -> FormSetup:
         """Return the form-filling setup updated with the chosen options and selection of residents."""
         values = self.cleaned_data
-        changes = {name: values[name] for name in ("wall", "replace_rows", "lists_self", "nothing") if name in values}
+        changes: dict[str, Any] = {
+            name: values[name] for name in ("wall", "replace_rows", "lists_self", "nothing") if name in values
+        }
         if "first_day" in values:
             changes["first_day"] = values["first_day"].isoformat()
         if "title" in self.changed_data:

@@ -84,7 +84,7 @@ class _CountPlanner:
             count.sentence = self.wording.describe(count)
             return count
 
-        counts = list(map(plan_count, slots, measures))
+        counts = list(map(plan_count, slots, measures, strict=True))
         own_counts = [count for count in counts if self.opened.setup.get(count.slot).is_count]
         for count in own_counts:
             key = count.slot.key

@@ -120,7 +120,7 @@ def _check_parts(opened: OpenForm, plan: FillPlan) -> Iterator[str]:
 
     for total, parts in (*find_sums(figure_columns), *find_sums(row_slots)):
         if len({_counts_households(slot) for slot in (total, *parts)}) == 1:
-            findings = map(_check_sum, list_cells(total), zip(*map(list_cells, parts), strict=True))
+            findings = map(_check_sum, list_cells(total), zip(*map(list_cells, parts), strict=True), strict=False)
             yield from islice(filter(None, findings), _MOST_SUMS)
 
 

@@ -35,7 +35,10 @@ _MAX_QUOTED_LENGTH = 40  # characters of an unknown key that a refusal repeats
 def find_resident_for_individual_form(opened: OpenForm) -> Person | None:
     """Return the resident that a one-person form is about, if chosen and visible to the viewer."""
     person_uuid = parse_uuid(opened.answers.get("person", ""))
-    people = Person.objects.filter(uuid__in=[person_uuid], place_path__startswith=opened.place.path)
+    if person_uuid is None:
+        return None
+
+    people = Person.objects.filter(uuid=person_uuid, place_path__startswith=opened.place.path)
     return gate.filter_visible(people, opened.viewer, "read").select_related("place").first()
 
 

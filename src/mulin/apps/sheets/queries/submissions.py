@@ -225,7 +225,7 @@ def decrypt_rows(data: bytes) -> list[PlannedRow] | None:
     """Decrypt the rows of `encrypt_rows`; None if they have been deleted or their key is lost."""
     try:
         stored_rows = json.loads(decrypt_file(data))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return None
 
     return [

@@ -377,7 +377,9 @@ def _tabulate_budget_question(
 ) -> dict[str, Any]:
     """Tabulate a budget question's ticks as unweighted votes; answers outside the sample decide nothing."""
     as_multi_select = replace(question, kind=MANY)
-    tabulated = tabulate_question(as_multi_select, answers, groups={}, weighted=False) | {"kind": question.kind}
+    tabulated: dict[str, Any] = tabulate_question(as_multi_select, answers, groups={}, weighted=False) | {
+        "kind": question.kind
+    }
     if deciding:
         hidden_options = {number for number, row in enumerate(tabulated["rows"], 1) if row["count"] == _HIDDEN}
         tabulated["budget"] = budget_results.allocate_survey_budget(

@@ -63,7 +63,8 @@ def get_reversible_posting(holder: Holder, number: int, by: Viewer) -> Posting:
     if posting is None or not by.can(MANAGE_HOURS_PERMISSION, holder.place_path):
         raise Http404
 
-    parties = Holder.objects.filter(account__in=[posting.src, posting.dst])
+    accounts = [account for account in (posting.src, posting.dst) if account is not None]
+    parties = Holder.objects.filter(account__in=accounts)
     people = [party.person for party in parties]
     is_own_card = is_viewer_among_participants(by, people)
     responsible_id = posting.approved_by or posting.made_by

@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import Any, TypeVar
+from typing import Any
 
 from django import forms
 
 from mulin.core.forms.act_day import ActDayField
 from mulin.core.workbench import Action
 
-AnyForm = TypeVar("AnyForm", bound=forms.BaseForm)
 
-
-def add_act_day_field(form: AnyForm) -> AnyForm:
+def add_act_day_field[AnyForm: forms.BaseForm](form: AnyForm) -> AnyForm:
     """Add the field `on`, which is named after the keyword that the actions take."""
     form.fields["on"] = ActDayField()
     return form

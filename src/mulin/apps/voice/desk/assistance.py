@@ -51,7 +51,7 @@ def build_assistance_actions(matter: Matter, viewer: Viewer, now: datetime) -> d
         return add_act_day_field(form) if is_worker else form
 
     def save_report(form: AssistanceReportForm) -> None:
-        data = form.cleaned_data | {"photos": read_uploaded_photos(form.cleaned_data)}
+        data: dict[str, Any] = form.cleaned_data | {"photos": read_uploaded_photos(form.cleaned_data)}
         assistance.report_assistance(**arguments, **data)
 
     actions = {}

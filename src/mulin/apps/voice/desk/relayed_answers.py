@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from datetime import timedelta
-from typing import Any, TypeVar
+from typing import Any
 
 from django import forms
 from django.utils import timezone
@@ -22,7 +22,6 @@ from mulin.core.groups.models import GroupKind
 RELAYABLE_ACTIONS = frozenset({"accept", "decline", "promise", "plan", "deliver"})
 MAX_LISTED_CONTACTS = 20
 TIME_TO_FILL_IN = timedelta(minutes=30)
-AnyForm = TypeVar("AnyForm", bound=forms.BaseForm)
 
 
 def _list_unit_contact_choices(matter: Matter) -> list[tuple[str, Any]]:
@@ -48,7 +47,9 @@ def _is_dated_back(form: forms.BaseForm) -> bool:
     return told_at is not None and told_at < timezone.now() - TIME_TO_FILL_IN
 
 
-def add_who_answered_fields(form: AnyForm, action_name: str, matter: Matter, viewer: Viewer) -> AnyForm:
+def add_who_answered_fields[AnyForm: forms.BaseForm](
+    form: AnyForm, action_name: str, matter: Matter, viewer: Viewer
+) -> AnyForm:
     """Add fields for who in the unit answered, and when, if a worker acts for another unit.
 
     The committee counts as the worker's own unit.

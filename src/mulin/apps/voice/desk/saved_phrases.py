@@ -15,7 +15,7 @@ from django.utils.text import Truncator
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from mulin.apps.voice.forms.fields import AnyForm, WordsField
+from mulin.apps.voice.forms.fields import WordsField
 from mulin.core.access.actions.saved_phrases import add_saved_phrase, delete_saved_phrase
 from mulin.core.exports.disclosure import NOBODY
 from mulin.core.web.pages import Request, declare_page_access
@@ -52,7 +52,7 @@ def _read_saved_replies(request: Request) -> list[str]:
     return str(getattr(request.user, "sentences", "")).splitlines()  # stored one a line
 
 
-def add_saved_reply_fields(form: AnyForm, request: Request) -> AnyForm:
+def add_saved_reply_fields[AnyForm: forms.Form](form: AnyForm, request: Request) -> AnyForm:
     """Add a choice of the worker's saved replies above a form's `text` field, and a save checkbox below it."""
     if not request.viewer.grants:
         return form

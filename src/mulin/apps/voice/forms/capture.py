@@ -40,13 +40,13 @@ class _RecordingKey(CompactRecordingInput):
 
 
 class _PhotosKey(ManyFilesInput):
-    def value_from_datadict(self, data: Mapping[str, Any], files: Any, name: str) -> list[UploadedFile]:
+    def value_from_datadict(self, data: Mapping[str, Any], files: Any, name: str) -> list[UploadedFile[bytes]]:
         """Return the new and the carried photos, without those that were ticked for deletion."""
         uploads = super().value_from_datadict(data, files, name) or []
         return [upload for upload in uploads if f"{name}_without_{upload.name}" not in data]
 
 
-def _shrink_for_carrying(upload: UploadedFile) -> bytes:
+def _shrink_for_carrying(upload: UploadedFile[bytes]) -> bytes:
     """Return a photo as a JPEG of at most `MAX_KEPT_BYTES`.
 
     Raises

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 from django import forms
 from django.utils.translation import gettext, ngettext
@@ -25,10 +25,9 @@ TELL_SPEAKER_FIRST = _("请先告知本人：承办单位能看到这些内容�
 # A report made under one of these is stored as `words_for_unit`.
 UNIT_READS_WORDS_NOTICE = _("承办单位能看到您反映的内容，其中的姓名、门牌和电话会先去掉。")
 TELL_SPEAKER_WHO_READS = _("请告知反映人：承办单位能看到诉求内容，其中的姓名、门牌和电话会先去掉。")
-AnyForm = TypeVar("AnyForm", bound=forms.Form)
 
 
-def prefix_form_ids(form: AnyForm, name: str) -> AnyForm:
+def prefix_form_ids[AnyForm: forms.Form](form: AnyForm, name: str) -> AnyForm:
     """Prefix a form's HTML ids, so that labels point to the right fields when a page has several forms."""
     form.auto_id = f"{name}_%s"
     return form

@@ -6,13 +6,13 @@ from datetime import date, datetime
 from functools import cache
 
 from django.db.models import BigIntegerField, CharField, JSONField, OuterRef, Q, Subquery, Value
-from django.db.models.expressions import Combinable
 from django.db.models.fields.json import KeyTextTransform, KeyTransform
 from django.db.models.functions import Cast, Coalesce, Substr
 from django.db.models.lookups import LessThan
 
 from mulin.apps.voice.rules.act_times import DONE_AT
 from mulin.core.dates import start_of_day, to_local_date
+from mulin.core.db.sql_values import SqlValue
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import DAY_CORRECTED
 
@@ -21,7 +21,7 @@ _ISO_DAY_LENGTH = 10
 
 
 @cache  # building it takes as long as a small query, and each use works on a copy
-def select_given_day() -> Combinable:
+def select_given_day() -> SqlValue:
     """Return an expression for the ISO day that staff gave an entry, as last corrected; without one, the last day."""
     payload = Cast("payload", JSONField())
     corrected_facts = KeyTransform("set", payload)

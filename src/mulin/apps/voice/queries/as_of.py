@@ -26,7 +26,6 @@ from django.db.models import (
     Value,
     When,
 )
-from django.db.models.expressions import Combinable
 from django.db.models.fields.json import KeyTextTransform
 from django.db.models.functions import Cast, Coalesce, Greatest
 from django.db.models.lookups import In
@@ -41,6 +40,7 @@ from mulin.apps.voice.rules.corrections import list_steps
 from mulin.apps.voice.rules.matter import LIVE, compute_matter_state_from_entries
 from mulin.apps.voice.rules.rounds import SATISFIED_THRESHOLD
 from mulin.apps.voice.rules.state import UNRATED_RESULTS, MatterState, RoundResult
+from mulin.core.db.sql_values import SqlValue
 from mulin.core.groups.models import Group
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import EntryData, group_entries_by_thread
@@ -63,13 +63,13 @@ def _match_ended_rounds_changed_since(until: datetime) -> Q:
     return Q(ended_at__lt=until, matter__thread__changed_at__gte=until)
 
 
-def select_past_rating_count(until: datetime, *, pleased: bool) -> Combinable:
+def select_past_rating_count(until: datetime, *, pleased: bool) -> SqlValue:
     """Return an expression for how many speakers had rated a round by a past moment.
 
     With `pleased`, only the satisfied ones count. A round stores today's counts, so later ratings are subtracted.
     """
     if pleased:
-        current_count: Combinable = F("pleased")
+        current_count: SqlValue = F("pleased")
         lowest_counted_rating = SATISFIED_THRESHOLD
     else:
         current_count = F("judged") - F("unrated")  # all who evaluated, less those who gave no rating
@@ -91,7 +91,7 @@ def select_past_rating_count(until: datetime, *, pleased: bool) -> Combinable:
     )
 
 
-def select_past_round_result(until: datetime) -> Combinable:
+def select_past_round_result(until: datetime) -> SqlValue:
     """Return an expression for a round's result at a past moment, ignoring later recounts, recurrences and merges.
 
     A round is one attempt at a matter, and stores only today's result. Two kinds of round are wound back, as described
@@ -128,7 +128,7 @@ def match_matters_merged_before(until: datetime) -> Exists:
     return Exists(Round.objects.filter(matter=OuterRef("pk"), result=RoundResult.MERGED, ended_at__lt=until))
 
 
-def select_past_matter_category(until: datetime, matter: str = "") -> Combinable:
+def select_past_matter_category(until: datetime, matter: str = "") -> SqlValue:
     """Return an expression for a matter's category at a past moment; `matter` is the lookup path to the matter."""
     prefix = f"{matter}__" if matter else ""
     later_changes = Entry.objects.filter(
@@ -138,7 +138,7 @@ def select_past_matter_category(until: datetime, matter: str = "") -> Combinable
     return Coalesce(former_category, F(f"{prefix}category"), output_field=CharField())
 
 
-def select_past_voice_place(until: datetime) -> Combinable:
+def select_past_voice_place(until: datetime) -> SqlValue:
     """Return an expression for a voice's place at a past moment, before any later transfer or move of its place."""
     later_transfers = Entry.objects.filter(
         ~match_done_before(until), thread=OuterRef("thread"), verb="passed_on"

@@ -5,7 +5,6 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Callable
 from datetime import datetime
-from typing import TypeVar
 
 from django.core.cache import cache
 from django.db.models import Count, Q
@@ -15,11 +14,10 @@ from mulin.apps.voice.rules.matter import Phase
 from mulin.core.records.queries import get_latest_register_hash
 
 CACHE_SECONDS = 60
-Sums = TypeVar("Sums")
 SETTLED_SECONDS = 3600
 
 
-def get_cached_count(count: Callable[[], Sums], *asked: object, now: datetime) -> Sums:
+def get_cached_count[Sums](count: Callable[[], Sums], *asked: object, now: datetime) -> Sums:
     """Return the result of `count`, cached per minute, latest register entry and query parameters (`asked`).
 
     Only lateness changes without an entry, so a new entry shows at once and lateness within a minute.

@@ -2,15 +2,13 @@
 
 from __future__ import annotations
 
-from typing import TypeVar, cast
+from typing import cast
 
 from django.core.paginator import Page, Paginator
 from django.db.models import Model, QuerySet
 
-Row = TypeVar("Row", bound=Model)
 
-
-def slice_by_primary_keys(rows: QuerySet[Row], start: int, stop: int) -> QuerySet[Row]:
+def slice_by_primary_keys[Row: Model](rows: QuerySet[Row], start: int, stop: int) -> QuerySet[Row]:
     """Return a slice of a long ordered queryset, skipping earlier rows by their keys without reading them whole."""
     return rows.filter(pk__in=rows.values("pk")[start:stop])
 

@@ -10,43 +10,43 @@ from datetime import datetime
 from typing import Any
 
 from django.db.models import CharField, F, OuterRef, Q, QuerySet, Subquery
-from django.db.models.expressions import Combinable
 from django.db.models.functions import Cast, Coalesce
 from django.db.models.lookups import LessThan
 
 from mulin.apps.voice.models import FormerPlace, Matter
 from mulin.apps.voice.queries.act_days import select_given_day
+from mulin.core.db.sql_values import SqlValue
 from mulin.core.records.models import Entry
 
 
-def _select_place(had_not_left: Q, thread: str, path: str) -> Combinable:
+def _select_place(had_not_left: Q, thread: str, path: str) -> SqlValue:
     former_places = FormerPlace.objects.filter(had_not_left, thread=OuterRef(thread), change__undone_at=None)
     former_path = Subquery(former_places.order_by("until", "pk").values("place_path")[:1])
     return Coalesce(former_path, F(path), output_field=CharField())
 
 
-def select_place_at(column: str, thread: str = "thread", path: str = "place_path") -> Combinable:
+def select_place_at(column: str, thread: str = "thread", path: str = "place_path") -> SqlValue:
     """Return an expression for a row's place at the moment in one of its columns."""
     return _select_place(Q(until__gt=OuterRef(column)), thread, path)
 
 
-def select_place_before(end: datetime) -> Combinable:
+def select_place_before(end: datetime) -> SqlValue:
     """Return an expression for a matter's place just before a month ended."""
     return _select_place(Q(until__gte=end), "thread", "place_path")
 
 
-def select_due_commitment_place() -> Combinable:
+def select_due_commitment_place() -> SqlValue:
     """Return an expression for a commitment's place when it was delivered or fell due, whichever came first."""
     had_not_left = Q(until__gt=OuterRef("delivered_at")) | Q(change__on__gt=OuterRef("due_on"))
     return _select_place(had_not_left, "matter__thread", "matter__place_path")
 
 
-def select_commitment_place(column: str) -> Combinable:
+def select_commitment_place(column: str) -> SqlValue:
     """Return an expression for a commitment's place at the moment in one of its columns."""
     return select_place_at(column, "matter__thread", "matter__place_path")
 
 
-def select_round_place(month_field: str) -> Combinable:
+def select_round_place(month_field: str) -> SqlValue:
     """Return an expression for a round's place in the month by which it is counted: "due_month" or "end_month"."""
     if month_field == "due_month":
         # An answer stays with the community in which it was given, even if its deadline came after the move.

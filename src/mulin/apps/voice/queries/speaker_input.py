@@ -365,7 +365,7 @@ def _build_lone_photo_supplements(unclaimed: _UnclaimedFiles, voices: dict[int, 
 
 def _map_transcripts(rows: list[_SupplementRow], voices: dict[int, Voice]) -> dict[UUID | None, Transcript]:
     """Return the transcripts of the recordings among the rows, by the recording's uuid."""
-    recording_uuids = [row.uuid for row in rows if row.kind == "aloud"]
+    recording_uuids = [row.uuid for row in rows if row.kind == "aloud" and row.uuid]
     transcripts = list(Transcript.objects.filter(recording__uuid__in=recording_uuids).select_related("recording"))
     for transcript in transcripts:
         transcript.voice = voices[transcript.voice_id]  # saves a query for each

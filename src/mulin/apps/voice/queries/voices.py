@@ -7,7 +7,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cache
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from django.db.models import BigIntegerField, Case, Count, Exists, F, OuterRef, Q, QuerySet, When, Window
 from django.db.models.functions import Coalesce, Right, RowNumber
@@ -208,7 +208,7 @@ def match_unregistered_speaker(words: str, communities: Iterable[str]) -> Q:
     return Q(speaker=None, confidential=False) & (Q(speaker_name=words) | Q(address=words) | Q(place__in=doors))
 
 
-def list_speakers_by_given_phone(number: str) -> QuerySet[Voice, dict[str, int]]:
+def list_speakers_by_given_phone(number: str) -> QuerySet[Voice, Any]:
     """Return the keys of the people who gave this phone number with a voice."""
     voices = (
         Voice.objects.exclude(speaker_phone="")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 
 class RouteLike(Protocol):
@@ -20,10 +20,7 @@ class RouteLike(Protocol):
         ...
 
 
-AnyRoute = TypeVar("AnyRoute", bound=RouteLike)
-
-
-def choose_assignment_route(ways: Iterable[AnyRoute], path: str, category: str) -> AnyRoute | None:
+def choose_assignment_route[AnyRoute: RouteLike](ways: Iterable[AnyRoute], path: str, category: str) -> AnyRoute | None:
     """Return the most specific routing rule for a category at a place, or None if the office is responsible."""
 
     def rank_by_specificity(route: AnyRoute) -> tuple[int, bool]:

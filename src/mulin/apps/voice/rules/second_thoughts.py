@@ -125,7 +125,7 @@ def apply_evaluation_completed(state: MatterState, entry: EntryData) -> MatterSt
     """
     payload = entry.payload
     voice = payload["voice"]
-    answers = {name: payload[name] for name in ("heard", "satisfied") if name in payload}
+    answers: dict[str, Any] = {name: payload[name] for name in ("heard", "satisfied") if name in payload}
 
     # The evaluation itself is kept only as long as its round is the current one.
     is_evaluation_kept = payload["round"] == state.round and voice in state.evaluations_by_voice

@@ -18,7 +18,7 @@ def _find_referring_community_code(request: Request) -> str:
     """Return the code of the community from whose page the resident followed a link, or ""."""
     try:
         page = resolve(urlsplit(request.headers.get("Referer", "")).path)
-    except (Resolver404, ValueError):
+    except Resolver404, ValueError:
         return ""
     return str(page.kwargs["code"]) if page.view_name == "community" else ""
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 from functools import cached_property
-from typing import Any, TypeVar
+from typing import Any
 
 from django.http import QueryDict
 from django.utils import timezone
@@ -18,8 +18,6 @@ from mulin.core.parsing import parse_uuid
 from mulin.core.records import attachments
 from mulin.core.refusals import catch_refusal
 from mulin.core.web.pages import Request
-
-AnyForm = TypeVar("AnyForm", bound=FilesForm)
 
 
 def list_named_files(uuid_texts: Iterable[str], viewer: Viewer) -> list[File]:
@@ -53,7 +51,7 @@ class HeldUploads:
         ticked_data.setlist("kept_files", list(dict.fromkeys([*data.getlist("kept_files"), *self.uuids])))
         return ticked_data
 
-    def build_form(
+    def build_form[AnyForm: FilesForm](
         self, form_class: Callable[..., AnyForm], files: list[File], data: Any = None, _files: Any = None, **kwargs: Any
     ) -> AnyForm:
         """Return the form of something that has these files, bound if there is data."""

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterable, Mapping
 from contextlib import suppress
-from typing import TypeVar
 
 from mulin.core.gate import SYSTEM, Grant, Viewer
 from mulin.core.imports.questions import ImportDraft
@@ -16,8 +15,6 @@ from mulin.core.people.models import SENSITIVE
 from mulin.core.refusals import Refusal
 from mulin.core.spreadsheet import SheetRow
 from mulin.core.spreadsheet.import_field import EMPTY_WORDS
-
-Value = TypeVar("Value")
 
 
 def get_viewer_for_resident_lookups(by: Viewer) -> Viewer:
@@ -32,7 +29,7 @@ def list_distinct_values(draft: ImportDraft, column: int) -> list[str]:
     return list(dict.fromkeys(filter(None, (line.cells[column].text for line in draft.sheet.lines))))
 
 
-def parse_texts(texts: Iterable[str], parse: Callable[[str], Value]) -> dict[str, Value]:
+def parse_texts[Value](texts: Iterable[str], parse: Callable[[str], Value]) -> dict[str, Value]:
     """Return the value of each text that a parser does not refuse."""
     values = {}
     for text in texts:
@@ -41,7 +38,7 @@ def parse_texts(texts: Iterable[str], parse: Callable[[str], Value]) -> dict[str
     return values
 
 
-def parse_column(
+def parse_column[Value](
     draft: ImportDraft, column: int, parse: Callable[[str], Value], blanks: Collection[str] = EMPTY_WORDS
 ) -> dict[str, Value]:
     """Return the value of each text of a column but the `blanks`, and ask about those that the parser refuses."""

@@ -49,7 +49,7 @@ def _needs_reading(cell: str) -> bool:
 
     try:
         parse_person_name(cell)
-    except (Wrong, Refusal):
+    except Wrong, Refusal:
         return False
     return True
 

@@ -13,7 +13,7 @@ from __future__ import annotations
 import json
 from dataclasses import replace
 from datetime import date
-from typing import Any, TypeVar
+from typing import Any
 
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
@@ -24,8 +24,6 @@ from mulin.core.meetings.models import LocalFigures, ProcedureVersion
 from mulin.core.meetings.rule_kinds import VersionedRules
 from mulin.core.meetings.rules import Procedure
 from mulin.core.refusals import Refusal
-
-_Rules = TypeVar("_Rules", bound=VersionedRules)
 
 
 def build_procedure_columns(rules: VersionedRules) -> dict[str, Any]:
@@ -45,7 +43,7 @@ def parse_procedure_row(row: ProcedureVersion) -> Any:
     return rule_kinds.get_rule_kind(row.code).read(json.loads(row.facts), json.loads(row.sources))
 
 
-def apply_community_rule_overrides(street_rules: _Rules, override: LocalFigures | None) -> _Rules:
+def apply_community_rule_overrides[Rules: VersionedRules](street_rules: Rules, override: LocalFigures | None) -> Rules:
     """Return rules with a community's overrides, dropping any that a stricter law or sub-district rule voids."""
     if override is None:
         return street_rules
@@ -84,7 +82,7 @@ def _list_meeting_procedure_versions_in_force(day: date) -> QuerySet[ProcedureVe
     return _list_procedure_versions_in_force(day).exclude(kind="")
 
 
-def pick_rule_version_for_day(versions: list[_Rules], day: date) -> _Rules:
+def pick_rule_version_for_day[Rules: VersionedRules](versions: list[Rules], day: date) -> Rules:
     """Return the first of the versions, given newest first, that has begun by a day; else the oldest."""
     return next((version for version in versions if version.starts_on <= day), versions[-1])
 

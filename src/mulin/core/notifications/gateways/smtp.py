@@ -7,7 +7,8 @@ from __future__ import annotations
 
 import socket
 from contextlib import ExitStack, closing, suppress
-from email.utils import parseaddr
+from email import policy
+from email.utils import formataddr, parseaddr
 from ipaddress import ip_address
 from smtplib import SMTP, SMTP_SSL, SMTPDataError, SMTPRecipientsRefused, SMTPResponseException, SMTPServerDisconnected
 
@@ -57,6 +58,13 @@ def _require_permitted_host(host: str, port: str) -> None:
         raise RefusedError.because(Failure.INTERNAL_HOST)
 
 
+def _encode_address(text: str) -> str:
+    """Return an address with a Chinese domain in its ASCII form, which every mail server takes."""
+    name, address = parseaddr(text)
+    mailbox, at_sign, domain = address.rpartition("@")
+    return formataddr((name, mailbox + at_sign + domain.encode("idna").decode()))
+
+
 class SmtpMail:
     """The e-mail gateway, selected by `MULIN_EMAIL=smtp`."""
 
@@ -88,8 +96,8 @@ class SmtpMail:
         mail = EmailMessage(
             subject=f"{message.variables['community'] or '睦邻'}的消息",
             body="\n\n".join(filter(None, (message.text, message.link))),
-            from_email=self.sender,
-            to=[message.to],
+            from_email=_encode_address(self.sender),
+            to=[_encode_address(message.to)],
             # A repeat has the same ID, so that mail programs drop it.
             headers={"Message-ID": f"<{message.key}@mulin.invalid>", "Auto-Submitted": "auto-generated"},
         )
@@ -104,7 +112,7 @@ class SmtpMail:
             raise log_provider_refusal(fault.smtp_code, failure=_read_smtp_failure(fault)) from None
 
     def _transmit(self, mail: EmailMessage) -> None:
-        content = mail.message()
+        content = mail.message(policy=policy.SMTP)
         _sender_name, sender = parseaddr(content["From"])
         with ExitStack() as cleanup:
             try:
@@ -112,13 +120,13 @@ class SmtpMail:
                 if self.security == "starttls":
                     client.starttls(context=build_tls_context())
                 self._sign_in(client)
-            except (RefusedError, SMTPResponseException):
+            except RefusedError, SMTPResponseException:
                 raise
             except OSError as fault:  # so far, it is certain that nothing was sent
                 failure = Failure.CERTIFICATE if is_certificate_error(fault) else Failure.NO_ANSWER
                 raise RefusedError.because(failure) from fault
 
-            client.sendmail(sender, [content["To"]], content.as_bytes(linesep="\r\n"))
+            client.sendmail(sender, [content["To"]], content.as_bytes())
             with suppress(OSError):  # the server has taken the mail
                 client.quit()
 

@@ -159,7 +159,7 @@ def _parse_answer(body: bytes) -> Transcription:
     try:
         raw_text = json.loads(body)["text"]
         pieces = _MODEL_TAG.sub("", raw_text).split()
-    except (ValueError, TypeError, KeyError, RecursionError):
+    except ValueError, TypeError, KeyError, RecursionError:
         return Transcription(failure=Failure.UNREADABLE_ANSWER)
 
     text = "".join(filter(str.isprintable, " ".join(pieces)))
@@ -175,7 +175,7 @@ def _ask_server(recording: ValidatedRecording) -> Transcription:
         return _parse_answer(_post_recording(get_channel_settings(SPEECH), recording))
     except RefusedError as refusal:
         return Transcription(failure=refusal.failure, code=refusal.code)
-    except (Refusal, ValueError):  # an address or a key that cannot be sent
+    except Refusal, ValueError:  # an address or a key that cannot be sent
         return Transcription(failure=Failure.NOT_SET_UP)
     except TimeoutError:  # while connecting, it would be wrapped in a `URLError`
         return Transcription(failure=Failure.TOO_SLOW)

@@ -9,7 +9,7 @@ from datetime import date, datetime
 from enum import StrEnum
 from functools import cached_property, reduce
 from operator import or_
-from typing import Any, TypeVar
+from typing import Any
 
 from django.db.models import Q
 from django.utils.translation import gettext as _
@@ -30,7 +30,6 @@ from mulin.core.spreadsheet.vocabulary import normalize_heading
 from mulin.core.workbench.action_pages import Text
 
 Value = str | int | bool | date | None  # None is unknown: neither no nor zero
-Shared = TypeVar("Shared")
 ListTicked = Callable[[str], list[str]]  # returns the values that a selection has for a fact's key
 
 # values of conditions
@@ -112,7 +111,7 @@ class FactContext:
             return Q((f"{column}__in", [person.pk for person in self.people]))
         return Q((f"{column}__in", Person.objects.filter(self.communities).values("pk")))
 
-    def load_once(self, load: Callable[[FactContext], Shared]) -> Shared:
+    def load_once[Shared](self, load: Callable[[FactContext], Shared]) -> Shared:
         """Run a loader once and cache its result for all resident attributes (facts) that need it."""
         if load not in self._shared:
             self._shared[load] = load(self)

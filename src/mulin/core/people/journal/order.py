@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from datetime import date
-from typing import TypeVar
 
 from django.db.models import Q, QuerySet
 from django.utils.translation import gettext as _
@@ -13,8 +12,6 @@ from mulin.core.people.models import Change, DwellingChange, Person
 from mulin.core.refusals import Refusal
 
 PRESENCE_FIELDS = (Change.DEPARTURE, Change.RETURN)
-
-AnyChange = TypeVar("AnyChange", Change, DwellingChange)
 
 
 def list_fields_of_fact(field: str) -> tuple[str, ...]:
@@ -27,14 +24,14 @@ def select_changes_of_fact(person_id: int, field: str) -> QuerySet[Change]:
     return Change.objects.standing().filter(person=person_id, field__in=list_fields_of_fact(field))
 
 
-def select_history(change: AnyChange) -> QuerySet[AnyChange]:
+def select_history[AnyChange: (Change, DwellingChange)](change: AnyChange) -> QuerySet[AnyChange]:
     """Return the standing changes of the fact that a change is about."""
     if isinstance(change, DwellingChange):
         return DwellingChange.objects.filter(dwelling=change.dwelling_id, field=change.field, undone=None)
     return select_changes_of_fact(change.person_id, change.field)
 
 
-def find_first_after(history: QuerySet[AnyChange], day: date) -> AnyChange | None:
+def find_first_after[AnyChange: (Change, DwellingChange)](history: QuerySet[AnyChange], day: date) -> AnyChange | None:
     """Return the first of a fact's changes that is known to have happened after a day."""
     return history.filter(on__gt=day, day_unknown=False).order_by("on", "pk").first()
 
@@ -57,13 +54,15 @@ def find_first_departure_day(person: Person) -> date | None:
     return date.fromisoformat(left_on) if left_on else person.left_on
 
 
-def copy_old_value(source: AnyChange, target: AnyChange) -> None:
+def copy_old_value[AnyChange: (Change, DwellingChange)](source: AnyChange, target: AnyChange) -> None:
     """Make a change start from the value from which another starts; the caller saves."""
     for column in source.OLD_SIDE:
         setattr(target, column, getattr(source, column))
 
 
-def insert_before(change: AnyChange, reverse: AnyChange, successor: AnyChange) -> None:
+def insert_before[AnyChange: (Change, DwellingChange)](
+    change: AnyChange, reverse: AnyChange, successor: AnyChange
+) -> None:
     """Put an unsaved change before one that happened later; `reverse` is a change that starts from its new value."""
     copy_old_value(successor, change)
     copy_old_value(reverse, successor)
@@ -75,24 +74,24 @@ def _build_earlier_filter(change: Change | DwellingChange) -> Q:
     return Q(on__lt=change.on) | Q(on=change.on, pk__lt=change.pk)
 
 
-def _select_other_dated_changes(change: AnyChange) -> QuerySet[AnyChange]:
+def _select_other_dated_changes[AnyChange: (Change, DwellingChange)](change: AnyChange) -> QuerySet[AnyChange]:
     changes = select_history(change).filter(on__isnull=False)
     return changes.exclude(pk=change.pk).order_by("on", "pk")
 
 
-def find_next_change(change: AnyChange) -> AnyChange | None:
+def find_next_change[AnyChange: (Change, DwellingChange)](change: AnyChange) -> AnyChange | None:
     """Return the change of the same fact that follows a dated one."""
     return _select_other_dated_changes(change).exclude(_build_earlier_filter(change)).first()
 
 
-def find_overtaking_change(change: AnyChange) -> AnyChange | None:
+def find_overtaking_change[AnyChange: (Change, DwellingChange)](change: AnyChange) -> AnyChange | None:
     """Return the change before which one was inserted when it was typed late, so that the record never showed it."""
     if change.on is None or change.field.startswith(Change.MARK_PREFIX) or change.field in PRESENCE_FIELDS:
         return None
     return find_next_change(change)
 
 
-def require_day_between_neighbours(change: AnyChange, day: date) -> None:
+def require_day_between_neighbours[AnyChange: (Change, DwellingChange)](change: AnyChange, day: date) -> None:
     """Refuse a day that would move a change past another of the same fact."""
     if change.field.startswith(Change.MARK_PREFIX):  # nothing is computed from their order
         return
@@ -106,7 +105,9 @@ def require_day_between_neighbours(change: AnyChange, day: date) -> None:
         raise Refusal(_("日期不能晚于下一次变动（%(day)s）。") % {"day": format_full_moment(following.on)})
 
 
-def bound_undated_changes(history: QuerySet[AnyChange], day: date, before: AnyChange | None = None) -> None:
+def bound_undated_changes[AnyChange: (Change, DwellingChange)](
+    history: QuerySet[AnyChange], day: date, before: AnyChange | None = None
+) -> None:
     """Bring forward the latest possible day of a fact's undated changes, which came before what happened on `day`.
 
     Those that follow the change `before` stay; by default that is the first dated one after the day.

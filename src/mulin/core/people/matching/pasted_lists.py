@@ -428,7 +428,7 @@ def plan_pasted_signups(
     members = target.list_members()
     texts = [entry.text for entry in pasted.entries]
     matches = match_sign_up_lines(texts, Scope(viewer, target.place_path), on=on or timezone.localdate())
-    entries = list(map(_adopt_party, pasted.entries, matches))
+    entries = list(map(_adopt_party, pasted.entries, matches, strict=True))
     keys, new_matches = _identify_pasted_lines(entries, matches, members)
 
     listed_parties = _group_active_members_by_line_key(members)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
-from typing import TypeVar
 
 from mulin.core.gate import Viewer
 from mulin.core.people.access_log import log_person_access
@@ -12,8 +11,6 @@ from mulin.core.people.models import SENSITIVE, Person
 
 FIELDS = ("identity", "marks", "ethnicity")  # as the access log names them
 BATCH = 10_000  # keys in one query; SQLite takes 32,766
-
-Item = TypeVar("Item")
 
 
 def get_present_path(person: Person) -> str:
@@ -40,7 +37,7 @@ def authorize_sensitive_read(
     return allowed
 
 
-def split_into_batches(items: Sequence[Item]) -> Iterator[Sequence[Item]]:
+def split_into_batches[Item](items: Sequence[Item]) -> Iterator[Sequence[Item]]:
     """Yield slices of a sequence that are small enough for one query."""
     for start in range(0, len(items), BATCH):
         yield items[start : start + BATCH]

@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Any, TypeVar
+from typing import Any
 
 from django.apps import apps
 from django.conf import settings
@@ -26,7 +26,6 @@ from mulin.core.people.rules.phone import looks_like_phone_number
 from mulin.core.people.traces import catalogue
 from mulin.core.people.traces.terms import SearchTerms, list_texts
 
-AnyModel = TypeVar("AnyModel", bound=Model)
 RowKey = tuple[type[Model], Any]  # a model and a primary key
 
 _ESCAPE = re.compile(r"\\[unrt]|%[0-9A-Fa-f]{2}")  # in which JSON or a query may spell a name, or a gap in a number
@@ -87,7 +86,9 @@ def load_name_terms(person: Person) -> SearchTerms:
     return SearchTerms([person.name], (), _list_longer_names({person.name_key}))
 
 
-def filter_rows_naming(rows: QuerySet[AnyModel], columns: Sequence[str], person: Person) -> QuerySet[AnyModel]:
+def filter_rows_naming[AnyModel: Model](
+    rows: QuerySet[AnyModel], columns: Sequence[str], person: Person
+) -> QuerySet[AnyModel]:
     """Return the rows with a person's name in one of the columns, other than as part of somebody's longer name."""
     contains_name = Q()
     for column in columns:

@@ -103,7 +103,7 @@ def _rewrite_string(value: str, rewrite: Callable[[str], str]) -> str:
 
     try:
         container = json.loads(value)
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return rewrite(value)
     rewritten = rewrite_texts(container, rewrite)
     return value if rewritten == container else json.dumps(rewritten, ensure_ascii=False, separators=(",", ":"))

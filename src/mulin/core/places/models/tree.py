@@ -66,7 +66,7 @@ class PlaceQuerySet(models.QuerySet["Place"]):
         """Filter to the places as they were at the end of a day."""
         return self.exclude(began_on__gt=day).exclude(ended_on__lte=day)
 
-    def bulk_create(self, objs: Iterable[Place], *args: Any, **kwargs: Any) -> list[Place]:
+    def bulk_create(self, objs: Iterable[Any], *args: Any, **kwargs: Any) -> list[Any]:
         """Create places with their labels, and relabel their namesakes."""
         places = list(objs)
         self.label_doors(places)

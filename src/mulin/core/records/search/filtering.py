@@ -9,10 +9,20 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from itertools import chain
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from django.db import connections
-from django.db.models import BigIntegerField, BooleanField, Exists, Expression, F, Func, Model, OuterRef, QuerySet
+from django.db.models import (
+    BigIntegerField,
+    Exists,
+    Expression,
+    F,
+    Func,
+    Lookup,
+    Model,
+    OuterRef,
+    QuerySet,
+)
 
 from mulin.core.records.models import Findable
 from mulin.core.records.search.columns import build_regex_filter
@@ -25,8 +35,6 @@ ROWS = Findable._meta.db_table
 FTS_TABLE = "records_found"  # SQLite's full-text table over it
 LONGEST = 200  # characters of a search text; the rest is ignored
 
-Row = TypeVar("Row", bound=Model)
-
 
 class _Sql(NamedTuple):
     """A piece of SQL, and the parameters for its placeholders in their order."""
@@ -35,25 +43,26 @@ class _Sql(NamedTuple):
     parameters: list[Any]
 
 
-class IndexMatch(Func):
+class IndexMatch(Lookup):
     """The SQL condition that an object's index row contains the words; the index table must be in FROM.
 
     All kinds of object share the index: a row's id is its kind's offset plus the object's own `key`.
     `marks` are index tags, of which the row must have one.
+
+    It is a lookup, because Django compares any other condition with 1 on SQLite, where MATCH must stand alone.
     """
 
-    output_field = BooleanField()
-    conditional = True
+    prepare_rhs = False
 
     def __init__(self, key: Expression | F, kind: str, query: Query, marks: Sequence[str]) -> None:
-        super().__init__(key)
+        super().__init__(key, (kind, query, tuple(marks)))
         self.kind = kind
         self.search_query = query
         self.marks = tuple(sorted({encode_tag_as_term(tag) for tag in marks}))
 
-    def as_sqlite(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # type: ignore[override]
+    def as_sqlite(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:
         """Compile the match for SQLite, so that the full-text table drives the join."""
-        key_sql, key_parameters = compiler.compile(self.source_expressions[0])
+        key_sql, key_parameters = compiler.compile(self.lhs)
         parts = [self.search_query.fts5] if self.search_query.fts5 else []
         if self.marks:
             any_mark = " OR ".join(f'"{term}"' for term in self.marks)
@@ -69,7 +78,7 @@ class IndexMatch(Func):
 
     def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:
         """Compile the match for PostgreSQL as a join with the index table."""
-        key_sql, key_parameters = compiler.compile(self.source_expressions[0])
+        key_sql, key_parameters = compiler.compile(self.lhs)
         condition, condition_parameters = self._build_tsquery_sql()
         offset = compute_search_key_offset(self.kind)
         return f"({key_sql} = {ROWS}.id - %s AND {condition})", (*key_parameters, offset, *condition_parameters)
@@ -129,7 +138,7 @@ class RareWordMatch(IndexMatch):
 
     def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:
         """Compile the match as membership in an array of the matching keys."""
-        key_sql, key_parameters = compiler.compile(self.source_expressions[0])
+        key_sql, key_parameters = compiler.compile(self.lhs)
         condition, condition_parameters = self._build_tsquery_sql()
         subquery = f"SELECT {ROWS}.id - %s FROM {ROWS} WHERE {condition}"  # noqa: S608 - the table's own name
         offset = compute_search_key_offset(self.kind)
@@ -150,7 +159,9 @@ class IndexOrder(Func):
         return f"{ROWS}.id", ()
 
 
-def _exclude_partial_number_matches(rows: QuerySet[Row], search_query: Query, columns: Sequence[str]) -> QuerySet[Row]:
+def _exclude_partial_number_matches[Row: Model](
+    rows: QuerySet[Row], search_query: Query, columns: Sequence[str]
+) -> QuerySet[Row]:
     """Drop rows in which a searched number occurs only as the end of a longer one (7号楼 in 17号楼)."""
     same_row = rows.model._default_manager.filter(pk=OuterRef("pk"))
     if not columns:
@@ -167,7 +178,7 @@ def _exclude_partial_number_matches(rows: QuerySet[Row], search_query: Query, co
     return rows
 
 
-def filter_by_search(
+def filter_by_search[Row: Model](
     queryset: QuerySet[Row], kind: str, words: str, *, marks: Sequence[str] = (), few: bool = False, exact: bool = False
 ) -> QuerySet[Row]:
     """Filter rows to those with every search word and, if given, one of the index tags `marks`; newest first.

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import islice
-from typing import TypeVar
 
 from django.db import connections
 from django.db.utils import DEFAULT_DB_ALIAS
@@ -15,10 +14,9 @@ from mulin.core.records.terms import OVERFLOW_TERM, build_search_terms, exceeds_
 from mulin.engines.text.tokens import normal
 
 BATCH = 500
-One = TypeVar("One")
 
 
-def iter_batches(many: Iterable[One]) -> Iterator[list[One]]:
+def iter_batches[One](many: Iterable[One]) -> Iterator[list[One]]:
     """Yield the items in lists of at most `BATCH`."""
     iterator = iter(many)
     while batch := list(islice(iterator, BATCH)):

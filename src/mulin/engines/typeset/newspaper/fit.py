@@ -184,7 +184,7 @@ def fit_stories_to_pages(
     attempt, dropped = fitter.fit_whole_stories(stories_with_lines)
 
     # A strip is the empty space at the foot of a page.
-    strips = list(map(find_empty_rows_at_page_bottom, attempt.solved_pages, story_rows))
+    strips = list(map(find_empty_rows_at_page_bottom, attempt.solved_pages, story_rows, strict=False))
     empty_rows_by_page = [_count_unfilled_rows(strip, printable_fillers) for strip in strips]
     all_frames = [frame for frames in attempt.frames_by_page for frame in frames]
     return Layout(

@@ -7,7 +7,7 @@ import math
 import re
 from collections.abc import Iterable
 from copy import copy
-from typing import Final, TypeVar
+from typing import Final
 
 import typst
 
@@ -55,10 +55,7 @@ def measure_char_widths(book: FontBook, texts: Iterable[str]) -> tuple[CharWidth
     return body_widths, headline_widths
 
 
-T = TypeVar("T")
-
-
-def _copy_with_unvalidated_changes(thing: T, **changes: object) -> T:
+def _copy_with_unvalidated_changes[T](thing: T, **changes: object) -> T:
     """Copy an object with other field values, skipping validation: a rare character's placeholder is longer."""
     duplicate = copy(thing)
     for name, value in changes.items():

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Mapping
-from typing import Any, ClassVar, NamedTuple, TypeVar
+from typing import Any, ClassVar, NamedTuple
 
 from django import forms
 from django.utils.functional import Promise
@@ -18,7 +18,6 @@ from mulin.core.places.models import Facility, MapPicture, Place, WayEdit
 from mulin.core.refusals import Refusal, require
 
 CHANGED = gettext_lazy("该标注已有变动，本次操作未保存。请核对后重试。")
-Marked = TypeVar("Marked", Place, Facility, WayEdit)
 
 
 class Progress(NamedTuple):
@@ -133,12 +132,12 @@ class Step:
         """Take back a change, given the `undo` of its outcome."""
 
 
-def find_by_uuid(rows: Iterable[Marked], uuid: str) -> Marked | None:
+def find_by_uuid[Marked: (Place, Facility, WayEdit)](rows: Iterable[Marked], uuid: str) -> Marked | None:
     """Return the row with this uuid, if it is among them."""
     return next((row for row in rows if str(row.uuid) == uuid), None)
 
 
-def require_by_uuid(rows: Iterable[Marked], uuid: str) -> Marked:
+def require_by_uuid[Marked: (Place, Facility, WayEdit)](rows: Iterable[Marked], uuid: str) -> Marked:
     """Return the row with this uuid, or refuse because it has gone since the page was shown."""
     row = find_by_uuid(rows, uuid)
     if row is None:
