@@ -155,7 +155,8 @@ PLANT = """([html, style]) => {
   document.querySelector("main").insertAdjacentHTML("beforeend", `<div id="planted">${html}</div>`);
   Object.assign(document.querySelector("#planted > :last-child").style, style);
 }"""
-LINK = '<a class="button" href="/">字</a>'
+# axe lets a link cover another that leads to the same place.
+LINKS = '<a class="button" href="/">字</a><a class="button" href="/say/">字</a>'
 WORDS = "<p>看不清的字</p>"
 
 
@@ -167,7 +168,7 @@ WORDS = "<p>看不清的字</p>"
         ("color-contrast", WORDS, {"color": "rgba(0, 0, 0, .3)"}),
         ("color-contrast", f"<div>{WORDS}</div>", {"background": "#555"}),
         ("color-contrast", f"<div>{WORDS}</div>", {"opacity": "0.3"}),
-        ("target-size", LINK * 2, {"position": "absolute", "left": "2rem"}),
+        ("target-size", LINKS, {"position": "absolute", "left": "2rem"}),
     ],
     ids=["grey", "translucent", "dark ground", "faded", "covered"],
 )

@@ -51,7 +51,7 @@ class DrawingPins {
       return marker;
     }
 
-    element.setAttribute("aria-label", pin.title);
+    element.setAttribute("aria-label", `${pin.text} ${pin.title}`.trim()); // voice control goes by the visible text
     marker.on("click", ({ originalEvent }) => originalEvent.detail > 1 || this.onPress(pin));
     marker.on("dragstart", () => { this.held = marker; });
     marker.on("dragend", () => this.release(marker, pin));
