@@ -137,6 +137,9 @@ class WineComputer(Computer):
         # A whole C runtime. "n,b" makes Wine prefer a native ucrtbase.dll, if it finds one, to its incomplete built-in.
         self.environment["WINEDLLOVERRIDES"] += ";ucrtbase=n,b"
 
+        # Python's `platform` asks WMI, whose answer Wine cannot turn into text. Without WMI it has another way.
+        self.environment["WINEDLLOVERRIDES"] += ";wbemprox="
+
     def close_window(self, _process: subprocess.Popen[str]) -> None:
         """End every program of this prefix at once, as switching the computer off does."""
         subprocess.run(["wineserver", "--kill"], env=self.environment, check=False)
