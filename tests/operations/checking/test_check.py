@@ -38,7 +38,7 @@ NOW = timezone.now()
 @pytest.fixture(autouse=True)
 def _sound_installation(settings: Any, tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     tmp_path.chmod(0o700)
-    settings.SILENCED_SYSTEM_CHECKS = ["async.E001"]  # browser tests need this check silenced
+    settings.SILENCED_SYSTEM_CHECKS = ["async.E001", "mail.E001"]  # set off by browser tests, and by the tests' mailer
     settings.PRODUCTION = True
     settings.MULIN_MODE = "production"
     settings.HOME = tmp_path
