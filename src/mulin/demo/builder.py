@@ -55,8 +55,11 @@ def run_builder(options: Sequence[str], progress: build.Progress) -> None:
                 build.discard_unfinished_demo()
 
     if process.returncode:
-        cause = messages.strip() or "生成数据的进程已被终止。 The process that builds the demo was killed."
-        raise BuildFailedError(cause, max(process.returncode, 1))  # a signal gives a negative code
+        was_killed = process.returncode < 0 or not messages.strip()  # a signal gives a negative code
+        cause = (
+            "生成数据的进程已被终止。 The process that builds the demo was killed." if was_killed else messages.strip()
+        )
+        raise BuildFailedError(cause, max(process.returncode, 1))
     sys.stderr.write(messages)
 
 

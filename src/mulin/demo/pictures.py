@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import multiprocessing
 import os
 import random
 import signal
@@ -181,18 +182,19 @@ def _draw_houses(brush: Brush, *, is_dark: bool) -> None:
 
 def prerender_photos(captions_and_salts: Iterable[tuple[str, str]]) -> None:
     """Start drawing the photos for (caption, salt) pairs in a second process, which exits when done."""
-    pool = ProcessPoolExecutor(1, initializer=_tie_to_parent)
+    context = multiprocessing.get_context("spawn")  # a child of Linux's fork server would outlive this process
+    pool = ProcessPoolExecutor(1, context, initializer=_tie_to_parent, initargs=(os.getpid(),))
     _pending_photos.update(
         {(caption, salt): pool.submit(_render_photo, caption, salt) for caption, salt in captions_and_salts}
     )
     pool.shutdown(wait=False)
 
 
-def _tie_to_parent() -> None:
+def _tie_to_parent(parent: int) -> None:
     """Leave Ctrl-C to the process that started this one, and end with it."""
     signal.signal(signal.SIGINT, signal.SIG_IGN)
     signal.signal(signal.SIGTERM, signal.SIG_DFL)
-    exit_with_parent(os.getppid())
+    exit_with_parent(parent)
 
 
 def get_demo_photo(caption: str, salt: str = "") -> bytes:
