@@ -60,13 +60,13 @@ def _set_small_page(document: Document) -> None:
     """Use narrow margins and fixed, close lines, so that a paper of 15 communities is one page in any font."""
     section = document.sections[0]
     section.left_margin = section.right_margin = Mm(_MARGIN_MM)
-    section.top_margin = section.bottom_margin = Mm(_MARGIN_MM)
+    section.top_margin = section.bottom_margin = Mm(15)
     section.footer_distance = Mm(9)
 
     sizes_and_lines = {
         "Title": (18, 26),
         "Heading 1": (12, 20),
-        "Normal": (_TEXT_POINTS, 14.5),
+        "Normal": (_TEXT_POINTS, 14),
         "Footer": (_TABLE_POINTS, 12),
         word.SMALL: (_TABLE_POINTS, 12),
     }
@@ -131,7 +131,7 @@ def _add_table(document: Document, table: CommunityTable) -> None:
     _join_headings(grid, table)
 
     for row in grid.rows[2:]:
-        row.height = Pt(16)
+        row.height = Pt(15)
         name_cell, *figure_cells = row.cells
         for cell in (name_cell, *figure_cells):
             cell.vertical_alignment = WD_CELL_VERTICAL_ALIGNMENT.CENTER
