@@ -169,7 +169,7 @@ def _correct_dispatches(matter: Matter, correction: ClockCorrection) -> None:
     dispatches = matter.dispatches.all()
     _correct_stamps(dispatches.filter(created_at__gt=correction.horizon), correction, "call_from")
     _correct_stamps(dispatches, correction, *_DISPATCH_STAMPS)
-    for dispatch in dispatches.exclude(changed_at=None):
+    for dispatch in dispatches.filter(changed_at__isnull=False):
         stamps = {news: datetime.fromisoformat(at) for news, at in (dispatch.changed_at or {}).items()}
         dispatch.changed_at = {news: correction.correct_moment(at).isoformat() for news, at in stamps.items()}
         dispatch.save(update_fields=["changed_at"])
