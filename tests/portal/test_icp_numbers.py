@@ -27,9 +27,13 @@ def test_numbers_are_linked_on_every_kind_of_page(settings: Any, rf: RequestFact
         assert 'https://beian.mps.gov.cn/#/query/webSearch?code=32000000000001"' in response.text
 
 
+NOT_ON_THE_SITE = ("/letter.html", "/desktop/page.html")  # an e-mail, and the launcher's own pages on the office PC
+
+
 def test_every_frame_includes_them() -> None:
-    texts = {file.name: file.read_text(encoding="utf-8") for file in Path(mulin.__file__).parent.rglob("*.html")}
-    frames = {name for name, text in texts.items() if "<html" in text} - {"letter.html"}  # an e-mail
+    package = Path(mulin.__file__).parent
+    texts = {file.relative_to(package).as_posix(): file.read_text(encoding="utf-8") for file in package.rglob("*.html")}
+    frames = {name for name, text in texts.items() if "<html" in text and not name.endswith(NOT_ON_THE_SITE)}
     missing = [name for name in frames if "frame/filing" not in texts[name] and "frame/footer" not in texts[name]]
     assert not missing
 
