@@ -12,17 +12,7 @@ from itertools import chain
 from typing import Any, NamedTuple
 
 from django.db import connections
-from django.db.models import (
-    BigIntegerField,
-    Exists,
-    Expression,
-    F,
-    Func,
-    Lookup,
-    Model,
-    OuterRef,
-    QuerySet,
-)
+from django.db.models import BigIntegerField, BooleanField, Exists, Expression, F, Func, Model, OuterRef, QuerySet
 
 from mulin.core.records.models import Findable
 from mulin.core.records.search.columns import build_regex_filter
@@ -43,26 +33,25 @@ class _Sql(NamedTuple):
     parameters: list[Any]
 
 
-class IndexMatch(Lookup):
+class IndexMatch(Func):
     """The SQL condition that an object's index row contains the words; the index table must be in FROM.
 
     All kinds of object share the index: a row's id is its kind's offset plus the object's own `key`.
     `marks` are index tags, of which the row must have one.
-
-    It is a lookup, because Django compares any other condition with 1 on SQLite, where MATCH must stand alone.
     """
 
-    prepare_rhs = False
+    output_field = BooleanField()
+    conditional = True
 
     def __init__(self, key: Expression | F, kind: str, query: Query, marks: Sequence[str]) -> None:
-        super().__init__(key, (kind, query, tuple(marks)))
+        super().__init__(key)
         self.kind = kind
         self.search_query = query
         self.marks = tuple(sorted({encode_tag_as_term(tag) for tag in marks}))
 
-    def as_sqlite(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:
+    def as_sqlite(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:  # type: ignore[override]
         """Compile the match for SQLite, so that the full-text table drives the join."""
-        key_sql, key_parameters = compiler.compile(self.lhs)
+        key_sql, key_parameters = compiler.compile(self.source_expressions[0])
         parts = [self.search_query.fts5] if self.search_query.fts5 else []
         if self.marks:
             any_mark = " OR ".join(f'"{term}"' for term in self.marks)
@@ -78,7 +67,7 @@ class IndexMatch(Lookup):
 
     def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:
         """Compile the match for PostgreSQL as a join with the index table."""
-        key_sql, key_parameters = compiler.compile(self.lhs)
+        key_sql, key_parameters = compiler.compile(self.source_expressions[0])
         condition, condition_parameters = self._build_tsquery_sql()
         offset = compute_search_key_offset(self.kind)
         return f"({key_sql} = {ROWS}.id - %s AND {condition})", (*key_parameters, offset, *condition_parameters)
@@ -138,7 +127,7 @@ class RareWordMatch(IndexMatch):
 
     def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Sequence[Any]]:
         """Compile the match as membership in an array of the matching keys."""
-        key_sql, key_parameters = compiler.compile(self.lhs)
+        key_sql, key_parameters = compiler.compile(self.source_expressions[0])
         condition, condition_parameters = self._build_tsquery_sql()
         subquery = f"SELECT {ROWS}.id - %s FROM {ROWS} WHERE {condition}"  # noqa: S608 - the table's own name
         offset = compute_search_key_offset(self.kind)
