@@ -56,6 +56,14 @@ def test_every_bench_has_a_title_and_its_names_are_promised() -> None:
         assert bench.load_benchmark(name).TITLE
 
 
+def test_a_large_figure_is_printed_whole() -> None:
+    figure = bench.Figure("town.residents", value=49_993, peer="roll", peer_value=20_000)
+
+    printed_words = bench.format_benchmark_result_line(figure).split()
+
+    assert printed_words[:4] == ["town.residents", "49,993", "roll", "20,000"]
+
+
 def test_successful_run_exits_with_0_and_reports_its_cost(fake: SimpleNamespace, tmp_path: Path) -> None:
     file = tmp_path / "f.json"
 

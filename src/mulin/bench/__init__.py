@@ -20,6 +20,7 @@ from pathlib import Path
 from typing import Protocol
 
 from mulin import __version__, operating_system
+from mulin.bench.report import format_figure_number
 
 # The modules of this package that measure nothing; every other module is a benchmark.
 HELPER_MODULES = frozenset(
@@ -150,10 +151,10 @@ def load_benchmark(name: str) -> BenchmarkModule:
 
 def format_benchmark_result_line(figure: Figure) -> str:
     """Format a benchmark figure as one line of terminal output."""
-    value = "—" if figure.value is None else f"{figure.value:,.4g}"
+    value = "—" if figure.value is None else format_figure_number(figure.value, digits=4)
     parts = [f"{figure.name:34} {value:>12} {figure.unit:6}"]
     if figure.peer:
-        peer_value = "not installed" if figure.peer_value is None else f"{figure.peer_value:,.4g}"
+        peer_value = "not installed" if figure.peer_value is None else format_figure_number(figure.peer_value, digits=4)
         ratio = "" if figure.ratio is None else f" ×{figure.ratio:.3g}"
         parts.append(f"{figure.peer} {peer_value}{ratio}")
 

@@ -99,8 +99,8 @@ def _spell_out_sizes(text: str) -> str:
     return re.sub(r"\b1e(\d)\b", lambda size: f"{10 ** int(size[1]):,}", text)
 
 
-def _format_number(value: float, digits: int = 3) -> str:
-    """Return a number without an exponent: whole from 1,000 up, and below that with a few significant digits."""
+def format_figure_number(value: float, digits: int = 3) -> str:
+    """Return a number without an exponent: to so many significant digits, or whole if it has more."""
     if abs(value) >= 10**digits:
         return f"{value:,.0f}"
     rounded = Decimal(f"{value:.{digits}g}")
@@ -116,9 +116,9 @@ def _format_measured_value(figure: Result) -> str:
     if figure["value"] is None:
         return "missing"
 
-    number = _format_number(figure["value"])
-    if figure["reached"] is False and number == _format_number(figure["target"]):
-        number = _format_number(figure["value"], digits=8)
+    number = format_figure_number(figure["value"])
+    if figure["reached"] is False and number == format_figure_number(figure["target"]):
+        number = format_figure_number(figure["value"], digits=8)
     return _add_unit(number, figure)
 
 
@@ -127,7 +127,7 @@ def _format_peer(figure: Result) -> str:
         return ""
     if figure["peer_value"] is None:
         return f"{figure['peer']}: not installed"
-    return f"{figure['peer']}: {_add_unit(_format_number(figure['peer_value']), figure)}"
+    return f"{figure['peer']}: {_add_unit(format_figure_number(figure['peer_value']), figure)}"
 
 
 def _format_target(figure: Result) -> str:
@@ -135,7 +135,7 @@ def _format_target(figure: Result) -> str:
         return ""
     sign = "≤" if figure["at_most"] else "≥"
     verdict = {True: " ✓", False: " ✗", None: ""}[figure["reached"]]
-    return f"{sign} {_format_number(figure['target'])}{verdict}"
+    return f"{sign} {format_figure_number(figure['target'])}{verdict}"
 
 
 def _format_table(headings: list[str], rows: list[list[str]]) -> list[str]:
@@ -177,7 +177,7 @@ def _format_page_row(page: str, by_metric: dict[str, Result]) -> list[str]:
 
     ratio = by_metric.get("ratio_to_list")  # the list of matters has no yardstick
     cells.append(_format_target(ratio) if ratio else "")
-    cells.append(f"{_format_number(by_metric['cpu_ms']['peer_value'])} ms")
+    cells.append(f"{format_figure_number(by_metric['cpu_ms']['peer_value'])} ms")
     return cells
 
 
