@@ -31,6 +31,7 @@ def clock(monkeypatch: pytest.MonkeyPatch) -> Clock:
     fake_time = SimpleNamespace(perf_counter=clock.read, process_time=clock.read, sleep=clock.sleep)
     monkeypatch.setattr(mornings, "time", fake_time)
     monkeypatch.setattr(measuring, "time", fake_time)
+    monkeypatch.setattr(measuring, "get_database_cpu_seconds", lambda: 0.0)  # PostgreSQL's own clock would run on
     return clock
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Callable, Iterator
 from datetime import date, datetime, time, timedelta
 from typing import Any
@@ -212,13 +213,13 @@ def read_every_report(desk: Desk) -> dict[str, Any]:
         "brief": read_brief(desk),
         "newspaper": list_told_matters(desk.world.gh, since=march(10)),
         "summary": [line.text for line in compose_work_summary(subject, desk.world.worker, timezone.now()).lines],
-        "left waiting": [observation.good for observation in distances._measure_voices_left_waiting(span)],
+        "left waiting": sorted(observation.good for observation in distances._measure_voices_left_waiting(span)),
         "rates": month["rates"],
         "overview": {name: value for name, value in overview.items() if name != "made_at"},
         "public rates": desk.open("/rates/?month=202603").text,
         "district": compute_monthly_matter_statistics(Period.ending_this_month(timezone.now(), 3), timezone.now()),
-        "answered": list(distances._measure_matters_answered_in_time(span)),
-        "solved": list(distances._measure_matters_solved(span)),
+        "answered": Counter(distances._measure_matters_answered_in_time(span)),
+        "solved": Counter(distances._measure_matters_solved(span)),
         "hotline": [(reply.text, reply.finished_on, reply.asked_on) for reply in build_ticket_replies(voices)],
     }
 
