@@ -45,7 +45,7 @@ EXEMPTIONS = (
         {Promise.STORED, Promise.BOTH_EDITS},
         (
             r"people:.* column-\w+",
-            r"rounds:.* (option_N|options_\w+|label_\w+|bound_N|\S+-note)",
+            r"rounds:.* (option_N|options_\w+|label_\w+|bound_N|formula|\S+-note)",
             r"surveys:desk \w+ (low|high|money|unit|options)",
         ),
     ),

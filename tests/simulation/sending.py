@@ -8,6 +8,7 @@ from typing import Any
 
 from django.core.files.uploadedfile import SimpleUploadedFile
 
+from mulin.apps.rounds.sealing import open_value
 from tests.simulation import tables
 from tests.simulation.account import Death
 from tests.simulation.browser import Write
@@ -188,6 +189,11 @@ def _check_kept(community: Community, press: Press) -> None:
             community.report(Promise.KEPT, name_field(press, name), f"{mark} is gone: {press.answer.errors}")
 
 
+def _is_in_secret_cell(mark: str) -> bool:
+    encrypted_answers = tables.filter_rows("rounds.Answer").exclude(sealed=b"")
+    return any(mark in str(open_value(answer.sealed)) for answer in encrypted_answers)
+
+
 def _check_stored(community: Community, press: Press) -> None:
     if not press.writes and not press.answer.says_saved:
         return  # a preview, or the first page of several
@@ -197,7 +203,9 @@ def _check_stored(community: Community, press: Press) -> None:
     for mark, name in map_marks(press).items():
         if mark in written or mark in carried_on or press.is_second_button:
             continue
-        if not any(tables.list_columns_with(mark)):  # an edit need not write again what it has not changed
+        if any(tables.list_columns_with(mark)):  # an edit need not write again what it has not changed
+            continue
+        if not _is_in_secret_cell(mark):
             label = press.form.fields[name].label
             community.report(Promise.STORED, name_field(press, name), f"{label} {mark} is in no table")
 

@@ -14,6 +14,7 @@ from django.core.exceptions import ValidationError
 from django.db.models import F
 from django.http import Http404, HttpResponse
 
+from mulin.apps.rounds.sealing import seal_value
 from mulin.apps.timebank.queries.totals import HoursTotal, add_up_totals
 from mulin.core.people.models import Person
 from mulin.core.workbench.list_export import build_export_table
@@ -70,6 +71,23 @@ def test_a_text_that_is_dropped(community: Community, monkeypatch: pytest.Monkey
     press_main_button(community, "/desk/say/", words="路灯qzabcdef")
 
     assert community.faults == [Fault(Promise.STORED, "voice:intake words")]
+
+
+def test_a_secret_cell_counts_as_stored_only_with_its_text(
+    community: Community, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    press_main_button(community, "/desk/rounds/new/table/", title="补贴发放", purpose="发放补贴", target="free")
+    table = filter_rows("rounds.Table").get(title="补贴发放")
+    press_main_button(community, f"/desk/rounds/{table.uuid}/column/", label="账户", kind="text", secret="on")
+    table.refresh_from_db()
+    cell = f"cell_{table.columns[-1].key}"
+
+    press_main_button(community, f"/desk/rounds/{table.uuid}/row/", **{cell: "账户qzabcdef"})
+    assert community.faults == []
+
+    monkeypatch.setattr("mulin.apps.rounds.secret_cells.seal_value", lambda _value: seal_value(["别的话"]))
+    press_main_button(community, f"/desk/rounds/{table.uuid}/row/", **{cell: "账户qzghijkl"})
+    assert [fault.promise for fault in community.faults] == [Promise.STORED]
 
 
 def test_a_refused_form_that_loses_a_text(community: Community, monkeypatch: pytest.MonkeyPatch) -> None:
