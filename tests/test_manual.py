@@ -114,7 +114,7 @@ def read_figures(benchmark: str) -> dict[str, float]:
 def test_the_headline_figures_are_those_of_the_benchmarks(readme: str, unit: str) -> None:
     pages = read_figures("pages")
     backup = read_figures("backup")
-    headline_pages = ("desk", "desk_first_visit", "search", "intake_post", "year_summary")
+    headline_pages = ("desk", "desk_first_visit", "search", "intake_post", "formulas_count", "year_summary")
     page_seconds = [pages[f"{name}.anew_ms"] / 1000 for name in headline_pages]
     expected = [f"{seconds:.2f}" for seconds in page_seconds]
     expected += [f"{backup['backup.s']:.0f}", f"{backup['restore.s']:.0f}"]
