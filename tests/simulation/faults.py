@@ -34,9 +34,11 @@ class Exemption(NamedTuple):
     reason: str
     promises: set[Promise]
     places: tuple[str, ...]
+    only_with: str = ""  # words that `Fault.detail` must hold
 
     def covers(self, fault: Fault) -> bool:
-        return fault.promise in self.promises and any(re.fullmatch(place, fault.where) for place in self.places)
+        is_at_place = any(re.fullmatch(place, fault.where) for place in self.places)
+        return fault.promise in self.promises and is_at_place and self.only_with in fault.detail
 
 
 EXEMPTIONS = (
@@ -60,6 +62,12 @@ EXEMPTIONS = (
     Exemption("she took the resident off the note, and so her rows", {Promise.KEPT}, (r"diary:write row\S+",)),
     Exemption(
         "the form says that it needs no reason if nothing moves", {Promise.STORED}, ("culture:occasion move why",)
+    ),
+    Exemption(
+        "the form says that a private matter publishes only its estate",
+        {Promise.STORED},
+        ("voice:matter_desk edit where",),
+        only_with="公开位置只保留小区名称",
     ),
     Exemption("it is stored encrypted", {Promise.STORED}, (r".* (robot_)?secret", r"rounds:reply_by_\w+ \S+")),
     Exemption(

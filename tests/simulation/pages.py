@@ -91,6 +91,11 @@ class Field:
         return bool(self.element.xpath('ancestor-or-self::*[@aria-invalid="true" or contains(@class, "--wrong")]'))
 
     @property
+    def help_text(self) -> str:
+        notes = self.element.xpath("//*[@id=$id]", id=f"{self.element.get('id')}_helptext")
+        return " ".join(read_text(note) for note in notes)
+
+    @property
     def names_person(self) -> bool:
         return "data-person" in self.element.attrib
 

@@ -206,8 +206,9 @@ def _check_stored(community: Community, press: Press) -> None:
         if any(tables.list_columns_with(mark)):  # an edit need not write again what it has not changed
             continue
         if not _is_in_secret_cell(mark):
-            label = press.form.fields[name].label
-            community.report(Promise.STORED, name_field(press, name), f"{label} {mark} is in no table")
+            form_field = press.form.fields[name]
+            detail = f"{form_field.label} {form_field.help_text} {mark} is in no table"
+            community.report(Promise.STORED, name_field(press, name), detail)
 
 
 def check_second_press(community: Community, first: Press) -> None:

@@ -220,6 +220,19 @@ def test_a_kind_corrected_to_a_private_one_takes_the_building_off_the_public_pag
     assert is_register_intact()
 
 
+def test_the_edit_form_of_a_private_matter_says_that_it_keeps_only_the_estate(world: World) -> None:
+    number = accept(world, "顶楼往下滴水", NORTH_THREE)
+    assert "写到楼栋或常见地标即可" in open_action(world, number, "edit").text
+
+    open_action(world, number, "category").submit(problem_kind="neighbour-leak", reason="是两家之间的事")
+    form = open_action(world, number, "edit")
+    assert "公开位置只保留小区名称" in form.text
+    assert "写到楼栋或常见地标即可" not in form.text
+
+    form.submit(where="桂花北院3幢楼道")
+    assert get_matter(number).where == "桂花北院"
+
+
 def test_a_split_off_report_gets_its_own_standard_title(world: World) -> None:
     number = accept(world, "电梯坏了", NORTH_THREE)
     other = report(world, "垃圾桶满了没人收", SOUTH)

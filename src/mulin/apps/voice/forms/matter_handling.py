@@ -359,6 +359,8 @@ class EditMatterForm(forms.Form):
         self.matter = matter
         self.community_path = get_community_path(matter.place_path)
         offer_places(self, self.community_path)
+        if is_matter_private(matter):
+            self.fields["where"].help_text = _("此事涉及住户隐私。填写或选择楼栋后，公开位置只保留小区名称。")
 
     def clean(self) -> dict[str, Any]:
         """Put the place and the public location as they are after the edit in `place` and `where`."""
