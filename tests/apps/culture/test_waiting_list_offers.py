@@ -11,8 +11,10 @@ import pytest
 
 from mulin.apps.culture.actions import dates, lottery, planning, sign_up_deadline, sign_ups
 from mulin.apps.culture.actions.planning import ActivityDescription, OccasionPlan, PlaceSettings
+from mulin.apps.culture.actions.waiting_list_offers import record_seat_offer_notified
 from mulin.apps.culture.models import Activity, SignUp
 from mulin.core.gate import SYSTEM
+from mulin.core.notifications.actions import encode_shown_message_ids, record_contact_attempt
 from mulin.core.notifications.models import Notification
 from mulin.core.records import checks, tasks
 from mulin.core.refusals import Refusal
@@ -118,6 +120,30 @@ def test_offer_cannot_be_accepted_while_cancelled_and_returns_after_rescheduling
         order=1, to=outing.when("2027-03-26"), why="天晴了", **outing.build_arguments("2027-03-15 10:00")
     )
     assert outing.list_states("2027-03-15 10:01") == ["offered", "waiting"]
+
+
+@pytest.mark.parametrize("recorded_on", ["call list", "activity page"])
+def test_she_keeps_her_turn_if_the_last_date_is_cancelled_while_she_is_told(world, recorded_on):
+    outing = Outing(world, "2027-03-10", "2027-03-17").free_seat("2027-03-11 09:00")
+    offer = Notification.objects.get(person=outing.first_in_line, kind="culture.offer")
+    dates.cancel_activity_occasion(order=2, why="下雨", **outing.build_arguments("2027-03-11 10:00"))
+
+    if recorded_on == "call list":
+        record_contact_attempt(
+            numbers=[offer.number],
+            said=encode_shown_message_ids([offer]),
+            reached=True,
+            by=world.worker,
+            now=moment("2027-03-11 10:00"),
+        )
+    else:
+        record_seat_offer_notified(code=outing.first_code, **outing.build_arguments("2027-03-11 10:00"))
+    assert outing.list_states("2027-03-11 10:01") == ["waiting", "waiting"]
+
+    dates.reschedule_activity_occasion(
+        order=2, to=outing.when("2027-03-18"), why="天晴了", **outing.build_arguments("2027-03-12 10:00")
+    )
+    assert outing.list_states("2027-03-12 10:01") == ["offered", "waiting"]
 
 
 def test_shorter_deadline_is_notified_when_the_outing_is_brought_forward(world):

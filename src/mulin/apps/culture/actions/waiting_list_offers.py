@@ -128,15 +128,19 @@ def _reword_seat_offer_messages(messages: Sequence[Notification], now: datetime)
     return wordings
 
 
+def _set_answer_deadline(party: Sequence[SignUp], now: datetime, *, rung: bool, last_start: datetime | None) -> None:
+    """Give a party that was just told of its offer a deadline, unless no date is left; it then keeps its turn."""
+    if last_start and last_start > now:
+        until = deadlines.compute_response_deadline(ANSWER_ALLOWANCE, now, rung=rung, latest=last_start)
+        update_sign_ups(party, untold=False, offer_until=until)
+
+
 def _start_seat_offer_answer_period(message: Notification, now: datetime) -> None:
     for party in sign_up_lists.group_sign_ups_into_parties(_list_open_seat_offers()):
         contact = _find_party_member_to_notify(party)
         if contact and contact.untold and format_sign_up_reference(contact) == message.about:
-            last_start = _get_annotated_last_start(contact)
-            until = deadlines.compute_response_deadline(
-                ANSWER_ALLOWANCE, now, rung=deadlines.is_delivered_by_worker(message), latest=last_start
-            )
-            update_sign_ups(party, untold=False, offer_until=until)
+            by_worker = deadlines.is_delivered_by_worker(message)
+            _set_answer_deadline(party, now, rung=by_worker, last_start=_get_annotated_last_start(contact))
             Activity.objects.filter(pk=contact.activity_id).update(look_at=now)
 
 
@@ -156,10 +160,7 @@ def record_seat_offer_notified(*, number: str, code: str, by: Viewer, now: datet
     with activity_transaction(number, by=by, now=now, key=key) as locked:
         party = list(locked.activity.sign_ups.filter(code=code, state=State.OFFERED, untold=True))
         if party:
-            until = deadlines.compute_response_deadline(
-                ANSWER_ALLOWANCE, now, rung=True, latest=find_last_occasion_start_time(locked.activity)
-            )
-            update_sign_ups(party, untold=False, offer_until=until)
+            _set_answer_deadline(party, now, rung=True, last_start=find_last_occasion_start_time(locked.activity))
             private_notices.mark_notifications_told_in_person(
                 [format_sign_up_reference(sign_up) for sign_up in party], by=by, now=now
             )
