@@ -96,6 +96,7 @@ def test_a_freed_place_is_offered_and_accepted_on_the_record(world, worker):
     assert [name for name, *_other_cells in admitted_rows] == [waiting_sign_up.who]
 
 
+@pytest.mark.time_machine("2026-12-16T10:00+08:00")  # during the class, however long the run has taken
 def test_staff_export_is_logged_and_a_resident_leader_cannot_export(world, worker):
     course = Class(world.gh, day=-3, leader=world.li)
     course.sign_up(world.wang)
