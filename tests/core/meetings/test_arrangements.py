@@ -12,7 +12,7 @@ from mulin.apps.voice.actions import intake
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions
 from mulin.core.meetings.models import Invitation
-from mulin.core.notifications import arrangement_checks, following
+from mulin.core.notifications import arrangement_checks, delivery_records, following
 from mulin.core.notifications.arrangements_desk import warn_of_broken_arrangements
 from mulin.core.notifications.models import Notification, Setback
 from mulin.core.people.actions import record_departure, undo_departure
@@ -60,6 +60,46 @@ def test_attendees_are_told_when_the_room_closes_and_reopens(world, meeting):
     assert deliver_pending_notifications(world.wang, at_day_hour(2, 9)) == [
         "活动室已恢复使用，“停车”在原地点照常召开。"
     ]
+
+
+def test_the_page_that_the_warning_links_to_names_no_closed_room(world, meeting, client, time_machine):
+    url = f"/meetings/{meeting.thread.number}/"
+    warning = "原定场地已停用，请暂勿前往。"
+
+    Facility.objects.update(ends_on=at_day_hour(9, 14).date())  # the meeting is on the room's last day
+    html = client.get(url).text
+    assert "活动室" in html
+    assert warning not in html
+
+    Facility.objects.update(ends_on=at_day_hour(8, 14).date())
+    html = client.get(url).text
+    assert "活动室" not in html
+    assert warning in html
+
+    time_machine.move_to(at_day_hour(9, 15))
+    assert warning not in client.get(url).text
+
+
+def test_an_invitation_that_arrives_after_the_warning_is_followed_by_another_warning(world, meeting):
+    following.follow_thread(thread=meeting.thread, person=world.wang, by=world.worker, now=at_day_hour(0, 10))
+    actions.call_meeting(
+        number=meeting.thread.number, starts_at=at_day_hour(10, 14), room="活动室", by=SYSTEM, now=at_day_hour(0, 11)
+    )
+    Facility.objects.update(ends_on=at_day_hour(0, 12).date())
+    arrangement_checks.check_arrangements(now=at_day_hour(1, 9))
+
+    warnings = Notification.objects.filter(text__contains="已停用")
+    delivery_records.mark_pending_as_delivered(warnings, outcome="sent", by_ref="system", now=at_day_hour(1, 9))
+    (invitation,) = deliver_pending_notifications(world.wang, at_day_hour(1, 18))
+    assert "在活动室召开“停车”，请您参加" in invitation
+
+    arrangement_checks.check_arrangements(now=at_day_hour(1, 19))
+    assert deliver_pending_notifications(world.wang, at_day_hour(1, 19)) == [
+        "“停车”原定的活动室已停用，请暂勿前往，新地点确定后另行通知。"
+    ]
+
+    arrangement_checks.check_arrangements(now=at_day_hour(1, 20))
+    assert deliver_pending_notifications(world.wang, at_day_hour(1, 20)) == []
 
 
 def test_an_invited_unit_and_a_speaker_known_only_by_telephone_hear_of_the_closed_room(world, meeting):

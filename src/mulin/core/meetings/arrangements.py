@@ -39,6 +39,13 @@ def _list_non_resident_addressees(meeting: Meeting) -> list[tuple[str, Addressee
     return [(app, addressee) for app, addressee in apps_and_addressees if addressee.person is None]
 
 
+def has_closed_room(meeting: Meeting) -> bool:
+    """Return whether the meeting's booked room has closed for good before its day."""
+    if meeting.facility is None or meeting.starts_at is None:
+        return False
+    return is_permanently_closed(meeting.facility, to_local_date(meeting.starts_at))
+
+
 def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
     """Yield each upcoming meeting that has a booked room, with any obstacle to using the room.
 
@@ -58,7 +65,7 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
         ends_at = starts_at + timedelta(hours=meeting.hours)
         title = audience.shorten_title(meeting.title)
         obstacle = None
-        if is_permanently_closed(room, to_local_date(starts_at)):
+        if has_closed_room(meeting):
             text = f"“{title}”原定的{room.name}已停用，请暂勿前往，新地点确定后另行通知。"
             short_message = ShortMessage(f"{room.name}已停用，请暂勿前往", title=title)
             obstacle = Obstacle(Cause.ROOM_CLOSED, MessageWording(text, short_message))
@@ -79,6 +86,7 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
             day=to_local_date(starts_at),
             place_path=meeting.place_path,
             url=reverse("meetings:keep", args=[meeting.thread.number]),
+            link=reverse("deliberation:meeting", args=[meeting.thread.number]),
             rests_on={(Facility, room.pk)},
             obstacle=obstacle,
             people=partial(_list_people_affected_by_room_change, meeting),

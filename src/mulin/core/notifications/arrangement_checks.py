@@ -63,7 +63,8 @@ class Arrangement:
     `title` and `detail` are shown to whoever changes what it `rests_on`, so they name no resident. `url` is
     the staff page on which it is fixed. `people` is called only when there is or was an obstacle. Those who
     got a warning get the `all_clear` when it holds again, or the one in `all_clear_after` for its cause.
-    `link` is the path of the page to which the residents' messages link, such as the activity's.
+    `link` is the path of the page to which the residents' messages link, such as the activity's. It must be that of
+    the messages about its date: whoever gets one of those after the warning is warned again.
     `others` are warned like `people`: addressees without a person's record, each with the app that knows them.
     """
 
