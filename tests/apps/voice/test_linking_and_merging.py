@@ -4,13 +4,13 @@ voices.
 
 from __future__ import annotations
 
-from datetime import datetime, timedelta
+from datetime import date, datetime, timedelta
 
 import pytest
 from django.http import Http404
 from django.test import Client
 
-from mulin.apps.voice.actions import evaluations, intake, linking, matter_merging, unit_actions, verdicts
+from mulin.apps.voice.actions import evaluations, intake, linking, matter_merging, matters, unit_actions, verdicts
 from mulin.apps.voice.actions.intake import Speaker
 from mulin.apps.voice.actions.receipts import Receipt
 from mulin.apps.voice.actions.unit_actions import Photo
@@ -105,6 +105,25 @@ def test_some_voices_become_a_matter_of_their_own_and_both_have_their_own_clock(
     assert Matter.objects.get(thread__number=second).voice_count == 2
     assert [read_voice_facts(number) for number in (first, second, third)] == facts_before
     assert is_register_intact()
+
+
+def test_an_extension_is_not_reviewed_while_its_matter_is_merged(world: World) -> None:
+    number, other_number = record_lamp_voices(world, 2)
+    open_sample_matter(world, number)
+    open_sample_matter(world, other_number)
+    unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=NOON)
+    unit_actions.propose_commitment_date(number=number, due=date(2026, 3, 20), text="缺货", by=world.unit, now=NOON)
+    worker = signed_in("gh-worker", "worker", world.gh)
+    assert "审核延期" in worker.get(f"/desk/matter/{number}/").text
+
+    matter_merging.merge_matters(number=number, into=other_number, by=world.worker, now=later(hours=1), reason="一件")
+    assert "审核延期" not in worker.get(f"/desk/matter/{number}/").text
+    with pytest.raises(Refusal, match="请先取消合并"):
+        matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=later(hours=2))
+
+    matter_merging.unmerge_matter(number=number, by=world.worker, now=later(hours=3), reason="两件")
+    matter = matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=later(hours=4))
+    assert matter.due_at == datetime.fromisoformat("2026-03-21T00:00+08:00")
 
 
 def test_invalid_splits_are_refused(world: World) -> None:

@@ -28,7 +28,7 @@ from mulin.apps.voice.queries.sites import Site
 from mulin.apps.voice.queries.withdrawals import is_owed_to_public
 from mulin.apps.voice.rules import act_times
 from mulin.apps.voice.rules.commitments import NEAREST_DEADLINE_MARKER
-from mulin.apps.voice.rules.guards import require_matter_not_held_back, require_step_possible
+from mulin.apps.voice.rules.guards import require_matter_not_held_back, require_matter_not_merged, require_step_possible
 from mulin.apps.voice.rules.matter import MatterState, Phase
 from mulin.apps.voice.rules.state import UNASSIGNED, VISIT_ARRANGED
 from mulin.core import gate
@@ -259,6 +259,7 @@ def decide_extension_request(
     The unit cannot decide, and the worker who made the request for it cannot approve.
     """
     with matter_transaction(number, "matter.open", by=by, now=now, on=on) as locked:
+        require_matter_not_merged(locked.state)
         require_extension_reviewer(locked.state, by)
         pending = commitments.find_extension_request(locked, commitment)  # the commitment's state; None for a milestone
         if agreed:

@@ -179,6 +179,7 @@ class MatterActions:
         return state
 
     def _require_extension_reviewable(self) -> None:
+        guards.require_matter_not_merged(self._state)
         guards.require_extension_requested(self._state)
         matters.require_extension_reviewer(self._state, self.viewer)
 

@@ -110,6 +110,11 @@ def require_no_open_commitment(state: MatterState) -> None:
     require(not state.open_commitments, _("该事项已作出承诺，不能再列入计划。如需更多时间，请申请延期。"))
 
 
+def require_matter_not_merged(matter: _MatterStanding) -> None:
+    """Refuse to move a date of a merged matter; undoing the merge brings back the deadline that it had."""
+    require(matter.phase != Phase.MERGED, _("该事项已合并到其他事项，请先取消合并。"))
+
+
 def require_extension_requested(state: MatterState) -> None:
     """Refuse the review of an extension that nobody has asked for."""
     require(state.latest_requested_day, _("没有待审核的延期申请。"))
