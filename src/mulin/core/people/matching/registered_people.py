@@ -23,6 +23,7 @@ from mulin.core.people.changes import former_values
 from mulin.core.people.matching.rows import RegisteredPerson
 from mulin.core.people.models import Person
 from mulin.core.people.queries import Namesake, build_namesake_details
+from mulin.core.people.queries.sensitive_reads import split_into_batches
 from mulin.core.people.rules import phone as phones
 from mulin.core.places.queries import get_community_path
 
@@ -89,11 +90,14 @@ def list_former_entries(people: QuerySet[Person]) -> list[RegisteredPerson]:
     for former_value in former_values.list_former_values(rows):
         if former_value.key:
             values[former_value.person_id, former_value.field].append(former_value.key)
-    if not values:
-        return []
+
+    # By their keys: until PostgreSQL has counted a new list, it would run `rows` again for every resident.
+    changed_people: dict[int, RegisteredPerson] = {}
+    for batch in split_into_batches(sorted({person_id for person_id, _field in values})):
+        changed_people |= load_registered_people(Person.objects.filter(pk__in=batch))
 
     entries = []
-    for person in load_registered_people(Person.objects.filter(pk__in=rows.values("record"))).values():
+    for person in changed_people.values():
         names = dict.fromkeys([person.name, *values[person.pk, former_values.NAME]])
         paths = dict.fromkeys([person.path, *values[person.pk, former_values.HOME]])
         years = dict.fromkeys([person.year, *(int(year) for year in values[person.pk, former_values.YEAR])])
