@@ -474,3 +474,21 @@ def test_answering_no_registers_a_namesake_when_the_original_has_a_row_too(town:
     plan = import_people(text, town.gh)
 
     assert count_outcomes(plan) == Outcomes(new=1, same=1)
+
+
+def test_a_namesake_at_somebodys_former_door_is_asked_about_if_the_list_has_her_too(town: Street) -> None:
+    import_people("姓名,门牌,出生年份\n张小红,3-201,1946\n张小红,3-301,2020\n", town.gh)
+    import_people("姓名,门牌,出生年份,同一人\n张小红,3-202,1946,是\n", town.gh)
+
+    outdated_plan = import_people("姓名,门牌\n张小红,3-201\n张小红,3-301\n", town.gh)
+    assert count_outcomes(outdated_plan) == Outcomes(same=2)
+
+    [problem] = import_people("姓名,门牌\n张小红,3-201\n张小红,3-202\n", town.gh).problems
+    assert problem.line == FIRST_ROW_LINE
+    assert "无法确定是哪位张小红" in problem.what
+
+    import_people("姓名,门牌,出生年份,同一人\n张小红,3-201,2020,是\n张小红,3-202,1946,\n", town.gh)
+    assert [(person.birth_year, person.path) for person in read_people().values()] == [
+        (1946, "BG/GH/3/202/"),
+        (2020, "BG/GH/3/201/"),
+    ]

@@ -233,21 +233,36 @@ def _find_match_among_unasked_people(
 
 
 def _match_against_candidates(
-    row: PersonInRow, candidates: Iterable[RegisteredPerson], list_index: ImportedListIndex
+    row: PersonInRow, candidates: Sequence[RegisteredPerson], list_index: ImportedListIndex
 ) -> MatchResult:
     return _choose_among_verdicts(row, _judge_candidates(row, candidates, list_index), list_index)
 
 
 def _judge_candidates(
-    row: PersonInRow, candidates: Iterable[RegisteredPerson], list_index: ImportedListIndex
+    row: PersonInRow, candidates: Sequence[RegisteredPerson], list_index: ImportedListIndex
 ) -> Iterator[JudgedCandidate]:
     for person in candidates:
         if person.name != row.name and compare_values_if_known(row.year, person.year) == CONFLICTS:
             continue  # somebody else of the household
 
         agreement = compare_row_with_person(row, person)
-        if verdict := _judge_candidate_against_row(row, person, agreement, list_index):
+        verdict = _judge_candidate_against_row(row, person, agreement, list_index)
+
+        # A namesake may have moved in at somebody's former door.
+        rests_on_former_door = person.is_former_entry and AGREES not in (agreement.year, agreement.phone)
+        if verdict is Fit.SURE and rests_on_former_door and _has_row_of_her_own(row, person, candidates, list_index):
+            verdict = MatchDoubt.MOVED
+
+        if verdict:
             yield JudgedCandidate(agreement.weight, person, verdict)
+
+
+def _has_row_of_her_own(
+    row: PersonInRow, person: RegisteredPerson, candidates: Sequence[RegisteredPerson], list_index: ImportedListIndex
+) -> bool:
+    """Return whether another row of this name gives the person's present door or telephone."""
+    present_entries = [entry for entry in candidates if entry.pk == person.pk and not entry.is_former_entry]
+    return any(entry.name == row.name and list_index.has_other_row_for(entry, row) for entry in present_entries)
 
 
 def _choose_among_verdicts(
