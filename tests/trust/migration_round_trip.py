@@ -53,17 +53,20 @@ def count_rows_by_table() -> dict[str, int]:
 def undo_migrations_after(last_kept_migrations: list[MigrationKey]) -> int:
     """Undo the later migrations of Mulin's own apps, and return how many were undone."""
     executor = MigrationExecutor(connection)
-    wanted_targets = [(app, name) for app, name in last_kept_migrations if is_mulin_app(app)]
+    targets = [(app, name) for app, name in last_kept_migrations if is_mulin_app(app)]
 
-    # Undoing a migration also undoes those of other apps that depend on it. A target among these cannot stay applied.
-    wanted_plan = executor.migration_plan(wanted_targets)
-    undone_migrations = {(migration.app_label, migration.name) for migration, backwards in wanted_plan if backwards}
-    targets = sorted(set(wanted_targets) - undone_migrations)
+    # Undoing a migration also undoes those of other apps that depend on it.
+    wanted_plan = executor.migration_plan(targets)
+    undone_migrations = {migration for migration, backwards in wanted_plan if backwards}
+
+    # Django gives each migration the models as they were on the way forward, so only the reverse of that way finds
+    # the tables to match. Its own plan goes back app by app.
+    forward_plan = executor.migration_plan(executor.loader.graph.leaf_nodes(), clean_start=True)
+    plan = [(migration, True) for migration, _backwards in reversed(forward_plan) if migration in undone_migrations]
 
     # Triggers protect the append-only tables, some of which the backward migrations drop.
     appendonly.remove_append_only_triggers()
-    plan = executor.migration_plan(targets)
-    executor.migrate(targets)
+    executor.migrate(targets, plan=plan)
 
     return len(plan)
 

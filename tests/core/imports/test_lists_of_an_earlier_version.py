@@ -24,17 +24,14 @@ PEOPLE = [
 # This script migrates the app `people` back to that version, stores PEOPLE as it did, and migrates forward again.
 AS_THAT_VERSION = f"""
 from django.core.management import call_command
-from django.db import connection
-from django.db.migrations.executor import MigrationExecutor
-from mulin.core.records import appendonly
+from django.db.migrations.loader import MigrationLoader
 from tests.core.street_setup import NOW, build
+from tests.trust.migration_round_trip import undo_migrations_after
 town = build()
 doors = {{door: town.at(door) for door in ("3-201", "4-101")}}
 then = [("people", "0003_known_in_person")]
-executor = MigrationExecutor(connection)
-appendonly.remove_append_only_triggers()
-executor.migrate(then)
-Person = executor.loader.project_state(then).apps.get_model("people", "Person")
+undo_migrations_after(then)
+Person = MigrationLoader(None).project_state(then).apps.get_model("people", "Person")
 for number, (name, door, year, phone) in enumerate({PEOPLE!r}, start=1):
     home = doors.get(door, town.gh)
     Person.objects.create(
@@ -60,7 +57,7 @@ def run_people_import(home: Home, file: Path, people: list[tuple[str, ...]], com
     return process.stdout
 
 
-@pytest.mark.soak  # two minutes of migrating back and forth
+@pytest.mark.soak  # minutes of migrating back and forth
 @pytest.mark.django_db
 def test_a_roll_that_is_there_already_changes_nothing(tmp_path: Path) -> None:
     with new_home(tmp_path) as home:
