@@ -148,6 +148,7 @@ class Listener:
         self.dates: dict[str, set[Date]] = defaultdict(set)
         self.closed: dict[str, set[str]] = defaultdict(set)  # the rooms that she takes to be closed
         self.answer_by: dict[str, datetime] = {}  # the deadline for accepting an offered place
+        self.deadlines_heard: dict[str, list[datetime]] = defaultdict(list)  # all of those, the oldest first
         self.fetch_by: date | None = None  # the deadline for fetching a reserved book
         self.apologies: set[str] = set()  # the titles for which she got an apology
         self.log: list[str] = []
@@ -203,6 +204,7 @@ class Listener:
             self.understood["room open"] += 1
         if match := re.search(rf"轮到您.*?(?P<deadline>{ONE_DATE})前(?:答复|致电)", text):
             self.answer_by[title] = _read_date(match["deadline"], place="").starts
+            self.deadlines_heard[title].append(self.answer_by[title])
             self.understood["offer"] += 1
         if "抱歉" in text:
             self.apologies.add(title)

@@ -67,6 +67,7 @@ class ListeningStreet(Street):
         self.owed_apologies: list[tuple[Person, str]] = []  # each person, and the title of the place that she lost
         self.faults: list[str] = []
         self._lost: set[tuple[str, int]] = set()  # the lapsed turns noted so far: "place" or "book", and the row's id
+        self._second_sign_ups: set[tuple[str, str]] = set()  # made under a second record: the telephone and the title
 
         self.rooms = [create_facility(name, self.world.gh, "activity") for name in ("礼堂", "棋牌室", "书画室")]
         library = create_facility("图书室", self.world.gh)
@@ -143,11 +144,15 @@ class ListeningStreet(Street):
     def shown_to(self, person: Person, title: str) -> Iterator[None]:
         """Wrap a sign-up, at which the person sees the current plan of `title` unless she took part already.
 
-        This is the only way in which a listener learns anything without a message.
+        This is the only way in which a listener learns anything without a message. Her second record has not taken
+        part, so she sees the plan then.
         """
+        is_second_record = person.pk not in self._people
         took_part_before = (person.phone, title) in self._find_truth()
         yield
-        if not took_part_before:
+        if is_second_record:
+            self._second_sign_ups.add((person.phone, title))
+        if is_second_record or not took_part_before:
             listener = self.listener(person)
             listener.dates[title] = self._find_truth()[person.phone, title]
             # She sees which rooms have reopened, but must still be told of a closure, so the set can only shrink.
@@ -221,6 +226,9 @@ class ListeningStreet(Street):
             listener = self._listeners[phone]
             believed_dates = {occasion for occasion in listener.dates[title] if _is_coming(occasion, now)}
             believed_closed = listener.closed[title]
+            if (phone, title) in self._second_sign_ups:
+                # Mulin takes her for two people, and owes no all-clear if the one that it warned has dropped out.
+                believed_closed = believed_closed & closed_rooms
             rooms_in_use = {occasion.place for occasion in true_dates}
 
             has_wrong_dates = believed_dates != true_dates
@@ -253,7 +261,11 @@ class ListeningStreet(Street):
                 continue
 
             self._lost.add(("place", sign_up_id))
-            deadline = self._listeners[phone].answer_by.pop(title, None)
+            listener = self._listeners[phone]
+            deadline = listener.answer_by.pop(title, None)
+            if (phone, title) in self._second_sign_ups and listener.deadlines_heard[title]:
+                deadline = listener.deadlines_heard[title].pop(0)  # each of her records has an offer of its own
+
             # An offer may lapse only if she was told a deadline and that has passed.
             if deadline is None or deadline > _to_naive_local(self.now):
                 messages = self._list_last_messages(phone, title, count=4)
