@@ -308,6 +308,9 @@ def test_no_hostile_address_is_our_fault(ground: Ground) -> None:
     assert not faults, "\n".join(faults)
 
 
+REFUSAL_MARKS = ('id="errors"', 'aria-invalid="true"', "data-refusal>")  # a form's summary, a field, the drawn map
+
+
 def build_empty_values(form: Form) -> dict[str, object]:
     """As its page shows it to somebody who types nothing and chooses nothing."""
     return {field.name: field.value if field.kind == "hidden" else "" for field in form.fields.values()}
@@ -329,8 +332,11 @@ def send_and_check_refusal(ground: Ground, form: Form, typed: dict[str, str]) ->
 
     page = response.content.decode()
     assert "This field" not in page, form
-    assert 'id="errors"' in page or 'aria-invalid="true"' in page, form
-    lost_fields = [name for name, text in typed.items() if html.escape(text) not in page]
+    assert any(mark in page for mark in REFUSAL_MARKS), form
+
+    lost_fields = {name for name, text in typed.items() if html.escape(text) not in page}
+    if urlsplit(form.action).path == "/say/":
+        lost_fields -= {"place_words", "place_door"}  # the picker's answers count only after 选好了
     assert not lost_fields, form
 
     return True
