@@ -45,10 +45,10 @@ check: $(VENV)/dev  ## Format, lint, layers, types, and the generated pages
 	$(BIN)/ruff format --check . && $(DJHTML) --check && $(BIN)/python tools/format_css.py --check
 	$(BIN)/python -m tools.reference --check
 	$(BIN)/ruff check . && $(BIN)/lint-imports && $(BIN)/mypy src
-soak: $(VENV)/dev  ## For a release: every stored format on both databases, long random runs and hundreds of kills
-	MULIN_SOAK=1 $(BIN)/python -m pytest -m soak
+soak: $(VENV)/dev  ## For a release, in hours: every stored format on both databases, long random runs and hundreds of kills
+	MULIN_SOAK=1 $(BIN)/python -m pytest -m soak $(BOTH)
 	MULIN_SOAK=1 $(BIN)/python -m pytest tests/pages/test_pages.py tests/project/test_url_access_by_role.py $(BOTH)
-	MULIN_SOAK=1 $(ON_POSTGRES) tests/core tests/apps tests/operations tests/checklist tests/district tests/demo tests/bench tests/project tests/promises tests/trust/test_database_restart.py tests/trust/test_migrations_over_rows.py tests/trust/test_concurrent_submissions.py -m "soak and not once"
+	MULIN_SOAK=1 $(ON_POSTGRES) tests/core tests/apps tests/operations tests/checklist tests/district tests/demo tests/bench tests/project tests/promises tests/trust/test_database_restart.py tests/trust/test_migrations_over_rows.py tests/trust/test_concurrent_submissions.py -m "soak and not once" $(BOTH)
 simulate: $(VENV)/dev  ## New lives of a simulated community: MINUTES=10, or SEED=7; FROM=demo or ON=postgres (docs/simulation.md)
 	MULIN_SIMULATE=$(or $(MINUTES),10) $(if $(filter postgres,$(ON)),$(ON_POSTGRES),$(BIN)/python -m pytest) tests/simulation -m simulate --show-capture=no
 chrome69: $(VENV)/dev  ## Open every page in Chrome 69, the engine of Qt 5.12 (Linux on x86-64, 330 MB)
