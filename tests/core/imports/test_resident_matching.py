@@ -492,3 +492,20 @@ def test_a_namesake_at_somebodys_former_door_is_asked_about_if_the_list_has_her_
         (1946, "BG/GH/3/202/"),
         (2020, "BG/GH/3/201/"),
     ]
+
+
+def test_a_row_with_somebodys_former_door_and_another_telephone_is_asked_about(town: Street) -> None:
+    import_people("姓名,门牌,出生年份,电话\n张芳,3-201,1962,13900001111\n", town.gh)
+    import_people("姓名,门牌,电话\n张芳,3-202,13900001111\n", town.gh)
+
+    outdated_plan = import_people("姓名,门牌,电话\n张芳,3-201,13900001111\n", town.gh)
+    assert count_outcomes(outdated_plan) == Outcomes(same=1)
+
+    [problem] = import_people("姓名,门牌,电话\n张芳,3-201,13900002222\n", town.gh).problems
+    assert "已有张芳（3幢202，1962 年生，139****1111）的档案，但门牌不同" in problem.what
+
+    import_people("姓名,门牌,电话,同一人\n张芳,3-201,13900002222,否\n", town.gh)
+    assert [(person.phone, person.path) for person in read_people().values()] == [
+        ("13900001111", "BG/GH/3/202/"),
+        ("13900002222", "BG/GH/3/201/"),
+    ]

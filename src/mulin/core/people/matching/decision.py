@@ -250,8 +250,10 @@ def _judge_candidates(
 
         # A namesake may have moved in at somebody's former door.
         rests_on_former_door = person.is_former_entry and AGREES not in (agreement.year, agreement.phone)
-        if verdict is Fit.SURE and rests_on_former_door and _has_row_of_her_own(row, person, candidates, list_index):
-            verdict = MatchDoubt.MOVED
+        if verdict is Fit.SURE and rests_on_former_door:
+            has_other_phone = agreement.phone == CONFLICTS
+            if has_other_phone or _has_row_of_her_own(row, person, candidates, list_index):
+                verdict = MatchDoubt.MOVED
 
         if verdict:
             yield JudgedCandidate(agreement.weight, person, verdict)
