@@ -71,10 +71,11 @@ class CalendarEvent:
 
 def _meeting_to_event(meeting: Meeting, within: str) -> CalendarEvent:
     assert meeting.starts_at is not None  # noqa: S101  only called meetings are asked for
+    room = meeting.announced_room
     # The place's name is left out on a community's own calendar, and if the room's name already begins with it.
-    is_place_clear = within or meeting.room.startswith(meeting.place.name[:_PLACE_STEM_LENGTH])
-    is_room_enough = meeting.room and is_place_clear
-    where = meeting.room if is_room_enough else f"{meeting.place.title} {meeting.room}".strip()
+    is_place_clear = within or room.startswith(meeting.place.name[:_PLACE_STEM_LENGTH])
+    is_room_enough = room and is_place_clear
+    where = room if is_room_enough else f"{meeting.place.title} {room}".strip()
     return CalendarEvent(
         day=to_local_date(meeting.starts_at),
         title=meeting.title,

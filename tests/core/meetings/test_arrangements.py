@@ -7,16 +7,21 @@ two hours. A room is closed by giving its `Facility` an `ends_on`, and reopened 
 from __future__ import annotations
 
 import pytest
+from django.template.loader import render_to_string
+from icalendar import Calendar
 
+from mulin.apps.nearby.actions.facilities import close_facility, reopen_facility
 from mulin.apps.voice.actions import intake
 from mulin.core.gate import SYSTEM
 from mulin.core.meetings import actions
 from mulin.core.meetings.models import Invitation
+from mulin.core.meetings.queries.upcoming import list_announced_meetings
 from mulin.core.notifications import arrangement_checks, delivery_records, following
 from mulin.core.notifications.arrangements_desk import warn_of_broken_arrangements
 from mulin.core.notifications.models import Notification, Setback
 from mulin.core.people.actions import record_departure, undo_departure
 from mulin.core.places.models import Facility, FormerHours
+from mulin.core.publications.news import NewsPeriod, collect_stories
 from mulin.core.records import tasks as records_tasks
 from mulin.core.refusals import Refusal
 from mulin.operations.serving.clock_jumps import record_date_confirmation
@@ -78,6 +83,57 @@ def test_the_page_that_the_warning_links_to_names_no_closed_room(world, meeting,
 
     time_machine.move_to(at_day_hour(9, 15))
     assert warning not in client.get(url).text
+
+
+@pytest.mark.parametrize(
+    "url",
+    [
+        "/calendar/?month={month}",
+        "/calendar.ics",
+        "/meetings/{number}/event.ics",
+        "/meetings/{number}/paper/notice/",
+        "/meetings/{number}/paper/agenda/",
+        "/post/{number}/",
+    ],
+)
+def test_no_announcement_sends_people_to_a_closed_room(world, meeting, client, url):
+    url = url.format(number=meeting.thread.number, month=f"{at_day_hour(9, 14):%Y-%m}")
+    assert "活动室" in client.get(url).text
+
+    close_facility(facility=Facility.objects.get(), by=SYSTEM, now=at_day_hour(1, 9))
+    announcement = client.get(url).text
+    assert "活动室" not in announcement
+    assert "原定场地已停用，新地点待定" in announcement
+
+
+def test_the_newspaper_and_a_receipt_name_no_closed_room(world, meeting):
+    matter_number = record_sample_voice(world, place=world.gh).voice.thread.number
+    open_sample_matter(world, matter_number)
+    actions.add_agenda_item(
+        number=meeting.thread.number, title="楼道灯", about=matter_number, by=SYSTEM, now=at_day_hour(0, 10)
+    )
+    close_facility(facility=Facility.objects.get(), by=SYSTEM, now=at_day_hour(1, 9))
+
+    stories = collect_stories(NewsPeriod(world.gh.path, at_day_hour(0, 0), at_day_hour(2, 0)))
+    [preview] = [story for story in stories if story.key == "coming"]
+    assert preview.text[0].endswith("，原定场地已停用，新地点待定：停车，欢迎居民参加。")
+
+    announced = list_announced_meetings([matter_number], today=at_day_hour(2, 0).date())
+    assert "原定场地已停用，新地点待定" in render_to_string("meetings/announced.html", {"announced": announced})
+
+
+def test_a_subscribed_calendar_gets_a_new_revision_when_the_room_closes_and_reopens(world, meeting, client):
+    def read_event():
+        [event] = Calendar.from_ical(client.get(f"/meetings/{meeting.thread.number}/event.ics").text).events
+        return event["location"], event["sequence"]
+
+    _location, first_sequence = read_event()
+
+    close_facility(facility=Facility.objects.get(), by=SYSTEM, now=at_day_hour(1, 9))
+    assert read_event() == ("桂花新村社区 原定场地已停用，新地点待定", first_sequence + 1)
+
+    reopen_facility(facility=Facility.objects.get(), by=SYSTEM, now=at_day_hour(2, 9))
+    assert read_event() == ("桂花新村社区 活动室", first_sequence + 2)
 
 
 def test_an_invitation_that_arrives_after_the_warning_is_followed_by_another_warning(world, meeting):

@@ -33,7 +33,7 @@ def build_meeting_posts(thread: Thread, now: datetime) -> Iterator[GroupPost]:
         text = meeting.notice
         facts = [
             (_("时间"), format_meeting_time(meeting.starts_at)),
-            (_("地点"), meeting.room),
+            (_("地点"), meeting.announced_room),
             (_("会议议题"), topics),
             (_("参加对象"), describe_who_may_attend(page.state.procedure)),
         ]

@@ -37,14 +37,14 @@ _ATTENDEES: dict[str, str] = {
 def _describe_meeting(meeting: Meeting) -> str:
     when = format_chinese_datetime(localtime(meeting.starts_at, ZONE))
     who = "欢迎居民参加" if meeting.kind in _OPEN_KINDS else f"请{_ATTENDEES[meeting.kind]}参加"
-    return f"{when}，{meeting.room or meeting.place.name}：{meeting.title.rstrip('。')}，{who}。"
+    return f"{when}，{meeting.announced_room or meeting.place.name}：{meeting.title.rstrip('。')}，{who}。"
 
 
 def _list_upcoming_meeting_stories(span: NewsPeriod) -> Iterator[Story]:
     """Yield one story that announces the upcoming meetings, each to those whom it is for."""
     rows = Meeting.objects.filter(place_path__below=span.path, state=Meeting.State.NOTICED, starts_at__gt=span.until)
     rows = rows.filter(kind__in=[*_OPEN_KINDS, *_ATTENDEES]).exclude(convenor__kind=GroupKind.BRANCH)
-    rows = gate.filter_visible(rows, ANONYMOUS, "read").select_related("place").order_by("starts_at", "pk")
+    rows = gate.filter_visible(rows, ANONYMOUS, "read").select_related("place", "facility").order_by("starts_at", "pk")
     meetings = list(rows[:MAX_UPCOMING_MEETINGS])
     if not meetings or span.past:
         return

@@ -23,7 +23,7 @@ from mulin.core.records.models import Entry, Thread
 
 PAST_EVENTS_PERIOD = timedelta(days=92)  # how long an event stays in the calendars that subscribed
 REFRESH = timedelta(hours=6)  # after which a subscriber should ask again
-ROOM_CHANGED = "place_changed"
+_ROOM_VERBS = ("place_opened", "place_changed", "place_closed")
 CHUNK = 5000  # thread numbers in one query
 
 
@@ -69,7 +69,7 @@ def _load_calendar_event_revisions(numbers: Collection[str]) -> dict[str, Revisi
 
 def _load_room_change_times() -> dict[str, list[datetime]]:
     times_by_room = defaultdict(list)
-    for payload, at in Entry.objects.filter(verb=ROOM_CHANGED).values_list("payload", "at"):
+    for payload, at in Entry.objects.filter(verb__in=_ROOM_VERBS).values_list("payload", "at"):
         room_uuid = json.loads(payload).get("place", "-")  # not "", which is the room of an event without one
         times_by_room[room_uuid].append(at)
     return times_by_room

@@ -19,7 +19,7 @@ from mulin.core.notifications.kinds import MessageWording
 from mulin.core.notifications.template_fields import ShortMessage
 from mulin.core.people.models import Person
 from mulin.core.places.models import Facility
-from mulin.core.places.open_days import HoursHistory, is_permanently_closed
+from mulin.core.places.open_days import HoursHistory
 from mulin.core.records.writing import load_thread_entries
 
 
@@ -37,13 +37,6 @@ def _list_non_resident_addressees(meeting: Meeting) -> list[tuple[str, Addressee
     """Return the addressees who have no `Person`, such as invited units, each with the app that can reach them."""
     apps_and_addressees = [(recipient.app, recipient.draft) for recipient in _list_room_change_recipients(meeting)]
     return [(app, addressee) for app, addressee in apps_and_addressees if addressee.person is None]
-
-
-def has_closed_room(meeting: Meeting) -> bool:
-    """Return whether the meeting's booked room has closed for good before its day."""
-    if meeting.facility is None or meeting.starts_at is None:
-        return False
-    return is_permanently_closed(meeting.facility, to_local_date(meeting.starts_at))
 
 
 def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
@@ -65,7 +58,7 @@ def list_meeting_arrangements(now: datetime) -> Iterator[Arrangement]:
         ends_at = starts_at + timedelta(hours=meeting.hours)
         title = audience.shorten_title(meeting.title)
         obstacle = None
-        if has_closed_room(meeting):
+        if meeting.has_closed_room:
             text = f"“{title}”原定的{room.name}已停用，请暂勿前往，新地点确定后另行通知。"
             short_message = ShortMessage(f"{room.name}已停用，请暂勿前往", title=title)
             obstacle = Obstacle(Cause.ROOM_CLOSED, MessageWording(text, short_message))

@@ -9,6 +9,7 @@ from django.utils.translation import gettext_lazy as _
 
 from mulin.core.dates import start_of_day, to_local_date
 from mulin.core.db.choices import CurrentChoices
+from mulin.core.places.open_days import is_permanently_closed
 
 ERASED_NAME = "（已删除）"
 
@@ -77,6 +78,18 @@ class Meeting(models.Model):
     def has_time(self) -> bool:
         """Return whether the time of day is known; midnight means that only the day was written down."""
         return self.starts_at is not None and self.starts_at != start_of_day(to_local_date(self.starts_at))
+
+    @property
+    def has_closed_room(self) -> bool:
+        """Return whether the meeting is still to be held, in a booked room that has closed for good before its day."""
+        if self.state != self.State.NOTICED or self.starts_at is None or self.facility is None:
+            return False
+        return is_permanently_closed(self.facility, to_local_date(self.starts_at))
+
+    @property
+    def announced_room(self) -> str:
+        """Return the room for whatever invites people to the meeting; it never sends them to a closed one."""
+        return str(_("原定场地已停用，新地点待定")) if self.has_closed_room else self.room
 
 
 class AgendaItem(models.Model):

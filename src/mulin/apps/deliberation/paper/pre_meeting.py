@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from mulin.apps.deliberation.paper.page_layout import MeetingLetterhead, format_meeting_time, truncate_for_poster
 from mulin.apps.deliberation.queries.meeting import MeetingPage
 from mulin.core.i18n.language import is_english_active
-from mulin.core.meetings.models import Capacity, Listed
+from mulin.core.meetings.models import Capacity, Listed, Meeting
 from mulin.core.meetings.rules import AgendaItemState, Procedure
 from mulin.core.meetings.rules.procedure_text import format_speaking_time
 from mulin.engines import typeset
@@ -64,6 +64,10 @@ def _describe_agenda_item_purpose(item: AgendaItemState) -> str:
     return descriptions.get(item.purpose, "")
 
 
+def _list_time_and_room(meeting: Meeting) -> list[tuple[str, str]]:
+    return [(_("时间"), format_meeting_time(meeting.starts_at)), (_("地点"), meeting.announced_room)]
+
+
 def build_meeting_notice(
     page: MeetingPage, letterhead: MeetingLetterhead, *, paper: Literal["A4", "A3"] = "A4"
 ) -> typeset.Poster:
@@ -83,10 +87,7 @@ def build_meeting_notice(
         facts.append((_("代表名单"), truncate_for_poster(_("、").join(page.delegates.names), LONGEST_NAME_LIST)))
 
     blocks: list[typeset.Block] = [typeset.Paragraph(meeting.notice)] if meeting.notice else []
-    blocks += [
-        typeset.Facts([(_("时间"), format_meeting_time(meeting.starts_at)), (_("地点"), meeting.room)], large=True),
-        typeset.Facts(facts),
-    ]
+    blocks += [typeset.Facts(_list_time_and_room(meeting), large=True), typeset.Facts(facts)]
     if page.topics:
         points = [typeset.Point(topic.item.title, _describe_agenda_item_purpose(topic.item)) for topic in page.topics]
         blocks += [typeset.Heading(_("会议议题")), typeset.Points(points)]
@@ -120,7 +121,7 @@ def build_agenda_printout(page: MeetingPage, letterhead: MeetingLetterhead) -> t
     """Build the printed agenda with its reading material, for the people who vote."""
     meeting = page.meeting
     state = page.state
-    facts = [(_("时间"), format_meeting_time(meeting.starts_at)), (_("地点"), meeting.room)]
+    facts = _list_time_and_room(meeting)
     if state.procedure is not None:
         facts.append((_("适用规程"), describe_voting_rules(state.procedure)))
 

@@ -21,6 +21,7 @@ LIST_COLUMNS = (
     "state",
     "starts_at",
     "room",
+    "facility__ends_on",
     "thread__number",
     *list_title_columns("place"),
 )
@@ -29,7 +30,8 @@ LIST_COLUMNS = (
 def _list_scheduled_meetings(viewer: Viewer, within: str) -> QuerySet[Meeting]:
     """Return the visible meetings that have a start time, leaving out those only requested so far."""
     meetings = gate.filter_visible(Meeting.objects.filter(place_path__startswith=within), viewer, "list")
-    return meetings.filter(starts_at__isnull=False).select_related("thread", "place").order_by("starts_at", "pk")
+    scheduled_meetings = meetings.filter(starts_at__isnull=False)
+    return scheduled_meetings.select_related("thread", "place", "facility").order_by("starts_at", "pk")
 
 
 def list_meetings_between(viewer: Viewer, first: datetime, last: datetime, *, within: str = "") -> QuerySet[Meeting]:
@@ -52,8 +54,9 @@ def build_meeting_calendar_event(meeting: Meeting) -> FeedEvent:
         number=meeting.thread.number,
         starts=meeting.starts_at,
         summary=_("%(kind)s：%(title)s") % {"kind": meeting.get_kind_display(), "title": meeting.title},
-        location=f"{meeting.place.title} {meeting.room}".strip(),
+        location=f"{meeting.place.title} {meeting.announced_room}".strip(),
         description="\n".join(part for part in description_lines if part),
         path=reverse("deliberation:meeting", args=[meeting.thread.number]),
         cancelled=meeting.state in {Meeting.State.CANCELLED, Meeting.State.INQUORATE},
+        room=str(meeting.facility.uuid) if meeting.facility else "",
     )

@@ -15,7 +15,6 @@ from mulin.apps.deliberation.rules.minutes import parse_minutes
 from mulin.core import gate
 from mulin.core.gate import ANONYMOUS
 from mulin.core.meetings import queries
-from mulin.core.meetings.arrangements import has_closed_room
 from mulin.core.meetings.models import Meeting
 from mulin.core.notifications.follow_form import handle_follow_form
 from mulin.core.places.queries import list_communities
@@ -28,7 +27,7 @@ PAGE_SIZE = 20
 
 def get_meeting_or_404(request: Request, number: str) -> Meeting:
     """Return the meeting with this number if the viewer may read it."""
-    meetings = Meeting.objects.select_related("thread", "place", "convenor")
+    meetings = Meeting.objects.select_related("thread", "place", "convenor", "facility")
     return gate.get_visible_or_404(meetings, request.viewer, "read", thread__number=number)
 
 
@@ -79,7 +78,7 @@ def show_public_meeting(request: Request, number: str) -> HttpResponse:
         "whole": get_cached_fragment(f"meeting.{number}", render_meeting_summary),
         "may_keep": may_keep,
         "offer": follow_offer,
-        "room_closed": is_upcoming and has_closed_room(meeting),
+        "room_closed": is_upcoming and meeting.has_closed_room,
     }
     return render(request, "deliberation/meeting.html", context, status=get_form_status_code(request))
 

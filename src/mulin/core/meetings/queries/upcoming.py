@@ -53,7 +53,7 @@ def list_announced_meetings(numbers: Collection[str], *, today: date) -> list[Me
 
     public_meetings = gate.filter_visible(announced_meetings, gate.ANONYMOUS, "list")
     return list(
-        public_meetings.select_related("thread")
-        .only("title", "starts_at", "room", "thread__number")
+        public_meetings.select_related("thread", "facility")
+        .only("title", "state", "starts_at", "room", "facility__ends_on", "thread__number")
         .order_by("starts_at", "pk")
     )
