@@ -114,10 +114,14 @@ def test_an_extension_is_not_reviewed_while_its_matter_is_merged(world: World) -
     unit_actions.make_commitment(number=number, what="换灯", due=date(2026, 3, 5), by=world.unit, now=NOON)
     unit_actions.propose_commitment_date(number=number, due=date(2026, 3, 20), text="缺货", by=world.unit, now=NOON)
     worker = signed_in("gh-worker", "worker", world.gh)
-    assert "审核延期" in worker.get(f"/desk/matter/{number}/").text
+    page = worker.get(f"/desk/matter/{number}/").text
+    assert "审核延期" in page
+    assert ">申请延期</span>" in page
 
     matter_merging.merge_matters(number=number, into=other_number, by=world.worker, now=later(hours=1), reason="一件")
-    assert "审核延期" not in worker.get(f"/desk/matter/{number}/").text
+    page = worker.get(f"/desk/matter/{number}/").text
+    assert "审核延期" not in page
+    assert ">申请延期</span>" not in page
     with pytest.raises(Refusal, match="请先取消合并"):
         matters.decide_extension_request(number=number, agreed=True, by=world.worker, now=later(hours=2))
 

@@ -48,8 +48,8 @@ def list_matter_tags(matter: Matter, *, is_urgent: bool) -> Iterator[tuple[str, 
         yield _("反映人已撤回"), "gold"
     if matter.round > 1 and matter.phase in LIVE:
         yield _("未解决重办"), "warm"
-    if matter.proposal:
-        yield _("申请延期"), "gold"
+    if matter.proposal and matter.phase in LIVE:
+        yield pgettext("state", "申请延期"), "gold"
     if matter.handover:
         yield _("改派中"), "gold"
     if matter.paused_until:

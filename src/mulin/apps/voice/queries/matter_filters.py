@@ -6,6 +6,7 @@ from datetime import date, datetime, timedelta
 
 from django.db.models import Count, Exists, F, OuterRef, Q, QuerySet
 from django.utils.translation import gettext_lazy as _
+from django.utils.translation import pgettext_lazy
 
 from mulin.apps.voice.models import Commitment, Matter, Round, VoiceLink
 from mulin.apps.voice.queries.handlers import match_own_matters
@@ -36,7 +37,7 @@ FLAGS = {
     "late": _("逾期"),
     "was_late": _("曾逾期"),
     "week": _("本周到期"),
-    "proposals": _("申请延期"),
+    "proposals": pgettext_lazy("state", "申请延期"),
     "paused": _("已挂起"),
     "watched": _("督办中"),
     "climbed": _("提级办理"),
