@@ -27,6 +27,7 @@ from mulin.core.refusals import Refusal
 from mulin.operations.serving.clock_jumps import record_date_confirmation
 from tests.apps.culture.activity_setup import at_day_hour, get_or_create_room
 from tests.apps.voice.test_matter_workflow import open_sample_matter, record_sample_voice
+from tests.browsers import signed_in
 from tests.pending_notifications import deliver_all_notifications, deliver_pending_notifications, read_call_list
 from tests.world import build_world
 
@@ -120,6 +121,20 @@ def test_the_newspaper_and_a_receipt_name_no_closed_room(world, meeting):
 
     announced = list_announced_meetings([matter_number], today=at_day_hour(2, 0).date())
     assert "原定场地已停用，新地点待定" in render_to_string("meetings/announced.html", {"announced": announced})
+
+
+def test_a_units_invitation_names_no_closed_room(world, meeting):
+    invitation = actions.invite_to_meeting(
+        number=meeting.thread.number, unit=world.property, by=SYSTEM, now=at_day_hour(0, 10)
+    )
+    unit = signed_in("unit-gh-property", None, world.gh)
+    url = f"/unit/invitations/{invitation.uuid}/"
+    assert "活动室" in unit.get(url).text
+
+    close_facility(facility=Facility.objects.get(), by=SYSTEM, now=at_day_hour(1, 9))
+    html = unit.get(url).text
+    assert "活动室" not in html
+    assert "原定场地已停用，新地点待定" in html
 
 
 def test_a_subscribed_calendar_gets_a_new_revision_when_the_room_closes_and_reopens(world, meeting, client):
