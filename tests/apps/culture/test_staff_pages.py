@@ -13,7 +13,8 @@ import pytest
 import time_machine
 from django.utils import timezone
 
-from mulin.apps.culture.actions import lottery
+from mulin.apps.culture.actions import dates, lottery
+from mulin.apps.culture.actions.planning import OccasionPlan
 from mulin.apps.culture.models import Association, SignUp
 from mulin.core.access.models import Look
 from tests.apps.culture.activity_setup import Class, add_neighbours, at_day_hour
@@ -38,6 +39,20 @@ def read_next_step(client, url):
     """Return the label of the page's filled button."""
     label, _href = read_filled_button(client.get(url).text)
     return label
+
+
+def test_the_history_of_a_date_tells_that_it_was_moved(world, worker):
+    course = Class(world.gh, dates=2)
+    dates.cancel_activity_occasion(order=2, why="下雨", **course.build_arguments())
+    new_plan = OccasionPlan(at_day_hour(6, 9), at_day_hour(6, 11), spot="东门")
+    dates.reschedule_activity_occasion(order=2, to=new_plan, why="天晴了", **course.build_arguments())
+
+    def read_history(order):
+        history = worker.get(f"/desk/activities/{course.number}/{order}/").context["history"]
+        return [item.title for item in history]
+
+    assert read_history(2) == ["调整场次", "取消场次"]
+    assert read_history(1) == []
 
 
 def test_sign_ups_are_typed_one_after_another_and_one_of_a_party_cancels(world, worker):

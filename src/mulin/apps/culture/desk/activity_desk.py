@@ -58,6 +58,14 @@ def build_activity_state_cell(activity: Activity, *, over: bool) -> Cell:
     return Cell(_("已排期"), style=DOING)
 
 
+def _get_occasion_order(entry: EntryData) -> int | None:
+    """Return the number of the one occasion that an entry is about, if there is one."""
+    if entry.verb == "occasion_moved":
+        order, *_details = entry.payload["occasion"]
+        return int(order)
+    return entry.payload.get("order")
+
+
 def list_activity_history(activity: Activity, order: int | None = None) -> list[TimelineItem]:
     """Return the timeline of an activity, or of its occasion with the number `order`."""
 
@@ -72,7 +80,7 @@ def list_activity_history(activity: Activity, order: int | None = None) -> list[
         activity.thread,
         ENTRIES,
         describe=describe_entry,
-        keep=lambda entry: order is None or entry.payload.get("order") == order,
+        keep=lambda entry: order is None or _get_occasion_order(entry) == order,
         names_residents=True,
     )
 
