@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import batched
 
 from django.db.models import Count
 
@@ -16,6 +17,8 @@ from mulin.core.records import checks
 from mulin.core.records.checks import Finding, report_thread_differences
 from mulin.core.records.models import Entry
 from mulin.core.records.writing import EntryData, group_entries_by_thread
+
+_MATTERS_PER_BATCH = 500  # a whole sub-district's matters with their rounds would fill the memory
 
 
 def _find_matter_mismatches(matter: Matter, entries: list[EntryData], *, awaits_proof: bool) -> Iterator[str]:
@@ -35,15 +38,18 @@ def _find_matter_mismatches(matter: Matter, entries: list[EntryData], *, awaits_
 
 def _verify_matters() -> Iterator[int | Finding]:
     """Recompute every matter from its entries and compare it with the stored rows."""
-    all_matters = Matter.objects.prefetch_related(
+    all_matters = Matter.objects.select_related("thread").prefetch_related(
         "holder", "rounds__unit", "commitments", "assistance__unit", "next_steps", speaker_marks.FLAGGED_LINKS_PREFETCH
     )
-    matters = {matter.thread_id: matter for matter in all_matters.iterator(chunk_size=2000)}
     awaiting_ids = set(list_dispatches_awaiting_proof().values_list("matter", flat=True))
-    for thread_id, entries in group_entries_by_thread(Entry.objects.filter(thread__matter__isnull=False)):
-        matter = matters[thread_id]
-        mismatches = _find_matter_mismatches(matter, entries, awaits_proof=matter.pk in awaiting_ids)
-        yield from report_thread_differences(matter.thread.number, mismatches)
+    histories = group_entries_by_thread(Entry.objects.filter(thread__matter__isnull=False))
+
+    for batch in batched(histories, _MATTERS_PER_BATCH, strict=False):
+        entries_by_thread = dict(batch)
+        for matter in all_matters.filter(thread__in=list(entries_by_thread)).order_by("thread_id"):
+            entries = entries_by_thread[matter.thread_id]
+            mismatches = _find_matter_mismatches(matter, entries, awaits_proof=matter.pk in awaiting_ids)
+            yield from report_thread_differences(matter.thread.number, mismatches)
 
 
 def _verify_voices() -> Iterator[int | Finding]:
